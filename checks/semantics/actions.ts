@@ -2,6 +2,7 @@
  * Actions encoded as integers: the kind of action in the low bits, and above them the id of the
  * message, timer or other object that it acts on.
  */
+import { PairMap } from "../base/memory/pair-map.ts";
 import { ACTION_KINDS, type ActionKind } from "../results/trace.ts";
 
 /**
@@ -30,11 +31,11 @@ export interface Action {
  * All action kinds, plus three internal ones: `mid-step` (the node crashes during a step), `lie`
  * (delivery of a forged message) and `induced` (a timeout provoked by a traitor).
  */
-const KINDS = [...ACTION_KINDS, "mid-step", "lie", "induced"] as const;
-export type Kind = (typeof KINDS)[number];
+export const ALL_KINDS = [...ACTION_KINDS, "mid-step", "lie", "induced"] as const;
+export type Kind = (typeof ALL_KINDS)[number];
 const BITS = 5;
-if (KINDS.length > 1 << BITS)
-  throw new Error(`${KINDS.length} kinds of actions do not fit into ${BITS} bits: raise BITS`);
+if (ALL_KINDS.length > 1 << BITS)
+  throw new Error(`${ALL_KINDS.length} kinds of actions do not fit into ${BITS} bits: raise BITS`);
 
 /** The action kinds that are faults. Quiescence and deadlock checks ignore them. */
 export const FAULTS: ReadonlySet<Kind> = new Set([
@@ -77,28 +78,28 @@ export const isSameAction = (one: Action, other: Action | undefined): boolean =>
   one.subject === other.subject &&
   one.leaving === other.leaving;
 
-export const kindOf = (action: number): Kind => KINDS[action & ((1 << BITS) - 1)]!;
+/** Returns the index of an action's kind in `ALL_KINDS`. */
+export const kindIndexOf = (action: number): number => action & ((1 << BITS) - 1);
+export const kindOf = (action: number): Kind => ALL_KINDS[kindIndexOf(action)]!;
 export const subjectOf = (action: number): number => action >> BITS;
 export const actionOf = (kind: Kind, subject: number): number =>
-  (subject << BITS) | KINDS.indexOf(kind);
+  (subject << BITS) | ALL_KINDS.indexOf(kind);
 
 /** Interns mid-step crashes: maps (action, messages still sent) to an encoded `mid-step` action. */
 export class MidSteps {
   readonly #actions: number[] = [];
   readonly #leaving: number[] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #numbers = new PairMap();
 
   /**
    * Encodes `action` interrupted by a crash. `leaving` is a bit set of the messages that are still
    * sent.
    */
   intern(action: number, leaving: number): number {
-    const key = `${action} ${leaving}`;
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return actionOf("mid-step", known);
-    this.#numbers.set(key, this.#actions.length);
-    this.#actions.push(action);
-    return actionOf("mid-step", this.#leaving.push(leaving) - 1);
+    const number = this.#numbers.intern(action, leaving, this.#actions.length);
+    this.#actions[number] = action;
+    this.#leaving[number] = leaving;
+    return actionOf("mid-step", number);
   }
 
   /** Decodes an action of a node. */

@@ -166,8 +166,8 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "a-traitor-has-to-seem-down",
     class: "unsound verdict",
     file: "checks/engine/transitions/detection.ts",
-    find: ': [{ kind: "induced", gate: {} }];',
-    replace: ': [{ kind: "timer", gate: {} }];',
+    find: ': [{ kind: "induced", gate: NO_GATE }];',
+    replace: ': [{ kind: "timer", gate: NO_GATE }];',
     tests: runs,
   },
   {

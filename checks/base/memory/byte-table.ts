@@ -43,6 +43,17 @@ export class ByteTable {
     return this.#bytes.subarray(this.#starts[id], this.#starts[id + 1]);
   }
 
+  /** Compares two interned strings lexicographically; a prefix sorts first. */
+  compare(a: number, b: number): number {
+    const bytes = this.#bytes;
+    const starts = this.#starts;
+    let one = starts[a]!;
+    let other = starts[b]!;
+    for (; one < starts[a + 1]! && other < starts[b + 1]!; one++, other++)
+      if (bytes[one] !== bytes[other]) return bytes[one]! - bytes[other]!;
+    return starts[a + 1]! - one - (starts[b + 1]! - other);
+  }
+
   #equals(id: number, key: Uint8Array): boolean {
     const bytes = this.#bytes;
     const start = this.#starts[id]!;

@@ -1,17 +1,97 @@
-import { ByteTable } from "./byte-table.ts";
+import { OutOfMemory } from "../errors.ts";
+import { allocated, grown } from "./byte-table.ts";
+import { hashRow } from "./hash.ts";
 
-/** Interns lists of integers: assigns consecutive ids in order of first appearance. */
+const MAX_ITEMS = 2 ** 30;
+
+/**
+ * Interns lists of 32-bit integers: assigns consecutive ids in order of first appearance. All lists
+ * are stored in one array.
+ */
 export class ListInterner {
-  readonly #table = new ByteTable();
-  #scratch = new Int32Array(0);
-  #bytes = new Uint8Array(0);
+  #items = new Int32Array(1 << 8);
+  /** Offsets into `#items`; list `id` ends where `id + 1` begins. */
+  #starts = new Int32Array(1 << 6);
+  /** Open-addressing hash table. Each slot holds id + 1 (0 if it is empty), then the hash. */
+  #slots = new Int32Array(2 << 6);
+  #bits = 6;
+  #size = 0;
+  #scratch = new Int32Array(1 << 4);
 
+  /** @throws OutOfMemory */
   intern(list: readonly number[]): number {
-    if (list.length !== this.#scratch.length) {
-      this.#scratch = new Int32Array(list.length);
-      this.#bytes = new Uint8Array(this.#scratch.buffer);
+    if (list.length > this.#scratch.length) this.#scratch = grown(this.#scratch, list.length);
+    for (let at = 0; at < list.length; at++) this.#scratch[at] = list[at]!;
+    return this.internPrefix(this.#scratch, list.length);
+  }
+
+  /** Interns the first `length` items of a buffer. @throws OutOfMemory */
+  internPrefix(buffer: Int32Array, length: number): number {
+    // The length is mixed in because `hashRow` ignores leading zeros.
+    const hash = hashRow(buffer, 0, length) ^ Math.imul(length, 0x85ebca77);
+    const slots = this.#slots;
+    let at = 2 * (hash >>> (32 - this.#bits));
+    for (; slots[at] !== 0; at = (at + 2) & (slots.length - 1))
+      if (slots[at + 1] === hash && this.#equals(slots[at]! - 1, buffer, length))
+        return slots[at]! - 1;
+    this.#append(buffer, length);
+    slots[at] = this.#size;
+    slots[at + 1] = hash;
+    if (this.#size * 5 > 3 << this.#bits) this.#rehash();
+    return this.#size - 1;
+  }
+
+  lengthOf(id: number): number {
+    return this.#starts[id + 1]! - this.#starts[id]!;
+  }
+
+  itemOf(id: number, at: number): number {
+    return this.#items[this.#starts[id]! + at]!;
+  }
+
+  /** Copies a list to the start of a buffer that is long enough. */
+  copy(id: number, buffer: Int32Array): void {
+    const items = this.#items;
+    const start = this.#starts[id]!;
+    const end = this.#starts[id + 1]!;
+    for (let at = start; at < end; at++) buffer[at - start] = items[at]!;
+  }
+
+  /** Returns the items `from..to - 1` of a list, as a view that must not be written to. */
+  view(id: number, from: number, to: number): Int32Array {
+    return this.#items.subarray(this.#starts[id]! + from, this.#starts[id]! + to);
+  }
+
+  #equals(id: number, buffer: Int32Array, length: number): boolean {
+    if (this.lengthOf(id) !== length) return false;
+    const items = this.#items;
+    const start = this.#starts[id]!;
+    for (let at = 0; at < length; at++) if (items[start + at] !== buffer[at]) return false;
+    return true;
+  }
+
+  #append(buffer: Int32Array, length: number): void {
+    const start = this.#starts[this.#size]!;
+    const end = start + length;
+    if (end > MAX_ITEMS) throw new OutOfMemory("a table of lists is limited to 4 GiB");
+    if (end > this.#items.length) this.#items = grown(this.#items, end);
+    if (this.#size + 2 > this.#starts.length) this.#starts = grown(this.#starts, this.#size + 2);
+    const items = this.#items;
+    for (let at = 0; at < length; at++) items[start + at] = buffer[at]!;
+    this.#starts[++this.#size] = end;
+  }
+
+  #rehash(): void {
+    const old = this.#slots;
+    const slots = allocated(() => new Int32Array(2 * old.length));
+    this.#slots = slots;
+    this.#bits++;
+    for (let from = 0; from < old.length; from += 2) {
+      if (old[from] === 0) continue;
+      let at = 2 * (old[from + 1]! >>> (32 - this.#bits));
+      while (slots[at] !== 0) at = (at + 2) & (slots.length - 1);
+      slots[at] = old[from]!;
+      slots[at + 1] = old[from + 1]!;
     }
-    this.#scratch.set(list);
-    return this.#table.intern(this.#bytes);
   }
 }

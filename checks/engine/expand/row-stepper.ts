@@ -32,6 +32,9 @@ export const OVERFLOW = -1;
 export const Change = { done: 0, forbidden: 1, overflow: 2 } as const;
 export type Change = (typeof Change)[keyof typeof Change];
 
+/** The most transition lists that are derived between two polls of the limits. */
+const LISTS_APART = 64;
+
 interface WalkerParts {
   readonly store: Store;
   readonly batch: Batch;
@@ -53,6 +56,9 @@ export class RowStepper {
   #unpacked = -1;
   /** Whether the expansion of the latest state was aborted half-way. */
   hasAbandonedRow = false;
+  /** The number of rule calls before the latest poll of the limits, and of lists derived since. */
+  #runsAtPoll = 0;
+  #listsSincePoll = 0;
 
   constructor(tables: Tables, columns: Columns, { store, batch, counts }: WalkerParts) {
     this.#tables = tables;
@@ -69,6 +75,18 @@ export class RowStepper {
     const at = this.#derived(place, row, () => lists.list(place, number, row));
     this.#counts.reserve();
     return this.#overflows(lists.columnOf(place)) ? OVERFLOW : at;
+  }
+
+  /**
+   * Whether to poll the limits after a list was derived. Polling takes longer than deriving a list
+   * from memoised steps, but rules may be slow.
+   */
+  isPollDue(): boolean {
+    const { runs } = this.#tables.steps.repeats;
+    if (runs === this.#runsAtPoll && ++this.#listsSincePoll < LISTS_APART) return false;
+    this.#runsAtPoll = runs;
+    this.#listsSincePoll = 0;
+    return true;
   }
 
   /** Returns the id of the list of messages that traitors can forge for a node in a state. */

@@ -50,7 +50,7 @@ export class WalkAny implements Walk {
       let at = lists.starts[firsts[place]! + number]!;
       if (at < 0) {
         at = stepper.list(place, number, row);
-        if (at === OVERFLOW || pace.isInterrupted()) return place;
+        if (at === OVERFLOW || (stepper.isPollDue() && pace.isInterrupted())) return place;
       }
       const pool = lists.words;
       counts.rows[pool[at + COUNTER]!]!++;

@@ -40,7 +40,8 @@ export class WalkTwo implements Walk {
           ({ starts, words: pool } = this.#sources.lists.pool);
           batch.save(pending, counted);
           counted = 0;
-          if (at === OVERFLOW || pace.isInterrupted()) return stepper.abandon(row, node);
+          if (at === OVERFLOW || (stepper.isPollDue() && pace.isInterrupted()))
+            return stepper.abandon(row, node);
         }
         counts.rows[pool[at + COUNTER]!]!++;
         const end = pool[at + 1]!;

@@ -5,10 +5,10 @@
  */
 import { OutOfMemory } from "../../base/errors.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import { enter, leave, twice, without, type Inbox } from "../../semantics/network/inbox.ts";
-import { withEarliest } from "../../semantics/network/known-signatures.ts";
-import { ByteTable, grown } from "../../base/memory/byte-table.ts";
+import type { Inbox } from "../../semantics/network/inbox.ts";
+import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import { InboxTable, type ObsoleteFilter } from "./inboxes.ts";
 
 /**
  * A traitor has no modelled state, only messages. Its shadow is a loyal node that runs in its
@@ -16,17 +16,9 @@ import { PairMap } from "../../base/memory/pair-map.ts";
  */
 export type Loyalty = "loyal" | "traitor" | "shadow";
 
-type ObsoleteFilter = (local: number, envelope: number) => boolean;
-
 export class CellTable {
   readonly #envelopes: EnvelopeTable;
-  readonly #inboxes = new ByteTable();
-  /**
-   * In synchronous rounds: how many leading items of each inbox are signatures known to traitors.
-   */
-  readonly #known: number[] = [];
-  readonly #entered = new PairMap();
-  readonly #left = new PairMap();
+  readonly inboxes: InboxTable;
   readonly #cells = new PairMap();
   readonly #coalitions: number;
   readonly #loyalties: readonly Loyalty[];
@@ -56,7 +48,7 @@ export class CellTable {
     this.#loyalties = loyalties;
     this.#resetsLinks = resetsLinks;
     this.#envelopes = envelopes;
-    this.internInbox([]);
+    this.inboxes = new InboxTable(envelopes);
   }
 
   get size(): number {
@@ -80,16 +72,17 @@ export class CellTable {
     const packedState = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
     if (packedState > 0x7fff_ffff)
       throw new OutOfMemory("a node has too many states for its table");
-    if (this.#isObsolete !== null && inbox !== 0) {
-      const known = this.#cells.get(packedState, inbox);
-      if (known >= 0) return known;
-      const kept = this.#withoutObsolete(local, inbox);
-      if (kept !== inbox) {
-        const cell = this.intern(local, kept, up, coalition);
-        this.#cells.set(packedState, inbox, cell);
-        return cell;
-      }
-    }
+    if (this.#isObsolete === null || inbox === 0) return this.#internAsIs(packedState, inbox);
+    const known = this.#cells.get(packedState, inbox);
+    if (known >= 0) return known;
+    const kept = this.inboxes.withoutObsolete(inbox, local, this.#isObsolete);
+    const cell = this.#internAsIs(packedState, kept);
+    if (kept !== inbox) this.#cells.set(packedState, inbox, cell);
+    return cell;
+  }
+
+  /** Interns a cell whose inbox has no obsolete message. */
+  #internAsIs(packedState: number, inbox: number): number {
     const cell = this.#cells.intern(packedState, inbox, this.#size);
     if (cell < this.#size) return cell;
     this.#size++;
@@ -104,22 +97,19 @@ export class CellTable {
 
   /** Interns the node's next state and inbox, keeping the same set of traitors. */
   next(cell: number, local: number, inbox: number, isUp = true): number {
+    const isSame = inbox === this.inbox(cell) && local === this.local(cell);
+    if (isSame && isUp === this.isUp(cell)) return cell;
     return this.intern(local, inbox, isUp, this.coalition(cell));
   }
 
-  /** Returns the messages in an inbox, as an array view valid until a new inbox is interned. */
+  /** Returns the messages in an inbox, as an array view that must not be written to. */
   envelopesIn(inbox: number): Int32Array {
-    return this.#allIn(inbox).subarray(this.#known[inbox]);
+    return this.inboxes.messages(inbox);
   }
 
-  /** In synchronous rounds: the signed values that traitors can use, as a temporary array view. */
+  /** In synchronous rounds: the signed values that traitors can use, as such a view. */
   knownIn(inbox: number): Int32Array {
-    return this.#allIn(inbox).subarray(0, this.#known[inbox]);
-  }
-
-  #allIn(inbox: number): Int32Array {
-    const { buffer, byteOffset, byteLength } = this.#inboxes.get(inbox);
-    return new Int32Array(buffer, byteOffset, byteLength / 4);
+    return this.inboxes.known(inbox);
   }
 
   /**
@@ -130,51 +120,22 @@ export class CellTable {
     if (this.isStateless(this.coalition(cell))) return cell;
     const isKnown = this.#envelopes.isKnown(envelope);
     if (!this.isUp(cell) && this.#resetsLinks && !isKnown) return cell;
-    const inbox = this.#inbox[cell]!;
-    let next = this.#entered.get(inbox, envelope);
-    if (next < 0) {
-      next = isKnown
-        ? this.internInbox(
-            this.envelopesIn(inbox),
-            withEarliest(this.knownIn(inbox), envelope, this.#envelopes),
-          )
-        : this.#changed(inbox, enter(this.envelopesIn(inbox), envelope, this.#envelopes));
-      this.#entered.set(inbox, envelope, next);
-    }
-    return this.intern(this.local(cell), next, this.isUp(cell), this.coalition(cell));
+    const isObsolete = !isKnown && this.#isObsolete?.(this.local(cell), envelope) === true;
+    // On a `latest` network even an obsolete message has an effect: it replaces an older one.
+    if (isObsolete && this.#envelopes.kind(envelope) !== "latest") return cell;
+    const inbox = this.inboxes.entered(this.inbox(cell), envelope);
+    if (isObsolete) return this.next(cell, this.local(cell), inbox, this.isUp(cell));
+    return inbox === this.inbox(cell) ? cell : this.#internAsIs(this.packedState(cell), inbox);
   }
 
-  /** Returns the inbox after the message at index `at` is delivered. Memoised. */
+  /** Returns the inbox after the message at index `at` is delivered. */
   inboxAfter(inbox: number, at: number): number {
-    let next = this.#left.get(inbox, at);
-    if (next < 0) {
-      next = this.#changed(inbox, leave(this.envelopesIn(inbox), at, this.#envelopes));
-      this.#left.set(inbox, at, next);
-    }
-    return next;
+    return this.inboxes.left(inbox, at);
   }
-
-  /** Returns the inbox after the message at index `at` is lost. */
-  inboxWithout = (inbox: number, at: number): number =>
-    this.#changed(inbox, without(this.envelopesIn(inbox), at));
-  /** Returns the inbox after the message at index `at` is duplicated. */
-  inboxTwice = (inbox: number, at: number): number =>
-    this.#changed(inbox, twice(this.envelopesIn(inbox), at));
 
   /** Returns the inbox that a node keeps when it crashes: empty if links are reset. */
   inboxWhenDown(inbox: number): number {
-    return this.#resetsLinks ? this.#changed(inbox, []) : inbox;
-  }
-
-  #withoutObsolete(local: number, inbox: number): number {
-    const all = this.envelopesIn(inbox).slice();
-    const kept = all.filter((envelope) => !this.#isObsolete!(local, envelope));
-    return kept.length === all.length ? inbox : this.#changed(inbox, kept);
-  }
-
-  /** Interns an inbox with new messages and the same signatures known to traitors. */
-  #changed(inbox: number, messages: Inbox): number {
-    return this.internInbox(messages, this.knownIn(inbox));
+    return this.#resetsLinks ? this.inboxes.emptied(inbox) : inbox;
   }
 
   /**
@@ -183,11 +144,6 @@ export class CellTable {
    * @param known the signed values that traitors know, in any order.
    */
   internInbox(messages: Inbox, known: Inbox = []): number {
-    const all = Int32Array.from(
-      known.length === 0 ? messages : [...Int32Array.from(known).toSorted(), ...messages],
-    );
-    const inbox = this.#inboxes.intern(new Uint8Array(all.buffer));
-    this.#known[inbox] = known.length;
-    return inbox;
+    return this.inboxes.intern(messages, known);
   }
 }

@@ -5,8 +5,8 @@
  */
 import { isPreceding } from "../../model/before-message.ts";
 import type { Instance } from "../../model/instance.ts";
-import { kindOf, subjectOf, type Kind } from "../../semantics/actions.ts";
-import { COUNTER, entriesOf, GATE_COUNTER } from "../store/entries.ts";
+import { ALL_KINDS, kindIndexOf, kindOf, subjectOf, type Kind } from "../../semantics/actions.ts";
+import { COUNTER, entryLength, GATE_COUNTER, GATED, HEADER } from "../store/entries.ts";
 import type { Observer } from "./observer.ts";
 import type { ListPool } from "../store/list-pool.ts";
 
@@ -27,8 +27,9 @@ export class Coverage implements Observer {
   readonly #times: number[] = [];
   readonly #first: number[] = [];
   readonly #declined: number[] = [];
-  /** Action counts by kind, for each node; the last entry counts actions that belong to no node. */
-  readonly kinds: readonly Map<Kind, number>[];
+  /** Action counts by node and `kindIndexOf`, and each node's kinds in order of first count. */
+  readonly #taken: Float64Array;
+  readonly #firstTaken: readonly number[][];
   readonly #joint: readonly number[];
 
   constructor({ model, nodes, joint }: Instance) {
@@ -36,7 +37,8 @@ export class Coverage implements Observer {
       for (const tag of Object.keys(table))
         if (!isPreceding(model.vocabulary.roles[role]!, tag)) this.rule(`${role}.${tag}`);
     for (const name of Object.keys(model.joint ?? {})) this.rule(`joint.${name}`);
-    this.kinds = Array.from({ length: nodes.length + 1 }, () => new Map<Kind, number>());
+    this.#taken = new Float64Array((nodes.length + 1) * ALL_KINDS.length);
+    this.#firstTaken = Array.from({ length: nodes.length + 1 }, () => []);
     this.#joint = joint.map(({ name }) => this.rule(name));
   }
 
@@ -75,6 +77,18 @@ export class Coverage implements Observer {
     });
   }
 
+  /** Action counts by kind, for each node; the last entry counts actions that belong to no node. */
+  get kinds(): readonly ReadonlyMap<Kind, number>[] {
+    return this.#firstTaken.map((indices, node) => {
+      const kinds = new Map<Kind, number>();
+      for (const index of indices) {
+        const kind = ALL_KINDS[index] === "induced" ? "timer" : ALL_KINDS[index]!;
+        kinds.set(kind, (kinds.get(kind) ?? 0) + this.#taken[node * ALL_KINDS.length + index]!);
+      }
+      return kinds;
+    });
+  }
+
   get rules(): readonly RuleCoverage[] {
     return this.#names.map((rule, at) => ({
       rule,
@@ -89,18 +103,20 @@ export class Coverage implements Observer {
    * list of transitions.
    */
   add({ words, complete }: ListPool, counts: Int32Array, ruleOf: (step: number) => number): void {
-    const countAt = (place: number): number => counts[words[place]!]!;
     for (let start = 0; start < complete; start = words[start + 3]!) {
-      const uses = countAt(start + COUNTER);
-      const kinds = this.kinds[words[start + 4]!]!;
-      for (const { at, action, step, gate } of entriesOf(words, start)) {
-        const times = gate === null ? uses : countAt(at + GATE_COUNTER);
+      const uses = counts[words[start + COUNTER]!]!;
+      const end = words[start + 1]!;
+      const node = words[start + 4]!;
+      for (let at = start + HEADER; at < end; at += entryLength(words[at]!)) {
+        const times = (words[at]! & GATED) === 0 ? uses : counts[words[at + GATE_COUNTER]!]!;
         if (times === 0) continue;
-        this.#count(kinds, action, step < 0 ? this.#jointRule(action) : ruleOf(step), times);
+        const step = words[at + 2]!;
+        const action = words[at + 3]!;
+        this.#count(node, action, step < 0 ? this.#jointRule(action) : ruleOf(step), times);
       }
       if (uses === 0) continue;
-      for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
-        this.#count(kinds, words[at]!, words[at + 1]!, uses);
+      for (let at = end; at < words[start + 3]!; at += 2)
+        this.#count(node, words[at]!, words[at + 1]!, uses);
     }
   }
 
@@ -108,10 +124,11 @@ export class Coverage implements Observer {
     return kindOf(action) === "joint" ? this.#joint[subjectOf(action)]! : -1;
   }
 
-  #count(kinds: Map<Kind, number>, action: number, rule: number, times: number): void {
+  #count(node: number, action: number, rule: number, times: number): void {
     if (rule >= 0) this.#times[rule]! += times;
     if (action < 0) return;
-    const kind = kindOf(action) === "induced" ? "timer" : kindOf(action);
-    kinds.set(kind, (kinds.get(kind) ?? 0) + times);
+    const at = node * ALL_KINDS.length + kindIndexOf(action);
+    if (this.#taken[at] === 0) this.#firstTaken[node]!.push(kindIndexOf(action));
+    this.#taken[at]! += times;
   }
 }

@@ -6,6 +6,10 @@
  */
 import type { InvalidModel } from "../../base/errors.ts";
 import { grown } from "../../base/memory/byte-table.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+
+/** Stands for the id of a gate where an action has none. */
+export const NO_GATE = -1;
 
 /** Sentinel returned instead of the next shared state's id when an action's guard is false. */
 export const FORBIDDEN = -1;
@@ -61,6 +65,8 @@ export class Environment {
    * or the sentinel `FORBIDDEN`, `OPEN` or `UNKNOWN`.
    */
   readonly #next: Int32Array[] = [];
+  /** Memo of `both`. */
+  readonly #combined = new PairMap();
   readonly #spent = new Set<number>();
   readonly #learn: Learn;
 
@@ -83,16 +89,39 @@ export class Environment {
     return this.#known[environment]!;
   }
 
+  /** Interns a guarded update of the shared state (budgets, links, crashes), and returns its id. */
+  gate(gate: Gate): number {
+    const key = JSON.stringify(gate);
+    const id = this.#gateNumbers.get(key) ?? this.#add(gate, undefined);
+    this.#gateNumbers.set(key, id);
+    return id;
+  }
+
   /**
-   * Interns a guarded update of the shared state (budgets, links, crashes), and returns its id.
-   * @param error the guarded rule's error, thrown only if the guard holds. A rule that fails only
-   * after its budget is exhausted never runs, so it does not make the model invalid.
+   * Returns the gate with the guards and updates of two others, either of which may be `NO_GATE`.
+   * Only `spends` may be set in both.
    */
-  gate(gate: Gate, error?: InvalidModel): number {
-    const key = JSON.stringify(gate) + (error === undefined ? "" : ` ${this.#gates.length}`);
-    const known = this.#gateNumbers.get(key);
-    if (known !== undefined) return known;
-    this.#gateNumbers.set(key, this.#gates.length);
+  both(one: number, other: number): number {
+    if (one === NO_GATE) return other;
+    if (other === NO_GATE) return one;
+    const known = this.#combined.get(one, other);
+    if (known >= 0) return known;
+    const [first, second] = [this.#gates[one]!, this.#gates[other]!];
+    const spends = [...(first.spends ?? []), ...(second.spends ?? [])];
+    const id = this.gate({ ...first, ...second, spends });
+    this.#combined.set(one, other, id);
+    return id;
+  }
+
+  /**
+   * Returns a gate that throws a rule's error if the guard of the given gate ever holds. A rule that
+   * fails only after its budget is exhausted never runs, so it does not make the model invalid.
+   */
+  failing(gate: number, error: InvalidModel): number {
+    return this.#add(this.#gates[gate]!, error);
+  }
+
+  #add(gate: Gate, error: InvalidModel | undefined): number {
     this.#errors.push(error);
     this.#next.push(new Int32Array(4).fill(UNKNOWN));
     return this.#gates.push(gate) - 1;
@@ -101,7 +130,10 @@ export class Environment {
   /** Applies a guarded update to the shared state; `FORBIDDEN` if disabled. @throws InvalidModel */
   pass(environment: number, gate: number): number {
     const known = this.#lookUp(environment, gate);
-    if (known !== OPEN) return known;
+    return known === OPEN ? this.#update(environment, gate) : known;
+  }
+
+  #update(environment: number, gate: number): number {
     for (const pool of this.#gates[gate]!.spends ?? []) this.#spent.add(pool);
     const { learns = [] } = this.#gates[gate]!;
     const through = throughGate(this.#known[environment]!, this.#gates[gate]!)!;

@@ -42,6 +42,8 @@ export class History {
   readonly #next = new PairMap();
   /** Memo: (history variable's id, effect of a multi-node step) -> its next id. */
   readonly #nextJoint = new PairMap();
+  /** Memo of whether each rule has a recorder. */
+  readonly #isRecorded: boolean[] = [];
   readonly #isJoint: ReadonlySet<JointStep>;
   readonly #sample = new Sample<{
     readonly history: number;
@@ -79,7 +81,9 @@ export class History {
 
   /** Whether a step may change the history variable. */
   records(step: number): boolean {
-    return this.#codec !== null && this.#recorder(step).recorder !== undefined;
+    if (this.#codec === null) return false;
+    return (this.#isRecorded[this.#steps.rule(step)] ??=
+      this.#recorder(step).recorder !== undefined);
   }
 
   value(history: number): object {
@@ -99,7 +103,10 @@ export class History {
   /** Returns the id of the history variable's value after a step. @throws InvalidModel */
   after(history: number, step: number): number {
     const known = this.#next.get(history, step);
-    if (known >= 0) return known;
+    return known >= 0 ? known : this.#memoise(history, step);
+  }
+
+  #memoise(history: number, step: number): number {
     const next = this.#record(history, step);
     if (this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
     this.#next.set(history, step, next);

@@ -2,19 +2,18 @@
  * The `countsVotes` reduction: instead of delivering votes one by one, a node processes the first k
  * equal votes in one action. Each k with a new effect is an action, labelled with the k-th vote.
  */
-import type { Node } from "../../model/instance.ts";
+import type { Instance, Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes } from "../../model/votes.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
-import { actionOf } from "../../semantics/actions.ts";
 import type { CellTable } from "../memos/cells.ts";
 import type { History } from "../memos/ghost-state.ts";
-import type { Offer } from "./list-sources.ts";
 import type { StepMemo } from "../memos/steps.ts";
 
 interface Sources {
+  readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
   readonly voteGroups: VoteGroups;
   readonly steps: StepMemo;
@@ -73,17 +72,21 @@ export class CountedVotes {
   readonly #sources: Sources;
   /** Memo of vote-counting steps for each node, keyed by the interned (local state, votes) pair. */
   readonly #steps: readonly Map<number, readonly Counted[]>[];
+  readonly #receivesVotes: readonly boolean[];
   readonly #groups = new PairMap();
   #groupCount = 0;
 
   constructor(sources: Sources) {
     this.#sources = sources;
+    this.#receivesVotes = sources.instance.nodes.map(({ receives }) =>
+      receives.some(({ votes }) => votes !== null),
+    );
     this.#steps = sources.cells.map(() => new Map<number, readonly Counted[]>());
   }
 
   /** Returns the vote-counting steps for each value that has a vote in the node's inbox. */
   sentTo(node: Node, cell: number): readonly VoteSteps[] {
-    if (node.receives.every(({ votes }) => votes === null)) return [];
+    if (!this.#receivesVotes[node.index]) return NOTHING;
     const local = this.#sources.cells[node.index]!.local(cell);
     const traitors = traitorsOfCell(this.#sources, node, cell);
     return votesSentTo(this.#sources, node, cell).map((cast) =>
@@ -104,19 +107,6 @@ export class CountedVotes {
     return cast
       .map((vote) => this.voteStepsOf(node, local, voteGroups.castByAll(traitors, vote), traitors))
       .filter(({ counted }) => counted.length > 0);
-  }
-
-  /** Converts a node's vote-counting steps to candidate actions. */
-  offers(node: Node, cell: number, on: readonly VoteSteps[]): readonly Offer[] {
-    const inbox = this.#sources.cells[node.index]!.inbox(cell);
-    const traitors = traitorsOfCell(this.#sources, node, cell);
-    return on.flatMap(({ counted }) =>
-      counted.map(({ step, vote, local }) => {
-        const isLie = traitors.includes(this.#sources.envelopes.sender(vote));
-        const action = actionOf(isLie ? "lie" : "deliver", vote);
-        return { step, action, local, inbox, gate: null };
-      }),
-    );
   }
 
   /**

@@ -2,73 +2,74 @@
  * Failure detectors: timers that expire only if a peer is down or partitioned away, apart from
  * false suspicions.
  */
-import type { Gate } from "../memos/environment.ts";
+import { NO_GATE, type Gate } from "../memos/environment.ts";
 import type { Node } from "../../model/instance.ts";
 import type { ListSources } from "./list-sources.ts";
+import type { OfferWriter } from "./offers.ts";
 
 type Detection = NonNullable<Node["inputs"][number]["detects"]>;
-type Sources = Pick<ListSources, "instance" | "envelopes" | "cells" | "coalitions">;
 
 /** A condition under which a failure detector correctly suspects its peer. */
-export interface Reason {
+interface Reason {
   readonly kind: "timer" | "induced";
-  readonly gate: Gate;
+  readonly gate: number;
 }
 
-/**
- * Lists the conditions for a correct suspicion: the peer is down, partitioned away, or a traitor
- * that stays silent. At most one of them holds in any state.
- */
-export const reasonsOf = (
-  sources: Sources,
-  node: Node,
-  cell: number,
-  { peer, detectsPartitions }: Detection,
-): readonly Reason[] => {
-  const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
-  if (!isLoyal)
-    return detectsPartitions
-      ? [
-          { kind: "timer", gate: { isCut: link } },
-          { kind: "induced", gate: { open: [link] } },
-        ]
-      : [{ kind: "induced", gate: {} }];
-  // A peer with a message in flight cannot be detected as down.
-  if (isHeard && !detectsPartitions) return [];
-  const gate = { ...(!isHeard && { isDown: index }), ...(detectsPartitions && { isCut: link }) };
-  return [{ kind: "timer", gate }];
-};
+/** The guards of a failure detector, given what its node's state and inbox show of the peer. */
+interface Suspicions {
+  /**
+   * The conditions for a correct suspicion: the peer is down, partitioned away, or a traitor that
+   * stays silent. At most one of them holds in any state.
+   */
+  readonly reasons: readonly Reason[];
+  /**
+   * The condition for a false suspicion: the peer is up and reachable. Null if the peer is a
+   * traitor, since suspecting a traitor is always correct.
+   */
+  readonly noReason: number | null;
+}
 
-/**
- * Returns the condition for a false suspicion: the peer is up and reachable. Null if the peer is a
- * traitor, since suspecting a traitor is always correct.
- */
-export const noReasonOf = (
-  sources: Sources,
-  node: Node,
-  cell: number,
-  { peer, detectsPartitions }: Detection,
-): Gate | null => {
-  const { index, link, isHeard, isLoyal } = peerOf(sources, node, cell, peer);
-  if (!isLoyal) return null;
-  return { ...(!isHeard && { isUp: index }), ...(detectsPartitions && { open: [link] }) };
-};
+export class Detector {
+  readonly #sources: ListSources;
+  readonly #peer: number;
+  readonly #ofTraitor: Suspicions;
+  /** For a loyal peer with a message in the node's inbox, and for one without. */
+  readonly #ofHeard: Suspicions;
+  readonly #ofSilent: Suspicions;
 
-const peerOf = (
-  { instance, envelopes, cells, coalitions }: Sources,
-  node: Node,
-  cell: number,
-  id: string,
-) => {
-  const index = instance.indexOf.get(id)!;
-  const table = cells[node.index]!;
-  return {
-    index,
-    isLoyal: !coalitions[table.coalition(cell)]!.has(index),
-    link: index * instance.nodes.length + node.index,
-    /** Whether a message from the peer is in the node's inbox. */
-    isHeard: table
-      .envelopesIn(table.inbox(cell))
-      .some((envelope) => envelopes.sender(envelope) === index),
-  };
-};
+  constructor(sources: ListSources, node: Node, { peer, detectsPartitions }: Detection) {
+    const { instance, environment } = sources;
+    const index = instance.indexOf.get(peer)!;
+    const link = index * instance.nodes.length + node.index;
+    const reason = (kind: Reason["kind"], gate: Gate): Reason => ({
+      kind,
+      gate: environment.gate(gate),
+    });
+    const ofLoyal = (isHeard: boolean): Suspicions => {
+      const away = {
+        ...(!isHeard && { isDown: index }),
+        ...(detectsPartitions && { isCut: link }),
+      };
+      const near = { ...(!isHeard && { isUp: index }), ...(detectsPartitions && { open: [link] }) };
+      // A peer with a message in flight cannot be detected as down.
+      const reasons = isHeard && !detectsPartitions ? [] : [reason("timer", away)];
+      return { reasons, noReason: environment.gate(near) };
+    };
+    const reasons: readonly Reason[] = detectsPartitions
+      ? [reason("timer", { isCut: link }), reason("induced", { open: [link] })]
+      : [{ kind: "induced", gate: NO_GATE }];
+    this.#sources = sources;
+    this.#peer = index;
+    this.#ofTraitor = { reasons, noReason: null };
+    this.#ofHeard = ofLoyal(true);
+    this.#ofSilent = ofLoyal(false);
+  }
+
+  /** Returns the guards in the cell whose list is being written. */
+  suspicions({ traitors, messages, messageCount }: OfferWriter): Suspicions {
+    if (traitors.has(this.#peer)) return this.#ofTraitor;
+    for (let at = 0; at < messageCount; at++)
+      if (this.#sources.envelopes.sender(messages[at]!) === this.#peer) return this.#ofHeard;
+    return this.#ofSilent;
+  }
+}

@@ -2,7 +2,6 @@
 import { FORBIDDEN } from "../memos/environment.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import type { ListWriter } from "./list-writer.ts";
-import { NONE } from "../../semantics/network/events.ts";
 import type { ListSources } from "./list-sources.ts";
 
 export const writeEnvironment = (
@@ -16,7 +15,7 @@ export const writeEnvironment = (
   }
   if (instance.partitions.length === 0) return;
   const write = (action: number, next: number): void => {
-    if (next !== FORBIDDEN) writer.write({ action, next, step: NONE, gate: -1, sends: [] });
+    if (next !== FORBIDDEN) writer.write(action, next);
   };
   for (const [number, { kind, links, budget }] of instance.partitions.entries()) {
     const gate = environment.gate({ spends: [budget], cuts: links });

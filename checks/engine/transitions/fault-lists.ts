@@ -1,136 +1,150 @@
 /** Adds the faults that can occur at a running node to its memoised list of transitions. */
-import type { Node } from "../../model/instance.ts";
-import { deliverable } from "../../semantics/network/inbox.ts";
+import { isDeliverable } from "../../semantics/network/inbox.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { actionOf } from "../../semantics/actions.ts";
-import { noReasonOf } from "./detection.ts";
-import type { ListWriter } from "./list-writer.ts";
-import { stepFor, attempt, sending, writeOffer } from "./offers.ts";
+import { NO_GATE, type Gate } from "../memos/environment.ts";
+import { Detector } from "./detection.ts";
+import { attempt, type Offer, type OfferWriter } from "./offers.ts";
 import { inputEvent, NONE } from "../../semantics/network/events.ts";
-import type { ListSources, Offer } from "./list-sources.ts";
+import type { ListSources } from "./list-sources.ts";
 
 /**
  * The maximum number of sends in a step that may crash half-way, since all subsets are explored.
  */
 const MAX_SENDS = 12;
 
-/** Writes the transitions for all faults at a node, in their fixed order. */
-export const writeFaults = (
-  sources: ListSources,
-  writer: ListWriter,
-  node: Node,
-  cell: number,
-  offers: readonly Offer[],
-): void => {
-  const at = { sources, writer, node, cell };
-  writeMessageFaults(at);
-  writeSuspicions(at);
-  writeCrashes(at);
-  writeMidSteps(at, offers);
-};
-
-/** Writes a mid-step crash variant of each action that the node can take. */
-export const writeMidSteps = (at: At, offers: readonly Offer[]): void => {
-  if (at.node.faults.crashMidStep < 0) return;
-  for (const offer of offers) if (offer.step !== NONE) writeMidStep(at, offer);
-};
-
-interface At {
-  readonly sources: ListSources;
-  readonly writer: ListWriter;
-  readonly node: Node;
-  readonly cell: number;
+/** A failure detector that may suspect its peer falsely. */
+interface Suspecting {
+  readonly number: number;
+  readonly detector: Detector;
+  /** The gate that charges the budget of suspicions, and the timer's limit. */
+  readonly budget: number;
 }
 
-const NOTHING: readonly number[] = [];
+export class NodeFaults {
+  readonly #sources: ListSources;
+  readonly #writer: OfferWriter;
+  /** The gates that charge each fault to its budget; `NO_GATE` where it cannot occur. */
+  readonly #gates: Readonly<Record<"crash" | "powerLoss" | "crashMidStep", number>>;
+  /** The same for faults of messages, by message type; empty if no message can have the fault. */
+  readonly #messageGates: Readonly<Record<"drop" | "duplicate", readonly number[]>>;
+  readonly #suspecting: readonly Suspecting[];
+  /** Memo: local state -> the local state after a power loss. */
+  readonly #afterLoss = new Map<number, number | InvalidModel>();
 
-const writeMessageFaults = ({ sources, writer, node, cell }: At): void => {
-  if (node.receives.every(({ drop, duplicate }) => drop < 0 && duplicate < 0)) return;
-  const { envelopes, environment, coalitions } = sources;
-  const cells = sources.cells[node.index]!;
-  const traitors = coalitions[cells.coalition(cell)]!;
-  const [inbox, local] = [cells.inbox(cell), cells.local(cell)];
-  const list = cells.envelopesIn(inbox).slice();
-  const changes = { drop: cells.inboxWithout, duplicate: cells.inboxTwice };
-  for (const kind of ["drop", "duplicate"] as const)
-    for (const place of deliverable(list, envelopes)) {
-      const envelope = list[place]!;
-      if (traitors.has(envelopes.sender(envelope))) continue;
-      const pool = node.receives[envelopes.tag(envelope)]![kind];
-      if (pool < 0) continue;
-      writer.write({
-        action: actionOf(kind, envelope),
-        next: cells.next(cell, local, changes[kind](inbox, place)),
-        step: NONE,
-        gate: environment.gate({ spends: [pool] }),
-        sends: NOTHING,
-      });
+  constructor(sources: ListSources, writer: OfferWriter) {
+    const { environment } = sources;
+    const { node } = writer;
+    const spending = (pool: number, effect: Gate = {}): number =>
+      pool < 0 ? NO_GATE : environment.gate({ spends: [pool], ...effect });
+    const ofMessages = (kind: "drop" | "duplicate"): readonly number[] =>
+      node.receives.some((message) => message[kind] >= 0)
+        ? node.receives.map((message) => spending(message[kind]))
+        : [];
+    const down = { goesDown: node.index };
+    this.#sources = sources;
+    this.#writer = writer;
+    this.#gates = {
+      crash: spending(node.faults.crash, down),
+      powerLoss: spending(node.faults.powerLoss, down),
+      crashMidStep: spending(node.faults.crashMidStep, down),
+    };
+    this.#messageGates = { drop: ofMessages("drop"), duplicate: ofMessages("duplicate") };
+    this.#suspecting = node.inputs.flatMap(({ detects, budget: limit }, number) => {
+      if (detects === null || detects.suspect < 0) return [];
+      const budget = environment.both(spending(detects.suspect), spending(limit));
+      return [{ number, detector: new Detector(sources, node, detects), budget }];
+    });
+  }
+
+  /** Writes the transitions for all faults, in their fixed order, after the node's other actions. */
+  all(): void {
+    const { length } = this.#writer.written;
+    this.#ofMessages("drop", this.#messageGates.drop);
+    this.#ofMessages("duplicate", this.#messageGates.duplicate);
+    this.#suspicions();
+    this.#crashes();
+    this.midSteps(length);
+  }
+
+  /** Writes the mid-step crashes of the first `count` actions that were written for the cell. */
+  midSteps(count = this.#writer.written.length): void {
+    for (let at = 0; at < count; at++) this.#midStep(this.#writer.written[at]!);
+  }
+
+  #ofMessages(kind: "drop" | "duplicate", gates: readonly number[]): void {
+    if (gates.length === 0) return;
+    const { envelopes } = this.#sources;
+    const { table, list, cell, local, inbox, traitors, messages, messageCount } = this.#writer;
+    for (let at = 0; at < messageCount; at++) {
+      const envelope = messages[at]!;
+      const gate = gates[envelopes.tag(envelope)]!;
+      if (gate === NO_GATE || traitors.has(envelopes.sender(envelope))) continue;
+      if (!isDeliverable(messages, at, envelopes)) continue;
+      const after =
+        kind === "drop" ? table.inboxes.without(inbox, at) : table.inboxes.twice(inbox, at);
+      list.write(actionOf(kind, envelope), table.next(cell, local, after), NONE, gate);
     }
-};
-
-/** False suspicions: a failure detector's timer expires though its peer is reachable. */
-const writeSuspicions = ({ sources, writer, node, cell }: At): void => {
-  const inbox = sources.cells[node.index]!.inbox(cell);
-  for (const [number, { detects, budget }] of node.inputs.entries()) {
-    if (detects === null || detects.suspect < 0) continue;
-    const spends = [detects.suspect, ...(budget < 0 ? [] : [budget])];
-    const reason = noReasonOf(sources, node, cell, detects);
-    if (reason === null) continue;
-    const gate = { spends, ...reason };
-    const result = stepFor(sources, node, cell, inputEvent(number), gate);
-    if (result.step === NONE && !result.error) continue;
-    const offer = { ...result, action: actionOf("suspect", number), inbox, gate };
-    writeOffer(sources, writer, node, cell, offer);
   }
-};
 
-const writeCrashes = ({ sources, writer, node, cell }: At): void => {
-  const { environment, steps } = sources;
-  const cells = sources.cells[node.index]!;
-  const local = cells.local(cell);
-  const { crash, powerLoss } = node.faults;
-  const write = (
-    kind: "crash" | "power-loss",
-    pool: number,
-    left: number,
-    error?: InvalidModel,
-  ): void =>
-    writer.write({
-      action: actionOf(kind, 0),
-      next: cells.next(cell, left, cells.inboxWhenDown(cells.inbox(cell)), false),
-      step: NONE,
-      gate: environment.gate({ spends: [pool], goesDown: node.index }, error),
-      sends: NOTHING,
-    });
-  if (crash >= 0) write("crash", crash, local);
-  if (powerLoss < 0) return;
-  const left = attempt(() => steps.afterLoss(node, local));
-  if (left instanceof InvalidModel) write("power-loss", powerLoss, local, left);
-  else write("power-loss", powerLoss, left);
-};
-
-/** Writes one mid-step crash for each subset of the step's sends, in binary counting order. */
-const writeMidStep = ({ sources, writer, node, cell }: At, offer: Offer): void => {
-  const { steps, midSteps } = sources;
-  const cells = sources.cells[node.index]!;
-  const sends = steps.sends(offer.step);
-  if (sends.length > MAX_SENDS)
-    throw new InvalidModel(
-      `one step sends ${sends.length} messages: a mid-step crash may send any subset of them, ` +
-        `so at most ${MAX_SENDS} are supported`,
-      { rule: steps.handler(node, steps.event(offer.step)).name },
-    );
-  const spends = [node.faults.crashMidStep, ...(offer.gate?.spends ?? [])];
-  const gate = { ...offer.gate, spends, goesDown: node.index };
-  const inbox = cells.inboxWhenDown(offer.inbox);
-  const next = cells.next(cell, offer.local ?? steps.after(offer.step), inbox, false);
-  for (let leaving = 0; leaving < 2 ** sends.length; leaving++) {
-    const left = sends.filter((_, at) => (leaving & (1 << at)) !== 0);
-    writer.write({
-      action: midSteps.intern(offer.action, leaving),
-      next,
-      step: offer.step,
-      ...sending(sources, node, cell, left, gate),
-    });
+  /** False suspicions: a failure detector's timer expires though its peer is reachable. */
+  #suspicions(): void {
+    const writer = this.#writer;
+    for (const { number, detector, budget } of this.#suspecting) {
+      const { noReason } = detector.suspicions(writer);
+      if (noReason === null) continue;
+      const gate = this.#sources.environment.both(budget, noReason);
+      const step = writer.run(inputEvent(number), gate);
+      if (step !== NONE) writer.write(actionOf("suspect", number), step, gate);
+    }
   }
-};
+
+  #crashes(): void {
+    const { local } = this.#writer;
+    const { crash, powerLoss } = this.#gates;
+    if (crash !== NO_GATE) this.#crash("crash", local, crash);
+    if (powerLoss === NO_GATE) return;
+    const left = this.#afterLoss.get(local) ?? this.#lose(local);
+    if (left instanceof InvalidModel)
+      this.#crash("power-loss", local, this.#sources.environment.failing(powerLoss, left));
+    else this.#crash("power-loss", left, powerLoss);
+  }
+
+  #lose(local: number): number | InvalidModel {
+    const left = attempt(() => this.#sources.steps.afterLoss(this.#writer.node, local));
+    this.#afterLoss.set(local, left);
+    return left;
+  }
+
+  #crash(kind: "crash" | "power-loss", local: number, gate: number): void {
+    const { table, list, cell, inbox } = this.#writer;
+    const next = table.next(cell, local, table.inboxWhenDown(inbox), false);
+    list.write(actionOf(kind, 0), next, NONE, gate);
+  }
+
+  /** Writes one mid-step crash for each subset of the step's sends, in binary counting order. */
+  #midStep({ action, step, gate, local, inbox }: Offer): void {
+    const { steps, midSteps, environment } = this.#sources;
+    const { node, table, list, cell } = this.#writer;
+    const sent = steps.sends(step);
+    if (sent.length > MAX_SENDS)
+      throw new InvalidModel(
+        `one step sends ${sent.length} messages: a mid-step crash may send any subset of them, ` +
+          `so at most ${MAX_SENDS} are supported`,
+        { rule: steps.handler(node, steps.event(step)).name },
+      );
+    const crashes = environment.both(this.#gates.crashMidStep, gate);
+    const next = table.next(cell, local, table.inboxWhenDown(inbox), false);
+    for (let leaving = 0; leaving < 2 ** sent.length; leaving++) {
+      const left = sent.filter((_, at) => (leaving & (1 << at)) !== 0);
+      const { sends, learns } = this.#writer.sending(left);
+      list.write(
+        midSteps.intern(action, leaving),
+        next,
+        step,
+        environment.both(crashes, learns),
+        sends,
+      );
+    }
+  }
+}

@@ -44,7 +44,7 @@ interface NodeMemos {
   readonly forgeries: number[];
 }
 
-export const NO_FORGERIES: Forgeries = { lies: [], voteSteps: [] };
+const NO_FORGERIES: Forgeries = { lies: [], voteSteps: [] };
 
 export class ForgeryTable {
   readonly #sources: Sources;

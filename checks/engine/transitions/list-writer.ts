@@ -1,8 +1,17 @@
 /** Encodes lists of transitions into the integer array that memoises them, one list at a time. */
 import type { History } from "../memos/ghost-state.ts";
-import { FAULTS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
+import {
+  ALL_KINDS,
+  FAULTS,
+  isOptional,
+  kindIndexOf,
+  kindOf,
+  subjectOf,
+} from "../../semantics/actions.ts";
+import { NO_GATE } from "../memos/environment.ts";
 import type { Coverage } from "../memos/coverage.ts";
 import {
+  COUNTER,
   entryLength,
   FAULT,
   GATED,
@@ -18,19 +27,7 @@ import type { ListPool } from "../store/list-pool.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { StepMemo } from "../memos/steps.ts";
 
-/** A candidate action and its effect on the acting node's state and inbox. */
-export interface Entry {
-  readonly action: number;
-  readonly next: number;
-  /** The id of the memoised rule step; `NONE` if no rule runs. */
-  readonly step: number;
-  /**
-   * The id of the action's precondition: budget remaining, links connected, nodes up; -1 if it has
-   * none.
-   */
-  readonly gate: number;
-  readonly sends: readonly number[];
-}
+const NOTHING: readonly number[] = [];
 
 /** The memo key and the context of the list of transitions that is being memoised. */
 export interface ListHead {
@@ -62,30 +59,42 @@ export class ListWriter {
   #start = 0;
   #list: ListHead = { place: 0, number: 0, node: 0, cell: 0, row: 0, isRecorded: true };
   #counted = 0;
+  /** The no-op actions of the list and their rules: the first `#idleWords` items. */
   readonly #idle: number[] = [];
+  #idleWords = 0;
+  /** The flags `FAULT` and `UNFAIR` that all actions of a kind have, by `kindIndexOf`. */
+  readonly #kindFlags: readonly number[];
 
   constructor(pool: ListPool, sources: WriterSources) {
     this.#pool = pool;
     this.#sources = sources;
+    this.#kindFlags = ALL_KINDS.map((kind) => {
+      if (FAULTS.has(kind)) return FAULT;
+      return isOptional(kind, sources.envelopes.isLossy) ? FAULT | UNFAIR : 0;
+    });
   }
 
   begin(list: ListHead): void {
     this.#start = this.#pool.begin(HEADER);
     this.#list = list;
     this.#counted = 0;
-    this.#idle.length = 0;
+    this.#idleWords = 0;
   }
 
   /** Completes the list of transitions being memoised, and returns its offset in the memo. */
   end(): number {
-    const end = this.#pool.top;
-    const at = this.#pool.take(this.#idle.length);
-    this.#pool.words.set(this.#idle, at);
-    const { place, number, node } = this.#list;
-    const header = [this.#counted, end, this.#pool.counter(), this.#pool.top, node];
-    this.#pool.words.set(header, this.#start);
-    this.#pool.end(place, number, this.#start);
-    return this.#start;
+    const pool = this.#pool;
+    const start = this.#start;
+    const end = pool.take(this.#idleWords);
+    const { words } = pool;
+    for (let at = 0; at < this.#idleWords; at++) words[end + at] = this.#idle[at]!;
+    words[start] = this.#counted;
+    words[start + 1] = end;
+    words[start + COUNTER] = pool.counter();
+    words[start + 3] = pool.top;
+    words[start + 4] = this.#list.node;
+    pool.end(this.#list.place, this.#list.number, start);
+    return start;
   }
 
   /**
@@ -94,11 +103,16 @@ export class ListWriter {
   note(step: number): void {
     const { steps, coverage } = this.#sources;
     coverage.fires(steps.rule(step), this.#list.row);
-    this.#idle.push(-1, steps.rule(step));
+    this.#addIdle(-1, steps.rule(step));
   }
 
-  /** Counts an action as generated, and memoises its transition unless it is a no-op. */
-  write({ action, next, step, gate, sends }: Entry): void {
+  /**
+   * Counts an action as generated, and memoises its transition unless it is a no-op.
+   * @param next the id of the acting node's state and inbox after the action.
+   * @param step the id of the memoised rule step; `NONE` if no rule runs.
+   * @param gate the id of the action's guard on budgets, links and crashes, or `NO_GATE`.
+   */
+  write(action: number, next: number, step = NONE, gate = NO_GATE, sends = NOTHING): void {
     const { steps, history, coverage } = this.#sources;
     const { cell, row } = this.#list;
     const rule = step === NONE ? NONE : steps.rule(step);
@@ -107,33 +121,29 @@ export class ListWriter {
     const isRecorded = this.#list.isRecorded && step !== NONE && history.records(step);
     const isIdle = next === cell && sends.length === 0;
     if (isIdle && gate < 0 && !isRecorded) {
-      this.#idle.push(action, rule);
+      this.#addIdle(action, rule);
       return;
     }
-    const kind = kindOf(action);
-    const mayEnd = isOptional(kind, this.#sources.envelopes.isLossy);
-    const isUnfair = !FAULTS.has(kind) && (mayEnd || this.#isUnfair(action));
-    const flags =
-      (gate < 0 ? 0 : GATED) |
-      (isRecorded ? RECORDED : 0) |
-      (mayEnd ? FAULT : 0) |
-      (isUnfair ? UNFAIR : 0);
+    const flags = (gate < 0 ? 0 : GATED) | (isRecorded ? RECORDED : 0) | this.#fairnessOf(action);
     this.#put(flags, next - cell, step, action, gate, sends);
   }
 
   /** Encodes a multi-node atomic step, whose effect depends on the states of all its nodes. */
   writeJoint(action: number, gate: number): void {
-    const flags = GATED | JOINT | (this.#isUnfair(action) ? UNFAIR : 0);
-    this.#put(flags, 0, NONE, action, gate, NOTHING);
+    this.#put(GATED | JOINT | this.#fairnessOf(action), 0, NONE, action, gate, NOTHING);
   }
 
-  #isUnfair(action: number): boolean {
-    const { node } = this.#list;
-    return this.#sources.fairness.isListedUnfair({
-      kind: kindOf(action),
-      node,
-      subject: subjectOf(action),
-    });
+  #addIdle(action: number, rule: number): void {
+    this.#idle[this.#idleWords++] = action;
+    this.#idle[this.#idleWords++] = rule;
+  }
+
+  /** Returns an action's flags `FAULT` and `UNFAIR`. */
+  #fairnessOf(action: number): number {
+    const flags = this.#kindFlags[kindIndexOf(action)]!;
+    if (flags !== 0) return flags;
+    const described = { kind: kindOf(action), node: this.#list.node, subject: subjectOf(action) };
+    return this.#sources.fairness.isListedUnfair(described) ? UNFAIR : 0;
   }
 
   #put(
@@ -161,5 +171,3 @@ export class ListWriter {
     }
   }
 }
-
-const NOTHING: readonly number[] = [];

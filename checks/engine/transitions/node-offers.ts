@@ -1,121 +1,142 @@
-/** Lists the candidate actions of a node, given its state and inbox, excluding faults. */
-import type { Node } from "../../model/instance.ts";
+/** Writes the candidate actions of a node, given its state and inbox, excluding faults. */
 import { hasPartitions } from "../../model/partitions.ts";
-import { deliverable, discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
+import { discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { actionOf } from "../../semantics/actions.ts";
-import type { CountedVotes } from "./counted-votes.ts";
-import { reasonsOf } from "./detection.ts";
-import type { Gate } from "../memos/environment.ts";
-import type { ListSources, Offer } from "./list-sources.ts";
-import { stepFor } from "./offers.ts";
+import type { CountedVotes, VoteSteps } from "./counted-votes.ts";
+import { Detector } from "./detection.ts";
+import { NO_GATE } from "../memos/environment.ts";
+import type { ListSources } from "./list-sources.ts";
+import type { OfferWriter } from "./offers.ts";
 import type { Forgeries } from "./forgery-table.ts";
+
+/** A timer or request of the node. */
+interface Input {
+  readonly number: number;
+  readonly action: number;
+  /** The gate that charges its limit. */
+  readonly limit: number;
+  readonly detector: Detector | null;
+}
 
 export class NodeOffers {
   readonly #sources: ListSources;
   readonly #votes: CountedVotes;
+  readonly #writer: OfferWriter;
+  /** By sender, the gate of a delivery: its link must not be partitioned. */
+  readonly #links: readonly number[];
+  readonly #inputs: readonly Input[];
+  readonly #restarts: readonly number[];
+  readonly #comesUp: number;
+  readonly #restartBudget: number;
 
-  constructor(sources: ListSources, votes: CountedVotes) {
+  constructor(sources: ListSources, votes: CountedVotes, writer: OfferWriter) {
+    const { instance, environment } = sources;
+    const { node } = writer;
+    const spending = (pool: number): number =>
+      pool < 0 ? NO_GATE : environment.gate({ spends: [pool] });
     this.#sources = sources;
     this.#votes = votes;
+    this.#writer = writer;
+    this.#links = instance.nodes.map(({ index }) => {
+      const link = index * instance.nodes.length + node.index;
+      return hasPartitions(instance) ? environment.gate({ open: [link] }) : NO_GATE;
+    });
+    this.#inputs = node.inputs.flatMap(({ kind, budget, detects }, number) => {
+      if (kind === "restart") return [];
+      const detector = detects === null ? null : new Detector(sources, node, detects);
+      return [{ number, action: actionOf(kind, number), limit: spending(budget), detector }];
+    });
+    this.#restarts = node.inputs.flatMap(({ kind }, number) =>
+      kind === "restart" && node.faults.restart >= 0 ? [number] : [],
+    );
+    this.#comesUp = environment.gate({ comesUp: node.index });
+    this.#restartBudget = spending(node.faults.restart);
   }
 
-  /** Lists message deliveries, and discards of rejected messages at the head of a FIFO queue. */
-  deliveries(node: Node, cell: number): readonly Offer[] {
+  /** Writes message deliveries, and discards of rejected messages at the head of a FIFO queue. */
+  deliveries(): void {
     const { envelopes } = this.#sources;
-    const cells = this.#sources.cells[node.index]!;
-    const inbox = cells.inbox(cell);
-    const list = cells.envelopesIn(inbox).slice();
-    const offers: Offer[] = [];
-    for (let at = 0; at < list.length; at++) {
-      if (!isDeliverable(list, at, envelopes)) continue;
-      if (node.receives[envelopes.tag(list[at]!)]!.votes !== null) continue;
-      const envelope = list[at]!;
-      const gate = this.#linkTo(node, envelope);
-      const result = stepFor(this.#sources, node, cell, messageEvent(envelope), gate);
-      const isDeclined = result.step === NONE && !result.error;
-      if (isDeclined && !discardsDeclined(envelopes.kind(envelope))) continue;
-      offers.push({
-        ...result,
-        action: actionOf(result.step === NONE ? "discard" : "deliver", envelope),
-        inbox: cells.inboxAfter(inbox, at),
-        gate,
-      });
+    const writer = this.#writer;
+    const { node, table, inbox, messages, messageCount } = writer;
+    for (let at = 0; at < messageCount; at++) {
+      const envelope = messages[at]!;
+      if (!isDeliverable(messages, at, envelopes)) continue;
+      if (node.receives[envelopes.tag(envelope)]!.votes !== null) continue;
+      const gate = this.#links[envelopes.sender(envelope)]!;
+      const step = writer.run(messageEvent(envelope), gate);
+      if (step === NONE && !discardsDeclined(envelopes.kind(envelope))) continue;
+      const action = actionOf(step < 0 ? "discard" : "deliver", envelope);
+      writer.write(action, step, gate, table.inboxAfter(inbox, at));
     }
-    return offers;
+  }
+
+  /** Writes the enabled timers and client requests. */
+  inputs(): void {
+    const { environment } = this.#sources;
+    const writer = this.#writer;
+    for (const { number, action, limit, detector } of this.#inputs) {
+      // A traitor's shadow (its loyal copy) consumes no budget for timers and requests.
+      const charged = writer.isLoyal ? limit : NO_GATE;
+      if (detector === null) this.#input(action, number, charged);
+      else
+        for (const { kind, gate } of detector.suspicions(writer).reasons)
+          this.#input(actionOf(kind, number), number, environment.both(charged, gate));
+    }
+  }
+
+  /** Writes the restart actions of a crashed node. */
+  restarts(): void {
+    const charged = this.#writer.isLoyal ? this.#restartBudget : NO_GATE;
+    const gate = this.#sources.environment.both(charged, this.#comesUp);
+    for (const number of this.#restarts) this.#input(actionOf("restart", number), number, gate);
+  }
+
+  #input(action: number, number: number, gate: number): void {
+    const step = this.#writer.run(inputEvent(number), gate);
+    if (step !== NONE) this.#writer.write(action, step, gate);
   }
 
   /**
-   * Lists the actions in which a node receives a quorum of votes in one step, for each value with a
-   * vote in its inbox.
+   * Writes the actions in which the node receives a quorum of votes in one step, for each value with
+   * a vote in its inbox.
    */
-  votes(node: Node, cell: number): readonly Offer[] {
-    return this.#votes.offers(node, cell, this.#votes.sentTo(node, cell));
+  votes(): void {
+    const { node, cell } = this.#writer;
+    for (const steps of this.#votes.sentTo(node, cell)) this.#counted(steps);
+  }
+
+  #counted({ counted }: VoteSteps): void {
+    const writer = this.#writer;
+    for (const { step, vote, local } of counted) {
+      const isLie = writer.traitors.has(this.#sources.envelopes.sender(vote));
+      const action = actionOf(isLie ? "lie" : "deliver", vote);
+      writer.writeStep(action, step, NO_GATE, local, writer.inbox);
+    }
   }
 
   /**
-   * Lists deliveries of forged messages. Skips those that the traitor has already sent by following
+   * Writes deliveries of forged messages. Skips those that the traitor has already sent by following
    * the protocol, and votes for values that already have a vote in the inbox.
    */
-  forgeries(node: Node, cell: number, { lies, voteSteps }: Forgeries): readonly Offer[] {
-    if (lies.length === 0 && voteSteps.length === 0) return [];
-    const { envelopes, cells } = this.#sources;
-    const table = cells[node.index]!;
-    const inbox = table.inbox(cell);
-    const list = table.envelopesIn(inbox).slice();
-    // Skip a forged message only if an identical real one can be delivered now, not if that one is
-    // further back in its queue.
-    const sent = new Set(deliverable(list, envelopes).map((at) => list[at]!));
-    const made = lies
-      .filter(({ envelope }) => !sent.has(envelope))
-      .map(({ envelope, step }): Offer => {
-        const action = actionOf("lie", envelope);
-        return { step, action, inbox, gate: this.#linkTo(node, envelope) };
-      });
-    const others = new Set(this.#votes.sentTo(node, cell).map(({ number }) => number));
-    const cast = voteSteps.filter(({ number }) => !others.has(number));
-    return [...made, ...this.#votes.offers(node, cell, cast)];
+  forgeries({ lies, voteSteps }: Forgeries): void {
+    const { envelopes } = this.#sources;
+    const writer = this.#writer;
+    for (const { envelope, step } of lies)
+      if (!this.#canDeliver(envelope))
+        writer.write(actionOf("lie", envelope), step, this.#links[envelopes.sender(envelope)]!);
+    if (voteSteps.length === 0) return;
+    const others = new Set(
+      this.#votes.sentTo(writer.node, writer.cell).map(({ number }) => number),
+    );
+    for (const steps of voteSteps) if (!others.has(steps.number)) this.#counted(steps);
   }
 
-  /** Returns the guard of a delivery: its link must not be partitioned. */
-  #linkTo(node: Node, envelope: number): Gate | null {
-    const { instance, envelopes } = this.#sources;
-    if (!hasPartitions(instance)) return null;
-    return { open: [envelopes.sender(envelope) * instance.nodes.length + node.index] };
-  }
-
-  /** Lists the enabled timers and client requests of a node. */
-  inputs(node: Node, cell: number): readonly Offer[] {
-    const inbox = this.#sources.cells[node.index]!.inbox(cell);
-    const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
-    const offers: Offer[] = [];
-    for (const [number, { kind, budget, detects }] of node.inputs.entries()) {
-      if (kind === "restart") continue;
-      const reasons =
-        detects === null ? [{ kind, gate: {} }] : reasonsOf(this.#sources, node, cell, detects);
-      for (const reason of reasons) {
-        // A traitor's shadow (its loyal copy) consumes no budget for timers and requests.
-        const conditions = { ...(budget >= 0 && isLoyal && { spends: [budget] }), ...reason.gate };
-        const gate = Object.keys(conditions).length === 0 ? null : conditions;
-        const result = stepFor(this.#sources, node, cell, inputEvent(number), gate);
-        if (result.step === NONE && !result.error) continue;
-        offers.push({ ...result, action: actionOf(reason.kind, number), inbox, gate });
-      }
-    }
-    return offers;
-  }
-
-  /** Lists the restart actions of a crashed node. */
-  restarts(node: Node, cell: number): readonly Offer[] {
-    if (node.faults.restart < 0) return [];
-    const table = this.#sources.cells[node.index]!;
-    const spends = table.isLoyal(cell) && { spends: [node.faults.restart] };
-    const gate = { ...spends, comesUp: node.index };
-    return node.inputs.flatMap(({ kind }, number) => {
-      if (kind !== "restart") return [];
-      const result = stepFor(this.#sources, node, cell, inputEvent(number), gate);
-      if (result.step === NONE && !result.error) return [];
-      return [{ ...result, action: actionOf("restart", number), inbox: table.inbox(cell), gate }];
-    });
+  /** Whether a message is in the inbox, and not held up behind others in its queue. */
+  #canDeliver(envelope: number): boolean {
+    const { messages, messageCount } = this.#writer;
+    for (let at = 0; at < messageCount; at++)
+      if (messages[at] === envelope) return isDeliverable(messages, at, this.#sources.envelopes);
+    return false;
   }
 }

@@ -1,31 +1,132 @@
-/** Runs the rules of a node's candidate actions, and writes their transition entries. */
-import type { Gate } from "../memos/environment.ts";
+/** Runs the rules of one node's candidate actions (offers), and writes their transition entries. */
 import { InvalidModel } from "../../base/errors.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
-import type { ListSources, Offer } from "./list-sources.ts";
-import type { Entry, ListWriter } from "./list-writer.ts";
 import { NONE } from "../../semantics/network/events.ts";
+import type { CellTable } from "../memos/cells.ts";
+import { NO_GATE } from "../memos/environment.ts";
+import type { ListSources } from "./list-sources.ts";
+import type { ListWriter } from "./list-writer.ts";
 
-/**
- * Runs a node's rule for an event. If the action has a guard, a rule's error is returned instead of
- * thrown, since the guard may never hold. Errors of the loyal copy that runs in a traitor's place
- * are ignored: it has no action limits, and can reach states that no real node does.
- * @throws InvalidModel if an unguarded rule of a loyal node fails.
- */
-export const stepFor = (
-  { steps, cells }: ListSources,
-  node: Node,
-  cell: number,
-  event: number,
-  gate: Gate | null,
-): Pick<Offer, "step" | "error"> => {
-  const run = (): number => steps.step(node.index, cells[node.index]!.local(cell), event);
-  const isLoyal = cells[node.index]!.isLoyal(cell);
-  if (gate === null && isLoyal) return { step: run() };
-  const step = attempt(run);
-  if (step instanceof InvalidModel && !isLoyal) return { step: NONE };
-  return step instanceof InvalidModel ? { step: NONE, error: step } : { step };
-};
+/** Stands for the step of a guarded rule that has thrown. */
+const FAILED = -2;
+
+/** An action in which a rule runs. */
+export interface Offer {
+  readonly action: number;
+  readonly step: number;
+  readonly gate: number;
+  /** The ids of the node's local state and inbox after the action. */
+  readonly local: number;
+  readonly inbox: number;
+}
+
+/** The messages that an action sends, and the gate by which traitors learn their signatures. */
+interface Sending {
+  readonly sends: readonly number[];
+  readonly learns: number;
+}
+
+export class OfferWriter {
+  readonly node: Node;
+  readonly table: CellTable;
+  readonly list: ListWriter;
+  /** The cell whose list is being written, and its parts. */
+  cell = 0;
+  local = 0;
+  inbox = 0;
+  isLoyal = true;
+  traitors: ReadonlySet<number> = new Set();
+  /** The cell's messages: the first `messageCount` items. */
+  messages = new Int32Array(16);
+  messageCount = 0;
+  /** The offers written for the cell; collected only if the node may crash in mid-step. */
+  written: Offer[] = [];
+  readonly #sources: ListSources;
+  readonly #hasLearners: boolean;
+  /** The error behind the latest `FAILED`. */
+  #error: InvalidModel | null = null;
+  /** Memo: (step, set of traitors) -> index into `#sendings`. */
+  readonly #sendingNumbers = new PairMap();
+  readonly #sendings: Sending[] = [];
+
+  constructor(sources: ListSources, list: ListWriter, node: Node) {
+    this.#sources = sources;
+    this.list = list;
+    this.node = node;
+    this.table = sources.cells[node.index]!;
+    this.#hasLearners = sources.instance.traitors > 0 && !sources.instance.signatures.isEmpty;
+  }
+
+  begin(cell: number): void {
+    const { table } = this;
+    this.cell = cell;
+    this.local = table.local(cell);
+    this.inbox = table.inbox(cell);
+    this.isLoyal = table.isLoyal(cell);
+    this.traitors = this.#sources.coalitions[table.coalition(cell)]!;
+    this.messages = table.inboxes.copy(this.inbox, this.messages);
+    this.messageCount = table.inboxes.lengthOf(this.inbox);
+    if (this.written.length > 0) this.written = [];
+  }
+
+  /**
+   * Runs the node's rule for an event. Returns a step to pass to `write`, or `NONE` if the rule
+   * declines. If the action has a gate, a rule's error is deferred, since the guard may never hold.
+   * Errors of the loyal copy that runs in a traitor's place are ignored: it has no action limits,
+   * and can reach states that no real node does.
+   * @throws InvalidModel if an unguarded rule of a loyal node fails.
+   */
+  run(event: number, gate: number): number {
+    try {
+      return this.#sources.steps.step(this.node.index, this.local, event);
+    } catch (error) {
+      if (!(error instanceof InvalidModel)) throw error;
+      if (gate === NO_GATE && this.isLoyal) throw error;
+      this.#error = error;
+      return this.isLoyal ? FAILED : NONE;
+    }
+  }
+
+  /**
+   * Writes an action's entry.
+   * @param step the result of the latest `run`; `NONE` for a message discarded from a queue.
+   * @param inbox the id of the node's inbox after the action.
+   */
+  write(action: number, step: number, gate: number, inbox = this.inbox): void {
+    const { steps, environment } = this.#sources;
+    if (step >= 0) return this.writeStep(action, step, gate, steps.after(step), inbox);
+    const guard = step === FAILED ? environment.failing(gate, this.#error!) : gate;
+    this.list.write(action, this.table.next(this.cell, this.local, inbox), NONE, guard);
+  }
+
+  /** Like `write`, with a next local state that may differ from the step's. */
+  writeStep(action: number, step: number, gate: number, local: number, inbox: number): void {
+    const { steps, environment } = this.#sources;
+    const next = this.table.next(this.cell, local, inbox);
+    if (this.node.faults.crashMidStep >= 0) this.written.push({ action, step, gate, local, inbox });
+    if (!this.#hasLearners) return this.list.write(action, next, step, gate, steps.sends(step));
+    const { sends, learns } = this.#sendingOf(step);
+    this.list.write(action, next, step, environment.both(gate, learns), sends);
+  }
+
+  /** Adds to a node's sends the copies that traitors may forward, and what they learn from them. */
+  sending(sent: readonly number[]): Sending {
+    const { environment, learning, forwarding } = this.#sources;
+    const sends = forwarding.with(this.traitors, sent);
+    const learns = learning.from(this.traitors, sent);
+    return { sends, learns: learns.length === 0 ? NO_GATE : environment.gate({ learns }) };
+  }
+
+  #sendingOf(step: number): Sending {
+    const coalition = this.table.coalition(this.cell);
+    const known = this.#sendingNumbers.get(step, coalition);
+    if (known >= 0) return this.#sendings[known]!;
+    const sending = this.sending(this.#sources.steps.sends(step));
+    this.#sendingNumbers.set(step, coalition, this.#sendings.push(sending) - 1);
+    return sending;
+  }
+}
 
 /** Returns the result of `run`, or the `InvalidModel` error that it throws. */
 export const attempt = <T>(run: () => T): T | InvalidModel => {
@@ -35,43 +136,4 @@ export const attempt = <T>(run: () => T): T | InvalidModel => {
     if (error instanceof InvalidModel) return error;
     throw error;
   }
-};
-
-/**
- * Returns an action's sends, including copies that traitors may forward, and the id of its guarded
- * update of shared state (-1 if none). That update also lets traitors learn signatures sent to
- * them.
- */
-export const sending = (
-  { environment, cells, coalitions, learning, forwarding }: ListSources,
-  { index }: Node,
-  cell: number,
-  sent: readonly number[],
-  gate: Gate | null,
-  error?: InvalidModel,
-): Pick<Entry, "gate" | "sends"> => {
-  const traitors = coalitions[cells[index]!.coalition(cell)]!;
-  const sends = forwarding.with(traitors, sent);
-  const learns = learning.from(traitors, sent);
-  if (learns.length > 0) return { gate: environment.gate({ ...gate, learns }, error), sends };
-  return { gate: gate === null ? -1 : environment.gate(gate, error), sends };
-};
-
-export const writeOffer = (
-  sources: ListSources,
-  writer: ListWriter,
-  node: Node,
-  cell: number,
-  { step, action, local, inbox, gate, error }: Offer,
-): void => {
-  const { steps } = sources;
-  const table = sources.cells[node.index]!;
-  const sends = step === NONE ? [] : steps.sends(step);
-  const after = local ?? (step === NONE ? table.local(cell) : steps.after(step));
-  writer.write({
-    action,
-    next: table.next(cell, after, inbox),
-    step,
-    ...sending(sources, node, cell, sends, gate, error),
-  });
 };

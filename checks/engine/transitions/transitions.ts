@@ -9,22 +9,30 @@
 import type { Node } from "../../model/instance.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import { writeEnvironment } from "./environment-lists.ts";
-import { writeFaults, writeMidSteps } from "./fault-lists.ts";
+import { NodeFaults } from "./fault-lists.ts";
 import { ListPool } from "../store/list-pool.ts";
-import type { ListSources, Offer } from "./list-sources.ts";
+import type { ListSources } from "./list-sources.ts";
 import { CountedVotes } from "./counted-votes.ts";
 import { ListWriter } from "./list-writer.ts";
 import { NodeOffers } from "./node-offers.ts";
-import { writeOffer } from "./offers.ts";
+import { NO_GATE } from "../memos/environment.ts";
+import { OfferWriter } from "./offers.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import { NO_FORGERIES, ForgeryTable } from "./forgery-table.ts";
+import { ForgeryTable } from "./forgery-table.ts";
+
+/** The parts that write the lists of one node. */
+interface NodeWriters {
+  readonly writer: OfferWriter;
+  readonly offers: NodeOffers;
+  readonly faults: NodeFaults;
+}
 
 export class TransitionMemo {
   readonly pool: ListPool;
   readonly votes: CountedVotes;
   readonly #writer: ListWriter;
   readonly #sources: ListSources;
-  readonly #offers: NodeOffers;
+  readonly #nodeWriters: NodeWriters[] = [];
   readonly #forgeries: ForgeryTable;
   /**
    * Whether the messages that traitors can forge depend on the signatures they have received. If
@@ -41,7 +49,6 @@ export class TransitionMemo {
     this.#sources = sources;
     const votes = new CountedVotes(sources);
     this.votes = votes;
-    this.#offers = new NodeOffers(sources, votes);
     this.#forgeries = new ForgeryTable({ ...sources, votes });
     const { joint, partitions, nodes, traitors, signatures, inRounds } = sources.instance;
     this.hasForgeryLists = traitors > 0 && !signatures.isEmpty && !inRounds;
@@ -100,13 +107,9 @@ export class TransitionMemo {
     const node = this.#sources.instance.nodes[this.columnOf(place)]!;
     const cell = this.#forgeries.cellOf(node.index, number);
     this.#writer.begin({ place, number, node: node.index, cell, row, isRecorded: true });
-    const offers = this.#offers.forgeries(
-      node,
-      cell,
-      this.#forgeries.forgeriesOf(node.index, number),
-    );
-    this.#write(node, cell, offers);
-    writeMidSteps({ sources: this.#sources, writer: this.#writer, node, cell }, offers);
+    const { offers, faults } = this.#writersAt(node, cell);
+    offers.forgeries(this.#forgeries.forgeriesOf(node.index, number));
+    faults.midSteps();
     return this.#writer.end();
   }
 
@@ -118,7 +121,7 @@ export class TransitionMemo {
     else if (this.#sources.instance.inRounds) this.#writeTurns(node, cell);
     else if (this.#sources.cells[index]!.isUp(cell)) this.#writeAll(node, cell);
     else if (this.#sources.cells[index]!.isDown(cell))
-      this.#write(node, cell, this.#offers.restarts(node, cell));
+      this.#writersAt(node, cell).offers.restarts();
     return this.#writer.end();
   }
 
@@ -128,28 +131,31 @@ export class TransitionMemo {
     for (const [place, { next, sends, fires }] of outcomes.entries()) {
       for (const step of fires) this.#writer.note(step);
       const action = actionOf("turn", place);
-      this.#writer.write({ action, next, step: NONE, gate: -1, sends });
+      this.#writer.write(action, next, NONE, NO_GATE, sends);
     }
   }
 
   #writeAll(node: Node, cell: number): void {
-    const isLoyal = this.#sources.cells[node.index]!.isLoyal(cell);
+    const { writer, offers, faults } = this.#writersAt(node, cell);
+    offers.deliveries();
+    offers.inputs();
+    offers.votes();
     // Deliveries of forged messages that depend on learnt signatures are memoised separately.
-    const forgeries =
-      isLoyal && this.hasForgeryLists
-        ? NO_FORGERIES
-        : this.#forgeries.withoutSignatures(node, cell);
-    const offers = [
-      ...this.#offers.deliveries(node, cell),
-      ...this.#offers.inputs(node, cell),
-      ...this.#offers.votes(node, cell),
-      ...this.#offers.forgeries(node, cell, forgeries),
-    ];
-    this.#write(node, cell, offers);
-    if (isLoyal) writeFaults(this.#sources, this.#writer, node, cell, offers);
+    if (writer.traitors.size > 0 && !(writer.isLoyal && this.hasForgeryLists))
+      offers.forgeries(this.#forgeries.withoutSignatures(node, cell));
+    if (writer.isLoyal) faults.all();
   }
 
-  #write(node: Node, cell: number, offers: readonly Offer[]): void {
-    for (const offer of offers) writeOffer(this.#sources, this.#writer, node, cell, offer);
+  /** Returns the writers of a node, set to one of its cells. */
+  #writersAt(node: Node, cell: number): NodeWriters {
+    const writers = (this.#nodeWriters[node.index] ??= this.#writersOf(node));
+    writers.writer.begin(cell);
+    return writers;
+  }
+
+  #writersOf(node: Node): NodeWriters {
+    const writer = new OfferWriter(this.#sources, this.#writer, node);
+    const offers = new NodeOffers(this.#sources, this.votes, writer);
+    return { writer, offers, faults: new NodeFaults(this.#sources, writer) };
   }
 }

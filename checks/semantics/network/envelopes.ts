@@ -28,6 +28,7 @@ export class EnvelopeTable implements Envelopes {
   readonly #receivers: number[] = [];
   readonly #tags: number[] = [];
   readonly #rounds: number[] = [];
+  readonly #kinds: NetworkKind[] = [];
   readonly #events: object[] = [];
   readonly #signed = new Map<number, SignedValue>();
   readonly #inRounds: boolean;
@@ -48,10 +49,7 @@ export class EnvelopeTable implements Envelopes {
   /** Returns the index of a message's type in the `receives` list of the receiver's role. */
   tag = (envelope: number): number => this.#tags[envelope]!;
   /** Returns the kind of network that carries a message. */
-  kind = (envelope: number): NetworkKind =>
-    this.#inRounds
-      ? "bag"
-      : this.#instance.nodes[this.receiver(envelope)]!.receives[this.tag(envelope)]!.network;
+  kind = (envelope: number): NetworkKind => this.#kinds[envelope]!;
   /** Returns the round in which a message is received; 0 in asynchronous models. */
   round = (envelope: number): number => this.#rounds[envelope]!;
   /**
@@ -67,8 +65,7 @@ export class EnvelopeTable implements Envelopes {
    */
   anyRuleFired = (turn: number): boolean => this.key(turn)[HEADER] === 1;
 
-  compare = (a: number, b: number): number =>
-    a === b ? 0 : compareBytes(this.key(a), this.key(b));
+  compare = (a: number, b: number): number => (a === b ? 0 : this.#known.compare(a, b));
 
   /** Whether two messages to one node have the same tag and payload, regardless of sender. */
   hasSameContent = (a: number, b: number): boolean =>
@@ -152,11 +149,11 @@ export class EnvelopeTable implements Envelopes {
     const length = HEADER + bytes.length;
     if (length > this.#scratch.length) this.#scratch = new Uint8Array(2 * length);
     const key = this.#scratch;
-    [receiver, sender, tag].forEach((number, at) => {
-      key[2 * at] = number >> 8;
-      key[2 * at + 1] = number;
-    });
-    new DataView(key.buffer).setUint32(HEADER - 4, round);
+    putShort(key, 0, receiver);
+    putShort(key, 2, sender);
+    putShort(key, 4, tag);
+    putShort(key, 6, round >>> 16);
+    putShort(key, 8, round);
     key.set(bytes, HEADER);
     const id = this.#known.intern(key.subarray(0, length));
     if (id === this.#senders.length) {
@@ -164,7 +161,15 @@ export class EnvelopeTable implements Envelopes {
       this.#receivers.push(receiver);
       this.#tags.push(tag);
       this.#rounds.push(round);
+      const message = this.#inRounds ? undefined : this.#instance.nodes[receiver]!.receives[tag];
+      this.#kinds.push(message?.network ?? "bag");
     }
     return id;
   }
 }
+
+/** Writes the low 16 bits of a number big-endian, so that byte order is numeric order. */
+const putShort = (bytes: Uint8Array, at: number, number: number): void => {
+  bytes[at] = number >> 8;
+  bytes[at + 1] = number;
+};

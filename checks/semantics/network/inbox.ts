@@ -27,25 +27,55 @@ export type Inbox = readonly number[] | Int32Array;
 
 /** Returns the inbox after a message is sent to it. */
 export const enter = (inbox: Inbox, envelope: number, envelopes: Envelopes): Inbox => {
-  const kind = envelopes.kind(envelope);
-  if (kind === "latest") {
-    const older = inbox.findIndex((other: number) => isSameRegister(other, envelope, envelopes));
-    if (older >= 0) return put(without(inbox, older), envelope, envelopes);
-  }
-  if (kind === "set" && inbox.includes(envelope)) return inbox;
-  return put(inbox, envelope, envelopes);
+  const buffer = new Int32Array(inbox.length + 1);
+  buffer.set(inbox);
+  const length = enterInPlace(buffer, inbox.length, envelope, envelopes);
+  return length === buffer.length ? buffer : buffer.slice(0, length);
 };
 
-const put = (inbox: Inbox, envelope: number, { compare, sender, kind }: Envelopes): Inbox => {
-  const from = sender(envelope);
-  const isQueued = isInOrder(kind(envelope));
-  const isAfter = (other: number): boolean => {
-    if (sender(other) !== from) return sender(other) > from;
-    return !isQueued && (isInOrder(kind(other)) || compare(other, envelope) > 0);
-  };
-  let at = inbox.length;
-  while (at > 0 && isAfter(inbox[at - 1]!)) at--;
-  return spliced(inbox, at, at, envelope);
+/**
+ * Like `enter`, for the first `length` messages of a buffer with room for one more. Returns the new
+ * length.
+ */
+export const enterInPlace = (
+  inbox: Int32Array,
+  length: number,
+  envelope: number,
+  envelopes: Envelopes,
+): number => {
+  const kind = envelopes.kind(envelope);
+  const older =
+    kind === "set" || kind === "latest" ? replaced(inbox, length, envelope, envelopes) : -1;
+  const others = older < 0 ? length : cut(inbox, length, older, older + 1);
+  let at = others;
+  for (; at > 0 && isAfter(inbox[at - 1]!, envelope, envelopes); at--) inbox[at] = inbox[at - 1]!;
+  inbox[at] = envelope;
+  return others + 1;
+};
+
+/** Returns the index of the message that a send to a `set` or `latest` network replaces, or -1. */
+const replaced = (
+  inbox: Int32Array,
+  length: number,
+  sent: number,
+  envelopes: Envelopes,
+): number => {
+  const isLatest = envelopes.kind(sent) === "latest";
+  for (let at = 0; at < length; at++)
+    if (isLatest ? isSameRegister(inbox[at]!, sent, envelopes) : inbox[at] === sent) return at;
+  return -1;
+};
+
+/** Whether a message in an inbox belongs after one that is being sent. */
+const isAfter = (other: number, sent: number, { compare, sender, kind }: Envelopes): boolean => {
+  if (sender(other) !== sender(sent)) return sender(other) > sender(sent);
+  return !isInOrder(kind(sent)) && (isInOrder(kind(other)) || compare(other, sent) > 0);
+};
+
+/** Removes the messages `from..to - 1` in place, and returns the new length. */
+const cut = (inbox: Int32Array, length: number, from: number, to: number): number => {
+  for (let at = to; at < length; at++) inbox[from + at - to] = inbox[at]!;
+  return length - (to - from);
 };
 
 /** A copy of the inbox with `from..to` replaced. */
@@ -68,24 +98,28 @@ const isSameRegister = (a: number, b: number, { sender, tag, kind }: Envelopes):
 export const isDeliverable = (inbox: Inbox, at: number, envelopes: Envelopes): boolean => {
   const here = inbox[at]!;
   if (!isInOrder(envelopes.kind(here))) return at === 0 || inbox[at - 1] !== here;
-  const earlier = earlierInQueue(inbox, at, envelopes);
-  return envelopes.isLossy ? !earlier.includes(here) : earlier.length === 0;
+  if (!envelopes.isLossy) return at === 0 || !isSameQueue(inbox[at - 1]!, here, envelopes);
+  for (let earlier = headOfQueue(inbox, at, envelopes); earlier < at; earlier++)
+    if (inbox[earlier] === here) return false;
+  return true;
+};
+
+const isSameQueue = (a: number, b: number, { sender, kind }: Envelopes): boolean =>
+  sender(a) === sender(b) && isInOrder(kind(a)) && isInOrder(kind(b));
+
+/** Returns the index at which a message's FIFO queue begins; its own if it is in no queue. */
+const headOfQueue = (inbox: Inbox, at: number, envelopes: Envelopes): number => {
+  let head = at;
+  while (head > 0 && isSameQueue(inbox[head - 1]!, inbox[at]!, envelopes)) head--;
+  return head;
 };
 
 /**
  * Returns the messages ahead of a message in its FIFO queue. In a lossy network, delivering the
  * message drops them.
  */
-export const earlierInQueue = (
-  inbox: Inbox,
-  at: number,
-  { sender, kind }: Envelopes,
-): readonly number[] => {
-  if (!isInOrder(kind(inbox[at]!))) return [];
-  const isAhead = (other: number): boolean =>
-    isInOrder(kind(other)) && sender(other) === sender(inbox[at]!);
-  return Array.from(inbox.slice(0, at)).filter(isAhead);
-};
+export const earlierInQueue = (inbox: Inbox, at: number, envelopes: Envelopes): readonly number[] =>
+  Array.from(inbox.slice(headOfQueue(inbox, at, envelopes), at));
 
 /** Returns the indices of the messages that can be delivered next. */
 export const deliverable = (inbox: Inbox, envelopes: Envelopes): readonly number[] =>
@@ -99,9 +133,19 @@ export const discardsDeclined = (kind: NetworkKind): boolean => kind === "fifo";
 
 /** Returns the inbox after a delivery. A `set` network keeps delivered messages for redelivery. */
 export const leave = (inbox: Inbox, at: number, envelopes: Envelopes): Inbox => {
-  if (envelopes.kind(inbox[at]!) === "set") return inbox;
-  const lost = envelopes.isLossy ? earlierInQueue(inbox, at, envelopes).length : 0;
-  return spliced(inbox, at - lost, at + 1);
+  const buffer = new Int32Array(inbox);
+  return buffer.slice(0, leaveInPlace(buffer, buffer.length, at, envelopes));
+};
+
+/** Like `leave`, for the first `length` messages of a buffer. Returns the new length. */
+export const leaveInPlace = (
+  inbox: Int32Array,
+  length: number,
+  at: number,
+  envelopes: Envelopes,
+): number => {
+  if (envelopes.kind(inbox[at]!) === "set") return length;
+  return cut(inbox, length, envelopes.isLossy ? headOfQueue(inbox, at, envelopes) : at, at + 1);
 };
 
 /** Returns the inbox after a message is lost. */

@@ -1,0 +1,136 @@
+/**
+ * Interns the inboxes of one node; id 0 is the empty inbox. In synchronous rounds an inbox also
+ * holds the signatures that traitors know, after its messages. A changed inbox is built in a scratch
+ * buffer, since allocating a typed array takes longer than interning it.
+ */
+import { grown } from "../../base/memory/byte-table.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { enterInPlace, leaveInPlace, type Inbox } from "../../semantics/network/inbox.ts";
+import { withEarliest } from "../../semantics/network/known-signatures.ts";
+
+/** Whether a message can never matter again to a node in a local state. */
+export type ObsoleteFilter = (local: number, envelope: number) => boolean;
+
+export class InboxTable {
+  readonly #envelopes: EnvelopeTable;
+  readonly #lists = new ListInterner();
+  /** The number of messages in each inbox. */
+  #lengths = new Int32Array(64);
+  #scratch = new Int32Array(64);
+
+  constructor(envelopes: EnvelopeTable) {
+    this.#envelopes = envelopes;
+    this.intern([]);
+  }
+
+  /**
+   * @param messages in the canonical order that `enter` produces.
+   * @param known the signed values that traitors know, in any order.
+   */
+  intern(messages: Inbox, known: Inbox = []): number {
+    const length = messages.length + known.length;
+    const scratch = this.#scratchFor(length);
+    for (let at = 0; at < messages.length; at++) scratch[at] = messages[at]!;
+    if (known.length > 0) scratch.set(Int32Array.from(known).toSorted(), messages.length);
+    return this.#internScratch(messages.length, length);
+  }
+
+  /** Returns the number of messages in an inbox. */
+  lengthOf(inbox: number): number {
+    return this.#lengths[inbox]!;
+  }
+
+  messageAt(inbox: number, at: number): number {
+    return this.#lists.itemOf(inbox, at);
+  }
+
+  messages(inbox: number): Int32Array {
+    return this.#lists.view(inbox, 0, this.lengthOf(inbox));
+  }
+
+  known(inbox: number): Int32Array {
+    return this.#lists.view(inbox, this.lengthOf(inbox), this.#lists.lengthOf(inbox));
+  }
+
+  /** Copies an inbox to a buffer, or to a longer one, with room for one more item; returns that. */
+  copy(inbox: number, buffer: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
+    const room = this.#lists.lengthOf(inbox) + 1;
+    const target = room > buffer.length ? grown(buffer, room) : buffer;
+    this.#lists.copy(inbox, target);
+    return target;
+  }
+
+  /** Returns the inbox after a message, or a signature that traitors have learnt, is sent to it. */
+  entered(inbox: number, envelope: number): number {
+    const envelopes = this.#envelopes;
+    if (envelopes.isKnown(envelope))
+      return this.intern(
+        this.messages(inbox),
+        withEarliest(this.known(inbox), envelope, envelopes),
+      );
+    const length = enterInPlace(this.#load(inbox), this.lengthOf(inbox), envelope, envelopes);
+    return this.#edited(inbox, length);
+  }
+
+  /** Returns the inbox after the message at index `at` is delivered. */
+  left(inbox: number, at: number): number {
+    if (this.#envelopes.kind(this.messageAt(inbox, at)) === "set") return inbox;
+    const length = leaveInPlace(this.#load(inbox), this.lengthOf(inbox), at, this.#envelopes);
+    return this.#edited(inbox, length);
+  }
+
+  /** Returns the inbox after the message at index `at` is lost. */
+  without(inbox: number, at: number): number {
+    const length = this.lengthOf(inbox);
+    this.#load(inbox).copyWithin(at, at + 1, length);
+    return this.#edited(inbox, length - 1);
+  }
+
+  /** Returns the inbox after the message at index `at` is duplicated. */
+  twice(inbox: number, at: number): number {
+    const length = this.lengthOf(inbox);
+    this.#load(inbox).copyWithin(at + 1, at, length);
+    return this.#edited(inbox, length + 1);
+  }
+
+  /** Returns the inbox after all its messages are lost. */
+  emptied(inbox: number): number {
+    this.#load(inbox);
+    return this.#edited(inbox, 0);
+  }
+
+  /** Returns the inbox without the messages that are obsolete in a local state. */
+  withoutObsolete(inbox: number, local: number, isObsolete: ObsoleteFilter): number {
+    const scratch = this.#load(inbox);
+    const length = this.lengthOf(inbox);
+    let kept = 0;
+    for (let at = 0; at < length; at++)
+      if (!isObsolete(local, scratch[at]!)) scratch[kept++] = scratch[at]!;
+    return kept === length ? inbox : this.#edited(inbox, kept);
+  }
+
+  #load(inbox: number): Int32Array {
+    return (this.#scratch = this.copy(inbox, this.#scratch));
+  }
+
+  /** Interns the first messages of the scratch buffer, with the signatures of another inbox. */
+  #edited(inbox: number, messages: number): number {
+    let length = messages;
+    for (let at = this.lengthOf(inbox); at < this.#lists.lengthOf(inbox); at++)
+      this.#scratch[length++] = this.#lists.itemOf(inbox, at);
+    return this.#internScratch(messages, length);
+  }
+
+  #scratchFor(length: number): Int32Array {
+    if (length > this.#scratch.length) this.#scratch = grown(this.#scratch, length);
+    return this.#scratch;
+  }
+
+  #internScratch(messages: number, length: number): number {
+    const inbox = this.#lists.internPrefix(this.#scratch, length);
+    if (inbox === this.#lengths.length) this.#lengths = grown(this.#lengths, inbox + 1);
+    this.#lengths[inbox] = messages;
+    return inbox;
+  }
+}
