@@ -196,6 +196,7 @@ const scenario = record<Scenario>({
   within: optional(within),
   symmetric: optional(oneOf(true)),
   countsVotes: optional(oneOf(true)),
+  reduce: optional(oneOf(true)),
   outOfReach: optional(names),
   unused: optional(names),
   nightly: optional(oneOf(true)),

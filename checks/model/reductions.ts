@@ -5,8 +5,8 @@ import type { Reduction } from "../results/trace.ts";
 /** Thrown if a reduction could change the verdict. `check` then restarts without it. */
 export class NotReducible extends Error {
   override readonly name = "NotReducible";
-  readonly reduction: Reduction;
-  constructor(reduction: Reduction, reason: string) {
+  readonly reduction: Reduction | "reduce";
+  constructor(reduction: Reduction | "reduce", reason: string) {
     super(reason);
     this.reduction = reduction;
   }

@@ -97,6 +97,7 @@ const NOT_IN_ROUNDS = {
   caps: "caps",
   symmetric: "symmetric",
   countsVotes: "countsVotes",
+  reduce: "reduce",
   unused: "unused",
 };
 

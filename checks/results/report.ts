@@ -1,7 +1,7 @@
 /** The public option and report types of `check`. Scripts rely on these JSON fields. */
 
 import type { StateGraph } from "./state-graph.ts";
-import type { Counterexample, Json, Reduction } from "./trace.ts";
+import type { Counterexample, Json, PartialOrder, Reduction } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";
 
@@ -61,6 +61,8 @@ export interface CheckOptions extends LimitOptions {
    * any cost.
    */
   readonly verifyReductions?: boolean;
+  /** Whether to use partial-order reduction. Default: as the scenario says, or else false. */
+  readonly reduce?: boolean;
   /** The number of causally distinct counterexamples to look for. Default: 1. */
   readonly counterexamples?: number;
   /** The number of sample traces to report if nothing is violated. Default: 0. */
@@ -179,6 +181,8 @@ export interface CheckReport extends Stop {
   readonly vacuity: readonly string[];
   /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
   readonly assumptions?: readonly string[];
+  /** The partial-order reductions that the counts are those of. Absent if none. */
+  readonly reduced?: readonly PartialOrder[];
   /** State-space reductions that the scenario requests but that were disabled. Absent if none. */
   readonly fallbacks?: readonly Fallback[];
   /** Sanity checks of the model that were sampled rather than exhaustive. Absent if none. */
@@ -206,7 +210,8 @@ export interface CheckReport extends Stop {
 
 /** A state-space reduction that was disabled because it could have changed the verdict. */
 export interface Fallback {
-  readonly reduction: Reduction;
+  /** `reduce` stands for all partial-order reductions. One of those may be off for some messages. */
+  readonly reduction: Reduction | "reduce" | PartialOrder;
   /**
    * The liveness property that was rechecked without the state-space reduction; null if the whole
    * check was repeated without it.

@@ -4,6 +4,10 @@
 export const REDUCTIONS = ["symmetric", "countsVotes", "lossy"] as const;
 export type Reduction = (typeof REDUCTIONS)[number];
 
+/** The partial-order reductions that `reduce` enables. Traces do not depend on them. */
+export const PARTIAL_ORDER = ["deadMessages", "commutingDeliveries", "eagerSends"] as const;
+export type PartialOrder = (typeof PARTIAL_ORDER)[number];
+
 /** A trace: initial states and a sequence of steps. Also used for witnesses and samples. */
 export interface Counterexample {
   /**

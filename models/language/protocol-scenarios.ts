@@ -134,6 +134,12 @@ export interface Scenario<
    */
   readonly countsVotes?: true;
   /**
+   * Enables partial-order reduction, like `check --reduce`: messages that can have no effect are
+   * dropped, and steps whose order cannot matter are taken at once. It gives the same verdict with
+   * fewer states, or says why it is not used. A counterexample may not be minimal.
+   */
+  readonly reduce?: true;
+  /**
    * A state constraint, as in TLC. A state that violates it is checked against `always` invariants
    * and counted as cut off, but not expanded.
    */

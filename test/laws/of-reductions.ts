@@ -4,8 +4,12 @@ import type { Prng } from "../fuzz/prng.ts";
 import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
-import { modelOf, randomSpec, type Spec } from "./table-models.ts";
+import { KINDS, modelOf, randomSpec, type Spec } from "./table-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
+import { randomMessages, messageModelOf } from "./message-models.ts";
+import { PARTIAL_ORDER } from "../../checks/results/trace.ts";
+import type { Model } from "../../models/language/protocol.ts";
+import { KINDS as PROPERTY_KINDS } from "../../checks/model/kinds.ts";
 
 const FAVOURED = [
   "node.A",
@@ -21,8 +25,8 @@ const FAVOURED = [
  * Generates a model in which a rule, history variable update, initial state, `obsolete` predicate
  * or property often breaks symmetry.
  */
-const nearlySymmetric = (prng: Prng): Spec => {
-  const spec = randomSpec(prng);
+const nearlySymmetric = (prng: Prng, kinds = KINDS): Spec => {
+  const spec = randomSpec(prng, kinds);
   const nodes = prng.pick([2, 3, 3]);
   const favours = { part: prng.pick(FAVOURED), rank: prng.below(nodes), x: prng.below(4) };
   return {
@@ -147,4 +151,59 @@ const obsolete = law({
   quickModels: 200,
 });
 
-export const OF_REDUCTIONS = [symmetry, asymmetry, countedVotes, lossy, obsolete];
+/** Compares a check with `reduce` to the full one, and returns coverage labels. */
+const comparedWithReduce = async (model: Model): Promise<readonly string[] | null> => {
+  const plain = await checked(model);
+  if (plain.stopped !== null) return null;
+  const reduced = await checked(model, { maxStates: 4 * MAX_STATES, reduce: true });
+  assert.equal(reduced.verdict, plain.verdict);
+  if (plain.problem !== null) return [plain.verdict];
+  const labels = expectSame(reduced, plain);
+  assert.equal(reduced.counterexample?.length, plain.counterexample?.length);
+  if (reduced.states + reduced.cut >= plain.states + plain.cut) return labels;
+  // With no room for the full search, the counterexample is the reduced search's own, shrunk.
+  const name = plain.properties.findLast(({ status }) => status === "violated")?.name;
+  const tight = { reduce: true, goOn: false, maxStates: reduced.states + reduced.cut };
+  const alone = name === undefined ? null : await checked(model, { ...tight, properties: [name] });
+  const isShrunk = alone?.reduced !== undefined && alone.counterexample?.minimal === false;
+  return [
+    ...labels,
+    ...(reduced.reduced ?? []).map((reduction) => `smaller with ${reduction}`),
+    ...(isShrunk ? ["shrunk"] : []),
+  ];
+};
+
+const partialOrder = law({
+  name: "reduce",
+  statement: "a search with reduce observes the states, steps and ends of the full one",
+  draw: randomMessages,
+  test: (spec) => comparedWithReduce(messageModelOf(spec)),
+  covers: [...PARTIAL_ORDER.map((reduction) => `smaller with ${reduction}`), "fell back", "shrunk"],
+  quickModels: 200,
+});
+
+const partialOrderCombined = law({
+  name: "reduce-combined",
+  statement: "reduce changes no status, whatever other reductions and properties a scenario has",
+  draw: (prng) => {
+    const safety = KINDS.filter((kind) => PROPERTY_KINDS[kind].scope !== "run");
+    const spec = nearlySymmetric(prng, prng.chance(0.9) ? safety : KINDS);
+    return {
+      ...spec,
+      scenario: { ...spec.scenario, ...(prng.chance(0.5) && { symmetric: true }) },
+    };
+  },
+  test: (spec) => comparedWithReduce(modelOf(spec)),
+  covers: ["reduced", "fell back", "violated", "holds-within-bounds"],
+  quickModels: 100,
+});
+
+export const OF_REDUCTIONS = [
+  symmetry,
+  asymmetry,
+  countedVotes,
+  lossy,
+  obsolete,
+  partialOrder,
+  partialOrderCombined,
+];

@@ -10,7 +10,6 @@ import { propertiesOf, type CheckedProperty } from "../../model/properties/check
 import { NotReducible } from "../../model/reductions.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
-import type { Reduction } from "../../results/trace.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
 import { composedReportOf } from "./composed.ts";
@@ -23,6 +22,7 @@ import { problemOf } from "./problem.ts";
 import { BLANK, report, unexplored } from "./report.ts";
 import { hasSymmetricStart, search } from "./search.ts";
 import { warningsOf } from "./warnings.ts";
+import { assertReducible, confirmVacuity } from "./partial-order.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
@@ -70,13 +70,18 @@ const checkWithFallbacks = async (
 ): Promise<Partial<CheckReport>> => {
   const since = host.now();
   const retryWithout = async (
-    reduction: Reduction,
+    reduction: NotReducible["reduction"],
     reason: string,
   ): Promise<Partial<CheckReport>> => {
     const seconds = host.now() - since;
     const rest = options.timeout === undefined ? {} : { timeout: options.timeout - seconds };
-    const plain = instanceWithout(instance, [...instance.without, reduction]);
-    const retried = await checkWithFallbacks(plain, properties, { ...options, ...rest });
+    const retried = await (reduction === "reduce"
+      ? checkWithFallbacks(instance, properties, { ...options, ...rest, reduce: false })
+      : checkWithFallbacks(
+          instanceWithout(instance, [...instance.without, reduction]),
+          properties,
+          { ...options, ...rest },
+        ));
     const fallbacks = [{ reduction, property: null, reason }, ...(retried.fallbacks ?? [])];
     return { ...retried, fallbacks, seconds: seconds + (retried.seconds ?? 0) };
   };
@@ -105,6 +110,7 @@ const checkInstance = async (
       verdict: "vacuous",
       vacuity: [TOO_FEW_LOYAL],
     };
+  assertReducible(instance, properties, options);
   const limits = limitsOf(options, host);
   const plan = planOf(instance, options.method);
   const { strategies = 0 } = hasCountedStrategies(instance) ? (plan.adversary ?? {}) : {};
@@ -117,6 +123,7 @@ const checkInstance = async (
     return { ...plan, ...unexplored(instance, properties), stopped: "strategies" };
   const task = { instance, properties, limits, options };
   const explored = await search(task);
+  confirmVacuity(explored, properties);
   const liveness = await checkLiveness(task, explored);
   const decision = await decide(task, explored, liveness);
   const traces = await minimise(task, explored, decision);

@@ -12,6 +12,7 @@ import { minimalPaths } from "../../engine/shortest/minimal.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { minimiseLies } from "./minimise-lies.ts";
 import type { FoundViolation, CounterexampleRequest } from "./found-violation.ts";
+import { shrunkViolation } from "./partial-order.ts";
 
 /** The maximum number of paths compared when looking for causally distinct counterexamples. */
 const MAX_CANDIDATES = 2_000;
@@ -47,6 +48,7 @@ export const findCounterexamples = async (
 ): Promise<FoundViolation | null> => {
   const property = firstViolated(properties, search);
   if (property === undefined) return null;
+  if (search.tables.urgent !== null) return shrunkViolation(search, properties, property);
   if (hasCountedLies(instance))
     return minimiseLies(instance, properties, property, search, request);
   const { count, watching } = request;

@@ -34,7 +34,9 @@ export const decide = async (
       if (outcome !== undefined) return livenessReport(outcome);
       const settled = search.monitor.settled.get(property);
       const depth = settled === undefined ? null : search.found.depthOf(settled);
-      return propertyReport(property, depth, search.isComplete);
+      const entry = propertyReport(property, depth, search.isComplete);
+      // A level of a search with partial-order reduction spans any number of actions.
+      return search.tables.urgent === null ? entry : { ...entry, depth: null };
     }),
     ...counts,
     seconds: search.seconds,

@@ -1,11 +1,10 @@
 /** The phase of `check` that checks liveness properties, on the state graph of the search. */
-import type { LivenessResult } from "../../engine/liveness/result.ts";
+import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
 import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
 import { checkLivenessProperty } from "../../engine/liveness/check.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { FoundViolation } from "./found-violation.ts";
-import type { Fallback } from "../../results/report.ts";
 import type { CheckTask, Explored } from "./task.ts";
 
 export interface LivenessOutcome {
@@ -15,7 +14,7 @@ export interface LivenessOutcome {
   /** Null if a limit stopped the liveness check. */
   readonly result: LivenessResult | null;
   /** Reductions that were dropped because the liveness check was inconclusive with them. */
-  readonly fallbacks: readonly Fallback[];
+  readonly fallbacks: readonly LivenessFallback[];
 }
 
 /** Checks each liveness property, unless a safety violation ended the search early. */
@@ -25,7 +24,7 @@ export const checkLiveness = async (
 ): Promise<readonly LivenessOutcome[]> => {
   const checkOne = async (
     property: CheckedProperty,
-    fallbacks: readonly Fallback[],
+    fallbacks: readonly LivenessFallback[],
   ): Promise<LivenessOutcome> => {
     const search = await searchWithout(fallbacks.map(({ reduction }) => reduction));
     const result = await search.finish(options, (isOver) =>

@@ -9,6 +9,7 @@ import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
 import { samplesOf } from "./samples.ts";
 import type { CheckTask, Explored } from "./task.ts";
+import { search as searchPhase } from "./search.ts";
 
 export interface Traces {
   readonly violation: FoundViolation | null;
@@ -20,10 +21,14 @@ export interface Traces {
  * state graph exclude that extension.
  */
 export const minimise = async (
-  { instance, properties, options }: CheckTask,
+  task: CheckTask,
   { search, searchWithout }: Explored,
-  { liveness, fields }: Decision,
+  decision: Decision,
 ): Promise<Traces> => {
+  const { instance, properties, options } = task;
+  const { liveness, fields } = decision;
+  const small = await smallFullSearch(task, search);
+  if (small !== null) return minimise(small.task, small.explored, decision);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
   const count = options.counterexamples ?? 1;
   const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
@@ -37,16 +42,38 @@ export const minimise = async (
   return { violation, samples };
 };
 
+/** The most states of the full search that follows a violation under partial-order reduction. */
+const MAX_FULL_STATES = 50_000;
+
+/**
+ * Partial-order reduction loses shortest paths, so a violation is sought again without it. Returns
+ * null if that does not apply, or finds none within a few states.
+ */
+const smallFullSearch = async (of: CheckTask, reduced: CheckingSearch) => {
+  if (reduced.tables.urgent === null || !reduced.monitor.hasSeenEnough) return null;
+  const { limits, options } = of;
+  const maxStates = Math.min(limits.maxStates, MAX_FULL_STATES);
+  const task = {
+    ...of,
+    limits: { ...limits, maxStates, maxDepth: Infinity, timeout: limits.timeout - reduced.seconds },
+    options: { ...options, reduce: false, goOn: false },
+  };
+  const explored = await searchPhase(task);
+  const { monitor, stopped } = explored.search;
+  return monitor.hasSeenEnough && stopped === null ? { task, explored } : null;
+};
+
 /**
  * Whether counterexamples should be extracted from this search. A symmetry-reduced search yields
  * the minimal counterexample, but cannot list others, count lies, or continue a trace (`from`). If
  * one of these is needed and the search is small, it is repeated without symmetry.
  */
 const hasComparablePaths = (
-  { monitor, generated, tables: { instance, symmetry } }: CheckingSearch,
+  { monitor, generated, tables: { instance, symmetry, urgent } }: CheckingSearch,
   { counterexamples = 1, from }: CheckOptions,
 ): boolean =>
   symmetry === null ||
+  urgent !== null ||
   !monitor.hasSeenEnough ||
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
   generated * symmetry.permutations.length > MAX_COMPARED;

@@ -10,6 +10,7 @@ import type { FoundViolation } from "./found-violation.ts";
 import type { Traces } from "./minimise.ts";
 import type { CheckTask, Explored } from "./task.ts";
 import { vacuousLiveness } from "./statuses.ts";
+import { reductionsOf } from "./partial-order.ts";
 
 export const report = (
   { properties, limits, options }: CheckTask,
@@ -20,15 +21,23 @@ export const report = (
   ...decision.fields,
   ...(isPartial(options) && withoutVacuity(decision)),
   ...caveatsOf(search, properties, decision, violation?.property),
+  ...reductionsOf(search),
   samples,
-  ...(violation !== null && violationOf(violation)),
+  ...(violation !== null && violationOf(violation, decision)),
   memoryLimit: memoryLimitOf(limits, decision.fields.stopped),
 });
 
 /** The report fields to overwrite when a property is violated. */
-const violationOf = ({ property, counterexample, others, notLeast }: FoundViolation) => ({
+const violationOf = (
+  { property, counterexample, others, notLeast }: FoundViolation,
+  { fields }: Decision,
+) => ({
   verdict: "violated" as const,
   property: property.name,
+  // A reduced search may have ended at another violation, before it reached this shorter one.
+  properties: fields.properties.map((one) =>
+    one.name === property.name ? { ...one, status: "violated" as const } : one,
+  ),
   counterexample,
   notLeast,
   others,

@@ -44,18 +44,22 @@ export const samplesOf = (
   const replayer = replayerOf(search.tables, properties);
   return chosen.map(({ path }) => {
     const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
-    return { ...trace, minimal: trace.minimal && !search.continuesTrace };
+    return {
+      ...trace,
+      minimal: trace.minimal && !search.continuesTrace && search.tables.urgent === null,
+    };
   });
 };
 
 /** Paths to evenly spaced states in BFS order, plus the first state of the deepest level. */
-const candidatesOf = ({ found }: Search): readonly Candidate[] => {
+const candidatesOf = (search: Search): readonly Candidate[] => {
+  const { found } = search;
   const step = Math.max(1, Math.ceil(found.size / CANDIDATES));
   const deepest = found.levels[found.depth - 1] ?? 0;
   const spread = Array.from({ length: Math.ceil(found.size / step) }, (_, at) => at * step);
   const rows = [...new Set([deepest, ...spread])].filter((row) => !found.isOutside(row));
   return rows.map((row) => {
-    const path = found.pathTo(row);
+    const path = search.pathTo(row);
     const actions = path.actions.map(({ kind, node, subject, leaving }) =>
       [kind, node, subject, leaving].join(" "),
     );

@@ -14,6 +14,8 @@ import { findUnboundedChannel } from "./unbounded.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { vacuityOf } from "./vacuity.ts";
 import type { CheckTask, Explored } from "./task.ts";
+import { searchReduced } from "../../engine/reductions/partial-order/reduced-search.ts";
+import { wantsReduction } from "./partial-order.ts";
 
 export const search = async (task: CheckTask): Promise<Explored> => {
   const searchWithout = searches(task);
@@ -44,17 +46,16 @@ const searches = ({
       reductions.length === 0
         ? instance
         : instanceWithout(instance, [...instance.without, ...reductions]);
-    const search = new CheckingSearch(
-      plain,
-      properties,
-      limits,
-      host,
-      [],
-      plain.scenario.symmetric === true,
-    );
-    const { equivariance } = search.tables;
+    const isSymmetric = plain.scenario.symmetric === true;
+    const tables = tablesOf(plain, readsHistory(plain, properties), isSymmetric);
+    const { equivariance } = tables;
     if (equivariance !== undefined) equivariance.isExhaustive = options.verifyReductions === true;
-    await search.run(watching(search, options), startFor(plain, properties, search, options));
+    const run = (search: CheckingSearch): Promise<void> =>
+      search.run(watching(search, options), startFor(plain, properties, search, options));
+    if (wantsReduction(plain, options))
+      return searchReduced(tables, properties, { limits, host }, run);
+    const search = new CheckingSearch(plain, properties, limits, host, [], tables);
+    await run(search);
     return search;
   };
   return (reductions: readonly Reduction[]): Promise<CheckingSearch> => {

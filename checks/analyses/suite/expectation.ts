@@ -29,8 +29,8 @@ export interface ExpectationRequest {
 
 /**
  * Returns the expected result of a check. Pinned counts are valid for one exact search, so they are
- * dropped if parameters are overridden or properties filtered. `differencesOf` also ignores them if
- * a limit stopped the search.
+ * dropped if parameters or `reduce` are overridden, or properties filtered. `differencesOf` also
+ * ignores them if a limit stopped the search.
  */
 export const expectationOf = (
   model: Model,
@@ -48,7 +48,11 @@ export const expectationOf = (
   const settled = expected.property ?? expected.missed;
   if (settled !== undefined && selected?.includes(settled) === false)
     return { verdict: "holds-within-bounds", counts: {}, of: "" };
-  return overridden || (selected ?? []).length > 0 ? { ...expected, counts: {} } : expected;
+  if (overridden || (selected ?? []).length > 0) return { ...expected, counts: {} };
+  const isReduced = model.scenarios[scenarioName]?.reduce === true;
+  if ((options.reduce ?? isReduced) === isReduced) return expected;
+  const { length } = expected.counts;
+  return { ...expected, counts: length === undefined ? {} : { length } };
 };
 
 /**
@@ -109,7 +113,10 @@ const mismatchedCounts = (
   const actual = {
     // Pinned counts refer to global states, which compositional checking does not enumerate.
     ...(report.method !== "composition" && { states, generated, depth }),
-    length: report.counterexample?.length ?? 0,
+    // The pinned length is the minimal one, which a reduced search may not find.
+    ...((report.reduced === undefined || report.counterexample?.minimal === true) && {
+      length: report.counterexample?.length ?? 0,
+    }),
   };
   return Object.entries(actual).flatMap(([figure, to]) => {
     const from = expected.counts[figure as keyof Expectation["counts"]];

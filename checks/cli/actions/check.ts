@@ -45,6 +45,7 @@ export interface CheckFlags extends ParameterFlags, LimitOptions {
   readonly property?: readonly string[];
   readonly continue?: true;
   readonly verifyReductions?: true;
+  readonly reduce?: boolean;
   readonly from?: string;
   readonly dump?: string;
   readonly coverage?: true;
@@ -126,6 +127,7 @@ const optionsOf = async (
     method,
     goOn: flags.continue,
     verifyReductions: flags.verifyReductions,
+    reduce: flags.reduce,
     counterexamples,
     samples: samples === true ? SAMPLES : samples,
     ...(from === undefined
@@ -203,6 +205,7 @@ const famousBugHints = ({ name, flags, report }: CheckResult): readonly string[]
 const choicesOf = (flags: CheckFlags): readonly string[] =>
   choiceWords(flags, [
     ...(flags.method === undefined ? [] : ["--method", flags.method]),
+    ...(flags.reduce === undefined ? [] : [flags.reduce ? "--reduce" : "--no-reduce"]),
     ...(flags.from === undefined ? [] : ["--from", flags.from]),
     ...(flags.counterexamples === undefined
       ? []

@@ -39,6 +39,11 @@ export const addCheck = (program: Command, done: (status: number) => void): void
     .option("--from <FILE>", "start from the last state of a saved trace", once("--from", asTyped))
     .option("--continue", "continue after the first violation, to check every property")
     .option(
+      "--reduce",
+      "skip interleavings that cannot change the verdict (partial-order reduction)",
+    )
+    .option("--no-reduce", "search in full, even if the scenario sets reduce")
+    .option(
       "--verify-reductions",
       "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
     );

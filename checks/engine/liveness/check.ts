@@ -8,7 +8,6 @@ import { LimitBlockedActions } from "./limit-blocked.ts";
 import { Mark, LivenessMarks } from "./marks.ts";
 import type { IsOver } from "./sweeps.ts";
 import { checkAlwaysPossible } from "./always-possible.ts";
-import type { Fallback } from "../../results/report.ts";
 import { follow } from "../../semantics/traces/counterexample.ts";
 import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -38,7 +37,7 @@ const inconclusive = (
   reduction: keyof typeof DEPENDS_ON,
   { name }: CheckedProperty,
 ): LivenessResult => {
-  const fallback: Fallback = { reduction, property: name, reason: DEPENDS_ON[reduction] };
+  const fallback = { reduction, property: name, reason: DEPENDS_ON[reduction] };
   return { status: "inconclusive", fallback };
 };
 

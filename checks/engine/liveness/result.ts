@@ -6,13 +6,14 @@ import { firedBy } from "../../semantics/traces/counterexample.ts";
 import type { Fallback } from "../../results/report.ts";
 import type { Search } from "../search/search.ts";
 import { stepsFrom } from "./steps.ts";
+import type { Reduction } from "../../results/trace.ts";
 
 export type LivenessResult =
   /** The property holds vacuously: no reachable state triggers it. */
   | { readonly status: "never-due" }
   | { readonly status: "holds" }
   /** A state-space reduction leaves the liveness property open; a search without it must decide. */
-  | { readonly status: "inconclusive"; readonly fallback: Fallback }
+  | { readonly status: "inconclusive"; readonly fallback: LivenessFallback }
   /** Some runs leave the bounds, or exhaust an action limit, with the obligation still pending. */
   | { readonly status: "undecided"; readonly reason: string }
   | LivenessViolation;
@@ -75,3 +76,6 @@ const MAX_NAMED = 1_000;
 
 const limitsText = (tags: readonly string[]): string =>
   tags.map((tag) => `the limit of ${tag}`).join(" and ");
+
+/** A reduction of the scenario without which a liveness property has to be checked again. */
+export type LivenessFallback = Fallback & { readonly reduction: Reduction };

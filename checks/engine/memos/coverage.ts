@@ -58,6 +58,19 @@ export class Coverage implements Observer {
     if (row < this.#first[rule]!) this.#first[rule] = row;
   }
 
+  /** Counts a firing that is in no transition list: an urgent step after state `row`. */
+  took(rule: number, row: number): void {
+    this.fires(rule, row);
+    this.#times[rule]!++;
+  }
+
+  /** Resets the counts, before a search is repeated on the same memos. */
+  clear(): void {
+    this.#times.fill(0);
+    this.#taken.fill(0);
+    for (const kinds of this.#firstTaken) kinds.length = 0;
+  }
+
   /** Records that a joint (multi-node) step is enabled in an expanded state. */
   firesJointly(step: number, row: number): void {
     this.fires(this.#joint[step]!, row);

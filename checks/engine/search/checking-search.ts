@@ -13,7 +13,7 @@ export class CheckingSearch extends Search {
 
   /**
    * @param others observers besides the property monitor.
-   * @param isSymmetric whether to apply symmetry reduction.
+   * @param tables those of the instance; by default new ones, without symmetry reduction.
    */
   constructor(
     instance: Instance,
@@ -21,9 +21,8 @@ export class CheckingSearch extends Search {
     limits: Limits,
     host: Host,
     others: readonly Observer[] = [],
-    isSymmetric = false,
+    tables = tablesOf(instance, readsHistory(instance, properties)),
   ) {
-    const tables = tablesOf(instance, readsHistory(instance, properties), isSymmetric);
     const monitor = new PropertyMonitor(tables, properties);
     super(tables, [monitor, ...others], limits, host);
     this.monitor = monitor;

@@ -16,6 +16,7 @@ import type { Limits } from "./limits.ts";
 import { metered, type WorkMeter } from "../memos/work-meter.ts";
 import { inOrder, startsOf, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
+import type { Path } from "../states/path.ts";
 
 export type Watching = Pick<CheckOptions, "onProgress" | "signal" | "goOn">;
 
@@ -74,6 +75,11 @@ export class Search {
 
   get seconds(): number {
     return this.#pacer.seconds;
+  }
+
+  /** Returns a path from an initial state to a stored state. */
+  pathTo(row: number): Path {
+    return this.found.pathTo(row);
   }
 
   /**

@@ -3,13 +3,13 @@
  * ran on a sample only.
  */
 import { Schema as S } from "@effect/schema";
-import { REDUCTIONS } from "../../results/trace.ts";
+import { PARTIAL_ORDER, REDUCTIONS } from "../../results/trace.ts";
 
 const optionalList = <A, I>(item: S.Schema<A, I>, description: string) =>
   S.optionalWith(S.Array(item).annotations({ description }), { exact: true });
 
 const Fallback = S.Struct({
-  reduction: S.Literal(...REDUCTIONS),
+  reduction: S.Literal(...REDUCTIONS, "reduce", ...PARTIAL_ORDER),
   property: S.NullOr(S.String).annotations({
     description:
       "The liveness property that was checked without the reduction; null means all properties.",
@@ -21,6 +21,10 @@ export const caveatFields = {
   assumptions: optionalList(
     S.String,
     'Unverified assumptions of the verdict; each completes "assuming that".',
+  ),
+  reduced: optionalList(
+    S.Literal(...PARTIAL_ORDER),
+    "The partial-order reductions that the search used; its counts depend on them.",
   ),
   fallbacks: optionalList(
     Fallback,

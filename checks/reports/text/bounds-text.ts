@@ -4,6 +4,7 @@ import { counted } from "../../base/counted.ts";
 import { print } from "../../model/schema/print.ts";
 import { unreduced } from "../../model/reductions.ts";
 import type { Fallback } from "../../results/report.ts";
+import { REDUCTIONS } from "../../results/trace.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
 export type Network = NonNullable<Scenario["network"]> | "rounds";
@@ -27,17 +28,11 @@ export const boundsOf = (
   const network = synchronous || hasMessages ? networkOf(model, scenario) : null;
   // Still report the network as `lossy`: with the state-space reduction of that name disabled, any
   // message may still be lost.
-  const unused = fallbacks.filter(
-    ({ reduction, property }) => property === null && reduction !== "lossy",
+  const unused = REDUCTIONS.filter(
+    (name) =>
+      name !== "lossy" && fallbacks.some((one) => one.reduction === name && one.property === null),
   );
-  return boundsText({
-    ...unreduced(
-      model,
-      scenario,
-      unused.map(({ reduction }) => reduction),
-    ),
-    network,
-  });
+  return boundsText({ ...unreduced(model, scenario, unused), network });
 };
 
 /** Formats each parameter as `nodes = 3`. */

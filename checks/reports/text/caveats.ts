@@ -6,7 +6,7 @@ import type { CheckReport } from "../../results/report.ts";
 import { listed } from "./listed.ts";
 import { sanitize } from "./terminal.ts";
 
-export type Caveats = Pick<CheckReport, "assumptions" | "fallbacks" | "sampled">;
+export type Caveats = Pick<CheckReport, "assumptions" | "reduced" | "fallbacks" | "sampled">;
 
 /** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
 export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
@@ -35,16 +35,31 @@ export const warnOfAssumptions = (report: CheckReport): void => {
   process.stderr.write(`${sanitize(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
 };
 
+const REDUCED = {
+  deadMessages: "dead messages",
+  commutingDeliveries: "commuting deliveries",
+  eagerSends: "eager sends",
+};
+
 const NOT_USED = {
+  reduce: "reduce is not used",
+  deadMessages: "reduce does not infer all dead messages",
+  commutingDeliveries: "reduce does not infer all commuting deliveries",
+  eagerSends: "reduce takes no eager sends",
   symmetric: "symmetric is not used",
   countsVotes: "countsVotes is not used",
   lossy: "lossy is replaced by explicit drops",
 };
 
-/**
- * Returns a note for each disabled reduction, and for each model check that ran on a sample only.
- */
-export const caveatNotes = ({ fallbacks = [], sampled = [] }: Caveats): readonly string[] => [
+/** Returns notes on partial-order reduction, on disabled reductions, and on sampled checks. */
+export const caveatNotes = ({
+  reduced,
+  fallbacks = [],
+  sampled = [],
+}: Caveats): readonly string[] => [
+  ...(reduced
+    ? [`states are counted after reducing ${listed(reduced.map((it) => REDUCED[it]))}`]
+    : []),
   ...fallbacks.map(
     ({ reduction, property, reason }) =>
       `${NOT_USED[reduction]}${property === null ? "" : ` for ${property}`}: ${reason}`,

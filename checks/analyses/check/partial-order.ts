@@ -1,0 +1,71 @@
+/** The parts of `check` that concern partial-order reduction (`reduce`). */
+import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
+import { shrunk } from "../../engine/reductions/partial-order/plain-path.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { replayerOf } from "../../engine/states/path-replayer.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { NotReducible } from "../../model/reductions.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import { PARTIAL_ORDER } from "../../results/trace.ts";
+import { counterexampleOf } from "../../semantics/traces/replayer.ts";
+import type { FoundViolation } from "./found-violation.ts";
+import { missedWitnesses } from "./statuses.ts";
+import type { Explored } from "./task.ts";
+
+export const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
+  reduce ?? scenario.reduce === true;
+
+/** @throws NotReducible if the reduction is requested but does not apply. */
+export const assertReducible = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+  options: CheckOptions,
+): void => {
+  if (!wantsReduction(instance, options)) return;
+  const reason =
+    whyNotReducible(instance, properties) ??
+    (options.from && "the search continues a trace") ??
+    (options.onGraph && "the state graph is drawn in full");
+  if (reason !== undefined) throw new NotReducible("reduce", reason);
+};
+
+/**
+ * A reduced search can leave a budget unused that the full one spends, such as a loss of a dead
+ * message. Only unreachable witnesses are certain to make the full search vacuous too.
+ * @throws NotReducible if the search is vacuous for other reasons alone.
+ */
+export const confirmVacuity = (
+  { search, coverage: { vacuity } }: Explored,
+  properties: readonly CheckedProperty[],
+): void => {
+  const { tables, monitor } = search;
+  if (tables.urgent === null || vacuity.length === 0 || monitor.hasSeenEnough) return;
+  if (missedWitnesses(properties, (property) => monitor.settled.has(property)).length === 0)
+    throw new NotReducible("reduce", `in the reduced search, ${vacuity[0]}`);
+};
+
+/** Says which partial-order reductions a search used, and why not the others. */
+export const reductionsOf = (
+  search: CheckingSearch,
+): Pick<CheckReport, "reduced" | "fallbacks"> => {
+  if (!(search instanceof ReducedSearch)) return {};
+  const { messages, fallbacks } = search.applicability;
+  const reduced = PARTIAL_ORDER.filter((reduction) => messages[reduction].size > 0);
+  return { reduced, ...(fallbacks.length > 0 && { fallbacks }) };
+};
+
+/** Returns a 1-minimal counterexample of a property that a reduced search found violated. */
+export const shrunkViolation = (
+  search: CheckingSearch,
+  properties: readonly CheckedProperty[],
+  property: CheckedProperty,
+): FoundViolation => {
+  const { tables, monitor, found } = search;
+  const path = search.pathTo(monitor.settled.get(property)!.row);
+  const short = shrunk(tables, path, found.starts[path.initial]!, property);
+  const shown = { property, properties, minimal: false };
+  const counterexample = counterexampleOf(replayerOf(tables, properties), short, shown);
+  return { property, counterexample, notLeast: null, others: [] };
+};

@@ -1,0 +1,62 @@
+/** Records the inferred claims that a search relies on, so that they can be verified later. */
+import { PairMap } from "../../../base/memory/pair-map.ts";
+import type { Message } from "../../../model/instance.ts";
+import type { Tables } from "../../states/tables.ts";
+import type { Inference } from "./inference.ts";
+
+/**
+ * A message type is left alone once its refuted claims have cost this many times the states of
+ * the largest search so far, plus a constant. That bounds the cost of restarts.
+ */
+const MAX_WASTE = { times: 2, states: 20_000 } as const;
+
+export class Claims {
+  readonly #tables: Tables;
+  readonly #inference: Inference;
+  readonly #types: Set<Message>;
+  /** For each message type, the states of the searches that its claims have invalidated. */
+  readonly #wasted = new Map<Message, number>();
+  #largest = 0;
+  #used = new PairMap();
+
+  /** @param types the message types to make claims about. */
+  constructor(tables: Tables, inference: Inference, types: ReadonlySet<Message>) {
+    this.#tables = tables;
+    this.#inference = inference;
+    this.#types = new Set(types);
+  }
+
+  /** Whether the claim holds as far as is known. If so, the search relies on it from now on. */
+  assume(local: number, envelope: number): boolean {
+    if (!this.#types.has(this.#typeOf(envelope)) || !this.#inference.holds(local, envelope))
+      return false;
+    this.#used.set(local, envelope, 0);
+    return true;
+  }
+
+  /**
+   * Whether all claims that the search relies on still hold.
+   * @param states the size of the search, which has to be repeated otherwise.
+   */
+  verify(states: number): boolean {
+    this.#inference.refresh();
+    const refuted = [...this.#used.keys()].filter((pair) => !this.#inference.holds(...pair));
+    this.#largest = Math.max(this.#largest, states);
+    for (const type of new Set(refuted.map(([, envelope]) => this.#typeOf(envelope)))) {
+      const wasted = (this.#wasted.get(type) ?? 0) + states;
+      this.#wasted.set(type, wasted);
+      if (wasted > MAX_WASTE.times * this.#largest + MAX_WASTE.states) this.#types.delete(type);
+    }
+    return refuted.length === 0;
+  }
+
+  /** Call it when a new search begins. */
+  clear(): void {
+    this.#used = new PairMap();
+  }
+
+  #typeOf(envelope: number): Message {
+    const { instance, envelopes } = this.#tables;
+    return instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!;
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * Infers which deliveries are confluent: invisible to properties, and commuting with every event
+ * that the receiver could handle first, in every local state that such events lead to. The events
+ * are the node's timers and requests, and all messages that any step has sent to it. Testing only
+ * the events that are enabled now would be unsound.
+ */
+import { isInOrder } from "../../../model/network-kinds.ts";
+import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
+import { discardsDeclined } from "../../../semantics/network/inbox.ts";
+import { areSameSends } from "../../../semantics/network/same-sends.ts";
+import type { Tables } from "../../states/tables.ts";
+import { GreatestFixpoint, type Pair } from "./fixpoint.ts";
+import { imagesIn, type Inference } from "./inference.ts";
+import { FAILS, type Probe } from "./probe.ts";
+
+/** A delivery does not count as confluent if more local states than this would have to be tested. */
+const MAX_LOCALS = 2 ** 11;
+/** The most pairs of a delivery and another event that are tested from one refresh to the next. */
+const MAX_DIAMONDS = 2 ** 19;
+
+export class CommutingDeliveries implements Inference {
+  readonly #search: Tables;
+  readonly #probe: Probe;
+  /** The confluent deliveries, in the probe's ids. */
+  readonly #confluent = new GreatestFixpoint((...pair) => this.#dependencies(...pair), MAX_LOCALS);
+  /** The deliveries that are confluent in their whole orbit, in the ids of the search. */
+  readonly #orbits: GreatestFixpoint;
+  /** For each node, the events that it may have to handle, in the probe's ids. */
+  readonly #events: readonly number[][];
+  #envelopesRead = 0;
+  #diamonds = 0;
+
+  constructor(search: Tables, probe: Probe) {
+    this.#search = search;
+    this.#probe = probe;
+    this.#events = search.instance.nodes.map(({ inputs }) =>
+      inputs.flatMap(({ kind }, at) => (kind === "restart" ? [] : [inputEvent(at)])),
+    );
+    const images = imagesIn(search);
+    this.#orbits = new GreatestFixpoint((local, envelope) => {
+      const probed = probe.local(search.envelopes.receiver(envelope), local);
+      return this.#confluent.has(probed, probe.envelope(envelope)) ? images(local, envelope) : null;
+    });
+  }
+
+  holds(local: number, envelope: number): boolean {
+    const { envelopes } = this.#search;
+    for (; this.#envelopesRead < envelopes.size; this.#envelopesRead++) {
+      const sent = this.#envelopesRead;
+      this.#events[envelopes.receiver(sent)]!.push(messageEvent(this.#probe.envelope(sent)));
+    }
+    return this.#orbits.has(local, envelope);
+  }
+
+  refresh(): void {
+    this.#confluent.invalidate();
+    this.#orbits.invalidate();
+    this.#diamonds = 0;
+  }
+
+  /** Tests a delivery in one local state, and returns the same delivery after each other event. */
+  #dependencies(local: number, envelope: number): readonly Pair[] | null {
+    const probe = this.#probe;
+    const { envelopes } = probe.tables;
+    const node = envelopes.receiver(envelope);
+    const delivery = probe.step(node, local, messageEvent(envelope));
+    if (!this.#isInvisible(local, envelope, delivery)) return null;
+    const delivered = this.#after(local, delivery);
+    const next: Pair[] = [];
+    for (const event of this.#events[node]!) {
+      if (event === messageEvent(envelope) || this.#isQueuedBehind(event, envelope)) continue;
+      if (++this.#diamonds > MAX_DIAMONDS) return null;
+      const first = probe.step(node, local, event);
+      const mayVanish = (event & 1) === 0 && discardsDeclined(envelopes.kind(event >> 1));
+      if (first === NONE && !mayVanish) continue;
+      const second = probe.step(node, delivered, event);
+      // If both orders fail, the reduced search reports the error wherever the full one would.
+      if (first === FAILS && second === FAILS) continue;
+      if (first === FAILS || second === FAILS || (second === NONE && !mayVanish)) return null;
+      const overtaken = this.#after(local, first);
+      const late = probe.step(node, overtaken, messageEvent(envelope));
+      const commutes =
+        late !== FAILS &&
+        this.#after(overtaken, late) === this.#after(delivered, second) &&
+        areSameSends(this.#sends(delivery, second), this.#sends(first, late), envelopes) &&
+        probe.recordsSame(first, second);
+      if (!commutes) return null;
+      next.push([overtaken, envelope]);
+    }
+    return next;
+  }
+
+  /**
+   * Whether a delivery changes nothing that properties read, and commutes with the actions of other
+   * nodes. A declined message counts as delivered without effect, unless it blocks a queue.
+   */
+  #isInvisible(local: number, envelope: number, step: number): boolean {
+    const probe = this.#probe;
+    const { instance, envelopes, steps } = probe.tables;
+    if (step === FAILS) return false;
+    if (step === NONE) return envelopes.kind(envelope) !== "queue";
+    // A message may be sent early unless it replaces a message, or merges with one that is then lost.
+    const maySendEarly = (sent: number): boolean => {
+      const { network, drop } =
+        instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!;
+      return network !== "latest" && (network !== "set" || drop < 0);
+    };
+    return (
+      probe.looksSame(envelopes.receiver(envelope), local, steps.after(step)) &&
+      steps.sends(step).every(maySendEarly) &&
+      probe.recordsSame(step, NONE)
+    );
+  }
+
+  /** Whether an event is a message that cannot overtake `envelope`, which heads a FIFO channel. */
+  #isQueuedBehind(event: number, envelope: number): boolean {
+    const { kind, sender } = this.#probe.tables.envelopes;
+    return (
+      (event & 1) === 0 &&
+      sender(event >> 1) === sender(envelope) &&
+      isInOrder(kind(envelope)) &&
+      isInOrder(kind(event >> 1))
+    );
+  }
+
+  #after(local: number, step: number): number {
+    return step === NONE ? local : this.#probe.tables.steps.after(step);
+  }
+
+  #sends(...taken: readonly number[]): readonly number[] {
+    return taken.flatMap((step) => (step === NONE ? [] : this.#probe.tables.steps.sends(step)));
+  }
+}

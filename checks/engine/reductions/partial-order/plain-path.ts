@@ -1,0 +1,107 @@
+/** Turns the actions of a reduced search into a path of the unreduced model, and shrinks it. */
+import { ddmin } from "../../../base/ddmin.ts";
+import { InvalidModel } from "../../../base/errors.ts";
+import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { isOptionalAction, isSameAction, type Action } from "../../../semantics/actions.ts";
+import { StateChecker } from "../../evaluation/state-checker.ts";
+import { pathFrom, successors, type NumberedAction, type Path } from "../../states/path.ts";
+import { isSame, mayEndIn } from "../../states/quiescence.ts";
+import type { Start } from "../../states/starts.ts";
+import type { Tables } from "../../states/tables.ts";
+import { attempt } from "../../transitions/offers.ts";
+import { isTerminal } from "./applicability.ts";
+
+interface Origin {
+  readonly start: Start;
+  /** The index of the initial state. */
+  readonly initial: number;
+}
+
+interface Move extends NumberedAction {
+  readonly before: readonly number[];
+  readonly columns: readonly number[];
+}
+
+/** Returns the path that takes the given actions, skipping those that would change nothing. */
+export const played = (tables: Tables, { start, initial }: Origin, actions: readonly Action[]) =>
+  pathFrom(start, initial, [...movesAlong(tables, start.columns, actions)]);
+
+/**
+ * Returns a 1-minimal counterexample.
+ * @param path leads to a state that the reduced search found to violate the property; for an action
+ * property, to the source of the violating step.
+ */
+export const shrunk = (
+  tables: Tables,
+  path: Path,
+  start: Start,
+  property: CheckedProperty,
+): Path => {
+  const checker = new StateChecker({ ...tables, symmetry: null }, [{ ...property, decides: true }]);
+  const isViolated = (columns: readonly number[]): boolean => {
+    if (checker.isOutside(columns)) return checker.violated(columns, "outside") !== null;
+    const isEnd =
+      isTerminal(property) && mayEndIn(tables, columns, [...successors(tables, columns)]);
+    return checker.violated(columns, isEnd ? "end" : "inside") !== null;
+  };
+  const violatingPrefix = (actions: readonly Action[]): readonly Action[] | null => {
+    const taken: Action[] = [];
+    if (isViolated(start.columns)) return taken;
+    for (const { action, before, columns } of movesAlong(tables, start.columns, actions)) {
+      taken.push(action);
+      if (checker.violatedByStep(before, columns) !== null || isViolated(columns)) return taken;
+      if (checker.isOutside(columns)) break;
+    }
+    return null;
+  };
+  const end = [...movesAlong(tables, start.columns, path.actions)].at(-1)?.columns ?? start.columns;
+  const isViolating = ({ before, columns }: Move) =>
+    checker.violatedByStep(before, columns) !== null;
+  const last =
+    propertyScope(property) === "step"
+      ? [moveWhere(tables, end, isViolating)!.action]
+      : isTerminal(property)
+        ? deadDeliveries(tables, end)
+        : [];
+  const all = [...path.actions, ...last];
+  const fewest = ddmin(violatingPrefix(all) ?? all, (actions) => {
+    const prefix = attempt(() => violatingPrefix(actions));
+    return prefix instanceof InvalidModel ? null : prefix;
+  });
+  return played(tables, { start, initial: path.initial }, fewest);
+};
+
+/** Delivers the dead messages, which alone keep a state of the full model from being quiescent. */
+const deadDeliveries = (tables: Tables, from: readonly number[]): readonly Action[] => {
+  const isRequired = ({ action, before, columns }: Move): boolean =>
+    !isOptionalAction(action, tables.envelopes.isLossy) && !isSame(before, columns);
+  const move = moveWhere(tables, from, isRequired);
+  return move === null ? [] : [move.action, ...deadDeliveries(tables, move.columns)];
+};
+
+function* movesAlong(
+  tables: Tables,
+  from: readonly number[],
+  actions: readonly Action[],
+): Generator<Move> {
+  let here = from;
+  for (const wanted of actions) {
+    const move = moveWhere(tables, here, ({ action }) => isSameAction(action, wanted));
+    if (move === null) continue;
+    yield move;
+    here = move.columns;
+  }
+}
+
+const moveWhere = (
+  tables: Tables,
+  before: readonly number[],
+  isWanted: (move: Move) => boolean,
+): Move | null => {
+  let number = 0;
+  for (const { action, columns } of successors(tables, before)) {
+    const move = { action, number: number++, before, columns };
+    if (isWanted(move)) return move;
+  }
+  return null;
+};

@@ -1,0 +1,160 @@
+/**
+ * The search with partial-order reduction. It infers optimistically which messages are dead or
+ * confluent, verifies those claims as it learns more, and starts again if one is refuted. A search
+ * that ends with all claims verified has the results of the full one.
+ */
+import type { Host } from "../../../base/host/host.ts";
+import type { Instance } from "../../../model/instance.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { NotReducible } from "../../../model/reductions.ts";
+import type { Action } from "../../../semantics/actions.ts";
+import type { Observer } from "../../memos/observer.ts";
+import { CheckingSearch } from "../../search/checking-search.ts";
+import type { Limits } from "../../search/limits.ts";
+import { successors, type Path } from "../../states/path.ts";
+import type { Tables } from "../../states/tables.ts";
+import { applicabilityOf, type Applicability } from "./applicability.ts";
+import { Claims } from "./claims.ts";
+import { CommutingDeliveries } from "./commuting-deliveries.ts";
+import { DeadMessages } from "./dead-messages.ts";
+import { played } from "./plain-path.ts";
+import { Probe } from "./probe.ts";
+import { UrgentSteps, type UrgentSources } from "./urgent-steps.ts";
+
+/** Claims are verified at this many states, whenever their number has doubled, and at the end. */
+const FIRST_VERIFIED = 2 ** 8;
+
+/** Thrown to abandon a search that relied on a refuted claim. */
+class Refuted extends Error {}
+
+/** What all attempts at a search share. */
+interface Inferred extends UrgentSources {
+  readonly applicability: Applicability;
+  readonly probe: Probe;
+}
+
+/**
+ * Searches with the reductions that `applicabilityOf` allows.
+ * @param run runs one attempt at the search.
+ * @throws NotReducible if an observation turns out to depend on `inboxEmpty`.
+ */
+export const searchReduced = async (
+  tables: Tables,
+  properties: readonly CheckedProperty[],
+  { limits, host }: { readonly limits: Limits; readonly host: Host },
+  run: (search: CheckingSearch) => Promise<void>,
+): Promise<ReducedSearch> => {
+  const inferred = inferredFor(tables, properties);
+  const since = host.now();
+  // Each attempt but the last withdraws a claim for good, and `Claims` bounds their total cost.
+  for (;;) {
+    const search = new ReducedSearch(inferred, properties, limits, host, host.now() - since);
+    try {
+      await run(search);
+      if (search.stopped === null || search.monitor.hasSeenEnough) verify(inferred, search.states);
+      return search;
+    } catch (error) {
+      if (!(error instanceof Refuted)) throw error;
+    }
+  }
+};
+
+const inferredFor = (tables: Tables, properties: readonly CheckedProperty[]): Inferred => {
+  const applicability = applicabilityOf(tables.instance, properties);
+  const { messages } = applicability;
+  const probe = new Probe(tables, observationsOf(tables.instance, properties));
+  return {
+    tables,
+    applicability,
+    probe,
+    dead: new Claims(tables, new DeadMessages(tables, probe), messages.deadMessages),
+    confluent: new Claims(
+      tables,
+      new CommutingDeliveries(tables, probe),
+      messages.commutingDeliveries,
+    ),
+    eager: messages.eagerSends,
+  };
+};
+
+const observationsOf = ({ scenario: { within } }: Instance, all: readonly CheckedProperty[]) =>
+  [...all.map(({ definition }) => definition), ...(within ? [within] : [])].map(
+    ({ observation }) => observation,
+  );
+
+/** @throws Refuted or NotReducible unless the search so far is sound. */
+const verify = ({ tables, probe, dead, confluent }: Inferred, states: number): void => {
+  const verified = [dead, confluent].map((claims) => claims.verify(states));
+  if (tables.observed.dependsOnInbox || probe.tables.observed.dependsOnInbox)
+    throw new NotReducible("reduce", "an observation reads inboxEmpty");
+  if (verified.includes(false)) throw new Refuted();
+};
+
+const verifierOf = (inferred: Inferred): Observer => {
+  let next = FIRST_VERIFIED;
+  return {
+    found: ({ size }) => {
+      if (size < next) return;
+      next = 2 * size;
+      verify(inferred, size);
+    },
+  };
+};
+
+export class ReducedSearch extends CheckingSearch {
+  readonly applicability: Applicability;
+  readonly #urgent: UrgentSteps;
+  readonly #earlier: number;
+
+  /** @param earlier the seconds that abandoned attempts have taken. */
+  constructor(
+    inferred: Inferred,
+    properties: readonly CheckedProperty[],
+    limits: Limits,
+    host: Host,
+    earlier: number,
+  ) {
+    const { tables, dead, confluent } = inferred;
+    const urgent = new UrgentSteps(inferred);
+    for (const each of [dead, confluent, tables.steps.coverage]) each.clear();
+    const rest = { ...limits, timeout: limits.timeout - earlier };
+    super(tables.instance, properties, rest, host, [verifierOf(inferred)], { ...tables, urgent });
+    this.applicability = inferred.applicability;
+    this.#urgent = urgent;
+    this.#earlier = earlier;
+  }
+
+  override get seconds(): number {
+    return this.#earlier + super.seconds;
+  }
+
+  /** Returns a path of the unreduced model, with the urgent steps; dead messages stay in flight. */
+  override pathTo(row: number): Path {
+    const { found, tables } = this;
+    const rows = [row];
+    for (let at = found.parentOf(row); at >= 0; at = found.parentOf(at)) rows.unshift(at);
+    const [initial = row, ...rest] = rows;
+    const start = found.starts[initial]!;
+    const actions: Action[] = [];
+    let here = start.columns;
+    for (const next of rest) {
+      const step = this.#stepTo(here, next);
+      actions.push(...step.actions);
+      here = step.columns;
+    }
+    return played(tables, { start, initial }, actions);
+  }
+
+  /** Finds a transition that leads, with its urgent steps, to the orbit of a stored state. */
+  #stepTo(from: readonly number[], row: number) {
+    for (const { action, columns } of successors(this.tables, from)) {
+      const [actions, settled] = [[action], Int32Array.from(columns)];
+      this.#urgent.onAction = (urgent) => actions.push(urgent);
+      this.#urgent.settle(settled, Int32Array.from(from), Infinity);
+      this.#urgent.onAction = null;
+      if (this.found.rowOf([...settled]) === row) return { actions, columns: [...settled] };
+    }
+    // Under symmetry, the bound on urgent steps can cut the images of a state at different points.
+    throw new NotReducible("reduce", "confluent deliveries go on without end");
+  }
+}

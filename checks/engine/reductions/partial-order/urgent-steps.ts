@@ -1,0 +1,221 @@
+/**
+ * Urgent steps: those that the reduced search takes right after every transition, without storing
+ * the states in between. They remove dead messages, deliver confluent ones, and send what only adds
+ * to a `set` network. Stored states are expanded in full, so no cycle can postpone another action.
+ */
+import { InvalidModel } from "../../../base/errors.ts";
+import type { Message, Node } from "../../../model/instance.ts";
+import { isInOrder } from "../../../model/network-kinds.ts";
+import { hasPartitions } from "../../../model/partitions.ts";
+import type { Action } from "../../../semantics/actions.ts";
+import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
+import { deliverable, discardsDeclined } from "../../../semantics/network/inbox.ts";
+import type { Tables } from "../../states/tables.ts";
+import { attempt } from "../../transitions/offers.ts";
+import type { Claims } from "./claims.ts";
+
+/** The most urgent steps after one transition, since confluent deliveries can go on forever. */
+const MAX_STEPS = 2 ** 10;
+
+interface UrgentStep {
+  readonly action: Action;
+  /** The id of the memoised rule step; `NONE` if a message is discarded. */
+  readonly step: number;
+  /** The gate of the link that the message travels on; -1 if links are never cut. */
+  readonly gate: number;
+  /** The node's cell after the step; -1 if it stays the same. */
+  readonly next: number;
+  readonly sends: readonly number[];
+  readonly isRecorded: boolean;
+}
+
+export interface UrgentSources {
+  readonly tables: Tables;
+  readonly dead: Claims;
+  readonly confluent: Claims;
+  /** The message types that may be sent eagerly. */
+  readonly eager: ReadonlySet<Message>;
+}
+
+const NO_STEPS: readonly UrgentStep[] = [];
+
+export class UrgentSteps {
+  /** Called with each urgent action that is taken, while a path is reconstructed. */
+  onAction: ((action: Action) => void) | null = null;
+  readonly #sources: UrgentSources;
+  /** Memo, by node and cell: the cell without its dead unordered messages. */
+  readonly #pruned: readonly number[][];
+  /** Memo, by node and pruned cell: its urgent steps. */
+  readonly #steps: readonly (readonly UrgentStep[])[][];
+  /** Memo, by rule step: it as an eager send; null if it is none. */
+  readonly #eager: (UrgentStep | null)[] = [];
+  /** For each node, the cell in which it is known to have no urgent step left. */
+  readonly #settled: Int32Array;
+
+  constructor(sources: UrgentSources) {
+    const { cells } = sources.tables;
+    this.#sources = sources;
+    this.#pruned = cells.map(() => []);
+    this.#steps = cells.map(() => []);
+    this.#settled = new Int32Array(cells.length);
+  }
+
+  /**
+   * Takes urgent steps in a successor state, in place, until none is left. Returns whether it
+   * changed.
+   * @param row the index of the parent state, for coverage.
+   */
+  settle(columns: Int32Array, parent: Int32Array, row: number): boolean {
+    const settled = this.#settled;
+    const nodes = settled.length;
+    const isSameElsewhere =
+      columns[nodes] === parent[nodes] && columns[nodes + 1] === parent[nodes + 1];
+    for (let node = 0; node < nodes; node++) settled[node] = isSameElsewhere ? parent[node]! : -1;
+    let hasChanged = false;
+    for (let node = 0, left = MAX_STEPS; node < nodes && left > 0;) {
+      const cell = columns[node]!;
+      if (cell === settled[node]) {
+        node++;
+        continue;
+      }
+      const pruned = (columns[node] = settled[node] = this.#prune(node, cell, row));
+      const hasActed = this.#act(node, columns, row);
+      hasChanged ||= hasActed || pruned !== cell;
+      if (!hasActed) continue;
+      node = 0;
+      left--;
+    }
+    return hasChanged;
+  }
+
+  /** Takes a node's eager sends, and then one urgent delivery. Returns whether any had an effect. */
+  #act(node: number, columns: Int32Array, row: number): boolean {
+    const { environment, history, steps } = this.#sources.tables;
+    const cell = columns[node]!;
+    const [now, past] = [columns[columns.length - 2]!, columns[columns.length - 1]!];
+    let hasActed = false;
+    for (const urgent of (this.#steps[node]![cell] ??= this.#derive(node, cell))) {
+      const { step, gate, next } = urgent;
+      if (next >= 0 ? columns[node] !== cell : !this.#addsMessage(urgent, columns, row)) continue;
+      if (gate >= 0 && !environment.isOpen(now, gate)) continue;
+      if (urgent.isRecorded && history.after(past, step) !== past) continue;
+      if (next >= 0) columns[node] = next;
+      this.#send(urgent, columns);
+      if (step !== NONE) steps.coverage.took(steps.rule(step), row);
+      this.onAction?.(urgent.action);
+      hasActed = true;
+    }
+    return hasActed;
+  }
+
+  #addsMessage({ sends }: UrgentStep, columns: Int32Array, row: number): boolean {
+    const { envelopes, sending } = this.#sources.tables;
+    for (const envelope of sends) {
+      const to = envelopes.receiver(envelope);
+      const before = columns[to]!;
+      const after = sending.send(envelope, before);
+      if (after !== before && this.#prune(to, after, row) !== this.#prune(to, before, row))
+        return true;
+    }
+    return false;
+  }
+
+  #send({ sends }: UrgentStep, columns: Int32Array): void {
+    const { envelopes, sending } = this.#sources.tables;
+    for (const envelope of sends) {
+      const to = envelopes.receiver(envelope);
+      columns[to] = sending.send(envelope, columns[to]!);
+    }
+  }
+
+  #prune(node: number, cell: number, row: number): number {
+    return (this.#pruned[node]![cell] ??= this.#withoutDead(node, cell, row));
+  }
+
+  /**
+   * Removes dead messages from unordered channels, where that is the same as never delivering them.
+   * In a FIFO channel they are delivered when they reach its head.
+   */
+  #withoutDead(node: number, cell: number, row: number): number {
+    const { tables, dead } = this.#sources;
+    const { envelopes, steps } = tables;
+    const table = tables.cells[node]!;
+    const local = table.local(cell);
+    const all = Array.from(table.envelopesIn(table.inbox(cell)));
+    const kept = all.filter((one) => isInOrder(envelopes.kind(one)) || !dead.assume(local, one));
+    if (kept.length === all.length) return cell;
+    for (const one of table.isUp(cell) ? all : []) {
+      const step = kept.includes(one) ? NONE : steps.step(node, local, messageEvent(one));
+      if (step !== NONE) steps.coverage.took(steps.rule(step), row);
+    }
+    return table.next(cell, local, table.internInbox(kept), table.isUp(cell));
+  }
+
+  #derive(index: number, cell: number): readonly UrgentStep[] {
+    const { instance, envelopes, cells } = this.#sources.tables;
+    const [node, table] = [instance.nodes[index]!, cells[index]!];
+    if (!table.isUp(cell)) return NO_STEPS;
+    const inbox = Array.from(table.envelopesIn(table.inbox(cell)));
+    const [eager, deliveries]: [UrgentStep[], UrgentStep[]] = [[], []];
+    const addEager = (event: number): void => {
+      const urgent = this.#eagerSend(node, cell, event);
+      if (urgent !== null) eager.push(urgent);
+    };
+    for (const [at, { kind, budget }] of node.inputs.entries())
+      if (kind !== "restart" && budget < 0) addEager(inputEvent(at));
+    for (const at of deliverable(inbox, envelopes))
+      if (envelopes.kind(inbox[at]!) === "set") addEager(messageEvent(inbox[at]!));
+      else deliveries.push(...this.#urgentDelivery(node, cell, inbox[at]!, at));
+    return eager.length + deliveries.length === 0 ? NO_STEPS : [...eager, ...deliveries];
+  }
+
+  /** Returns the step for an event if it changes nothing but `set` networks; otherwise null. */
+  #eagerSend(node: Node, cell: number, event: number): UrgentStep | null {
+    const { tables, eager } = this.#sources;
+    const { instance, envelopes, steps, cells, coalitions, learning } = tables;
+    const table = cells[node.index]!;
+    const step = eager.size === 0 ? null : this.#stepOn(node, cell, event);
+    if (step === null || step === NONE || steps.after(step) !== table.local(cell)) return null;
+    const sends = steps.sends(step);
+    if (learning.from(coalitions[table.coalition(cell)]!, sends).length > 0) return null;
+    const isEager = (sent: number): boolean =>
+      eager.has(instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!);
+    if (this.#eager[step] !== undefined) return this.#eager[step];
+    return (this.#eager[step] =
+      sends.length > 0 && sends.every(isEager) ? this.#urgent(node, event, step, -1) : null);
+  }
+
+  /** Returns the delivery of the message at index `at` if it is dead or confluent; otherwise none. */
+  #urgentDelivery(node: Node, cell: number, envelope: number, at: number): readonly UrgentStep[] {
+    const { tables, dead, confluent } = this.#sources;
+    const table = tables.cells[node.index]!;
+    const local = table.local(cell);
+    const step = this.#stepOn(node, cell, messageEvent(envelope));
+    if (step === null || (step === NONE && !discardsDeclined(tables.envelopes.kind(envelope))))
+      return [];
+    if (!dead.assume(local, envelope) && !confluent.assume(local, envelope)) return [];
+    const after = step === NONE ? local : tables.steps.after(step);
+    const next = table.next(cell, after, table.inboxAfter(table.inbox(cell), at));
+    return [this.#urgent(node, messageEvent(envelope), step, next)];
+  }
+
+  /** Returns null if the rule fails: the search reports that if it can take the action. */
+  #stepOn({ index }: Node, cell: number, event: number): number | null {
+    const { steps, cells } = this.#sources.tables;
+    const step = attempt(() => steps.step(index, cells[index]!.local(cell), event));
+    return step instanceof InvalidModel ? null : step;
+  }
+
+  #urgent({ index, inputs }: Node, event: number, step: number, next: number): UrgentStep {
+    const { instance, envelopes, environment, steps, history } = this.#sources.tables;
+    const [subject, isMessage] = [event >> 1, (event & 1) === 0];
+    const kind = isMessage ? (step === NONE ? "discard" : "deliver") : inputs[subject]!.kind;
+    const gate =
+      isMessage && hasPartitions(instance)
+        ? environment.gate({ open: [envelopes.sender(subject) * instance.nodes.length + index] })
+        : -1;
+    const sends = step === NONE ? [] : steps.sends(step);
+    const isRecorded = step !== NONE && history.records(step);
+    return { action: { kind, node: index, subject }, step, gate, next, sends, isRecorded };
+  }
+}
