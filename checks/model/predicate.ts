@@ -26,3 +26,9 @@ export const evaluatePredicate = (
   if (typeof result === "boolean") return result;
   throw new InvalidModel(`expected true or false, actual ${described(result)}`, place);
 };
+
+/** Like `evaluatePredicate`, but faster: it neither freezes the input nor repeats the call. */
+export const evaluateOnce: typeof evaluatePredicate = (holds, seen, of) => {
+  const result = callModel(() => holds(...seen), { rule: of });
+  return typeof result === "boolean" ? result : evaluatePredicate(holds, seen, of);
+};

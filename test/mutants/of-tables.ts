@@ -70,7 +70,7 @@ export const TABLES: readonly Mutant[] = [
     name: "obsolete-predicate-is-not-verified",
     class: "cross-check dropped",
     file: "checks/engine/search/search.ts",
-    find: "obsolete.verify(this.tables.symmetry?.generators ?? []);",
+    find: "obsolete.verify(this.tables.symmetry);",
     replace: "",
     tests: ["test/engine/reductions/obsolete.test.ts"],
   },

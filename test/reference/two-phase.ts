@@ -22,7 +22,7 @@ import {
 } from "../../models/language/protocol.ts";
 
 const { model, observe, rules, to } = vocabulary({
-  parameters: S.Struct({ rms: int(1, 9) }),
+  parameters: S.Struct({ rms: int(1, 20) }),
   roles: {
     manager: {
       state: S.Struct({ phase: S.Literal("init", "done"), prepared: S.ReadonlySet(NodeId) }),

@@ -76,4 +76,4 @@ const hasComparablePaths = (
   urgent !== null ||
   !monitor.hasSeenEnough ||
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
-  generated * symmetry.permutations.length > MAX_COMPARED;
+  generated * symmetry.order > MAX_COMPARED;

@@ -48,8 +48,8 @@ const searches = ({
         : instanceWithout(instance, [...instance.without, ...reductions]);
     const isSymmetric = plain.scenario.symmetric === true;
     const tables = tablesOf(plain, readsHistory(plain, properties), isSymmetric);
-    const { equivariance } = tables;
-    if (equivariance !== undefined) equivariance.isExhaustive = options.verifyReductions === true;
+    const { symmetry } = tables;
+    if (symmetry !== null) symmetry.verification.isExhaustive = options.verifyReductions === true;
     const run = (search: CheckingSearch): Promise<void> =>
       search.run(watching(search, options), startFor(plain, properties, search, options));
     if (wantsReduction(plain, options))
@@ -76,8 +76,8 @@ export const hasSymmetricStart = (instance: Instance): boolean => {
   const keys = new Set(starts.map((columns) => columns.join()));
   try {
     return starts.every((columns) =>
-      symmetry!.permutations.every((_, number) =>
-        keys.has(symmetry!.image(columns, number).join()),
+      symmetry!.generators.every(({ permutation }) =>
+        keys.has(symmetry!.image(columns, permutation).join()),
       ),
     );
   } catch (error) {

@@ -7,12 +7,7 @@ import type { Observed } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Instance } from "../../model/instance.ts";
 import { textOf } from "../../model/observed.ts";
-import {
-  symmetryClasses,
-  countPermutations,
-  MAX_PERMUTATIONS,
-  orders,
-} from "../../model/permutations.ts";
+import { symmetryClasses, countPermutations, orders } from "../../model/permutations.ts";
 import type { Case } from "../../results/scenes-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
@@ -22,6 +17,8 @@ import type { SceneTable } from "./scene-table.ts";
 
 /** The maximum number of symmetry classes of runs to list; more would be unreadable. */
 const MAX_CASES = 12;
+/** The maximum number of permutations to apply to each run. */
+const MAX_PERMUTATIONS = 720;
 /** The maximum number of runs to classify by symmetry: each one's result is kept as a string. */
 const MAX_RUNS = 10_000;
 

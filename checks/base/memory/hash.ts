@@ -22,3 +22,9 @@ export const hashTwo = (first: number, second: number): number => {
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
   return hash ^ (hash >>> 14);
 };
+
+/** Combines two 32-bit integers into one hash; their order matters. */
+export const mix = (first: number, second: number): number => {
+  const hash = Math.imul(Math.imul(first, 0x9e3779b1) ^ (first >>> 15) ^ second, 0x85ebca77);
+  return Math.imul(hash ^ (hash >>> 13) ^ 0x27d4eb2f, 0xc2b2ae3d) ^ (hash >>> 16);
+};

@@ -1,18 +1,22 @@
 /**
  * Evaluates predicates on the whole orbit of a state, which symmetry reduction stores only once.
- * The values that predicates read have no schema by which to permute node ids, so each node's state
- * and inbox is mapped to the list of those values under all permutations.
+ * Only the distinct permutations of what they observe are enumerated, by applying the generators of
+ * the group to tuples of `ObservedClasses`.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
+import type { Instance } from "../../model/instance.ts";
+import { asymmetry } from "../../model/reductions.ts";
+import { charge } from "../memos/work-meter.ts";
 import type { Symmetry } from "../states/symmetry.ts";
 import type { Tables } from "../states/tables.ts";
-import { ListInterner } from "../../base/memory/list-interner.ts";
-import { asymmetry } from "../../model/reductions.ts";
+import { ObservedClasses, UNKNOWN } from "./observed-classes.ts";
 import {
   type Predicate,
   type ProjectedObservation,
   projectObservation,
   Projection,
+  standingOf,
 } from "./projections.ts";
 
 /** Under symmetry reduction, `holding` throws `NotReducible` if results differ within an orbit. */
@@ -21,58 +25,97 @@ export const observedIn = (
   observation: Observation,
   predicates: readonly Predicate[],
 ): ProjectedObservation => {
-  const plain = projectObservation(tables, observation, predicates);
-  if (tables.symmetry === null) return plain;
-  const { permutations } = tables.symmetry;
-  const columns = plain.projections.map(({ column }) => column);
-  /** For each node permutation, the position to which each observed part of the state moves. */
-  const moves = permutations.map((to) => columns.map((from) => columns.indexOf(to[from] ?? from)));
-  const orbits = columns.map((column, at) =>
-    orbitsOf(
-      tables.symmetry!,
-      column,
-      moves.map((to) => plain.projections[to[at]!]!),
-    ),
+  const { symmetry, instance, cells } = tables;
+  const plain = projectObservation(tables, observation, predicates, symmetry !== null);
+  if (symmetry === null) return plain;
+  const classes = new ObservedClasses(symmetry, plain.projections);
+  const projections = plain.projections.map(
+    ({ column }, at) =>
+      new Projection(column, (_, id) =>
+        classes.classOf(at, column < cells.length ? standingOf(tables, column, id) : id),
+      ),
   );
-  const [inputs, results] = [new ListInterner(), [] as number[]];
-  const holdingUnder = (number: number, states: readonly (readonly number[])[]): number => {
-    const images = states.map((ids) => {
-      const image = [...ids];
-      for (const [at, id] of ids.entries())
-        image[moves[number]![at]!] = orbits[at]!.lists[id]![number]!;
-      return image;
-    });
-    return (results[inputs.intern(images.flat())] ??= plain.holding(...images));
-  };
-  const holding: ProjectedObservation["holding"] = (...states) => {
-    const bits = holdingUnder(0, states);
-    for (let number = 1; number < permutations.length; number++) {
-      const differing = bits ^ holdingUnder(number, states);
-      if (differing === 0) continue;
-      const { name } = predicates[31 - Math.clz32(differing & -differing)]!;
-      throw asymmetry(tables.instance, name, permutations[number]!);
-    }
-    return bits;
-  };
-  return { projections: orbits.map(({ projection }) => projection), holding };
+  const orbits = new Orbits({ instance, symmetry, classes, plain, predicates });
+  return { projections, holding: (...states) => orbits.holding(states) };
 };
 
-/**
- * @param targets for each node permutation, the function that gives the value which predicates read
- * from the state component that `column` is moved to.
- */
-const orbitsOf = (symmetry: Symmetry, column: number, targets: readonly Projection[]) => {
-  const numbers = new ListInterner();
-  /**
-   * The interned lists. Each has, for every node permutation, the id of the value that predicates
-   * read in the permuted state.
-   */
-  const lists: (readonly number[])[] = [];
-  const projection = new Projection(column, (_, id) => {
-    const seen = Array.from(symmetry.orbit(column, id), (image, at) => targets[at]!.idOf(image));
-    const number = numbers.intern(seen);
-    lists[number] ??= seen;
-    return number;
-  });
-  return { projection, lists };
-};
+interface Sources {
+  readonly instance: Instance;
+  readonly symmetry: Symmetry;
+  readonly classes: ObservedClasses;
+  readonly plain: ReturnType<typeof projectObservation>;
+  readonly predicates: readonly Predicate[];
+}
+
+class Orbits {
+  readonly #sources: Sources;
+  /** Tuples of classes: one class for each projection, in each of one or two states. */
+  readonly #tuples = new ListInterner();
+  /** By tuple: the bit mask of the predicates that hold in its orbit. */
+  readonly #results: number[] = [];
+  /** Scratch buffers: a tuple, its image, and the ids of its observed values by state. */
+  #tuple = new Int32Array(0);
+  #image = new Int32Array(0);
+  #values: number[][] = [];
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  holding(states: readonly (readonly number[])[]): number {
+    const tuple = states.length === 1 ? states[0]! : states.flat();
+    if (this.#values.length !== states.length) {
+      [this.#tuple, this.#image] = [Int32Array.from(tuple), Int32Array.from(tuple)];
+      this.#values = states.map((ids) => [...ids]);
+    }
+    const first = this.#tuples.intern(tuple);
+    return this.#results[first] ?? this.#evaluateOrbit(first);
+  }
+
+  /** Enumerates the orbit of a new tuple breadth first. Its members get the following ids. */
+  #evaluateOrbit(first: number): number {
+    const { plain, symmetry } = this.#sources;
+    const bits = (this.#results[first] = plain.holding(...this.#valuesOf(first)));
+    for (let id = first; id < this.#results.length; id++) {
+      if (!symmetry.verification.admits("properties", id - first)) break;
+      charge(1);
+      for (let generator = 0; generator < symmetry.generators.length; generator++) {
+        const image = this.#imageOf(id, generator);
+        if (image < this.#results.length) continue;
+        const differing = bits ^ plain.holdingOnce(...this.#valuesOf(image));
+        if (differing !== 0) throw this.#asymmetry(differing, generator);
+        this.#results.push(bits);
+      }
+    }
+    return bits;
+  }
+
+  /** Interns the image of a tuple, and returns its id; `UNKNOWN` if that of a class is. */
+  #imageOf(id: number, generator: number): number {
+    const { moves, images } = this.#sources.classes;
+    const [move, imageOf] = [moves[generator]!, images[generator]!];
+    const [tuple, image] = [this.#tuple, this.#image];
+    this.#tuples.copy(id, tuple);
+    for (let base = 0; base < tuple.length; base += move.length)
+      for (let at = 0; at < move.length; at++)
+        if ((image[base + move[at]!] = imageOf[at]![tuple[base + at]!]!) === UNKNOWN)
+          return UNKNOWN;
+    return this.#tuples.internPrefix(image, image.length);
+  }
+
+  /** @param differing the bit mask of the predicates whose results the generator changes. */
+  #asymmetry(differing: number, generator: number): Error {
+    const { instance, symmetry, predicates } = this.#sources;
+    const { name } = predicates[31 - Math.clz32(differing & -differing)]!;
+    return asymmetry(instance, name, symmetry.generators[generator]!.permutation);
+  }
+
+  #valuesOf(id: number): readonly (readonly number[])[] {
+    const { values } = this.#sources.classes;
+    for (let state = 0; state < this.#values.length; state++)
+      for (let at = 0; at < values.length; at++)
+        this.#values[state]![at] =
+          values[at]![this.#tuples.itemOf(id, state * values.length + at)]!;
+    return this.#values;
+  }
+}

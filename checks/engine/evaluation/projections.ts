@@ -11,7 +11,7 @@ import { deepFreeze } from "../../model/freeze.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Tables } from "../states/tables.ts";
-import { evaluatePredicate, type ObserveFunction } from "../../model/predicate.ts";
+import { evaluateOnce, evaluatePredicate, type ObserveFunction } from "../../model/predicate.ts";
 import { readBy, textOf, type Seen } from "../../model/observed.ts";
 import { attempt } from "../transitions/offers.ts";
 
@@ -85,17 +85,19 @@ export interface Predicate {
   readonly holds: (...seen: readonly object[]) => boolean;
 }
 
+/** @param isByStanding whether the projections of nodes take a `standingOf` instead of a cell. */
 export const projectObservation = (
   tables: Tables,
   observation: Observation,
   predicates: readonly Predicate[],
-): ProjectedObservation => {
+  isByStanding = false,
+): ProjectedObservation & { readonly holdingOnce: ProjectedObservation["holding"] } => {
   const { nodes } = tables.instance;
   const seen = nodes.filter(({ role }) => observation[role] !== undefined);
   const history = observation["history"];
   const projections = [
     ...seen.map(({ index, role }) =>
-      nodeProjection(tables, index, observation[role] as ObserveFunction),
+      nodeProjection(tables, index, observation[role] as ObserveFunction, isByStanding),
     ),
     ...(history === undefined ? [] : [historyProjection(tables, history as ObserveFunction)]),
   ];
@@ -106,18 +108,23 @@ export const projectObservation = (
       roles,
       ids.map((id, at) => projections[at]!.values[id]!),
     );
-  const holding: ProjectedObservation["holding"] = (...states) => {
-    const [before, after] = states;
-    // A transition that leaves the observation unchanged is a stuttering step, and always allowed.
-    if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
-    const values = states.map(valueOf);
-    return predicates.reduce(
-      (bits, { name, holds }, at) =>
-        evaluatePredicate(holds, values, name) ? bits | (1 << at) : bits,
-      0,
-    );
+  const holdingBy =
+    (evaluate: typeof evaluatePredicate): ProjectedObservation["holding"] =>
+    (...states) => {
+      const [before, after] = states;
+      // A transition that leaves the observation unchanged is a stuttering step, and always allowed.
+      if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
+      const values = states.map(valueOf);
+      return predicates.reduce(
+        (bits, { name, holds }, at) => (evaluate(holds, values, name) ? bits | (1 << at) : bits),
+        0,
+      );
+    };
+  return {
+    projections,
+    holding: holdingBy(evaluatePredicate),
+    holdingOnce: holdingBy(evaluateOnce),
   };
-  return { projections, holding };
 };
 
 /** Builds a predicate's argument: the loyal nodes' values by role, and the history variable. */
@@ -137,27 +144,42 @@ const seenBy = (
   return seen;
 };
 
+/** The result of `standingOf` for a traitor. */
+export const TRAITOR = 0;
+/** The number of results of `standingOf` for each local state. */
+export const STANDINGS = 4;
+
+/**
+ * All that an observation can read of a cell, as one integer: the local state id plus 1, times
+ * `STANDINGS`, plus 2 if the node is up, plus 1 if its inbox is empty.
+ */
+export const standingOf = (tables: Tables, node: number, cell: number): number => {
+  const cells = tables.cells[node]!;
+  const traitors = tables.coalitions[cells.coalition(cell)]!;
+  if (traitors.has(node)) return TRAITOR;
+  // `inboxEmpty` ignores the token that schedules nodes in synchronous rounds, and traitors'
+  // truthful messages (kept only to count lies).
+  const { isTurn, sender } = tables.envelopes;
+  const inboxEmpty = cells
+    .envelopesIn(cells.inbox(cell))
+    .every((envelope) => isTurn(envelope) || traitors.has(sender(envelope)));
+  return STANDINGS * (cells.local(cell) + 1) + (cells.isUp(cell) ? 2 : 0) + (inboxEmpty ? 1 : 0);
+};
+
 /** What properties see of one node: a memoised function of its state, `up` and `inboxEmpty`. */
 export const nodeProjection = (
   tables: Tables,
   index: number,
   look: ObserveFunction,
+  isByStanding = false,
 ): Projection => {
   const node = tables.instance.nodes[index]!;
-  const cells = tables.cells[index]!;
   const known = new PairMap();
-  return new Projection(index, (projection, cell) => {
-    const traitors = tables.coalitions[cells.coalition(cell)]!;
-    if (traitors.has(index)) return projection.absent();
-    // `inboxEmpty` ignores the token that schedules nodes in synchronous rounds, and traitors'
-    // truthful messages (kept only to count lies).
-    const { isTurn, sender } = tables.envelopes;
-    const inboxEmpty = cells
-      .envelopesIn(cells.inbox(cell))
-      .every((envelope) => isTurn(envelope) || traitors.has(sender(envelope)));
-    const up = cells.isUp(cell);
-    const bits = (up ? 2 : 0) + (inboxEmpty ? 1 : 0);
-    const local = cells.local(cell);
+  return new Projection(index, (projection, number) => {
+    const standing = isByStanding ? number : standingOf(tables, index, number);
+    if (standing === TRAITOR) return projection.absent();
+    const [local, bits] = [Math.floor(standing / STANDINGS) - 1, standing % STANDINGS];
+    const [up, inboxEmpty] = [(bits & 2) !== 0, (bits & 1) !== 0];
     const before = known.get(local, bits);
     if (before >= 0) return before;
     const place = { rule: `observation of ${node.role}` };

@@ -43,7 +43,6 @@ export class Expander {
   refused = false;
 
   readonly #columns: Columns;
-  readonly #symmetry: Tables["symmetry"];
   readonly #observers: readonly Observer[];
   readonly #bounds: RowBounds;
   readonly #pacing: Pacing;
@@ -73,7 +72,6 @@ export class Expander {
     this.#bounds = bounds;
     this.#pacing = pacing;
     this.#columns = new Columns(tables);
-    this.#symmetry = tables.symmetry;
     this.store = new Store(this.#columns.firstLayout());
     this.#walker = new RowWalker(tables, this.store, this.#pace);
     this.#batch = this.#walker.batch;
@@ -161,11 +159,15 @@ export class Expander {
     }
     const { pending } = this.#batch;
     const done = this.store.insert(this.#batch, this.limit);
-    this.#bounds.found(this.store, first);
-    for (const observer of this.#observers)
-      observer.found?.(this.store, first, this.#bounds.outside);
-    if (done < pending) this.#refuse(done, walked);
-    this.#batch.clear();
+    // An observer may be interrupted. The batch is rewritten by now, so it must not be seen again.
+    try {
+      this.#bounds.found(this.store, first);
+      for (const observer of this.#observers)
+        observer.found?.(this.store, first, this.#bounds.outside);
+      if (done < pending) this.#refuse(done, walked);
+    } finally {
+      this.#batch.clear();
+    }
     return !this.#isInterrupted();
   }
 
@@ -194,7 +196,6 @@ export class Expander {
 
   /** Stores pending successors, then repacks all states with more bits for fields that overflow. */
   widen(): void {
-    this.#symmetry?.closeAll();
     if (!this.#walker.needsWiderRows) return;
     if (this.#batch.pending > 0) this.#flush(this.#row);
     this.#repack();

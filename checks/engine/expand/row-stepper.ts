@@ -280,14 +280,7 @@ export class RowStepper {
   }
 
   #overflows(column: number): boolean {
-    const { symmetry } = this.#tables;
-    const { layout } = this.#store;
-    // Symmetry reduction also assigns ids to all node permutations of a new value, so any bit field
-    // of the packed state can overflow.
-    const overflows =
-      symmetry !== null && symmetry.close(column)
-        ? this.#columns.overflow(layout)
-        : this.#columns.overflows(column, layout);
+    const overflows = this.#columns.overflows(column, this.#store.layout);
     this.hasOverflowed ||= overflows;
     return overflows;
   }

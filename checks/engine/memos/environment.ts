@@ -212,10 +212,10 @@ const bit = (at: number): bigint => 1n << BigInt(at);
 export const bits = (places: readonly number[]): bigint =>
   places.reduce((set, at) => set | bit(at), 0n);
 
-/** Returns the image of a bit set under a mapping of its members. */
-export const moved = (set: bigint, to: (member: number) => number): bigint => {
+/** Returns the members of a bit set, ascending. */
+export const membersOf = (set: bigint): readonly number[] => {
   const members: number[] = [];
   for (let at = 0; set >> BigInt(at) !== 0n; at++)
-    if (((set >> BigInt(at)) & 1n) === 1n) members.push(to(at));
-  return bits(members);
+    if (((set >> BigInt(at)) & 1n) === 1n) members.push(at);
+  return members;
 };

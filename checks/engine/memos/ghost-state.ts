@@ -21,6 +21,8 @@ import {
   recorderOf,
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
+import { shapeOf } from "../../model/schema/read.ts";
+import type { Shape } from "../../model/schema/shape.ts";
 
 const KEPT_VALUES = 2 ** 12;
 
@@ -34,6 +36,7 @@ export class History {
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   readonly #codec: Codec | null;
+  #shape: Shape | null = null;
   readonly #known = new ByteTable();
   /**
    * Cache of the history variable's decoded values, since updates often start from the same one.
@@ -73,6 +76,12 @@ export class History {
   /** Whether the history variable is part of the state, because a checked property reads it. */
   get isKept(): boolean {
     return this.#codec !== null;
+  }
+
+  /** The schema of the history variable, which must be kept. */
+  get shape(): Shape {
+    const { model, parameters } = this.#instance;
+    return (this.#shape ??= shapeOf(model.vocabulary.history!, parameters));
   }
 
   get size(): number {

@@ -91,17 +91,14 @@ export class ObsoleteMessages {
 
   /**
    * Verifies that obsolete messages are never handled, and stay obsolete.
-   * @param generators the generators of the symmetry group, under symmetry reduction.
    * @throws InvalidModel if a rule accepts an obsolete message, or a step makes it relevant again.
    * @throws NotReducible if an `obsolete` predicate distinguishes symmetric nodes.
    */
-  verify(generators: readonly Images[]): void {
+  verify(symmetry: { readonly generators: readonly Images[]; closeValues(): void } | null): void {
     if (this.#declarations.length === 0) return;
     const { envelopes, steps, instance } = this.#sources;
     // A message dropped at send time is in no inbox, so its permuted images are not interned yet.
-    for (let envelope = 0; envelope < envelopes.size; envelope++)
-      if (!envelopes.isKnown(envelope))
-        for (const images of generators) images.envelopeOf(envelope);
+    symmetry?.closeValues();
     const all = Array.from({ length: envelopes.size }, (_, envelope) => envelope);
     for (const declaration of this.#declarations) {
       const { node, tag, results } = declaration;
@@ -109,7 +106,7 @@ export class ObsoleteMessages {
         (one) => envelopes.receiver(one) === node.index && envelopes.tag(one) === tag,
       );
       const locals = Array.from({ length: steps.locals(node.index) }, (_, local) => local);
-      const asymmetric = generators.find(
+      const asymmetric = symmetry?.generators.find(
         (images) => !this.#commutes(declaration, images, locals, own),
       );
       if (asymmetric !== undefined)

@@ -37,7 +37,10 @@ const stopsText = (tag: string): string => `${tag} stops while a node cannot tak
 
 /** Lists the unverified assumptions that could hide a violation. */
 export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
-  ...(tables.equivariance?.isSampled === true ? [`the rules are symmetric ${IN_PART}`] : []),
+  ...Array.from(
+    tables.symmetry?.verification.sampled ?? [],
+    (subject) => `the ${subject} are symmetric ${IN_PART}`,
+  ),
   ...stoppableSteps(tables.instance).map(stopsText),
   ...(hasOpaqueCertificates(tables) ? ["certificates are threshold signatures"] : []),
 ];

@@ -202,7 +202,7 @@ const after = (
   depth: parent.depth + 1,
 });
 
-/** The number of states between two polls of `stop`. With symmetry, each may take tens of ms. */
+/** The number of states between two polls of `stop`. */
 const NODES_BETWEEN_STOPS = 1 << 6;
 /**
  * The maximum number of states for the uniform-cost search. Beyond it, the report shows an

@@ -123,7 +123,7 @@ export class Search {
     // since a violation found before the limit is reported.
     if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
       for (const memo of [steps, joint, history]) memo.rerunSample();
-      obsolete.verify(this.tables.symmetry?.generators ?? []);
+      obsolete.verify(this.tables.symmetry);
     }
     this.#expander.addToCoverage();
     await yieldNow();

@@ -10,6 +10,7 @@ import { asymmetry } from "../../model/reductions.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { areSameSends } from "../../semantics/network/same-sends.ts";
 import type { ImageSources, Images } from "./images.ts";
+import type { Symmetry } from "./symmetry.ts";
 import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import { textOf } from "../../model/observed.ts";
@@ -34,28 +35,25 @@ interface UnverifiedCall {
 
 /**
  * Symmetry is verified exactly for this many rule inputs; beyond that only for every 16th, and not
- * for the rest of its orbit.
+ * for the rest of its orbit. A large group has a lower limit: its inputs seldom stay below either.
  */
 const MAX_EXACT = 2 ** 21;
+const MAX_EXACT_IN_LARGE_GROUP = 2 ** 18;
 const SAMPLED_EACH = 2 ** 4;
 
-/** Whether the symmetry of rules is verified on all inputs or on a sample. */
-export interface Equivariance {
-  /** Set to verify symmetry on all inputs, however many there are. */
-  isExhaustive: boolean;
-  isSampled: boolean;
-}
-
 /** Hooks the memos, to throw `NotReducible` for a function that distinguishes symmetric nodes. */
-export const verifyEquivariance = (sources: Sources, images: readonly Images[]): Equivariance => {
+export const verifyEquivariance = (sources: Sources, symmetry: Symmetry): void => {
   const { instance, steps, joint, history } = sources;
-  const generators = images.map((one) => new GroupGenerator(sources, one));
+  const { verification } = symmetry;
+  const generators = symmetry.generators.map((one) => new GroupGenerator(sources, one));
   const worklist: UnverifiedCall[] = [];
-  const extent = { isExhaustive: false, isSampled: false };
+  const maxExact = verification.isGroupSmall ? MAX_EXACT : MAX_EXACT_IN_LARGE_GROUP;
   let [isBusy, inputs, skipped] = [false, 0, 0];
   const verify = (name: UnverifiedCall["name"], commutes: UnverifiedCall["commutes"]): void => {
-    extent.isSampled ||= ++inputs > MAX_EXACT && !extent.isExhaustive;
-    if (extent.isSampled && (isBusy || ++skipped % SAMPLED_EACH > 0)) return;
+    if (++inputs > maxExact && !verification.isExhaustive) {
+      verification.sampled.add("rules");
+      if (isBusy || ++skipped % SAMPLED_EACH > 0) return;
+    }
     worklist.push({ name, commutes });
     if (isBusy) return;
     isBusy = true;
@@ -99,7 +97,6 @@ export const verifyEquivariance = (sources: Sources, images: readonly Images[]):
           : `history.${step.step.name}`,
       (generator) => generator.keepsHistory(before, step, after),
     );
-  return extent;
 };
 
 /** A function that throws only on the permuted input does not commute with the permutation. */

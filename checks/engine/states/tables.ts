@@ -20,7 +20,7 @@ import { Symmetry } from "./symmetry.ts";
 import { TransitionMemo } from "../transitions/transitions.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
 import { Turns } from "../rounds/turns.ts";
-import { type Equivariance, verifyEquivariance } from "./equivariance.ts";
+import { verifyEquivariance } from "./equivariance.ts";
 import { Forwarding } from "../../semantics/adversary/forwarding.ts";
 
 export interface Tables {
@@ -59,8 +59,6 @@ export interface Tables {
   } | null;
   /** The symmetry reduction; null if it is off. */
   readonly symmetry: Symmetry | null;
-  /** Present if the memos verify that the rules are symmetric. */
-  readonly equivariance?: Equivariance;
 }
 
 /** Returns the set of traitors in a global state; it is stored with every node's local state. */
@@ -83,7 +81,8 @@ export const tablesOf = (
   const tables = tablesOver(base, keepsHistory, false);
   if (!isSymmetric) return tables;
   const symmetry = new Symmetry(tables);
-  return { ...tables, symmetry, equivariance: verifyEquivariance(tables, symmetry.generators) };
+  verifyEquivariance(tables, symmetry);
+  return { ...tables, symmetry };
 };
 
 /**

@@ -136,9 +136,8 @@ describe("a symmetric scenario", () => {
     );
   });
 
-  it("is rejected if no nodes are interchangeable, or too many are", async () => {
+  it("is rejected if no nodes are interchangeable, or partitions name them", async () => {
     const withNodes = (nodes: number) => check(calling, { ...inSymmetric, parameters: { nodes } });
-    await expect(withNodes(7)).rejects.toThrow();
     const alike = calling.scenarios["alike"]!;
     const alone = { alike: { ...alike, parameters: { ...alike.parameters, nodes: 1 } } };
     const refused = "no two nodes are interchangeable";

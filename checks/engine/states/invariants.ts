@@ -1,0 +1,195 @@
+/**
+ * Hashes of the components of a state that no permutation of interchangeable nodes changes. They
+ * only guide the search for a canonical form: a collision costs time, and never merges two states.
+ */
+import { grown } from "../../base/memory/byte-table.ts";
+import { mix } from "../../base/memory/hash.ts";
+import { isInOrder } from "../../model/network-kinds.ts";
+import { colouringOf } from "../../model/permutations.ts";
+import { outlineOf } from "../../model/schema/outline.ts";
+import type { Shape } from "../../model/schema/shape.ts";
+import { membersOf } from "../memos/environment.ts";
+import type { ImageSources } from "./images.ts";
+
+/** A value's hash, and how it relates nodes: triples of two node indices and a hash. */
+interface Invariant {
+  readonly hash: number;
+  readonly arcs: readonly number[];
+}
+
+/** The low bits of a sort key, which order nodes whose local states are symmetric. */
+const INBOX_BITS = 13;
+/** The owner of a value that belongs to no node. */
+const NOBODY = -1;
+
+export class Invariants {
+  readonly #sources: ImageSources;
+  readonly #colours: readonly number[];
+  /** By node and cell: the sort key; 0 if it is not computed yet. */
+  readonly #keys: Int32Array[];
+  /** Numbers the hashes of local states in order of first appearance. */
+  readonly #ranks = new Map<number, number>();
+  readonly #locals: Invariant[][];
+  readonly #envelopes: Invariant[] = [];
+  /** By state component and id: the offset of its arcs in `#arcs`; 0 if not computed yet. */
+  readonly #starts: Int32Array[];
+  /** Lists of arcs. Each has its end offset, then for each arc `from << 16 | to` and a hash. */
+  #arcs = new Int32Array(1 << 8);
+  #top = 1;
+  /** Scratch matrix that merges the arcs between the same two nodes. */
+  readonly #merged: Int32Array;
+
+  constructor(sources: ImageSources) {
+    const { nodes } = sources.instance;
+    this.#sources = sources;
+    this.#colours = colouringOf(sources.instance);
+    this.#keys = nodes.map(() => new Int32Array(64));
+    this.#locals = nodes.map(() => []);
+    this.#starts = Array.from({ length: nodes.length + 2 }, () => new Int32Array(64));
+    this.#merged = new Int32Array(nodes.length ** 2);
+  }
+
+  /**
+   * The key by which a node is sorted. It depends mostly on the local state, so that most steps
+   * leave the nodes in order, and few images of each cell are needed.
+   */
+  keyOf(node: number, cell: number): number {
+    const keys = this.#keys[node]!;
+    const known = cell < keys.length ? keys[cell]! : 0;
+    return known === 0 ? this.#deriveKey(node, cell) : known;
+  }
+
+  /** Adds to each node's sum a hash of how one component relates it to nodes of each colour. */
+  addRelations(column: number, id: number, colours: Int32Array, sums: Int32Array): void {
+    const starts = this.#starts[column]!;
+    const known = id < starts.length ? starts[id]! : 0;
+    const start = known === 0 ? this.#deriveArcs(column, id) : known;
+    const arcs = this.#arcs;
+    for (let at = start + 1, end = arcs[start]!; at < end; at += 2) {
+      const from = arcs[at]! >>> 16;
+      const to = arcs[at]! & 0xffff;
+      sums[from]! += mix(arcs[at + 1]!, colours[to]!);
+      sums[to]! += mix(arcs[at + 1]!, ~colours[from]!);
+    }
+  }
+
+  #deriveKey(node: number, cell: number): number {
+    const cells = this.#sources.cells[node]!;
+    let [rank, rest] = [0, (cells.isUp(cell) ? 1 : 0) + (cells.isLoyal(cell) ? 2 : 0)];
+    if (!cells.isStateless(cells.coalition(cell))) {
+      const { hash } = this.#ofLocal(node, cells.local(cell));
+      if (!this.#ranks.has(hash)) this.#ranks.set(hash, this.#ranks.size);
+      rank = this.#ranks.get(hash)!;
+      this.#visitInbox(node, cell, (envelope, position) => {
+        rest = (rest + mix(envelope.hash, position)) | 0;
+      });
+    }
+    if (cell >= this.#keys[node]!.length) this.#keys[node] = grown(this.#keys[node]!, cell + 1);
+    const key = (rank << INBOX_BITS) | (mix(0, rest) >>> (32 - INBOX_BITS)) | 1;
+    return (this.#keys[node]![cell] = key);
+  }
+
+  #deriveArcs(column: number, id: number): number {
+    const { cells } = this.#sources;
+    const [merged, count] = [this.#merged, cells.length];
+    const merge = ({ arcs }: Pick<Invariant, "arcs">, salt: number): void => {
+      for (let at = 0; at < arcs.length; at += 3)
+        merged[arcs[at]! * count + arcs[at + 1]!]! += mix(arcs[at + 2]!, salt);
+    };
+    merged.fill(0);
+    if (column === count) merge({ arcs: this.#arcsOfEnvironment(id) }, -1);
+    else if (column > count) merge({ arcs: this.#arcsOfHistory(id) }, -2);
+    else if (!cells[column]!.isStateless(cells[column]!.coalition(id))) {
+      merge(this.#ofLocal(column, cells[column]!.local(id)), -3);
+      this.#visitInbox(column, id, merge);
+    }
+    const start = this.#top++;
+    if (this.#top + 2 * merged.length > this.#arcs.length)
+      this.#arcs = grown(this.#arcs, this.#top + 2 * merged.length);
+    for (let at = 0; at < merged.length; at++) {
+      if (merged[at] === 0) continue;
+      this.#arcs[this.#top++] = (Math.floor(at / count) << 16) | (at % count);
+      this.#arcs[this.#top++] = merged[at]!;
+    }
+    this.#arcs[start] = this.#top;
+    if (id >= this.#starts[column]!.length)
+      this.#starts[column] = grown(this.#starts[column]!, id + 1);
+    return (this.#starts[column]![id] = start);
+  }
+
+  /** Visits each message of a cell with its position in its queue, from 1; 0 if it is in none. */
+  #visitInbox(node: number, cell: number, visit: (one: Invariant, position: number) => void): void {
+    const { cells, envelopes } = this.#sources;
+    const inbox = cells[node]!.envelopesIn(cells[node]!.inbox(cell));
+    let [sender, queued] = [NOBODY, 0];
+    for (let at = 0; at < inbox.length; at++) {
+      const envelope = inbox[at]!;
+      if (envelopes.sender(envelope) !== sender) queued = 0;
+      sender = envelopes.sender(envelope);
+      visit(this.#ofEnvelope(envelope), isInOrder(envelopes.kind(envelope)) ? ++queued : 0);
+    }
+  }
+
+  #ofLocal(node: number, local: number): Invariant {
+    const { instance, steps } = this.#sources;
+    return (this.#locals[node]![local] ??= this.#of(
+      instance.nodes[node]!.shape,
+      steps.state(node, local),
+      node,
+    ));
+  }
+
+  #ofEnvelope(envelope: number): Invariant {
+    return (this.#envelopes[envelope] ??= this.#deriveOfEnvelope(envelope));
+  }
+
+  /** A message is outlined as a set of one member, which relates its sender to the nodes it names. */
+  #deriveOfEnvelope(envelope: number): Invariant {
+    const { envelopes, instance } = this.#sources;
+    const [receiver, tag] = [envelopes.receiver(envelope), envelopes.tag(envelope)];
+    const { shape } = instance.nodes[receiver]!.receives[tag]!;
+    const items: readonly Shape[] = [{ kind: "literal", values: [tag] }, { kind: "node" }, shape];
+    const message = [
+      tag,
+      instance.nodes[envelopes.sender(envelope)]!.id,
+      envelopes.payload(envelope),
+    ];
+    return this.#of({ kind: "set", item: { kind: "tuple", items } }, new Set([message]), receiver);
+  }
+
+  #arcsOfEnvironment(id: number): readonly number[] {
+    const { environment, envelopes, instance } = this.#sources;
+    const { length } = instance.nodes;
+    const { cut, known } = environment.value(id);
+    return [
+      ...membersOf(cut).flatMap((link) => [Math.floor(link / length), link % length, 1]),
+      ...known.flatMap((signed) => {
+        const { schema, value } = envelopes.known(signed);
+        const item = instance.signatures.shape(schema);
+        return this.#of({ kind: "set", item }, new Set([value]), NOBODY).arcs;
+      }),
+    ];
+  }
+
+  #arcsOfHistory(id: number): readonly number[] {
+    const { history } = this.#sources;
+    return history.isKept ? this.#of(history.shape, history.value(id), NOBODY).arcs : [];
+  }
+
+  #of(shape: Shape, value: unknown, owner: number): Invariant {
+    const { indexOf } = this.#sources.instance;
+    const { hash, mentions, pairs } = outlineOf(shape, value, (id) =>
+      indexOf.get(id) === owner ? NOBODY : this.#colours[indexOf.get(id)!]!,
+    );
+    const nodes = mentions.map(({ id }) => indexOf.get(id)!);
+    const arcs: number[] = [];
+    for (const [at, { place }] of mentions.entries())
+      if (nodes[at] !== owner) arcs.push(owner === NOBODY ? nodes[at]! : owner, nodes[at]!, place);
+    for (const [one, other] of pairs) {
+      const [first, second] = [mentions[one]!.place, mentions[other]!.place];
+      arcs.push(nodes[one]!, nodes[other]!, mix(first, second));
+      arcs.push(nodes[other]!, nodes[one]!, mix(second, first));
+    }
+    return { hash, arcs };
+  }
+}

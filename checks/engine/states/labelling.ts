@@ -1,0 +1,141 @@
+/**
+ * Canonical labelling: finds a permutation of the nodes that maps all states of an orbit to the same
+ * one, without enumerating the group. Nodes are sorted by their own state, and ties are broken by
+ * colour refinement, by how nodes refer to each other. The order of twins, nodes whose exchange leaves
+ * the state unchanged, does not matter. Other ties are tried, as in McKay's individualisation and
+ * refinement, and the smallest image wins.
+ *
+ * Every choice depends only on the orbit, so equal orbits get equal results. The result is always
+ * an image of the state, so different orbits never do.
+ */
+import { colouringOf } from "../../model/permutations.ts";
+import type { Group, Images, ImageSources } from "./images.ts";
+import { Invariants } from "./invariants.ts";
+import { Partition } from "./partition.ts";
+
+/** The search among orders of tied nodes. A branch is a list of the nodes that were put first. */
+interface TieBreak {
+  /** For each image found so far, the branch that led to it. */
+  readonly leaves: Map<string, readonly number[]>;
+  best: { readonly images: Images; readonly image: Int32Array } | null;
+}
+
+export class Labelling {
+  readonly #group: Group;
+  readonly #invariants: Invariants;
+  /** The partition into classes of interchangeable nodes, and the nodes in classes of several. */
+  readonly #classes: Partition;
+  readonly #movable: readonly number[];
+  readonly #partition: Partition;
+  readonly #keys: Int32Array;
+
+  constructor(sources: ImageSources, group: Group) {
+    const colours = colouringOf(sources.instance);
+    this.#group = group;
+    this.#invariants = new Invariants(sources);
+    this.#classes = new Partition(colours);
+    this.#movable = [...colours.keys()].filter(
+      (node) => colours[node] !== node || colours[node + 1] === node,
+    );
+    this.#partition = new Partition(colours);
+    this.#keys = new Int32Array(colours.length);
+  }
+
+  /** Returns a permutation that maps a state to the representative of its orbit. */
+  of(columns: Int32Array): Images {
+    // phase: symmetry
+    const partition = this.#partition;
+    const movable = this.#movable;
+    for (let at = 0; at < movable.length; at++) {
+      const node = movable[at]!;
+      this.#keys[node] = this.#invariants.keyOf(node, columns[node]!);
+    }
+    partition.assign(this.#classes);
+    partition.split(this.#keys);
+    const tied = this.#refine(columns);
+    if (tied < 0) return this.#group.sorting(partition.order);
+    const search: TieBreak = { leaves: new Map(), best: null };
+    this.#branch(columns, tied, [], search);
+    return search.best!.images;
+  }
+
+  /**
+   * Refines the partition until it is stable, or the order within its blocks no longer matters.
+   * Returns the position of the first block in which it does; -1 if there is none.
+   */
+  #refine(columns: Int32Array): number {
+    // phase: symmetry
+    const partition = this.#partition;
+    const keys = this.#keys;
+    while (!partition.isDiscrete) {
+      for (let node = 0; node < keys.length; node++) keys[node] = 0;
+      for (let column = 0; column < columns.length; column++)
+        this.#invariants.addRelations(column, columns[column]!, partition.colours, keys);
+      const hasSplit = partition.split(keys);
+      const tied = this.#firstTied(columns);
+      if (tied < 0 || !hasSplit) return tied;
+    }
+    return -1;
+  }
+
+  /** The position of the first block whose nodes are not all twins; -1 if there is none. */
+  #firstTied(columns: Int32Array): number {
+    const { order, colours } = this.#partition;
+    for (let at = 1; at < order.length; at++) {
+      const start = colours[order[at]!]!;
+      if (start < at && !this.#areTwins(columns, order[at - 1]!, order[at]!)) return start;
+    }
+    return -1;
+  }
+
+  #areTwins(columns: Int32Array, one: number, other: number): boolean {
+    return this.#group.exchanging(one, other).fixes(columns);
+  }
+
+  /**
+   * Puts each set of twins of a block first in turn. Returns the length of the branch at which the
+   * search continues.
+   */
+  #branch(columns: Int32Array, start: number, branch: readonly number[], search: TieBreak): number {
+    const partition = this.#partition;
+    const saved = new Partition([...this.#classes.colours]);
+    saved.assign(partition);
+    let left = [...partition.order.subarray(start, partition.endOf(start))];
+    while (left.length > 0) {
+      const first = left[0]!;
+      const twins = left.filter((node) => node === first || this.#areTwins(columns, first, node));
+      left = left.filter((node) => !twins.includes(node));
+      this.#keys.fill(1);
+      for (const twin of twins) this.#keys[twin] = 0;
+      partition.assign(saved);
+      partition.split(this.#keys);
+      const [tied, longer] = [this.#refine(columns), [...branch, first]];
+      const length =
+        tied < 0
+          ? this.#leaf(columns, longer, search)
+          : this.#branch(columns, tied, longer, search);
+      if (length < branch.length) return length;
+    }
+    return branch.length;
+  }
+
+  /**
+   * Compares the image under the current order with the smallest so far. Two branches with equal
+   * images reveal an automorphism, under which all that follows their fork is a repetition.
+   */
+  #leaf(columns: Int32Array, branch: readonly number[], search: TieBreak): number {
+    const images = this.#group.sorting(this.#partition.order);
+    const image = new Int32Array(columns.length);
+    images.apply(columns, image);
+    const earlier = search.leaves.get(image.join());
+    if (earlier !== undefined) return branch.findIndex((node, at) => node !== earlier[at]);
+    search.leaves.set(image.join(), branch);
+    if (search.best === null || isBefore(image, search.best.image)) search.best = { images, image };
+    return branch.length;
+  }
+}
+
+const isBefore = (one: Int32Array, other: Int32Array): boolean => {
+  const at = one.findIndex((id, column) => id !== other[column]);
+  return one[at]! < other[at]!;
+};
