@@ -9,46 +9,69 @@ import { readsHistory, type CheckedProperty } from "../../model/properties/check
 import type { Counterexample } from "../../results/trace.ts";
 import type { Search } from "../search/search.ts";
 import type { Lasso, LivenessViolation } from "./result.ts";
-import { explainUnreachableGoal } from "./explain-unreachable.ts";
+import { explainUnreachableGoal, type Explored } from "./explain-unreachable.ts";
 
 /**
  * The maximum number of states that the interpreter explores to confirm that a goal is unreachable.
- * `checkAlwaysPossible` has already confirmed it on the whole state graph.
+ * A search of all states that follow has already confirmed it.
  */
 const MAX_WORLDS = 1_000;
 
-/** @throws Error if the replayed run does not violate the property, which is an engine bug. */
+/** Returns the counterexample for a violation in the state graph of a search. */
 export const livenessCounterexample = (
   search: Search,
   properties: readonly CheckedProperty[],
   property: CheckedProperty,
   violated: LivenessViolation,
 ): Counterexample => {
-  const { lasso } = violated;
-  const { tables } = search;
+  const { tables, found, continuesTrace } = search;
+  const has = (columns: readonly number[]): boolean => found.rowOf(columns) >= 0;
+  const mayExpand = (columns: readonly number[]): boolean => {
+    const row = found.rowOf(columns);
+    return row >= 0 && row < found.expanded && !found.isOutside(row);
+  };
+  const run = { ...runOf(search, violated), continuesTrace };
+  return counterexampleAlong({ tables, has, mayExpand }, properties, property, run);
+};
+
+/** A lasso, or a path to the first state from which a goal is unreachable. */
+interface ViolatingRun {
+  readonly path: Path;
+  /** For a lasso, the length of its prefix. */
+  readonly loop?: number;
+  readonly continuesTrace?: boolean;
+}
+
+/** @throws Error if the replayed run does not violate the property, which is an engine bug. */
+export const counterexampleAlong = (
+  explored: Explored,
+  properties: readonly CheckedProperty[],
+  property: CheckedProperty,
+  { path, loop, continuesTrace = false }: ViolatingRun,
+): Counterexample => {
+  const { tables } = explored;
   const { instance, envelopes } = tables;
   const interpreter = new Interpreter(instance, readsHistory(instance, properties), envelopes);
-  const { path, loop = path.actions.length } = runOf(search, violated);
   const worlds = follow(interpreter, path).map(({ world }) => world);
   const isViolated =
-    lasso === undefined
+    loop === undefined
       ? canReach(interpreter, property, worlds.at(-1)!, MAX_WORLDS) !== true
       : violatesLiveness(interpreter, property, { worlds, actions: path.actions, loop });
   if (!isViolated)
     throw new Error(`the run found for "${property.name}" does not violate it on replay`);
   const ending =
-    lasso === undefined
-      ? { trap: explainUnreachableGoal(search, property, interpreter, path) }
+    loop === undefined
+      ? { trap: explainUnreachableGoal(explored, property, interpreter, path) }
       : { loop };
   // `replay --path` runs a correct copy of each traitor, to tell lies from truthful messages, so
   // the path must include the steps of those copies.
   const replayPath = instance.traitors === 0 ? path : withShadows(tables, path);
   const shown = withoutShadows(tables, replayPath ?? path);
   return {
-    ...livenessTrace(interpreter, shown, { property, properties }, ending, !search.continuesTrace),
-    minimal: lasso === undefined && !search.continuesTrace && instance.traitors === 0,
+    ...livenessTrace(interpreter, shown, { property, properties }, ending, !continuesTrace),
+    minimal: loop === undefined && !continuesTrace && instance.traitors === 0,
     path:
-      replayPath === null || search.continuesTrace || withoutIn(instance).without
+      replayPath === null || continuesTrace || withoutIn(instance).without
         ? null
         : pathText(replayPath),
   };
@@ -58,7 +81,7 @@ export const livenessCounterexample = (
 export const runOf = (
   search: Search,
   { row, lasso }: LivenessViolation,
-): { readonly path: Path; readonly loop?: number } => {
+): ViolatingRun => {
   if (lasso === undefined) return { path: search.found.pathTo(row) };
   const prefix = prefixPathOf(search, lasso);
   return { path: continued(prefix, lasso.loop), loop: prefix.actions.length };

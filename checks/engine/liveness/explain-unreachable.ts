@@ -8,20 +8,27 @@ import { isSame } from "../states/quiescence.ts";
 import { StatePredicate } from "../evaluation/state-predicate.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { UnreachableGoalReport } from "../../results/trace.ts";
-import type { Search } from "../search/search.ts";
 import { componentsOf } from "../../base/scc.ts";
 
 /** The maximum number of states explored by each search that explains why a goal is unreachable. */
 const MAX_STATES = 5_000;
 
+/** The part of the state space in which an explanation may look for the goal. */
+export interface Explored {
+  readonly tables: Tables;
+  readonly has: (columns: readonly number[]) => boolean;
+  /** Whether a state may be expanded: beyond that, rules may throw and states may be infinite. */
+  readonly mayExpand: (columns: readonly number[]) => boolean;
+}
+
 /** @param path from an initial state to the first state from which the goal is unreachable. */
 export const explainUnreachableGoal = (
-  search: Search,
+  explored: Explored,
   property: CheckedProperty,
   interpreter: Interpreter,
   path: Path,
 ): UnreachableGoalReport => {
-  const { tables } = search;
+  const { tables } = explored;
   const states = statesOn(tables, path);
   const after = path.actions.length - 1;
   const before = states?.at(-2);
@@ -29,22 +36,22 @@ export const explainUnreachableGoal = (
   const route =
     before === undefined
       ? null
-      : pathToGoal(search, before, goal, (columns) => stepsWithoutFaults(tables, columns));
+      : pathToGoal(explored, before, goal, (columns) => stepsWithoutFaults(tables, columns));
   const detour = route && { ...path, actions: [...path.actions.slice(0, -1), ...route] };
   return {
     goesOn: states === null ? [] : rulesOfLoops(tables, states.at(-1)!),
     wayOut: detour ? { after, steps: traceOf(interpreter, detour).steps.slice(after) } : null,
-    ...(states !== null && escapeFrom(search, states.at(-1)!, goal)),
+    ...(states !== null && escapeFrom(explored, states.at(-1)!, goal)),
   };
 };
 
 /** Determines whether a fault or a traitor's message could still make the goal reachable. */
 const escapeFrom = (
-  search: Search,
+  explored: Explored,
   from: readonly number[],
   goal: StatePredicate,
 ): Pick<UnreachableGoalReport, "escape"> => {
-  const route = pathToGoal(search, from, goal, (columns) => successors(search.tables, columns));
+  const route = pathToGoal(explored, from, goal, (columns) => successors(explored.tables, columns));
   if (route === null) return { escape: "none" };
   if (route === undefined) return {};
   if (route.some(isFault)) return { escape: "fault" };
@@ -63,7 +70,7 @@ const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | 
 
 /** BFS for a shortest path to the goal; null if there is none, undefined if inconclusive. */
 const pathToGoal = (
-  { found }: Search,
+  { has, mayExpand }: Explored,
   from: readonly number[],
   goal: StatePredicate,
   stepsFrom: (columns: readonly number[]) => Iterable<Successor>,
@@ -71,11 +78,9 @@ const pathToGoal = (
   const routes = new Map([[from.join(), { columns: from, route: [] as readonly Action[] }]]);
   let isExhaustive = true;
   for (const { columns, route } of routes.values()) {
-    const row = found.rowOf(columns);
-    if (row >= 0 && goal.holds(columns)) return route;
+    if (has(columns) && goal.holds(columns)) return route;
     if (routes.size > MAX_STATES) return undefined;
-    // Stay within the expanded states: beyond them, rules may throw and states may be infinite.
-    if (row < 0 || row >= found.expanded || found.isOutside(row)) {
+    if (!mayExpand(columns)) {
       isExhaustive = false;
       continue;
     }

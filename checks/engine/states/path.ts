@@ -77,23 +77,30 @@ export function* successors(
   tables: Tables,
   from: readonly number[],
 ): Generator<Successor & { readonly entry: ReadEntry }> {
-  const { lists, midSteps } = tables;
-  const nodes = from.length - 2;
+  const { lists } = tables;
   for (let place = 0; place < lists.pool.firsts.length; place++) {
     const node = lists.columnOf(place);
     const start = lists.listAt(place, from);
     for (const entry of entriesOf(lists.pool.words, start)) {
       const columns = afterEntry(tables, from, node, entry);
       if (columns === null) continue;
-      const action = midSteps.read(node === nodes ? -1 : node, entry.action);
-      yield { action: ownedBy(tables, action), columns, entry };
+      yield { action: decodedAction(tables, node, entry.action), columns, entry };
     }
   }
 }
 
-/** Attributes a multi-node step, which is memoised under no node, to the node that initiates it. */
-const ownedBy = ({ instance }: Tables, action: Action): Action =>
-  action.kind === "joint" ? { ...action, node: instance.joint[action.subject]!.node } : action;
+/**
+ * Decodes an action in the transition list of a column. A multi-node step, which is memoised under
+ * no node, is attributed to the node that initiates it.
+ */
+export const decodedAction = (
+  { instance, midSteps }: Tables,
+  column: number,
+  code: number,
+): Action => {
+  const action = midSteps.read(column === instance.nodes.length ? -1 : column, code);
+  return action.kind === "joint" ? { ...action, node: instance.joint[action.subject]!.node } : action;
+};
 
 /** Returns the state vector after an action; null if the action is not enabled. */
 export const afterEntry = (
@@ -107,7 +114,7 @@ export const afterEntry = (
   const [environmentColumn, past] = [from.length - 2, from.length - 1];
   columns[node]! += delta;
   if (gate !== null && !environment.isOpen(from[environmentColumn]!, gate)) return null;
-  if (isJoint && !join(tables, columns, subjectOf(action))) return null;
+  if (isJoint && !afterJoint(tables, columns, subjectOf(action))) return null;
   if (gate !== null)
     columns[environmentColumn] = environment.pass(columns[environmentColumn]!, gate);
   if (isRecorded) columns[past] = history.after(from[past]!, step);
@@ -138,7 +145,7 @@ export const jointEffectIn = (
   );
 
 /** Applies a multi-node step to a state vector in place; returns false if it is not enabled. */
-const join = (tables: Tables, columns: number[], number: number): boolean => {
+export const afterJoint = (tables: Tables, columns: number[], number: number): boolean => {
   const { cells, envelopes, environment, sending, history, learning } = tables;
   const effect = jointEffectIn(tables, columns, number);
   if (effect === null) return false;
