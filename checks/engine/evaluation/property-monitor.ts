@@ -1,5 +1,6 @@
 /** Evaluates properties during the search, and records the first violation or witness of each. */
 import type { Observation } from "../../../models/language/protocol.ts";
+import { BATCH } from "../store/batch.ts";
 import { columnsAt } from "../store/layout.ts";
 import type { Observer } from "../memos/observer.ts";
 import type { Arrivals, Store } from "../store/store.ts";
@@ -29,6 +30,8 @@ export interface Settlement {
 interface Group {
   readonly view: View;
   readonly properties: readonly CheckedProperty[];
+  /** The buffer for `view.recall` on the new states of one batch. */
+  readonly recalled: Int32Array;
   /** Bit mask of the invariants, which a state violates if the predicate is false. */
   violable: number;
   /** Bit mask of the reachability goals (`sometimes`), reached when the predicate is true. */
@@ -59,6 +62,8 @@ export class PropertyMonitor implements Observer {
   readonly #tables: Tables;
   readonly #groups: readonly Group[];
   readonly #steps: readonly StepGroup[];
+  /** The buffer for `findChanges`. */
+  readonly #changes = new Int32Array(BATCH);
   readonly stepping: ((store: Store, arrivals: Arrivals) => void) | null;
 
   constructor(tables: Tables, properties: readonly CheckedProperty[]) {
@@ -88,12 +93,15 @@ export class PropertyMonitor implements Observer {
     // phase: judging
     let next = outside.length;
     while (next > 0 && outside[next - 1]! >= first) next--;
+    const open = this.#groups.filter((group) => (group.violable | group.meetable) !== 0);
+    for (const { view, recalled } of open) view.recall(store, first, recalled);
     for (let row = first; row < store.size; row++) {
-      const inside = outside[next] !== row;
+      const inside = next === outside.length || outside[next] !== row;
       if (!inside) next++;
-      for (const group of this.#groups) {
+      for (const group of open) {
         if ((group.violable | group.meetable) === 0) continue;
-        const holding = group.view.holding(store, row);
+        const known = group.recalled[row - first]!;
+        const holding = known >= 0 ? known : group.view.holding(store, row);
         const settled = (~holding & group.violable) | (inside ? holding & group.meetable : 0);
         if (settled !== 0) this.#settle(group, settled, row);
       }
@@ -101,21 +109,27 @@ export class PropertyMonitor implements Observer {
   }
 
   /** Checks action properties on a batch of transitions, before their targets are stored. */
-  #checkSteps(store: Store, { items, pending }: Arrivals): void {
+  #checkSteps(store: Store, arrivals: Arrivals): void {
     // phase: judging
+    const { items, pending } = arrivals;
     const { layout, rows } = store;
     const { words } = layout;
+    const changes = this.#changes;
+    // An initial state has no parent, and a batch to itself.
+    if (pending === 0 || items[words + 1]! < 0) return;
     for (const group of this.#steps) {
-      let [seenRow, before] = [-1, -1];
+      if (group.violable !== 0) group.view.findChanges(store, arrivals, changes);
+      let seenRow = -1;
+      let before = -1;
       for (let at = 0; at < pending && group.violable !== 0; at++) {
+        if (changes[at] === 0) continue;
         const base = at * (words + 2);
         const row = items[base + words + 1]!;
-        if (row < 0) continue;
-        if (!group.view.changes(rows, row * words, items, base, layout)) continue;
         // A state's successors are adjacent in the batch, so project the source state only once.
         if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
         seenRow = row;
         const after = group.view.seen(items, base, layout);
+        if (after === before) continue;
         const violated = ~group.view.holding(before, after) & group.violable;
         if (violated === 0) continue;
         group.violable &= ~violated;
@@ -215,6 +229,7 @@ const groupOf = (
   return {
     view: new View(tables, observation, predicatesOf(properties)),
     properties,
+    recalled: new Int32Array(BATCH),
     violable: bitsOf("state"),
     meetable: bitsOf("state", true),
     quiescent: bitsOf("final"),

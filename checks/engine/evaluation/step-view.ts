@@ -5,6 +5,7 @@
 import type { Observation } from "../../../models/language/protocol.ts";
 import type { Layout } from "../store/layout.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Arrivals, Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
 import type { Predicate, ProjectedObservation } from "./projections.ts";
@@ -17,6 +18,8 @@ export class StepView {
   #combinations = 1;
   /** The interned tuples of values that the predicates read, each as a list of value ids. */
   readonly #seen: (readonly number[])[] = [];
+  /** Scratch buffer for the tuple that is being interned. */
+  readonly #ids: number[] = [];
   readonly #results = new PairMap();
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
@@ -27,36 +30,41 @@ export class StepView {
   }
 
   /**
-   * Whether a transition between two packed states changes any value that the predicates read. Most
-   * do not, so this fast path compares only the changed state components and interns no tuple.
+   * Sets `changes[i]` to 0 if transition `i` of a batch changes no value that the predicates read.
+   * Most change none, so this fast path goes column by column and interns no tuple.
    */
-  changes(rows: Int32Array, from: number, items: Int32Array, to: number, layout: Layout): boolean {
-    const { word, shift, mask } = layout;
-    for (const projection of this.#projections) {
-      const { column } = projection;
-      const place = word[column]!;
-      const before = (rows[from + place]! >>> shift[column]!) & mask[column]!;
-      const after = (items[to + place]! >>> shift[column]!) & mask[column]!;
-      if (before !== after && projection.idOf(before) !== projection.idOf(after)) return true;
+  findChanges({ rows, layout }: Store, { items, pending }: Arrivals, changes: Int32Array): void {
+    const { words } = layout;
+    changes.fill(0, 0, pending);
+    for (const { column, ids } of this.#projections) {
+      const word = layout.word[column]!;
+      const shift = layout.shift[column]!;
+      const mask = layout.mask[column]!;
+      for (let at = 0, base = 0; at < pending; at++, base += words + 2) {
+        const before = (rows[items[base + words + 1]! * words + word]! >>> shift) & mask;
+        const after = (items[base + word]! >>> shift) & mask;
+        const one = before < ids.length ? ids[before]! : -1;
+        const other = after < ids.length ? ids[after]! : -1;
+        // A value that has not been observed yet has the id -1, and counts as a change.
+        changes[at]! |= (one ^ other) | (one >> 31);
+      }
     }
-    return false;
   }
 
   /** Interns the tuple of values that the predicates read in the packed state at offset `base`. */
   seen(rows: Int32Array, base: number, { word, shift, mask }: Layout): number {
     const projections = this.#projections;
-    const idAt = (at: number): number => {
-      const { column } = projections[at]!;
-      const number = (rows[base + word[column]!]! >>> shift[column]!) & mask[column]!;
-      return projections[at]!.idOf(number);
-    };
+    const ids = this.#ids;
     let combination = 0;
     for (let at = 0; at < projections.length; at++) {
-      const next = this.#folds[at]!.intern(combination, idAt(at), this.#combinations);
+      const { column } = projections[at]!;
+      const number = (rows[base + word[column]!]! >>> shift[column]!) & mask[column]!;
+      ids[at] = projections[at]!.idOf(number);
+      const next = this.#folds[at]!.intern(combination, ids[at]!, this.#combinations);
       if (next === this.#combinations) this.#combinations++;
       combination = next;
     }
-    this.#seen[combination] ??= projections.map((_, at) => idAt(at));
+    this.#seen[combination] ??= [...ids];
     return combination;
   }
 

@@ -4,7 +4,6 @@
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import type { Layout } from "../store/layout.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
@@ -18,8 +17,6 @@ const KNOWN = 1 << MAX_PREDICATES;
 /** The maximum key width, in bits, for which results are memoised in a direct-indexed table. */
 const DIRECT_BITS = 22;
 
-const NONE = new Int32Array(0);
-
 export class View {
   readonly #projections: ProjectedObservation["projections"];
   readonly #evaluate: ProjectedObservation["holding"];
@@ -27,9 +24,6 @@ export class View {
    * The bit offset of each observed value's id in a memo key; null if keys exceed `DIRECT_BITS`.
    */
   #shifts: Int32Array | null = null;
-  /** The last seen bit layout of packed states, and where the predicates' inputs lie in it. */
-  #layout: Layout | null = null;
-  #columns: Layout = { words: 0, word: NONE, shift: NONE, mask: NONE };
   #widths: number[];
   #direct = new Uint16Array(1);
   /**
@@ -54,19 +48,45 @@ export class View {
     return this.#shifts === null ? this.#fold(store, row) : this.#lookUp(store, row);
   }
 
+  /**
+   * Writes to `results` the memoised result of `holding` for each state from `first` on, or a
+   * negative number where there is none. Runs no code of the model. It goes column by column, which
+   * is several times faster than state by state.
+   */
+  recall({ rows, size, layout }: Store, first: number, results: Int32Array): void {
+    const count = size - first;
+    const shifts = this.#shifts;
+    results.fill(shifts === null ? -1 : 0, 0, count);
+    if (shifts === null) return;
+    for (let at = 0; at < shifts.length; at++) {
+      const { column, ids } = this.#projections[at]!;
+      const { words } = layout;
+      const shift = layout.shift[column]!;
+      const mask = layout.mask[column]!;
+      const width = this.#widths[at]!;
+      const offset = shifts[at]!;
+      for (
+        let i = 0, place = first * words + layout.word[column]!;
+        i < count;
+        i++, place += words
+      ) {
+        const number = (rows[place]! >>> shift) & mask;
+        const id = number < ids.length ? ids[number]! : -1;
+        results[i]! |= id >> width === 0 ? id << offset : -1;
+      }
+    }
+    const direct = this.#direct;
+    for (let i = 0; i < count; i++) if (results[i]! >= 0) results[i] = direct[results[i]!]! - KNOWN;
+  }
+
   #lookUp(store: Store, row: number): number {
-    if (store.layout !== this.#layout) this.#adaptTo(store.layout);
-    const { rows } = store;
-    const { words, word, shift, mask } = this.#columns;
     const projections = this.#projections;
     const shifts = this.#shifts!;
-    const base = row * words;
     let key = 0;
     for (let at = 0; at < shifts.length; at++) {
-      const { ids } = projections[at]!;
-      const number = (rows[base + word[at]!]! >>> shift[at]!) & mask[at]!;
-      const id = number < ids.length ? ids[number]! : -1;
-      if (id < 0) return this.#widen(store, row);
+      const projection = projections[at]!;
+      const id = projection.idOf(store.read(row, projection.column));
+      if (id >> this.#widths[at]! !== 0) return this.#widen(store, row);
       key |= id << shifts[at]!;
     }
     const known = this.#direct[key]!;
@@ -76,23 +96,11 @@ export class View {
     return bits;
   }
 
-  /** Locates the state components that the predicates read in a new bit layout of packed states. */
-  #adaptTo(layout: Layout): void {
-    const of = (numbers: Int32Array) =>
-      Int32Array.from(this.#projections, ({ column }) => numbers[column]!);
-    const { words, word, shift, mask } = layout;
-    this.#layout = layout;
-    this.#columns = { words, word: of(word), shift: of(shift), mask: of(mask) };
-  }
-
-  /** Slow path for a new observed value: interns it, and widens the memo keys if necessary. */
+  /** Widens the memo keys for an observed value whose id does not fit, and evaluates again. */
   #widen(store: Store, row: number): number {
     const ids = this.#idsOf(store, row);
-    const widths = ids.map((id, at) => Math.max(this.#widths[at]!, 32 - Math.clz32(id)));
-    if (widths.some((width, at) => width > this.#widths[at]!)) {
-      this.#widths = widths;
-      this.#resizeKeys();
-    }
+    this.#widths = ids.map((id, at) => Math.max(this.#widths[at]!, 32 - Math.clz32(id)));
+    this.#resizeKeys();
     return this.holding(store, row);
   }
 

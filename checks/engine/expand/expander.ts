@@ -78,6 +78,7 @@ export class Expander {
     this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);
     // Urgent steps may depend on the parent, so equal successors of two states are no duplicates.
     if (tables.urgent !== null) this.#batch.isFiltering = false;
+    this.#batch.dropsLoops = tables.urgent === null;
     this.#stepper = this.#walker.stepper;
     tables.lists.pool.onEvict = () => this.addToCoverage();
   }
@@ -151,6 +152,7 @@ export class Expander {
   #flush(walked: number): boolean {
     const first = this.store.size;
     for (const observer of this.#observers) observer.stepping?.(this.store, this.#batch);
+    if (this.#batch.dropsLoops && !this.#batch.isFiltering) this.#batch.dropRecent();
     const { rewriter } = this.#walker;
     if (rewriter !== null) {
       rewriter.rewrite(this.#batch);

@@ -6,11 +6,9 @@
 import { FORBIDDEN } from "../memos/environment.ts";
 import type { Batch } from "../store/batch.ts";
 import type { Columns } from "../states/columns.ts";
-import type { JointEffect } from "../memos/joint-memo.ts";
 import type { RowCounts } from "./row-counts.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
-import { NO_TABLE } from "../memos/send-memo.ts";
 import {
   entryLength,
   GATE,
@@ -72,9 +70,15 @@ export class RowStepper {
   /** Returns the offset of a memoised list of transitions, computed on a miss, or `OVERFLOW`. */
   list(place: number, number: number, row: number): number {
     const { lists } = this.#tables;
-    const at = this.#derived(place, row, () => lists.list(place, number, row));
-    this.#counts.reserve();
-    return this.#overflows(lists.columnOf(place)) ? OVERFLOW : at;
+    try {
+      const at = lists.list(place, number, row);
+      this.#counts.reserve();
+      if (!this.#columns.overflows(lists.columnOf(place), this.#store.layout)) return at;
+      this.hasOverflowed = true;
+      return OVERFLOW;
+    } catch (error) {
+      throw this.#rolledBack(error, place, row);
+    }
   }
 
   /**
@@ -95,25 +99,20 @@ export class RowStepper {
     const node = lists.columnOf(place);
     const cell = this.#store.read(row, node);
     const environmentId = this.#store.read(row, this.#columns.environment);
-    const number = this.#derived(place, row, () =>
-      lists.forgeryListNumber(node, cell, environmentId),
-    );
-    lists.pool.reserve(place, number + 1);
-    return number;
+    try {
+      const number = lists.forgeryListNumber(node, cell, environmentId);
+      lists.pool.reserve(place, number + 1);
+      return number;
+    } catch (error) {
+      throw this.#rolledBack(error, place, row);
+    }
   }
 
-  /**
-   * Computes transitions on a memo miss. On an error such as `Interrupted`, rolls back the counts
-   * of the state being expanded.
-   */
-  #derived(place: number, row: number, derive: () => number): number {
-    try {
-      return derive();
-    } catch (error) {
-      this.abandon(row, place);
-      this.retract(row);
-      throw error;
-    }
+  /** Rolls back the counts of the state being expanded after an error such as `Interrupted`. */
+  #rolledBack(error: unknown, place: number, row: number): unknown {
+    this.abandon(row, place);
+    this.retract(row);
+    return error;
   }
 
   /**
@@ -123,62 +122,29 @@ export class RowStepper {
   follow(pool: Int32Array, entry: number, to: number, row: number): Change {
     // phase: successors
     const flags = pool[entry]!;
-    if ((flags & (GATED | RECORDED)) !== 0) {
-      const change = this.#pass(pool, entry, to, row);
-      if (change !== Change.done) return change;
-    }
-    const { items } = this.#batch;
-    const { direct } = this.#tables.sending;
-    const { word, shift, mask } = this.#store.layout;
-    const end = entry + entryLength(flags);
-    for (let at = end - 2 * (flags >>> SENDS_SHIFT); at < end; at += 2) {
-      const receiver = pool[at]!;
-      const envelope = pool[at + 1]!;
-      const place = to + word[receiver]!;
-      const before = (items[place]! >>> shift[receiver]!) & mask[receiver]!;
-      const table = envelope < direct.length ? direct[envelope]! : NO_TABLE;
-      let after = before < table.length ? table[before]! : -1;
-      if (after < 0) after = this.#send(receiver, envelope, before);
-      if (after === OVERFLOW) return Change.overflow;
-      items[place] = items[place]! + ((after - before) << shift[receiver]!);
-    }
-    return Change.done;
-  }
-
-  /** Returns the id of the receiver's state and inbox after a send, or `OVERFLOW`. */
-  #send(receiver: number, envelope: number, cell: number): number {
-    // phase: other
-    const after = this.#tables.sending.send(envelope, cell);
-    return this.#overflows(receiver) ? OVERFLOW : after;
-  }
-
-  /** Evaluates an action's guard, applies any multi-node step, and updates the history variable. */
-  #pass(pool: Int32Array, entry: number, to: number, row: number): Change {
-    const { environment, history, steps } = this.#tables;
-    const flags = pool[entry]!;
+    if ((flags & JOINT) !== 0) return this.#followJoint(pool, entry, to, row);
+    const { environment, history, steps, sending } = this.#tables;
     const step = pool[entry + 2]!;
     if ((flags & GATED) !== 0) {
       const column = this.#columns.environment;
-      const now = this.#read(to, column);
-      const gate = pool[entry + GATE]!;
-      let effect: JointEffect | null = null;
-      if ((flags & JOINT) !== 0) {
-        // A multi-node atomic step consumes its budget only if all its nodes can take the step.
-        effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
-        if (effect === null) return Change.forbidden;
-      }
-      const next = environment.pass(now, gate);
+      const next = environment.pass(this.#read(to, column), pool[entry + GATE]!);
       if (next === FORBIDDEN) return Change.forbidden;
-      if (!this.#move(to, column, next - now)) return Change.overflow;
-      if (effect !== null) return this.#applyJoint(effect, pool, entry, to, row);
+      if (!this.#write(to, column, next)) return Change.overflow;
       this.#countPass(pool, entry);
       if (step !== NONE) steps.coverage.fires(steps.rule(step), row);
     }
-    if ((flags & RECORDED) === 0) return Change.done;
-    const column = this.#columns.history;
-    const now = this.#read(to, column);
-    const next = history.after(now, step);
-    return this.#move(to, column, next - now) ? Change.done : Change.overflow;
+    if ((flags & RECORDED) !== 0) {
+      const column = this.#columns.history;
+      const next = history.after(this.#read(to, column), step);
+      if (!this.#write(to, column, next)) return Change.overflow;
+    }
+    const end = entry + entryLength(flags);
+    for (let at = end - 2 * (flags >>> SENDS_SHIFT); at < end; at += 2) {
+      const receiver = pool[at]!;
+      const next = sending.send(pool[at + 1]!, this.#read(to, receiver));
+      if (!this.#write(to, receiver, next)) return Change.overflow;
+    }
+    return Change.done;
   }
 
   #countPass(pool: Int32Array, entry: number): void {
@@ -187,32 +153,32 @@ export class RowStepper {
   }
 
   /** Applies a joint (multi-node atomic) step to its nodes and to the receivers of its messages. */
-  #applyJoint(
-    effect: JointEffect,
-    pool: Int32Array,
-    entry: number,
-    to: number,
-    row: number,
-  ): Change {
-    const { cells, environment, history, steps, learning, coalitions } = this.#tables;
+  #followJoint(pool: Int32Array, entry: number, to: number, row: number): Change {
+    // phase: other
+    const { cells, environment, history, steps, learning, coalitions, sending } = this.#tables;
+    const { environment: shared, history: past } = this.#columns;
+    // A multi-node atomic step consumes its budget only if all its nodes can take the step.
+    const effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
+    if (effect === null) return Change.forbidden;
+    const passed = environment.pass(this.#read(to, shared), pool[entry + GATE]!);
+    if (passed === FORBIDDEN) return Change.forbidden;
     const traitors = coalitions[cells[0]!.coalition(this.#read(to, 0))]!;
-    for (const [at, node] of effect.step.nodes.entries()) {
-      const cell = this.#read(to, node);
-      const next = cells[node]!.next(cell, effect.after[at]!, cells[node]!.inbox(cell));
-      if (!this.#move(to, node, next - cell)) return Change.overflow;
+    const { nodes } = effect.step;
+    for (let at = 0; at < nodes.length; at++) {
+      const table = cells[nodes[at]!]!;
+      const cell = this.#read(to, nodes[at]!);
+      const next = table.next(cell, effect.after[at]!, table.inbox(cell));
+      if (!this.#write(to, nodes[at]!, next)) return Change.overflow;
     }
-    const environmentId = this.#read(to, this.#columns.environment);
-    const learnt = environment.learn(environmentId, learning.from(traitors, effect.sends));
-    if (!this.#move(to, this.#columns.environment, learnt - environmentId)) return Change.overflow;
+    const learnt = environment.learn(passed, learning.from(traitors, effect.sends));
+    if (!this.#write(to, shared, learnt)) return Change.overflow;
     for (const envelope of effect.sends) {
       const receiver = this.#tables.envelopes.receiver(envelope);
-      const cell = this.#read(to, receiver);
-      const next = this.#send(receiver, envelope, cell);
-      if (next === OVERFLOW || !this.#move(to, receiver, next - cell)) return Change.overflow;
+      const next = sending.send(envelope, this.#read(to, receiver));
+      if (!this.#write(to, receiver, next)) return Change.overflow;
     }
-    const past = this.#read(to, this.#columns.history);
-    const next = history.afterJoint(past, effect);
-    if (!this.#move(to, this.#columns.history, next - past)) return Change.overflow;
+    const recorded = history.afterJoint(this.#read(to, past), effect);
+    if (!this.#write(to, past, recorded)) return Change.overflow;
     this.#countPass(pool, entry);
     steps.coverage.firesJointly(subjectOf(pool[entry + 3]!), row);
     return Change.done;
@@ -272,16 +238,16 @@ export class RowStepper {
     return (this.#batch.items[to + word[column]!]! >>> shift[column]!) & mask[column]!;
   }
 
-  /** Adds a delta to one bit field of a packed successor state; returns false on overflow. */
-  #move(to: number, column: number, change: number): boolean {
-    const { word, shift } = this.#store.layout;
-    this.#batch.items[to + word[column]!]! += change << shift[column]!;
-    return !this.#overflows(column);
-  }
-
-  #overflows(column: number): boolean {
-    const overflows = this.#columns.overflows(column, this.#store.layout);
-    this.hasOverflowed ||= overflows;
-    return overflows;
+  /** Sets one bit field of a packed successor state; returns false on overflow. */
+  #write(to: number, column: number, id: number): boolean {
+    const { word, shift, mask } = this.#store.layout;
+    if (id >= mask[column]!) {
+      this.hasOverflowed = true;
+      return false;
+    }
+    const { items } = this.#batch;
+    const place = to + word[column]!;
+    items[place] = (items[place]! & ~(mask[column]! << shift[column]!)) | (id << shift[column]!);
+    return true;
   }
 }

@@ -43,6 +43,7 @@ export class RowWalker implements Walk {
     this.stepper = new RowStepper(tables, this.#columns, { store, batch, counts: this.counts });
     const sources: WalkSources = {
       lists: tables.lists,
+      environment: tables.environment,
       store,
       batch,
       counts: this.counts,

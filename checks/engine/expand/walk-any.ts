@@ -5,14 +5,17 @@
 import { BATCH, FILTER_BITS } from "../store/batch.ts";
 import { hashRow } from "../../base/memory/hash.ts";
 import { Change, OVERFLOW } from "./row-stepper.ts";
-import { COUNTER, entryLength, FAULT, HEADER } from "../store/entries.ts";
+import { COUNTER, entryLength, FAULT, GATE, GATED, HEADER } from "../store/entries.ts";
 import type { Walk, WalkSources } from "./walk.ts";
 
 export class WalkAny implements Walk {
   readonly #sources: WalkSources;
+  /** The packed state that is being expanded; it has at most one word for each component. */
+  readonly #parent: Int32Array;
 
   constructor(sources: WalkSources) {
     this.#sources = sources;
+    this.#parent = new Int32Array(sources.store.layout.word.length);
   }
 
   rows(from: number, to: number): number {
@@ -34,18 +37,21 @@ export class WalkAny implements Walk {
    * finished.
    */
   #row(row: number): number {
-    const { lists: memo, store, batch, counts, stepper, pace } = this.#sources;
+    const { lists: memo, environment, store, batch, counts, stepper, pace } = this.#sources;
     const { pool: lists, firstForgeryPlace } = memo;
     const { firsts } = lists;
     const { words, word, shift, mask } = store.layout;
-    const base = row * words;
+    const { items, dropsLoops } = batch;
+    const parent = this.#parent;
     const places = firsts.length;
+    const now = store.read(row, word.length - 2);
+    for (let w = 0; w < words; w++) parent[w] = store.rows[row * words + w]!;
     let quiet = true;
     for (let place = 0; place < places; place++) {
       const column = place < firstForgeryPlace ? place : place - firstForgeryPlace;
       const number =
         place < firstForgeryPlace
-          ? (store.rows[base + word[column]!]! >>> shift[column]!) & mask[column]!
+          ? (parent[word[column]!]! >>> shift[column]!) & mask[column]!
           : stepper.forgeryListNumber(place, row);
       let at = lists.starts[firsts[place]! + number]!;
       if (at < 0) {
@@ -57,21 +63,26 @@ export class WalkAny implements Walk {
       const end = pool[at + 1]!;
       batch.generated += pool[at]!;
       for (at += HEADER; at < end;) {
-        const flags = pool[at]!;
-        const to = batch.pending * (words + 2);
-        for (let w = 0; w < words; w++) batch.items[to + w] = store.rows[base + w]!;
-        batch.items[to + word[column]!]! += pool[at + 1]! << shift[column]!;
         const entry = at;
+        const flags = pool[entry]!;
         at += entryLength(flags);
+        if ((flags & GATED) !== 0 && environment.isKnownShut(now, pool[entry + GATE]!)) continue;
+        const to = batch.pending * (words + 2);
+        for (let w = 0; w < words; w++) items[to + w] = parent[w]!;
+        items[to + word[column]!]! += pool[entry + 1]! << shift[column]!;
         if (flags !== 0) {
           const change = stepper.follow(pool, entry, to, row);
           if (change === Change.overflow) return place + 1;
           if (change === Change.forbidden) continue;
         }
-        if (quiet && (flags & FAULT) === 0) quiet = this.#isUnchanged(base, to);
-        if (this.#isRecent(to)) continue;
+        const isLoop = flags !== 0 && isSame(parent, 0, items, to, words);
+        if (isLoop && dropsLoops) continue;
+        if (!isLoop && (flags & FAULT) === 0) quiet = false;
+        const isRecent = this.#isRecent(to, words);
+        if (isRecent && batch.isFiltering) continue;
         batch.flags[batch.pending] = flags;
-        batch.items[to + words + 1] = row;
+        batch.isRecent[batch.pending] = isRecent ? 1 : 0;
+        items[to + words + 1] = row;
         batch.pending++;
         if (batch.pending === BATCH && !pace.flush(row)) return place + 1;
       }
@@ -80,27 +91,29 @@ export class WalkAny implements Walk {
     return places + 1;
   }
 
-  #isUnchanged(base: number, to: number): boolean {
-    const { store, batch } = this.#sources;
-    const { words } = store.layout;
-    for (let w = 0; w < words; w++) if (batch.items[to + w] !== store.rows[base + w]) return false;
-    return true;
-  }
-
   /** Whether a successor hits the cache of recent states. Stores its hash, and caches it. */
-  #isRecent(to: number): boolean {
+  #isRecent(to: number, words: number): boolean {
     // phase: hashing
-    const { store, batch } = this.#sources;
-    const { words } = store.layout;
-    const { items, filter } = batch;
+    const { items, filter } = this.#sources.batch;
     const hash = hashRow(items, to, words);
     const at = (hash >>> (32 - FILTER_BITS)) * words;
     // Store the hash even for a recently seen state: unless `isFiltering`, it stays in the batch.
     items[to + words] = hash;
-    let w = 0;
-    while (w < words && filter[at + w] === items[to + w]) w++;
-    if (w === words) return batch.isFiltering;
-    for (w = 0; w < words; w++) filter[at + w] = items[to + w]!;
+    if (isSame(filter, at, items, to, words)) return true;
+    for (let w = 0; w < words; w++) filter[at + w] = items[to + w]!;
     return false;
   }
 }
+
+/** Whether the packed states at two offsets are equal. */
+const isSame = (
+  one: Int32Array,
+  at: number,
+  other: Int32Array,
+  to: number,
+  words: number,
+): boolean => {
+  let differs = 0;
+  for (let w = 0; w < words; w++) differs |= one[at + w]! ^ other[to + w]!;
+  return differs === 0;
+};

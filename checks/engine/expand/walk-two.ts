@@ -6,7 +6,7 @@
 import { BATCH, FILTER_BITS } from "../store/batch.ts";
 import { hashTwo } from "../../base/memory/hash.ts";
 import { Change, OVERFLOW } from "./row-stepper.ts";
-import { COUNTER, entryLength, FAULT, HEADER } from "../store/entries.ts";
+import { COUNTER, entryLength, FAULT, GATE, GATED, HEADER } from "../store/entries.ts";
 import type { Walk, WalkSources } from "./walk.ts";
 
 export class WalkTwo implements Walk {
@@ -18,26 +18,32 @@ export class WalkTwo implements Walk {
 
   rows(from: number, to: number): number {
     // phase: successors
-    const { store, batch, counts, stepper, pace } = this.#sources;
-    const { firsts } = this.#sources.lists.pool;
+    const { lists, environment, store, batch, counts, stepper, pace } = this.#sources;
+    const { firsts } = lists.pool;
     const { word, shift, mask } = store.layout;
-    const { items, filter, isFiltering, flags: entryFlags } = batch;
-    let { starts, words: pool } = this.#sources.lists.pool;
+    const { items, filter, isFiltering, dropsLoops, isRecent, flags: entryFlags } = batch;
+    const places = firsts.length;
+    const shared = word.length - 2;
+    const keepsRecent = isFiltering ? 0 : 1;
+    let { starts, words: pool } = lists.pool;
     for (let row = from; row < to; row++) {
       stepper.begin(row);
       const w0 = store.rows[2 * row]!;
       const w1 = store.rows[2 * row + 1]!;
+      const now = ((word[shared] === 0 ? w0 : w1) >>> shift[shared]!) & mask[shared]!;
       let { pending } = batch;
       let quiet = true;
       let counted = 0;
-      for (let node = 0; node < firsts.length; node++) {
+      for (let node = 0; node < places; node++) {
         const nodeShift = shift[node]!;
-        const inFirst = word[node] === 0;
-        const cell = ((inFirst ? w0 : w1) >>> nodeShift) & mask[node]!;
-        let at = starts[firsts[node]! + cell]!;
+        // All ones if the node's field is in the second word, and otherwise 0.
+        const inSecond = (0 - word[node]!) | 0;
+        const cell = (((w0 & ~inSecond) | (w1 & inSecond)) >>> nodeShift) & mask[node]!;
+        let at = starts[(firsts[node]! + cell) | 0]!;
         if (at < 0) {
           at = stepper.list(node, cell, row);
-          ({ starts, words: pool } = this.#sources.lists.pool);
+          starts = lists.pool.starts;
+          pool = lists.pool.words;
           batch.save(pending, counted);
           counted = 0;
           if (at === OVERFLOW || (stepper.isPollDue() && pace.isInterrupted()))
@@ -47,37 +53,46 @@ export class WalkTwo implements Walk {
         const end = pool[at + 1]!;
         counted += pool[at]!;
         for (at += HEADER; at < end;) {
-          const flags = pool[at]!;
-          const delta = pool[at + 1]! << nodeShift;
-          let n0 = inFirst ? (w0 + delta) | 0 : w0;
-          let n1 = inFirst ? w1 : (w1 + delta) | 0;
           const entry = at;
+          const flags = pool[entry]!;
+          const delta = pool[entry + 1]! << nodeShift;
+          const item = pending << 2;
+          let n0 = (w0 + (delta & ~inSecond)) | 0;
+          let n1 = (w1 + (delta & inSecond)) | 0;
           at += entryLength(flags);
           if (flags !== 0) {
-            items[4 * pending] = n0;
-            items[4 * pending + 1] = n1;
-            const change = stepper.follow(pool, entry, 4 * pending, row);
+            if ((flags & GATED) !== 0 && environment.isKnownShut(now, pool[entry + GATE]!))
+              continue;
+            items[item] = n0;
+            items[item + 1] = n1;
+            const change = stepper.follow(pool, entry, item, row);
             if (change === Change.overflow) return stepper.abandon(row, node + 1);
             if (change === Change.forbidden) continue;
-            n0 = items[4 * pending]!;
-            n1 = items[4 * pending + 1]!;
-          }
-          if (quiet && (flags & FAULT) === 0) quiet = n0 === w0 && n1 === w1;
+            n0 = items[item]!;
+            n1 = items[item + 1]!;
+            if (n0 === w0 && n1 === w1) {
+              if (dropsLoops) continue;
+            } else if ((flags & FAULT) === 0) quiet = false;
+          } else quiet = false;
           // phase: hashing
           const hash = hashTwo(n0, n1);
           const recent = (hash >>> (32 - FILTER_BITS)) << 1;
-          if (!isFiltering) entryFlags[pending] = flags;
-          else if (filter[recent] === n0 && filter[recent + 1] === n1) continue;
+          const differs = (filter[recent]! ^ n0) | (filter[recent + 1]! ^ n1);
+          // 1 unless `differs` is 0. A branch on it would often be mispredicted.
+          const isNew = (differs | (0 - differs)) >>> 31;
           // phase: successors
-          const to = 4 * pending++;
-          items[to] = filter[recent] = n0;
-          items[to + 1] = filter[recent + 1] = n1;
-          items[to + 2] = hash;
-          items[to + 3] = row;
+          items[item] = filter[recent] = n0;
+          items[item + 1] = filter[recent + 1] = n1;
+          items[item + 2] = hash;
+          items[item + 3] = row;
+          entryFlags[pending] = flags;
+          isRecent[pending] = isNew ^ 1;
+          pending += isNew | keepsRecent;
           if (pending < BATCH) continue;
           batch.save(pending, counted);
           if (!pace.flush(row)) return stepper.abandon(row, node + 1);
-          [pending, counted] = [0, 0];
+          pending = 0;
+          counted = 0;
         }
       }
       batch.save(pending, counted);

@@ -9,6 +9,7 @@
  * nearly all models have, and `walk-any.ts` for any width, and for traitors with signatures.
  */
 import type { Batch } from "../store/batch.ts";
+import type { Environment } from "../memos/environment.ts";
 import type { RowCounts } from "./row-counts.ts";
 import type { RowStepper } from "./row-stepper.ts";
 import type { Store } from "../store/store.ts";
@@ -24,6 +25,7 @@ export interface Walk {
 
 export interface WalkSources {
   readonly lists: TransitionMemo;
+  readonly environment: Environment;
   readonly store: Store;
   readonly batch: Batch;
   readonly counts: RowCounts;

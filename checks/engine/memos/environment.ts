@@ -152,6 +152,12 @@ export class Environment {
     return this.#lookUp(environment, gate) !== FORBIDDEN;
   }
 
+  /** Whether an action's guard is already known to be false. Only reads the memo. */
+  isKnownShut(environment: number, gate: number): boolean {
+    const table = this.#next[gate]!;
+    return environment < table.length && table[environment] === FORBIDDEN;
+  }
+
   /** Whether an action's guard is false only because one of the given budgets is exhausted. */
   isShutBy(environment: number, gate: number, pools: ReadonlySet<number>): boolean {
     if (this.isOpen(environment, gate)) return false;

@@ -12,9 +12,6 @@ const DIRECT_CELLS = 2 ** 17;
 const DIRECT_WORDS = 2 ** 25;
 const CACHE_BITS = 18;
 
-/** The empty placeholder for a message that has no array of memoised sends yet. */
-export const NO_TABLE: Int32Array = new Int32Array(0);
-
 interface Sources {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
@@ -23,7 +20,7 @@ interface Sources {
 
 export class SendMemo {
   /** Memo of sends, by message and receiver's (state, inbox) id: the next id, or -1 if unknown. */
-  readonly direct: Int32Array[] = [];
+  readonly #direct: Int32Array[] = [];
   #directWords = 0;
   /**
    * Direct-mapped cache for sends that do not fit the per-message memo arrays. Each entry holds
@@ -38,27 +35,33 @@ export class SendMemo {
 
   /** Returns the id of the receiver's state and inbox after a message is sent to it. */
   send(envelope: number, cell: number): number {
+    if (envelope < this.#direct.length) {
+      const table = this.#direct[envelope]!;
+      if (cell < table.length && table[cell]! >= 0) return table[cell]!;
+    }
+    return this.#memoise(envelope, cell);
+  }
+
+  #memoise(envelope: number, cell: number): number {
     const { instance, envelopes } = this.#sources;
     const cells = this.#sources.cells[envelopes.receiver(envelope)]!;
     // Skip the memo in synchronous rounds: with many short-lived messages it would be too sparse.
     if (instance.inRounds) return cells.send(cell, envelope);
-    while (this.direct.length <= envelope) this.direct.push(new Int32Array(1 << 4).fill(-1));
+    while (this.#direct.length <= envelope) this.#direct.push(new Int32Array(1 << 4).fill(-1));
     if (!this.#hasTable(envelope, cell)) return this.#cachedSend(cells, envelope, cell);
-    const table = this.direct[envelope]!;
-    if (table[cell]! < 0) table[cell] = cells.send(cell, envelope);
-    return table[cell]!;
+    return (this.#direct[envelope]![cell] = cells.send(cell, envelope));
   }
 
   /**
    * Whether a message's memo table covers a receiver's state id, growing it if the limits allow.
    */
   #hasTable(envelope: number, cell: number): boolean {
-    const table = this.direct[envelope]!;
+    const table = this.#direct[envelope]!;
     if (cell < table.length) return true;
     const longer = Math.max(2 * table.length, cell + 1);
     if (cell >= DIRECT_CELLS || this.#directWords + longer > DIRECT_WORDS) return false;
     this.#directWords += longer - table.length;
-    this.direct[envelope] = grown(table, longer, -1);
+    this.#direct[envelope] = grown(table, longer, -1);
     return true;
   }
 

@@ -16,11 +16,15 @@ export class Batch {
   filter = new Int32Array(0);
   /** The action flags of each buffered successor. Valid only when duplicate filtering is off. */
   readonly flags = new Uint8Array(BATCH);
+  /** 1 for each buffered successor that `filter` would have dropped; see `dropRecent`. */
+  readonly isRecent = new Uint8Array(BATCH);
   /** The transition count before each state's first buffered successor, kept for rollback. */
   readonly #counts = new Float64Array(BATCH);
   pending = 0;
   /** Whether recently seen successors are dropped early. Off if every transition is needed. */
   isFiltering = true;
+  /** Whether a successor that equals its parent is dropped. */
+  dropsLoops = false;
   #stride = 0;
   /** The number of transitions generated from expanded states. */
   generated = 0;
@@ -53,6 +57,31 @@ export class Batch {
   rollBackRow(): void {
     this.pending = this.#rowBegins;
     this.generated = this.#counts[this.pending]!;
+  }
+
+  /**
+   * Drops the recent duplicates that were kept because filtering is off, once their transitions have
+   * been checked.
+   */
+  dropRecent(): void {
+    const { items, isRecent, pending } = this;
+    const counts = this.#counts;
+    const stride = this.#stride;
+    const current = counts[this.#rowBegins]!;
+    let kept = 0;
+    let keptBeforeRow = 0;
+    let parent = -1;
+    for (let at = 0; at < pending; at++) {
+      if (this.origin(at) !== parent) counts[kept] = counts[at]!;
+      parent = this.origin(at);
+      for (let w = 0; w < stride; w++) items[kept * stride + w] = items[at * stride + w]!;
+      kept += isRecent[at]! ^ 1;
+      if (at < this.#rowBegins) keptBeforeRow = kept;
+    }
+    isRecent.fill(0, 0, pending);
+    this.pending = kept;
+    this.#rowBegins = keptBeforeRow;
+    counts[keptBeforeRow] = current;
   }
 
   /** Empties the batch after a flush, which may happen in the middle of a state's expansion. */
