@@ -9,7 +9,6 @@ import { guardedContext } from "../../model/misspelt-reads.ts";
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { grown } from "../../base/memory/byte-table.ts";
-import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Tables } from "../states/tables.ts";
 import { evaluateOnce, evaluatePredicate, type ObserveFunction } from "../../model/predicate.ts";
 import { readBy, textOf, type Seen } from "../../model/observed.ts";
@@ -160,9 +159,12 @@ export const standingOf = (tables: Tables, node: number, cell: number): number =
   // `inboxEmpty` ignores the token that schedules nodes in synchronous rounds, and traitors'
   // truthful messages (kept only to count lies).
   const { isTurn, sender } = tables.envelopes;
-  const inboxEmpty = cells
-    .envelopesIn(cells.inbox(cell))
-    .every((envelope) => isTurn(envelope) || traitors.has(sender(envelope)));
+  const inbox = cells.inbox(cell);
+  let inboxEmpty = true;
+  for (let at = 0; inboxEmpty && at < cells.inboxes.lengthOf(inbox); at++) {
+    const envelope = cells.inboxes.messageAt(inbox, at);
+    inboxEmpty = isTurn(envelope) || traitors.has(sender(envelope));
+  }
   return STANDINGS * (cells.local(cell) + 1) + (cells.isUp(cell) ? 2 : 0) + (inboxEmpty ? 1 : 0);
 };
 
@@ -174,14 +176,15 @@ export const nodeProjection = (
   isByStanding = false,
 ): Projection => {
   const node = tables.instance.nodes[index]!;
-  const known = new PairMap();
-  return new Projection(index, (projection, number) => {
-    const standing = isByStanding ? number : standingOf(tables, index, number);
+  /** Memo: `standingOf` -> id of the observed value. */
+  const known = new Projection(index, (_, standing) => observe(standing));
+  const projection: Projection = new Projection(index, (_, number) =>
+    known.idOf(isByStanding ? number : standingOf(tables, index, number)),
+  );
+  const observe = (standing: number): number => {
     if (standing === TRAITOR) return projection.absent();
-    const [local, bits] = [Math.floor(standing / STANDINGS) - 1, standing % STANDINGS];
-    const [up, inboxEmpty] = [(bits & 2) !== 0, (bits & 1) !== 0];
-    const before = known.get(local, bits);
-    if (before >= 0) return before;
+    const local = Math.floor(standing / STANDINGS) - 1;
+    const [up, inboxEmpty] = [(standing & 2) !== 0, (standing & 1) !== 0];
     const place = { rule: `observation of ${node.role}` };
     const state = tables.steps.state(index, local);
     let readsInbox = false;
@@ -201,9 +204,9 @@ export const nodeProjection = (
       const other = attempt(() => readBy(lookWith(!inboxEmpty), place).text);
       tables.observed.dependsOnInbox = other !== textOf(projection.values[id]!);
     }
-    known.set(local, bits, id);
     return id;
-  });
+  };
+  return projection;
 };
 
 const historyProjection = (tables: Tables, look: ObserveFunction): Projection => {

@@ -78,10 +78,7 @@ export const counterexampleAlong = (
 };
 
 /** Returns the path of a violation; for a lasso, also the length of its prefix. */
-export const runOf = (
-  search: Search,
-  { row, lasso }: LivenessViolation,
-): ViolatingRun => {
+export const runOf = (search: Search, { row, lasso }: LivenessViolation): ViolatingRun => {
   if (lasso === undefined) return { path: search.found.pathTo(row) };
   const prefix = prefixPathOf(search, lasso);
   return { path: continued(prefix, lasso.loop), loop: prefix.actions.length };

@@ -99,7 +99,9 @@ export const decodedAction = (
   code: number,
 ): Action => {
   const action = midSteps.read(column === instance.nodes.length ? -1 : column, code);
-  return action.kind === "joint" ? { ...action, node: instance.joint[action.subject]!.node } : action;
+  return action.kind === "joint"
+    ? { ...action, node: instance.joint[action.subject]!.node }
+    : action;
 };
 
 /** Returns the state vector after an action; null if the action is not enabled. */

@@ -3,6 +3,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteTable, grown } from "../../../checks/base/memory/byte-table.ts";
 import { layoutFor, type Layout } from "../../../checks/engine/store/layout.ts";
+import { ListInterner } from "../../../checks/base/memory/list-interner.ts";
 import { PairMap } from "../../../checks/base/memory/pair-map.ts";
 
 describe("a hash map keyed by integer pairs", () => {
@@ -33,6 +34,25 @@ describe("a hash map keyed by integer pairs", () => {
     expect(wrong).toEqual([]);
     expect(pairs.get(300, 0)).toBe(-1);
   });
+});
+
+test("an intern table of lists numbers them in order of arrival, and returns them", () => {
+  const lists = fc.oneof(
+    fc.array(fc.nat(1), { maxLength: 4 }),
+    fc.array(fc.integer(), { maxLength: 40 }),
+  );
+  fc.assert(
+    fc.property(fc.array(lists, { maxLength: 200, size: "max" }), (arrivals) => {
+      const table = new ListInterner();
+      const ids = arrivals.map((list) => table.intern(list));
+      const distinct = [...new Set(arrivals.map(String))];
+      expect(ids).toEqual(arrivals.map((list) => distinct.indexOf(String(list))));
+      expect(ids.map((id) => table.view(id, 0, table.lengthOf(id)).join())).toEqual(
+        arrivals.map(String),
+      );
+    }),
+    { numRuns: 20 },
+  );
 });
 
 describe("an intern table of byte strings", () => {
