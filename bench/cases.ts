@@ -1,6 +1,6 @@
 /** All benchmark cases, in the order in which they run. */
-import pbft from "../models/traitors/pbft.ts";
 import type { Case } from "./case.ts";
+import { onBaseline, pinned, PROTOCOLS, withSpin } from "./protocol-cases.ts";
 import { LOCAL_STATES, STRESS, STRESS_SMOKE } from "./stress-cases.ts";
 
 /** Published state counts: by TLC for two-phase commit, by Stateright for Paxos. */
@@ -49,13 +49,7 @@ export const CEILING: Case = {
   ...TWO_PHASE_9,
   when: "full",
 };
-/** A benchmark of the SPIN model checker, which is run once per SPIN configuration. */
-const SPIN: Case = {
-  name: "SPIN, TwoPhase 9",
-  explorer: "spin",
-  ...TWO_PHASE_9,
-  when: "full",
-};
+export const SPIN_LARGE: Case = withSpin(LARGE, { name: "two-phase", size: 9 }).other;
 export const PAXOS: Case = {
   name: "Paxos 3",
   explorer: "engine",
@@ -66,24 +60,6 @@ export const PAXOS: Case = {
   depth: 28,
   when: "always",
 };
-const RAFT_TWO_TERMS = {
-  model: "raft",
-  scenario: "two-terms",
-  states: 1_013_089,
-  generated: 7_089_109,
-  depth: 30,
-  when: "always",
-} as const;
-export const RAFT: Case = { name: "Raft", explorer: "engine", ...RAFT_TWO_TERMS };
-const SPIN_RAFT: Case = { name: "SPIN, Raft", explorer: "spin", ...RAFT_TWO_TERMS };
-/** PBFT with four replicas, trying each as the Byzantine one. The model pins the state count. */
-const pbftCase = (name: string, scenario: string, when: Case["when"]): Case => {
-  const expected = pbft.scenarios[scenario]?.expect;
-  const states = expected?.verdict === "holds-within-bounds" ? expected.states : undefined;
-  if (states === undefined) throw new Error(`pbft pins no number of states for ${scenario}`);
-  return { name: `PBFT, ${name}`, explorer: "engine", model: "pbft", scenario, states, when };
-};
-export const PBFT: Case = pbftCase("3 views", "three-views", "full, once");
 export const PLAIN: Case = {
   name: "plain, TwoPhase 7",
   explorer: "plain",
@@ -96,12 +72,12 @@ export const TINY: Case = { name: "TwoPhase 3", explorer: "engine", ...TWO_PHASE
 export const TINY_RAFT: Case = {
   name: "Raft, 1 term",
   explorer: "engine",
-  model: "raft",
+  model: "unreduced-raft",
   scenario: "one-term",
   states: 8_356,
   when: "smoke",
 };
-/** Smoke tests: a small benchmark for every pair of model checker and model, except SPIN. */
+/** Smoke tests: a small benchmark for every explorer except SPIN. */
 const SMOKE: readonly Case[] = [
   TINY,
   { ...TINY, name: "ceiling, TwoPhase 3", explorer: "ceiling" },
@@ -116,7 +92,8 @@ const SMOKE: readonly Case[] = [
     when: "smoke",
   },
   TINY_RAFT,
-  pbftCase("1 view", "one-view", "smoke"),
+  pinned("PBFT, 1 view", "pbft", "one-view", "smoke"),
+  onBaseline(TINY),
   ...STRESS_SMOKE,
 ];
 
@@ -126,12 +103,9 @@ export const CASES: readonly Case[] = [
   LARGE,
   CEILING,
   { name: "ceiling, TwoPhase 7", explorer: "ceiling", ...TWO_PHASE_7, when: "quick" },
-  SPIN,
+  SPIN_LARGE,
   PAXOS,
-  RAFT,
-  SPIN_RAFT,
-  pbftCase("2 views", "two-views", "always"),
-  PBFT,
+  ...PROTOCOLS,
   PLAIN,
   ...STRESS,
   LOCAL_STATES,

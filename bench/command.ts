@@ -1,7 +1,8 @@
 /** Runs child processes, and terminates them when this process is interrupted. */
 import { spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
 
-export interface ProcessResult {
+interface ProcessResult {
   /** The exit status; null if the process was killed by a signal or could not be started. */
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -45,15 +46,27 @@ export const run = (
     child.on("close", (status, signal) => resolve({ status, signal, stdout, stderr }));
   });
 
+/** Returns the standard output of a command. @throws if the command failed */
+export const succeeded = (what: string, result: ProcessResult): string => {
+  const { status, signal, stdout, stderr } = result;
+  if (status === 0) return stdout;
+  throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stdout}${stderr}`);
+};
+
+const COMPILER = fileURLToPath(new URL("../node_modules/typescript/bin/tsc", import.meta.url));
+
+/** Compiles a TypeScript project: running from sources is slower and takes more memory. */
+export const compile = async (project: string): Promise<void> => {
+  succeeded("tsc", await run(process.execPath, [COMPILER, "-p", project]));
+};
+
 /** Runs a compiled benchmark script and parses its JSON output. @throws if the script fails */
 export const runJsonScript = async (script: string, args: readonly string[]): Promise<unknown> => {
-  const { status, signal, stdout, stderr } = await run(process.execPath, [
+  const result = await run(process.execPath, [
     // The memory held at the end can be measured only after a garbage collection.
     "--expose-gc",
     script,
     ...args,
   ]);
-  if (status === 0) return JSON.parse(stdout);
-  const what = [script.replace(/.*\//, ""), ...args].join(" ");
-  throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stderr}`);
+  return JSON.parse(succeeded([script.replace(/.*\//, ""), ...args].join(" "), result));
 };

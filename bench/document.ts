@@ -13,8 +13,10 @@ import type { Start } from "./start.ts";
 type Named<Measured> = Measured & { readonly name: string };
 
 export interface Document {
-  readonly version: 2;
+  readonly version: 3;
   readonly node: string;
+  /** The commit that the cases named `baseline` ran on; null if none did. */
+  readonly baseline: string | null;
   /** The time of one independent random 4-byte memory read: the median over all repetitions. */
   readonly read: Reads;
   /**
@@ -41,13 +43,13 @@ export interface Document {
 export const documentOf = (
   measured: Pick<
     Document,
-    | ("read" | "results" | "phases" | "edges" | "promises")
+    | ("baseline" | "read" | "results" | "phases" | "edges" | "promises")
     | ("histories" | "starts" | "catches" | "notMeasured")
   >,
   node: string,
-): Document => ({ version: 2, node, ...measured, aims: aimsOf(measured.results) });
+): Document => ({ version: 3, node, ...measured, aims: aimsOf(measured.results) });
 
-const WIDTHS = [-21, 11, 13, 11, 9, 11, 7, 9, 10, 7, 9] as const;
+const WIDTHS = [-34, 11, 13, 10, 8, 6, 10, 6, 7, 9, 6, 8] as const;
 const row = (cells: readonly string[]): string =>
   cells
     .map((cell, at) => {
@@ -57,13 +59,14 @@ const row = (cells: readonly string[]): string =>
     .join("");
 
 export const heading: string = [
-  ["", "", "", "", "", "M transi-", "reads", "bytes/", "arrays:", "", "longest"],
+  ["", "", "", "", "CPU", "peak", "M transi-", "reads", "bytes/", "arrays:", "", "longest"],
   [
     "",
     "states",
     "generated",
     "depth",
     "seconds",
+    "MiB",
     "tions/s",
     "each",
     "state",
@@ -82,6 +85,7 @@ export const rowOf = (result: Result): string =>
     result.generated.toLocaleString("en"),
     result.depth?.toLocaleString("en") ?? "-",
     result.seconds.toFixed(2),
+    (result.peakBytes / 2 ** 20).toFixed(0),
     (result.transitionsPerSecond / 1e6).toFixed(2),
     result.readsPerTransition.toFixed(1),
     result.bytesPerState.toFixed(0),

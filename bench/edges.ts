@@ -5,7 +5,8 @@
  */
 import type { CheckingSearch } from "../checks/engine/search/checking-search.ts";
 import twoPhase from "../test/reference/two-phase.ts";
-import { cpuSeconds, timedSearch } from "./timed-search.ts";
+import { timedSearch } from "./timed-search.ts";
+import { cpuSeconds } from "./usage.ts";
 
 export interface EdgePassTiming {
   readonly states: number;

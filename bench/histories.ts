@@ -36,7 +36,7 @@ export const measureHistories = async (
   try {
     writeFileSync(
       probe,
-      `import { peakMemory } from "${pathToFileURL(join(compiled, "peak-memory.js")).href}";\n` +
+      `import { peakMemory } from "${pathToFileURL(join(compiled, "usage.js")).href}";\n` +
         'process.on("exit", () => process.stderr.write(String(peakMemory())));\n',
     );
     for (const object of OBJECTS) {

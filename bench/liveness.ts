@@ -6,9 +6,11 @@
 import { checkLivenessProperty } from "../checks/engine/liveness/check.ts";
 import { alwaysPossible, eventually, type Model } from "../models/language/protocol.ts";
 import twoPhase from "../test/reference/two-phase.ts";
-import { MIDDLE, RAFT, TINY, TINY_RAFT } from "./cases.ts";
-import raft from "./raft.ts";
-import { cpuSeconds, timedSearch } from "./timed-search.ts";
+import { MIDDLE, TINY, TINY_RAFT } from "./cases.ts";
+import { RAFT } from "./protocol-cases.ts";
+import { timedSearch } from "./timed-search.ts";
+import { unreducedRaft } from "./unreduced.ts";
+import { cpuSeconds } from "./usage.ts";
 
 export interface LivenessTiming {
   readonly model: string;
@@ -48,10 +50,12 @@ const measure = async (
   return { model: name, states: search.states, searching, judging, bytesPerState };
 };
 
-const [commit, consensus] = process.argv.includes("--smoke") ? [TINY, TINY_RAFT] : [MIDDLE, RAFT];
+const [commit, consensus] = process.argv.includes("--smoke")
+  ? [TINY, TINY_RAFT]
+  : [MIDDLE, RAFT.own];
 console.log(
   JSON.stringify([
     await measure(commit.name, twoPhase, commit.scenario, ["rm", "committed", "aborted"]),
-    await measure(consensus.name, raft, consensus.scenario, ["server", "leader"]),
+    await measure(consensus.name, unreducedRaft, consensus.scenario, ["server", "leader"]),
   ]),
 );

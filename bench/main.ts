@@ -1,8 +1,10 @@
 /**
  * Benchmarks the engine's speed and memory against other explorers on the same models: a naive BFS,
- * a BFS hand-written for a single model, and SPIN.
+ * a BFS hand-written for a single model, SPIN, and an earlier revision of the engine.
  *
  *     npm run bench                  everything except `simulate`; takes minutes
+ *     npm run bench -- --aims        only the cases that the targets need, measured once
+ *     npm run bench -- --baseline REV  compares with this git revision; default: 8442776
  *     npm run bench -- --quick       only the fast cases, measured once
  *     npm run bench -- --smoke       every benchmark at a tiny size, as a smoke test
  *     npm run bench -- --json        prints a JSON document
@@ -20,7 +22,9 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { aimText } from "./aims.ts";
-import { runJsonScript, abortOnSignals, run } from "./command.ts";
+import { baselineFolder, commitOf, DEFAULT_BASELINE } from "./baseline.ts";
+import type { Case } from "./case.ts";
+import { abortOnSignals, compile, runJsonScript } from "./command.ts";
 import {
   documentOf,
   edgesText,
@@ -37,60 +41,87 @@ import type { EdgePassTiming } from "./edges.ts";
 import type { Phases } from "./phases.ts";
 import type { LivenessTiming } from "./liveness.ts";
 import { type HistoryTiming, measureHistories } from "./histories.ts";
-import { measureRepeatedly, type Options } from "./rounds.ts";
+import { casesFor, measureRepeatedly, type CaseOptions, type Options } from "./rounds.ts";
 import { detectionsOf, detectionTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
-const COMPILED = `${ROOT}node_modules/.cache/strategos-bench/bench`;
+const CACHE = `${ROOT}node_modules/.cache/strategos-bench`;
+const COMPILED = `${CACHE}/bench`;
 const PROMELA_FOLDER = `${ROOT}bench/spin`;
+const NO_BASELINE = `baseline: not measured, this clone lacks commit ${DEFAULT_BASELINE}`;
 
 const main = async (): Promise<number> => {
   const options = readArguments();
-  if (typeof options === "string") {
-    console.error(`bench: ${options}`);
-    return 2;
-  }
+  if (typeof options === "string") return refuse(options);
+  const commit = await commitOf(ROOT, options.baseline ?? DEFAULT_BASELINE);
+  if (commit === null && options.baseline !== undefined)
+    return refuse(`--baseline: this clone has no revision ${JSON.stringify(options.baseline)}`);
   // This never yields to the event loop, so Ctrl-C only works before signal handlers are installed.
-  const catches = detectionsOf(options);
+  const catches = options.aims ? [] : detectionsOf(options);
   abortOnSignals();
-  await compile();
-  const measured = await withSpin(PROMELA_FOLDER, options["spin-all"], async (spin) => ({
-    ...(await measureRepeatedly(options, COMPILED, spin)),
-    notMeasured: spin === null ? [NOT_INSTALLED] : [],
-  }));
-  const starts = await measureStarts(options, ROOT);
-  const phases = await phasesOf(options);
-  const edges = await edgesOf(options);
-  const promises = await livenessOf(options);
-  const histories = await historiesOf(options);
-  const document = documentOf(
-    { ...measured, phases, edges, promises, histories, starts, catches },
-    process.version,
-  );
+  await compile(`${ROOT}bench/tsconfig.json`);
+  const measured = await compareExplorers(options, commit);
+  const others = options.aims ? NO_OTHERS : await measureOthers(options);
+  const document = documentOf({ ...measured, ...others, catches }, process.version);
   console.log(options.json ? JSON.stringify(document, null, 2) : textOf(document));
   return document.results.every(({ correct }) => correct) ? 0 : 1;
 };
 
-const readArguments = (): Options | string => {
+const refuse = (why: string): number => {
+  console.error(`bench: ${why}`);
+  return 2;
+};
+
+const readArguments = (): CaseOptions | string => {
   const flag = { type: "boolean", default: false } as const;
   try {
     const only = { type: "string", default: "" } as const;
-    const names = { json: flag, quick: flag, smoke: flag, "spin-all": flag, only };
-    return parseArgs({ options: names }).values;
+    const baseline = { type: "string" } as const;
+    const names = {
+      aims: flag,
+      baseline,
+      json: flag,
+      quick: flag,
+      smoke: flag,
+      "spin-all": flag,
+      only,
+    };
+    const { values } = parseArgs({ options: names });
+    return values.aims && (values.quick || values.smoke)
+      ? "--aims cannot be combined with --quick or --smoke"
+      : values;
   } catch (error) {
     return String(error instanceof Error ? error.message : error).split("\n")[0]!;
   }
 };
 
-/** Compiles the engine first: running from sources is slower and takes more memory. */
-const compile = async (): Promise<void> => {
-  const compiler = `${ROOT}node_modules/typescript/bin/tsc`;
-  const project = `${ROOT}bench/tsconfig.json`;
-  const { status, stdout } = await run(process.execPath, [compiler, "-p", project]);
-  if (status !== 0) throw new Error(`bench does not compile:\n${stdout}`);
+/** Runs the cases on every explorer that is available. */
+const compareExplorers = async (options: CaseOptions, commit: string | null) => {
+  const needs = (explorer: Case["explorer"]): boolean =>
+    casesFor(options).some((of) => of.explorer === explorer);
+  const baseline = needs("baseline") ? commit : null;
+  const folder = baseline && `${await baselineFolder(ROOT, baseline, CACHE)}/bench`;
+  return withSpin(PROMELA_FOLDER, options["spin-all"], async (spin) => ({
+    ...(await measureRepeatedly(options, COMPILED, { spin, baseline: folder })),
+    baseline,
+    notMeasured: [
+      ...(needs("spin") && spin === null ? [NOT_INSTALLED] : []),
+      ...(needs("baseline") && commit === null ? [NO_BASELINE] : []),
+    ],
+  }));
 };
+
+/** Runs the benchmarks that no target refers to. */
+const measureOthers = async (options: Options) => ({
+  starts: await measureStarts(options, ROOT),
+  phases: await phasesOf(options),
+  edges: await edgesOf(options),
+  promises: await livenessOf(options),
+  histories: await historiesOf(options),
+});
+const NO_OTHERS = { starts: [], phases: null, edges: null, promises: [], histories: [] };
 
 const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
   const { name, scenario } = smoke ? TINY : LARGE;
@@ -118,6 +149,7 @@ const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryTi
     : [];
 
 const textOf = ({
+  baseline,
   read,
   results,
   phases,
@@ -133,6 +165,7 @@ const textOf = ({
     ...startTexts(starts),
     ...detectionTexts(catches),
     ...(results.length === 0 ? [] : [heading, ...results.map(rowOf), readText(read)]),
+    ...(baseline === null ? [] : [`baseline: commit ${baseline.slice(0, 8)}`]),
     ...notMeasured,
     ...(phases === null ? [] : phaseTexts(phases)),
     ...(edges === null ? [] : [edgesText(edges)]),

@@ -1,10 +1,15 @@
-/** Takes one measurement in its own process: `measure.js EXPLORER MODEL SCENARIO` prints JSON. */
+/**
+ * Takes one measurement in its own process: `measure.js CASE` reads and prints JSON. It also runs on
+ * earlier revisions (`baseline.ts`), so it uses only the public interface of the engine.
+ */
 import { getHeapStatistics } from "node:v8";
 import { check } from "../checks/index.ts";
+import type { Model } from "../models/language/protocol.ts";
+import type { Case } from "./case.ts";
 import { exploreTwoPhase } from "./ceiling.ts";
 import { MODELS } from "./models.ts";
-import { peakMemory } from "./peak-memory.ts";
 import { exploreNaively } from "./plain.ts";
+import { cpuSeconds, peakMemory } from "./usage.ts";
 
 export interface Measurement {
   readonly verdict: string;
@@ -12,6 +17,7 @@ export interface Measurement {
   readonly generated: number;
   /** The number of BFS levels; null if the search is not breadth-first. */
   readonly depth: number | null;
+  /** CPU seconds, without the start of the process. */
   readonly seconds: number;
   /** Peak memory of the process, in bytes. */
   readonly peak: number;
@@ -41,31 +47,40 @@ export interface Arrays {
  */
 const SAMPLE_INTERVAL_MS = 5;
 
-const measure = async (explorer: string, name: string, scenario: string): Promise<Measurement> => {
-  const found =
-    explorer === "engine" ? await search(name, scenario) : explore(explorer, name, scenario);
+const measure = async (of: Case): Promise<Measurement> => {
+  const found = ["engine", "baseline"].includes(of.explorer) ? await search(of) : explore(of);
   return { ...found, peak: peakMemory() };
 };
 
-const explore = (explorer: string, name: string, scenario: string): Found => {
-  const model = MODELS[name]!;
+const explore = ({ explorer, model: name, scenario }: Case): Found => {
+  const model = MODELS[name];
   const { parameters } = model.scenarios[scenario]!;
-  const since = performance.now();
-  const secondsSince = (): number => (performance.now() - since) / 1_000;
+  const since = cpuSeconds();
   const found = { verdict: "holds-within-bounds", gap: null };
   if (explorer === "ceiling") {
     const { bytes, ...counts } = exploreTwoPhase((parameters as { readonly rms: number }).rms);
-    const seconds = secondsSince();
+    const seconds = cpuSeconds() - since;
     return { ...found, ...counts, seconds, arrays: { reserved: bytes, held: bytes } };
   }
   const { violated, ...counts } = exploreNaively(model, parameters);
-  const seconds = secondsSince();
+  const seconds = cpuSeconds() - since;
   return { ...found, ...counts, ...(violated && { verdict: violated }), seconds, arrays: null };
 };
 
-const search = async (name: string, scenario: string): Promise<Found> => {
+const modelOf = ({ model: name, scenario, symmetric }: Case): Model => {
+  const model = MODELS[name];
+  if (symmetric === undefined) return model;
+  const { symmetric: _, ...plain } = model.scenarios[scenario]!;
+  return {
+    ...model,
+    scenarios: { [scenario]: symmetric ? { ...plain, symmetric } : plain },
+    bugs: {},
+  };
+};
+
+const search = async (of: Case): Promise<Found> => {
   const before = outsideHeap();
-  const since = performance.now();
+  const [since, cpuBefore] = [performance.now(), cpuSeconds()];
   let [last, sampledAt, gap, reserved, collecting] = [since, since, 0, 0, 0];
   let held: number | null = null;
   const onProgress = ({ frontier }: { readonly frontier: number }): void => {
@@ -80,17 +95,18 @@ const search = async (name: string, scenario: string): Promise<Found> => {
     sampledAt = performance.now();
     if (!isOver) return;
     // The search has finished, but its arrays are still allocated.
+    const collectsFrom = cpuSeconds();
     held = outsideHeap() - before;
     last = performance.now();
-    collecting += last - sampledAt;
+    collecting = cpuSeconds() - collectsFrom;
   };
-  const { verdict, states, generated, depth } = await check(MODELS[name]!, {
-    scenario,
+  const { verdict, states, generated, depth } = await check(modelOf(of), {
+    scenario: of.scenario,
+    ...of.options,
     onProgress,
   });
-  const now = performance.now();
-  gap = Math.max(gap, now - last);
-  const seconds = (now - since - collecting) / 1_000;
+  gap = Math.max(gap, performance.now() - last);
+  const seconds = cpuSeconds() - cpuBefore - collecting;
   return { verdict, states, generated, depth, seconds, arrays: { reserved, held }, gap };
 };
 
@@ -99,5 +115,4 @@ const outsideHeap = (): number => {
   return process.memoryUsage.rss() - getHeapStatistics().total_physical_size;
 };
 
-const [explorer = "", model = "", scenario = ""] = process.argv.slice(2);
-console.log(JSON.stringify(await measure(explorer, model, scenario)));
+console.log(JSON.stringify(await measure(JSON.parse(process.argv[2]!) as Case)));

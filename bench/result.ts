@@ -14,6 +14,7 @@ export interface Result {
   /** Whether the benchmark's state, transition and depth counts are as expected. */
   readonly correct: boolean;
   readonly runs: number;
+  /** CPU seconds of all threads. */
   readonly seconds: number;
   readonly transitionsPerSecond: number;
   /** The time per explored transition, in units of one independent random memory read. */
@@ -23,7 +24,7 @@ export interface Result {
   /** Bytes per state in typed arrays: reserved capacity, and memory held after the search. */
   readonly arrayBytesPerState: Arrays | null;
   readonly longestGapMs: number | null;
-  /** Whether SPIN ran plain DFS, the baseline for the engine's speed; null if this is not SPIN. */
+  /** Whether SPIN ran plain DFS, which the engine's targets refer to; null if this is not SPIN. */
   readonly isDepthFirst: boolean | null;
 }
 
@@ -67,8 +68,8 @@ const isRight = (of: Case, { verdict, states, generated, depth }: Measurement): 
   // SPIN prints its transition count with seven digits only.
   const tolerance = of.explorer === "spin" ? expected / 1e6 : 0;
   return (
-    verdict === "holds-within-bounds" &&
-    states === of.states &&
+    verdict === (of.options?.maxStates === undefined ? "holds-within-bounds" : "budget-exceeded") &&
+    states === (of.states ?? states) &&
     Math.abs(generated - expected) <= tolerance &&
     (depth === null || depth === (of.depth ?? depth))
   );

@@ -1,4 +1,5 @@
 /** Runs all benchmark cases, interleaved over several repetitions. */
+import { isAimedAt } from "./aims.ts";
 import { CASES } from "./cases.ts";
 import type { Case } from "./case.ts";
 import { runJsonScript } from "./command.ts";
@@ -15,6 +16,19 @@ export interface Options {
   readonly only: string;
 }
 
+/** The options that only the comparison of explorers reads. */
+export interface CaseOptions extends Options {
+  readonly aims: boolean;
+  readonly baseline?: string;
+}
+
+/** The explorers that a machine may lack; null if it does. */
+interface Rivals {
+  readonly spin: Spin | null;
+  /** The folder of the compiled scripts for the baseline revision. */
+  readonly baseline: string | null;
+}
+
 interface Entry {
   readonly of: Case;
   readonly isDepthFirst: boolean | null;
@@ -26,14 +40,16 @@ const ROUNDS = 3;
 
 /** @param compiled the folder of the compiled scripts */
 export const measureRepeatedly = async (
-  options: Options,
+  options: CaseOptions,
   compiled: string,
-  spin: Spin | null,
+  { spin, baseline }: Rivals,
 ): Promise<{ readonly read: Reads; readonly results: readonly Result[] }> => {
-  const rounds = options.quick || options.smoke ? 1 : ROUNDS;
-  const entries = CASES.filter((of) => isWanted(of, options)).flatMap((of) =>
-    of.explorer === "spin" ? entriesOfSpin(of, spin) : [entryOf(of, compiled)],
-  );
+  const rounds = options.quick || options.smoke || options.aims ? 1 : ROUNDS;
+  const entries = casesFor(options).flatMap((of) => {
+    if (of.explorer === "spin") return entriesOfSpin(of, spin);
+    const folder = of.explorer === "baseline" ? baseline : compiled;
+    return folder === null ? [] : [entryOf(of, folder)];
+  });
   const reads: Reads[] = [];
   for (let round = 1; round <= rounds; round++) {
     showProgress(`round ${round} of ${rounds}`);
@@ -56,6 +72,9 @@ export const measureRepeatedly = async (
   return { read, results };
 };
 
+export const casesFor = (options: CaseOptions): readonly Case[] =>
+  CASES.filter((of) => isWanted(of, options) && (!options.aims || isAimedAt(of)));
+
 const isWanted = ({ name, when }: Case, { quick, smoke, only }: Options): boolean =>
   name.toLowerCase().includes(only.toLowerCase()) &&
   (when === "smoke") === smoke &&
@@ -65,10 +84,8 @@ const isWanted = ({ name, when }: Case, { quick, smoke, only }: Options): boolea
 const entryOf = (of: Case, compiled: string): Entry => ({
   of,
   isDepthFirst: null,
-  measure: async () => {
-    const args = [of.explorer, of.model, of.scenario];
-    return (await runJsonScript(`${compiled}/measure.js`, args)) as Measurement;
-  },
+  measure: async () =>
+    (await runJsonScript(`${compiled}/measure.js`, [JSON.stringify(of)])) as Measurement,
   measurements: [],
 });
 
@@ -77,8 +94,7 @@ const entriesOfSpin = (of: Case, spin: Spin | null): readonly Entry[] =>
   (spin?.variants ?? []).map((variant, index) => ({
     of: index === 0 ? of : { ...of, name: `${of.name}, ${variant.name}`, when: "full, once" },
     isDepthFirst: variant.isDepthFirst,
-    measure: () =>
-      spin!.measure(variant, { name: of.model, size: Number(of.scenario.replace(/\D/g, "")) }),
+    measure: () => spin!.measure(variant, of.promela!, of.states!),
     measurements: [],
   }));
 

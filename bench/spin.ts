@@ -3,13 +3,15 @@
  * gcc in a temporary folder, which is always removed.
  *
  * SPIN counts stored plus matched states as transitions, which here equals the engine's count,
- * initial state and self-loops included. It prints seven digits. Time and memory are as SPIN
- * reports them: without start-up, and dominated by the hash table, whose size is chosen here.
+ * initial state and self-loops included. It prints seven digits. Time is the verifier's CPU time,
+ * without compilation. Memory is as SPIN reports it. Both depend on the size of the hash table,
+ * which is chosen from the known number of states.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run, type ProcessResult } from "./command.ts";
+import type { PromelaModel } from "./case.ts";
+import { run, succeeded } from "./command.ts";
 import type { Measurement } from "./measure.ts";
 
 export const NOT_INSTALLED =
@@ -20,7 +22,8 @@ interface Variant {
   /** Whether the engine's speed target is relative to this SPIN configuration. */
   readonly isDepthFirst: boolean;
   readonly compilerFlags: readonly string[];
-  readonly verifierFlags: readonly string[];
+  /** The least number of slots in the hash table for each state. */
+  readonly slots: number;
 }
 
 const FLAGS = ["-DSAFETY", "-DNOREDUCE", "-DNOFAIR", "-DNOCLAIM", "-DXUSAFE", "-DMEMLIM=8192"];
@@ -33,39 +36,33 @@ const FASTEST: Variant = {
   name: "depth-first",
   isDepthFirst: true,
   compilerFlags: ["-O3", "-DNOBOUNDCHECK", ...FLAGS],
-  verifierFlags: ["-w26", ...VERIFIER_FLAGS],
+  slots: 4,
 };
 const OTHERS: readonly Variant[] = [
   {
     name: "smaller table",
     isDepthFirst: true,
     compilerFlags: ["-O2", ...FLAGS],
-    verifierFlags: ["-w24", ...VERIFIER_FLAGS],
+    slots: 1,
   },
   {
     name: "COLLAPSE",
     isDepthFirst: false,
     compilerFlags: ["-O3", "-DCOLLAPSE", ...FLAGS],
-    verifierFlags: ["-w24", ...VERIFIER_FLAGS],
+    slots: 1,
   },
   {
     name: "breadth-first",
     isDepthFirst: false,
     compilerFlags: ["-O3", "-DBFS", ...FLAGS],
-    verifierFlags: ["-w24", ...VERIFIER_FLAGS],
+    slots: 1,
   },
 ];
-
-/** A Promela file in `spin/`, and the size N for which it is compiled. */
-export interface PromelaModel {
-  readonly name: string;
-  readonly size: number;
-}
 
 /** Runs SPIN verifiers, compiling each on first use. */
 export interface Spin {
   readonly variants: readonly Variant[];
-  readonly measure: (variant: Variant, text: PromelaModel) => Promise<Measurement>;
+  readonly measure: (variant: Variant, text: PromelaModel, states: number) => Promise<Measurement>;
 }
 
 /**
@@ -80,17 +77,22 @@ export const withSpin = async <T>(
   if (!(await isInstalled("spin", "-V")) || !(await isInstalled("gcc", "--version")))
     return task(null);
   const folder = await mkdtemp(join(tmpdir(), "strategos-spin-"));
+  const timer = join(promelaFolder, "cpu-time.c");
   const built = new Map<string, string>();
   try {
     const measure = async (
       variant: Variant,
-      { name, size }: PromelaModel,
+      { name, size = 0 }: PromelaModel,
+      states: number,
     ): Promise<Measurement> => {
       const key = `${variant.name}, ${name} ${size}`;
       const defined = [`-DN=${size}`, join(promelaFolder, `${name}.pml`)];
-      const program = built.get(key) ?? (await build(folder, defined, variant, built.size));
+      const program =
+        built.get(key) ??
+        (await build(folder, defined, [...variant.compilerFlags, timer], built.size));
       built.set(key, program);
-      return measurementOf(succeeded("SPIN", await run(program, variant.verifierFlags)));
+      const table = `-w${Math.ceil(Math.log2(variant.slots * states))}`;
+      return measurementOf(succeeded("SPIN", await run(program, [table, ...VERIFIER_FLAGS])));
     };
     return await task({ variants: hasAll ? [FASTEST, ...OTHERS] : [FASTEST], measure });
   } finally {
@@ -104,19 +106,14 @@ const isInstalled = async (command: string, flag: string): Promise<boolean> =>
 const build = async (
   cwd: string,
   defined: readonly string[],
-  variant: Variant,
+  compilerArguments: readonly string[],
   number: number,
 ): Promise<string> => {
   const program = join(cwd, `explorer-${number}`);
   succeeded("spin", await run("spin", ["-a", ...defined], { cwd }));
-  const args = [...variant.compilerFlags, "-w", "-o", program, "pan.c"];
+  const args = [...compilerArguments, "-w", "-o", program, "pan.c"];
   succeeded("gcc", await run("gcc", args, { cwd }));
   return program;
-};
-
-const succeeded = (what: string, { status, signal, stdout, stderr }: ProcessResult): string => {
-  if (status === 0) return stdout;
-  throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stdout}${stderr}`);
 };
 
 /** Parses the output of SPIN. */
@@ -128,7 +125,7 @@ export const measurementOf = (output: string): Measurement => {
     return Number(found);
   };
   const errors = numberAt(/errors: (\d+)/);
-  const seconds = numberAt(/elapsed time ([\d.e+-]+) seconds/);
+  const seconds = numberAt(/CPU time ([\d.]+) seconds/);
   return {
     verdict: errors === 0 && !output.includes("Search not completed") ? HOLDS : "violated",
     states: numberAt(/([\d.e+]+) states, stored/),

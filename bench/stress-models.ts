@@ -172,7 +172,7 @@ const fan = (): Model => {
   });
 };
 
-export const stressModels: Readonly<Record<string, Model>> = {
+export const stressModels: Readonly<Record<"hub" | "chain" | "locals" | "fan", Model>> = {
   hub: hub(),
   chain: chain(),
   locals: locals(),

@@ -4,6 +4,7 @@ import { instanceOf } from "../checks/model/instance.ts";
 import { propertiesOf } from "../checks/model/properties/checked-property.ts";
 import { CheckingSearch } from "../checks/engine/search/checking-search.ts";
 import type { Model } from "../models/language/protocol.ts";
+import { cpuSeconds } from "./usage.ts";
 
 const NO_LIMITS = {
   maxStates: Infinity,
@@ -28,5 +29,3 @@ export const timedSearch = async (
   await search.run({});
   return { search, searching: cpuSeconds() - since };
 };
-
-export const cpuSeconds = (): number => process.cpuUsage().user / 1e6;

@@ -5,13 +5,16 @@ import { CASES } from "../../bench/cases.ts";
 import { MODELS } from "../../bench/models.ts";
 
 it("every benchmark case names an existing scenario of its model", () => {
-  expect(CASES.filter(({ model, scenario }) => !MODELS[model]?.scenarios[scenario])).toEqual([]);
+  expect(CASES.filter(({ model, scenario }) => !MODELS[model].scenarios[scenario])).toEqual([]);
 });
 
-it("every pair of explorer and model has a smoke case, except for SPIN", () => {
-  const pairs = (cases: readonly Case[]) =>
-    new Set(cases.map((of) => `${of.explorer} ${of.model}`));
-  expect(pairs(CASES.filter(({ when }) => when === "smoke"))).toEqual(
-    pairs(CASES.filter(({ explorer }) => explorer !== "spin")),
+it("no two benchmark cases have the same name", () => {
+  expect(new Set(CASES.map(({ name }) => name)).size).toBe(CASES.length);
+});
+
+it("every explorer has a smoke case, except for SPIN", () => {
+  const explorers = (cases: readonly Case[]) => new Set(cases.map(({ explorer }) => explorer));
+  expect(explorers(CASES.filter(({ when }) => when === "smoke"))).toEqual(
+    explorers(CASES.filter(({ explorer }) => explorer !== "spin")),
   );
 });

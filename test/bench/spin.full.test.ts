@@ -4,7 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { measurementOf, withSpin, type PromelaModel } from "../../bench/spin.ts";
+import type { PromelaModel } from "../../bench/case.ts";
+import { measurementOf, withSpin } from "../../bench/spin.ts";
+import { unreducedMultiPaxos } from "../../bench/unreduced.ts";
+import { check } from "../../checks/index.ts";
 import { sized } from "../support/tiers.ts";
 
 const PROMELA_FOLDER = fileURLToPath(new URL("../../bench/spin", import.meta.url));
@@ -19,6 +22,7 @@ State-vector 20 byte, depth reached 28, errors: 0
 
 pan: elapsed time 10.8 seconds
 pan: rate 953907.01 states/second
+CPU time 9.700000 seconds
 `;
 
 describe("the output of SPIN", () => {
@@ -28,7 +32,7 @@ describe("the output of SPIN", () => {
       states: 10_340_352,
       generated: 123_558_400,
       depth: null,
-      seconds: 10.8,
+      seconds: 9.7,
       peak: 443.723 * 2 ** 20,
     });
   });
@@ -63,7 +67,11 @@ describe("the temporary folder of SPIN", () => {
   it.skipIf(!isInstalled)("is removed when a measurement fails", async () => {
     const seen = withSpin(PROMELA_FOLDER, false, async (spin) => {
       expect(readdirSync(folder)).toHaveLength(1);
-      await spin!.measure({ ...spin!.variants[0]!, compilerFlags: ["-no-such-flag"] }, twoPhase(3));
+      await spin!.measure(
+        { ...spin!.variants[0]!, compilerFlags: ["-no-such-flag"] },
+        twoPhase(3),
+        288,
+      );
     });
     await expect(seen).rejects.toThrow(/gcc failed/);
     expect(readdirSync(folder)).toEqual([]);
@@ -74,7 +82,7 @@ describe("the temporary folder of SPIN", () => {
     const found = await withSpin(PROMELA_FOLDER, false, async (spin) => {
       const measured = [];
       for (const rms of sizes)
-        measured.push(await spin!.measure(spin!.variants[0]!, twoPhase(rms)));
+        measured.push(await spin!.measure(spin!.variants[0]!, twoPhase(rms), 10_000));
       return measured.map(({ verdict, states, generated }) => ({ verdict, states, generated }));
     });
     const known = new Map([
@@ -85,6 +93,15 @@ describe("the temporary folder of SPIN", () => {
     const verdict = "holds-within-bounds";
     expect(found).toEqual(sizes.map((rms) => ({ verdict, ...known.get(rms) })));
     expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it.skipIf(!isInstalled)("holds a verifier with the engine's counts for Multi-Paxos", async () => {
+    const [size, scenario] = sized([1, "one-ballot"] as const, [2, "two-ballots"] as const);
+    const { verdict, states, generated } = await check(unreducedMultiPaxos, { scenario });
+    const found = await withSpin(PROMELA_FOLDER, false, (spin) =>
+      spin!.measure(spin!.variants[0]!, { name: "multi-paxos", size }, states),
+    );
+    expect(found).toMatchObject({ verdict, states, generated });
   });
 
   it("is not created if SPIN is not installed", async () => {

@@ -1,4 +1,11 @@
+/** The resources that this process has used. */
 import { readFileSync } from "node:fs";
+
+/** The CPU time of all threads, the compiler's and the garbage collector's included. */
+export const cpuSeconds = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+};
 
 /**
  * Peak memory of this process. Linux initialises a child's `maxRSS` with that of its parent, which
