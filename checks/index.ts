@@ -33,6 +33,7 @@ export type {
   Problem,
   UnboundedChannel,
   Progress,
+  SizeEstimate,
   PropertyReport,
   Step,
   Verdict,

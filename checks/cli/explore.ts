@@ -2,6 +2,7 @@
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
 import { warnOfUnboundedChannel } from "../reports/text/unbounded-channel-text.ts";
+import { expectationOf, withPinnedSize } from "../analyses/suite/expectation.ts";
 import { DUPLICATE_MS } from "./watchdog.ts";
 import { exitWith, INTERRUPTED } from "./process-exit.ts";
 import { progressLine, type ProgressLine } from "../reports/terminal/progress.ts";
@@ -36,17 +37,26 @@ export const onInterrupt = (): Interrupt => {
 /**
  * Runs one check, and shows its progress on a terminal.
  * @param what names the check in the progress line.
+ * @param onStart see `progressOf`.
  */
 export const explore = async (
   model: Model,
   options: CheckOptions,
   signal: AbortSignal,
   what: string = model.name,
+  onStart?: () => void,
 ): Promise<CheckReport> => {
   const { check } = await import("../analyses/check/check.ts");
-  const progress = progressOf(() => what);
+  const progress = progressOf(() => what, onStart);
+  const onProgress = (now: Progress): void => {
+    const scenario = options.scenario ?? Object.keys(model.scenarios)[0]!;
+    const isWhole = options.seek === undefined;
+    progress.options.onProgress(
+      isWhole ? withPinnedSize(now, expectationOf(model, { options }, scenario)) : now,
+    );
+  };
   try {
-    return await check(model, { ...options, signal, ...progress.options });
+    return await check(model, { ...options, signal, ...progress.options, onProgress });
   } finally {
     progress.clear();
   }
@@ -64,12 +74,15 @@ interface ShownProgress<Check> {
 /**
  * Callbacks that show the progress of consecutive checks.
  * @param nameOf names a check in the progress line.
+ * @param onStart called once, as the first search starts, and so after any usage error.
  */
 export const progressOf = <Check = void>(
   nameOf: (check: Check) => string,
+  onStart?: () => void,
 ): ShownProgress<Check> => {
   let shown: { readonly name: string; readonly line: ProgressLine } | null = null;
   const lineOf = (check: Check): ProgressLine => {
+    if (shown === null) onStart?.();
     const name = nameOf(check);
     if (shown?.name !== name) shown = { name, line: progressLine(name) };
     return shown.line;

@@ -103,6 +103,18 @@ export interface Progress {
   readonly seconds: number;
   /** Resident memory of the process, in bytes. */
   readonly memory: number;
+  /** The number of states that the search will have at its end; absent while nothing can be said. */
+  readonly estimate?: SizeEstimate;
+}
+
+/** The expected size of a state space. */
+export interface SizeEstimate {
+  readonly states: number;
+  /**
+   * `pinned`: the count that the scenario declares. `about`: extrapolated from shrinking BFS levels.
+   * `lower-bound`: extrapolated from levels that still grow, so it is usually too small.
+   */
+  readonly precision: "pinned" | "about" | "lower-bound";
 }
 
 /** Describes whether a limit ended a search early. */

@@ -41,6 +41,42 @@ const DEFAULT_RUN = [
 const here = (...args: readonly string[]) => strategos(args, { cwd: folder });
 const linesOf = (text: string): readonly string[] => timeless(text).split("\n");
 
+describe("before a nightly search, standard error", () => {
+  const large = "night: scenario three is large (4 states), and may take minutes\n";
+
+  it.each([
+    [["check"], `${large}  a quick one (3 states): npx strategos check night.ts --scenario few\n`],
+    [
+      ["check", "--json"],
+      `${large}  a quick one (3 states): npx strategos check night.ts --scenario few\n`,
+    ],
+  ])("gives its size and a quick scenario: %j", async (words, notice) => {
+    expect(await here(...words, "night.ts", "--scenario", "three")).toMatchObject({
+      status: 0,
+      err: notice,
+    });
+  });
+
+  it("names no quick scenario if there is none", async () => {
+    expect((await here("check", "dark.ts")).err).toBe(
+      "dark: scenario few is large (3 states), and may take minutes\n",
+    );
+  });
+
+  it("offers a random search for a bug", async () => {
+    expect((await here("check", "night.ts", "--bug", "leaps")).err).toContain(
+      ": npx strategos simulate night.ts --bug leaps\n",
+    );
+  });
+
+  it("has no notice for a quick scenario, or before a usage error", async () => {
+    expect((await here("check", "night.ts")).err).toBe("");
+    expect((await here("check", "dark.ts", "--property", "none")).err).toMatch(
+      /^strategos: unknown .*\n$/,
+    );
+  });
+});
+
 describe("check --all", () => {
   it("skips nightly checks, and prints the commands that run them", async () => {
     const { status, out } = await run("night");

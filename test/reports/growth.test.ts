@@ -38,8 +38,8 @@ const counters = (votes: number, values: number): Model => {
 };
 
 it.each([
-  [5, 1, "states; a traitor can give the message node.Proof 63 values, and each is tried"],
-  [1, 100, "states; node.Add has 100 values, and each is tried"],
+  [5, 1, "what may help: - a traitor can give the message node.Proof 63 values, and each is tried"],
+  [1, 100, "what may help: - node.Add has 100 values, and each is tried"],
   [1, 2, "states; fields with most values: node.count"],
 ])(
   "the hint on state explosion names the cause, with %i votes and %i values: %s",

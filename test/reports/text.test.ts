@@ -56,6 +56,16 @@ describe("text for terminals", () => {
     expect(progressText(progress)).toBe(
       "2,000 states, 4,000 states/s, depth 3, frontier 10, 1 MiB, 0.50 s",
     );
+    expect(
+      (["pinned", "about", "lower-bound"] as const).map(
+        (precision) =>
+          progressText({ ...progress, estimate: { states: 9_000, precision } }).split(", ")[0],
+      ),
+    ).toEqual([
+      "2,000 of 9,000 states",
+      "2,000 of about 9,000 states",
+      "2,000 of probably over 9,000 states",
+    ]);
     const line = progressLine("m", stream(true));
     for (const seconds of [0.05, 0.5, 0.55, 0.7]) line.show?.({ ...progress, seconds });
     line.clear();

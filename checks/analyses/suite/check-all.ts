@@ -19,7 +19,7 @@ import type {
 } from "../../results/report.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { predictedOf } from "./prediction.ts";
-import { differencesOf, expectationOf } from "./expectation.ts";
+import { differencesOf, expectationOf, withPinnedSize } from "./expectation.ts";
 import { nameOf } from "./names.ts";
 import { nightlyOf, checksOfModel } from "./model-checks.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
@@ -179,12 +179,15 @@ const checksOf = (
   return planned.map(({ model, question: selection }, at) => {
     const { bug = null, scenario = model.bugs[bug ?? ""]?.in ?? "" } = selection;
     const running = { model: model.name, scenario, bug, place: at + 1, count: planned.length };
+    const expected = expectationOf(model, { options: selection }, scenario);
     return {
       model,
       options: {
         ...limits,
         ...selection,
-        ...(onProgress && { onProgress: (progress) => onProgress(progress, running) }),
+        ...(onProgress && {
+          onProgress: (progress) => onProgress(withPinnedSize(progress, expected), running),
+        }),
         ...(onPile && { onPile: (pile) => onPile(pile, running) }),
       },
     };

@@ -4,7 +4,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
-import type { CheckOptions, CheckReport, Verdict } from "../../results/report.ts";
+import type { CheckOptions, CheckReport, Progress, Verdict } from "../../results/report.ts";
 
 export interface Expectation {
   readonly verdict: Verdict;
@@ -54,6 +54,12 @@ export const expectationOf = (
   const { length } = expected.counts;
   return { ...expected, counts: length === undefined ? {} : { length } };
 };
+
+/** Replaces the estimated size of a running search by the pinned one, until that is exceeded. */
+export const withPinnedSize = (progress: Progress, { counts: { states } }: Expectation): Progress =>
+  states === undefined || progress.states > states
+    ? progress
+    : { ...progress, estimate: { states, precision: "pinned" } };
 
 /**
  * The expected result of a search that continues a trace: the trace's violation if it has one, and

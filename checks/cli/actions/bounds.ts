@@ -10,6 +10,7 @@ import { gridText } from "../../reports/grid/grid-text.ts";
 import { gridOf } from "../../reports/grid/grid.ts";
 import { pageOfGrid, type Failure } from "../../reports/page/bounds-page.ts";
 import { pageOfScenes } from "../../reports/page/scenes-page.ts";
+import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
@@ -62,7 +63,7 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
   const destination = destinationOf("bounds", flags);
   const runner = runnerFor(flags.jobs, [loaded]);
   const outcome = await discardingOnError(destination, () =>
-    checkGrid(runner, model, options, { axes, listsCases: destination !== null }),
+    checkGrid(runner, model, options, { name, axes, listsCases: destination !== null }),
   );
   if (outcome === null) {
     destination?.discard();
@@ -156,14 +157,21 @@ const checkGrid = async (
   runner: CheckRunner,
   model: Model,
   options: BoundsOptions,
-  { axes, listsCases }: { readonly axes: readonly string[]; readonly listsCases: boolean },
+  {
+    name,
+    axes,
+    listsCases,
+  }: { readonly name: string; readonly axes: readonly string[]; readonly listsCases: boolean },
 ): Promise<GridOutcome | null> => {
   const reports = new Map<string, CheckReport>();
   const warned = new Set<string>();
   const { signal, stopListening } = onInterrupt();
   const placeOf = (values: Readonly<Record<string, unknown>>): string =>
-    axes.flatMap((name) => (name in values ? [`${name} ${String(values[name])}`] : [])).join(", ");
-  const progress = progressOf<CellSize>((cell) => `${model.name}, ${placeOf(cell)}`);
+    axes.flatMap((axis) => (axis in values ? [`${axis} ${String(values[axis])}`] : [])).join(", ");
+  const progress = progressOf<CellSize>(
+    (cell) => `${model.name}, ${placeOf(cell)}`,
+    () => warnIfNightly(model, name, options.bug === undefined ? {} : { bug: options.bug }),
+  );
   const onReport = (found: CheckReport): void => {
     progress.clear();
     reports.set(placeOf(found.parameters), found);

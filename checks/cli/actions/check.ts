@@ -3,6 +3,7 @@
  * one.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { adviceFor } from "../../analyses/check/advice.ts";
 import { UsageError } from "../../base/errors.ts";
 import {
   type CheckOptions,
@@ -13,6 +14,7 @@ import {
 } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/terminal/check-text.ts";
+import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { parametersOf } from "../input/parameters.ts";
 import { commandLine } from "../../base/command-line.ts";
@@ -93,7 +95,14 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
       differences,
       trace: saved?.file ?? null,
     });
-    process.stdout.write(checkText(report, textOptions) + (saved?.text ?? ""));
+    const remedies = {
+      ...(await adviceFor(loaded.model, options, report)),
+      reduceCommand: commandLine("check", name, ...choicesOf({ ...flags, reduce: true })),
+      // A simulation cannot start from the end of a trace.
+      simulateCommand:
+        flags.from === undefined ? commandLine("simulate", name, ...choiceWords(flags)) : null,
+    };
+    process.stdout.write(checkText(report, { ...textOptions, remedies }) + (saved?.text ?? ""));
   }
   if (report.problem !== null && (flags.json || !isOneTerminal()))
     process.stderr.write(checkErrorText(report, problemLine(report.problem)));
@@ -107,7 +116,9 @@ const searched = async (name: string, flags: CheckFlags) => {
   const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!flags.force);
   const options = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
   const { signal, stopListening } = onInterrupt();
-  const report = await explore(loaded.model, options, signal);
+  const report = await explore(loaded.model, options, signal, loaded.model.name, () => {
+    if (flags.from === undefined) warnIfNightly(loaded.model, name, flags);
+  });
   stopListening();
   return { loaded, drawing, options, report };
 };
@@ -166,6 +177,7 @@ const textOptionsOf = (result: CheckResult): CheckTextOptions => {
     asExpected: `as expected${expected.of}`,
     hints: [...otherScenariosHint(result), ...famousBugHints(result)],
     limits: limitsGiven(flags),
+    ...(expected.counts.states !== undefined && { pinnedStates: expected.counts.states }),
     hasAllCoverage: flags.coverage === true,
     continuesTrace: flags.from !== undefined,
     wanted: {

@@ -11,7 +11,9 @@ import {
   skippedText,
   type ConformTextOptions,
 } from "../../reports/terminal/conform-text.ts";
+import type { Progress } from "../../results/report.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
+import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { chosenParameters } from "../input/assignments.ts";
 import { commandLine } from "../../base/command-line.ts";
@@ -148,18 +150,26 @@ const optionsOf = ({ model, flags }: ConformRequest): ConformOptions => {
 
 const conformed = async (
   request: ConformRequest,
-  options: ConformOptions,
+  options: ConformOptions & { readonly scenario: string },
 ): Promise<ConformResult> => {
   const { conform } = await import("../../analyses/conform/conform.ts");
-  const { model, loaded } = request;
+  const { name, model, loaded, flags } = request;
   const { show, showText, clear } = progressLine(`${model.name}, ${options.scenario}`);
-  const { random } = options;
+  const { random, scenario } = options;
   const onRuns = (done: number, seconds: number): void =>
     showText?.(`${done} of ${random?.runs} runs`, seconds);
+  let hasStarted = false;
+  const onProgress = (progress: Progress): void => {
+    const impl = flags.impl === undefined ? [] : ["--impl", flags.impl];
+    if (!hasStarted && !flags.nightly)
+      warnIfNightly(model, name, { ...flags, scenario }, ["conform", name, ...impl]);
+    hasStarted = true;
+    show?.(progress);
+  };
   try {
     return await conform(model, loaded.adapter, {
       ...options,
-      ...(show !== undefined && { onProgress: show }),
+      onProgress,
       ...(random !== undefined && { random: { ...random, onRuns } }),
     });
   } finally {

@@ -11,6 +11,7 @@ import {
   type LimitOptions,
 } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
+import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { witnessOf } from "../../results/witness-report.ts";
 import { witnessText } from "../../reports/terminal/witness-text.ts";
@@ -44,7 +45,7 @@ export const runWitness = async (
   assertWitness(model, property);
   const { out, force } = flags;
   const destination = out === undefined ? null : witnessFolder(out, !!force);
-  const report = await discardingOnError(destination, () => searched(model, property, flags));
+  const report = await discardingOnError(destination, () => searched(model, name, property, flags));
   if (report.problem !== null) {
     destination?.discard();
     return reportInvalidModel(report);
@@ -70,12 +71,15 @@ export const runWitness = async (
 
 const searched = async (
   model: Model,
+  name: string,
   property: string,
   flags: WitnessFlags,
 ): Promise<CheckReport> => {
   const options = await optionsOf(model, property, flags);
   const { signal, stopListening } = onInterrupt();
-  const report = await explore(model, options, signal, `${model.name} ${property}`);
+  const report = await explore(model, options, signal, `${model.name} ${property}`, () =>
+    warnIfNightly(model, name, flags, ["witness", name, property]),
+  );
   stopListening();
   return report;
 };

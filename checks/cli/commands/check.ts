@@ -29,6 +29,11 @@ const verdicts: readonly Verdict[] = [
 
 const methods: readonly Method[] = ["search", "composition"];
 
+const note = `
+A check that hits a limit has no verdict. It then lists what may help, such as a reduction that
+applies, and the simulate command for the same scenario.
+`;
+
 export const addCheck = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("check")
@@ -62,7 +67,8 @@ export const addCheck = (program: Command, done: (status: number) => void): void
     )
     .addHelpText(
       "after",
-      exampleText("strategos check two-phase-commit --bug decides-on-first-vote --out trace"),
+      note +
+        exampleText("strategos check two-phase-commit --bug decides-on-first-vote --out trace"),
     )
     .action(async (model: string | undefined, flags: CheckOrAllFlags) => {
       done(await (flags.watch ? watched(model, flags) : runCheckOrAll(model, flags)));

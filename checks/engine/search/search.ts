@@ -10,8 +10,9 @@ import type { CheckOptions, CheckReport, Progress } from "../../results/report.t
 import { BATCH } from "../store/batch.ts";
 import { Expander } from "../expand/expander.ts";
 import type { Observer } from "../memos/observer.ts";
+import { ESTIMATED_FROM, estimateSize } from "./estimate.ts";
 import { FoundStates } from "./found.ts";
-import { lowerBound } from "./levels.ts";
+import { lowerBound, statesByLevel } from "./levels.ts";
 import type { Limits } from "./limits.ts";
 import { metered, type WorkMeter } from "../memos/work-meter.ts";
 import { inOrder, startsOf, type Start } from "../states/starts.ts";
@@ -35,6 +36,8 @@ export class Search {
   readonly #limits: Limits;
   readonly #pacer: Pacer;
   readonly #meter: WorkMeter = { isOver: () => this.#isExhausted(), work: 0 };
+  /** The index after the last state of the BFS level that is being expanded. */
+  #levelEnd = 0;
 
   /** @param observers may end the search, but never affect what is explored. */
   constructor(tables: Tables, observers: readonly Observer[], limits: Limits, host: Host) {
@@ -146,7 +149,7 @@ export class Search {
   }
 
   async #expandLevel(yieldNow: Yield): Promise<void> {
-    const to = this.found.size;
+    const to = (this.#levelEnd = this.found.size);
     if (this.found.levels.length >= this.#limits.maxDepth) this.#closeFrontier(to);
     while (this.found.expanded < to && this.stopped === null) {
       this.#withinLimits(() => this.#expandSlice(to));
@@ -245,7 +248,12 @@ export class Search {
   }
 
   #progress(): Progress {
+    const { levels, outside } = this.found;
+    const end = this.#levelEnd;
+    const sizes = statesByLevel(levels.slice(-ESTIMATED_FROM - 1), outside, end);
+    const estimate = estimateSize(sizes, end - lowerBound(outside, end), this.states);
     return {
+      ...(estimate !== null && !this.isComplete && { estimate }),
       states: this.states,
       generated: this.generated,
       depth: this.found.levels.length,

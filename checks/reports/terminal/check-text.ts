@@ -4,6 +4,7 @@ import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import type { LimitOptions, CheckReport, PropertyReport } from "../../results/report.ts";
 import { adversaryText, hasTooFewLoyal } from "../text/adversary-text.ts";
 import { tracesText } from "../trace/counterexample-text.ts";
+import { adviceText, type Remedies } from "./advice-text.ts";
 import { coverageText } from "./coverage-text.ts";
 import { liesText, statesText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
@@ -44,6 +45,10 @@ export interface CheckTextOptions {
   readonly limits: LimitOptions;
   /** Command lines that reproduce the traces. */
   readonly again: readonly string[];
+  /** The number of states that the scenario declares for this search. */
+  readonly pinnedStates?: number;
+  /** What to recommend if the search ran out of budget. */
+  readonly remedies?: Remedies;
 }
 
 export const checkText = (reported: CheckReport, surroundings: CheckTextOptions): string => {
@@ -56,10 +61,11 @@ export const checkText = (reported: CheckReport, surroundings: CheckTextOptions)
       ...caveatNotes(report).map((text) => wrapped("  note: ", text, 4)),
       ...report.warnings.map((text) => wrapped("  warning: ", text, 4)),
     ],
-    report.problem === null ? coverageText(report, options.hasAllCoverage) : problemOf(report),
+    report.problem === null ? coverageText(report, options) : problemOf(report),
     report.problem === null ? propertiesOf(report, options) : [],
     ...tracesText(report, options.inRounds),
     missingTracesText(report, options.wanted),
+    adviceText(report, options.remedies),
     endOf(report, options),
   ];
   const filled = parts.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));

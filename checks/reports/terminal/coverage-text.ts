@@ -1,24 +1,23 @@
-/**
- * Renders the coverage of a check. If there are too many states, it names the fields or messages
- * that cause them.
- */
+/** Renders the coverage of a check and, if there are too many states, how they grow. */
+import { estimateSize } from "../../engine/search/estimate.ts";
 import type { CheckReport, Coverage, RuleReport } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../text/adversary-text.ts";
-import { unboundedChannelText } from "../text/unbounded-channel-text.ts";
-import { rateText, secondsText, statesText } from "../text/numbers.ts";
+import { causesOf } from "./advice-text.ts";
+import { estimateText, rateText, secondsText, statesText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { aligned, paint, wrapped } from "../text/terminal.ts";
 
 /** Maximum numbers of BFS levels and of state fields to list in the hint on state explosion. */
 const MAX_LEVELS = 8;
 const MAX_FIELDS = 3;
-/**
- * A type of message or other event is reported as the cause of state explosion if it has over this
- * many times as many distinct values as any state field.
- */
-const WIDE = 10;
 
-export const coverageText = (report: CheckReport, showsAll: boolean): readonly string[] => {
+export const coverageText = (
+  report: CheckReport,
+  {
+    hasAllCoverage,
+    pinnedStates,
+  }: { readonly hasAllCoverage: boolean; readonly pinnedStates?: number },
+): readonly string[] => {
   const { states, generated, cut, depth, seconds, rules, method } = report;
   if (hasTooFewLoyal(report) && states === 0) return ["explored  nothing"];
   const composed = wrapped("computed  ", `${statesText(states, method)}, ${secondsText(seconds)}`);
@@ -36,8 +35,8 @@ export const coverageText = (report: CheckReport, showsAll: boolean): readonly s
     wrapped("rules     ", rulesText(rules)),
     ...(report.coverage === null || report.verdict !== "budget-exceeded"
       ? []
-      : [wrapped("growth    ", growthText(report.coverage))]),
-    ...(showsAll && report.coverage !== null ? allText(rules, report.coverage) : []),
+      : [wrapped("growth    ", growthText(report.coverage, states, pinnedStates))]),
+    ...(hasAllCoverage && report.coverage !== null ? allText(rules, report.coverage) : []),
   ];
 };
 
@@ -52,26 +51,21 @@ const rulesText = (rules: readonly RuleReport[]): string => {
 
 const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(times)} times`);
 
-/** Describes a state space that is too large: how fast it grows, and what causes it. */
-const growthText = ({ levels, fields, pile, widest }: Coverage): string => {
-  const last = levels.slice(-MAX_LEVELS).map(grouped).join(", ");
+/** Describes a state space that is too large: how fast it grows, and how large it may be. */
+const growthText = (coverage: Coverage, states: number, pinned = 0): string => {
+  const { levels, fields } = coverage;
+  const estimate =
+    pinned > states
+      ? ({ states: pinned, precision: "pinned" } as const)
+      : estimateSize(levels.slice(0, -1), states - (levels.at(-1) ?? 0), states);
   const most = fields.slice(0, MAX_FIELDS).map(({ role, field, values }) => {
     return `${role}.${field} (${grouped(values)})`;
   });
-  const isWide = widest !== undefined && widest.values > WIDE * (fields[0]?.values ?? 1);
-  const causes = [
-    ...(isWide ? [widestText(widest)] : []),
-    ...(pile === null ? [] : [unboundedChannelText(pile)]),
-  ];
-  const why = causes.join("; ") || `fields with most values: ${most.join(", ")}`;
-  return `the last BFS levels have ${last} states; ${why}`;
-};
-
-const widestText = ({ rule, values, isForged }: NonNullable<Coverage["widest"]>): string => {
-  const what = isForged
-    ? `a traitor can give the message ${rule} ${grouped(values)} values`
-    : `${rule} has ${grouped(values)} values`;
-  return `${what}, and each is tried: make the ranges and lists in its fields smaller`;
+  return [
+    `the last BFS levels have ${levels.slice(-MAX_LEVELS).map(grouped).join(", ")} states`,
+    ...(estimate === null ? [] : [`${estimateText(estimate)} are expected in all`]),
+    ...(causesOf(coverage).length > 0 ? [] : [`fields with most values: ${most.join(", ")}`]),
+  ].join("; ");
 };
 
 const allText = (

@@ -1,6 +1,6 @@
 /** Progress line on a terminal, which is overwritten while a search runs. */
 import type { Progress } from "../../results/report.ts";
-import { memoryText, rateText, secondsText } from "../text/numbers.ts";
+import { estimateText, memoryText, rateText, secondsText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { sanitize } from "../text/terminal.ts";
 
@@ -43,9 +43,10 @@ export const progressLine = (
   };
 };
 
-export const progressText = ({ states, depth, frontier, memory, seconds }: Progress): string =>
-  [
-    counted(states, "state"),
+export const progressText = (progress: Progress): string => {
+  const { states, estimate, depth, frontier, memory, seconds } = progress;
+  return [
+    estimate ? `${grouped(states)} of ${estimateText(estimate)}` : counted(states, "state"),
     rateText(states, seconds),
     `depth ${depth}`,
     `frontier ${grouped(frontier)}`,
@@ -54,3 +55,4 @@ export const progressText = ({ states, depth, frontier, memory, seconds }: Progr
   ]
     .filter((part) => part !== "")
     .join(", ");
+};

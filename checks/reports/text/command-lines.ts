@@ -43,7 +43,7 @@ export const assignmentsOf = ({
 export const assignmentWords = (assignments: readonly Assignment[]): readonly string[] =>
   assignments.flatMap(([name, value]) => ["--param", `${name}=${value}`]);
 
-interface Choices extends ParameterFlags {
+export interface Choices extends ParameterFlags {
   readonly scenario?: string;
   readonly bug?: string;
   readonly property?: readonly string[];

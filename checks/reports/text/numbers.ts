@@ -1,6 +1,6 @@
 /** Formats counts, durations, rates and memory sizes for display. */
 import { counted, grouped } from "../../base/counted.ts";
-import type { Method } from "../../results/report.ts";
+import type { Method, SizeEstimate } from "../../results/report.ts";
 
 /** Formats a number of lies: `no lies`, `1 lie`, `2 lies`. */
 export const liesText = (lies: number): string => {
@@ -14,6 +14,12 @@ export const liesText = (lies: number): string => {
  */
 export const statesText = (states: number, method: Method): string =>
   counted(states, method === "search" ? "state" : "outcome vector");
+
+const PRECISIONS = { pinned: "", about: "about ", "lower-bound": "probably over " } as const;
+
+/** Formats the expected size of a state space: `about 2,800,000 states`. */
+export const estimateText = ({ states, precision }: SizeEstimate): string =>
+  PRECISIONS[precision] + counted(states, "state");
 
 /**
  * Formats a metric of a model. Integers and values of at least 1,000 are rounded to integers; all

@@ -1,0 +1,97 @@
+/**
+ * Finds the reductions that would shrink a search which ran out of budget. Each is tried on the
+ * first states, so that none is recommended that the checker would refuse or that gains nothing.
+ */
+import type { Model, Scenario } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { instanceOf, type Instance } from "../../model/instance.ts";
+import { symmetryClasses } from "../../model/permutations.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import { check } from "./check.ts";
+import { selectionOf } from "./identity.ts";
+
+export interface Advice {
+  /** Whether partial-order reduction applies, and changes the search. */
+  readonly canReduce: boolean;
+  /** The roles whose nodes `symmetric: true` would permute; empty if it would not help. */
+  readonly interchangeable: readonly { readonly role: string; readonly nodes: number }[];
+  /** Whether the model declares votes, and the scenario delivers them one by one. */
+  readonly canCountVotes: boolean;
+}
+
+const NO_ADVICE: Advice = { canReduce: false, interchangeable: [], canCountVotes: false };
+
+/** A trial search delays the report, so it gets a small share of the states, within limits. */
+const TRIAL = { share: 0.02, minStates: 500, maxStates: 10_000, seconds: 2 };
+/** A reduction counts as effective if it changes the size of a BFS level by more than this share. */
+const EFFECT = 0.1;
+
+/** @param report the result of `check(model, options)`. */
+export const adviceFor = async (
+  model: Model,
+  options: CheckOptions,
+  report: CheckReport,
+): Promise<Advice> => {
+  const { verdict, coverage } = report;
+  if (verdict !== "budget-exceeded" || coverage === null) return NO_ADVICE;
+  // No reduction ends a search in which a timer or request can send forever.
+  if (coverage.pile !== null && coverage.pile.limits !== null) return NO_ADVICE;
+  const instance = instanceOf(model, selectionOf(options));
+  if (instance.inRounds || options.from !== undefined) return NO_ADVICE;
+  const trial = (change: Partial<Scenario>) => trialOf(instance, change, options, report);
+  const { scenario } = instance;
+  const classes = symmetryClasses(instance).filter(({ length }) => length > 1);
+  const isSymmetric =
+    scenario.symmetric !== true &&
+    classes.length > 0 &&
+    hasOtherLevels(await trial({ symmetric: true }), coverage.levels);
+  return {
+    canReduce:
+      (options.reduce ?? scenario.reduce) === undefined &&
+      hasOtherLevels(await trial({ reduce: true }), coverage.levels),
+    interchangeable: isSymmetric
+      ? classes.map((nodes) => ({ role: nodes[0]!.role, nodes: nodes.length }))
+      : [],
+    canCountVotes:
+      model.votes !== undefined &&
+      scenario.countsVotes !== true &&
+      (await trial({ countsVotes: true })) !== null,
+  };
+};
+
+/** Checks the first states of a changed scenario. Returns null if the change is not accepted. */
+const trialOf = async (
+  { model, scenarioName }: Instance,
+  change: Partial<Scenario>,
+  options: CheckOptions,
+  { states, depth }: CheckReport,
+): Promise<CheckReport | null> => {
+  const changed = { ...model.scenarios[scenarioName]!, ...change };
+  const scenarios = { ...model.scenarios, [scenarioName]: changed };
+  const share = Math.max(TRIAL.minStates, Math.floor(TRIAL.share * states));
+  try {
+    const trial = await check(
+      { ...model, scenarios },
+      {
+        ...selectionOf(options),
+        ...(options.properties && { properties: options.properties }),
+        ...(options.reduce !== undefined && { reduce: options.reduce }),
+        maxStates: Math.max(1, Math.min(share, TRIAL.maxStates, states)),
+        maxDepth: Math.max(1, depth),
+        timeout: TRIAL.seconds,
+      },
+    );
+    const isDropped = trial.fallbacks?.some(({ reduction }) => reduction in change) === true;
+    return trial.problem === null && !isDropped ? trial : null;
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+};
+
+/** Whether a reduction had an effect in a trial. The last level of a search may be incomplete. */
+const hasOtherLevels = (trial: CheckReport | null, levels: readonly number[]): boolean => {
+  const own = trial?.coverage?.levels ?? [];
+  const complete = Math.min(own.length, levels.length) - 1;
+  return own.some((size, at) => at < complete && Math.abs(size / levels[at]! - 1) > EFFECT);
+};
