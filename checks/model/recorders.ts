@@ -26,12 +26,14 @@ export const recorderOf = ({ history }: Model, role: string, tag: string): Recor
   return typeof given === "function" ? given : given?.[tag];
 };
 
-/** The history variable after a step. Runs model code, so call it within `callModel`. */
-export const recorded = (
-  recorder: Recorder,
-  history: object,
-  { node, tag, event, before, after }: Recorded,
-): object => recorder(history, event, guardedContext({ ...node.context, before, after, tag }));
+/**
+ * Binds a recorder to a step, as a function from the history variable to its next value. That runs
+ * model code, so call it within `callModel`.
+ */
+export const recording = (recorder: Recorder, { node, tag, event, before, after }: Recorded) => {
+  const context = Object.freeze(guardedContext({ ...node.context, before, after, tag }));
+  return (history: object): object => recorder(history, event, context);
+};
 
 /**
  * The role's function for updating the history variable, if one function covers all its events;
@@ -65,5 +67,5 @@ export const recordJointStep = (
       before: before[at]!,
       after: after[at]!,
     };
-    return recorder === null ? now : recorded(recorder, now, change);
+    return recorder === null ? now : recording(recorder, change)(now);
   }, history);

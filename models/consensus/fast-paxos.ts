@@ -228,8 +228,8 @@ export default model({
   obsolete: {
     coordinator: {
       Request: ({ value }) => value !== 0,
-      Promise: ({ phase, ...node }, { ballot }) =>
-        ballot < node.ballot || (ballot === node.ballot && phase !== "preparing"),
+      Promise: (node, { ballot }) =>
+        ballot < node.ballot || (ballot === node.ballot && node.phase !== "preparing"),
     },
     acceptor: {
       Request: ({ promised, accepted }) => promised > FAST || accepted !== null,

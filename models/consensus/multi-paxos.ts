@@ -273,10 +273,10 @@ export default model({
       Promise: ({ phase, promised }, { ballot }) =>
         ballot < promised || (ballot === promised && phase !== "preparing"),
       Accept: (node, proposal) => proposal.ballot < node.promised || isKnown(node, proposal),
-      Accepted: ({ phase, promised, ...node }, { ballot, slot }) =>
+      Accepted: ({ phase, promised, chosen }, { ballot, slot }) =>
         ballot < promised ||
         (ballot === promised &&
-          (phase === "follower" || (phase === "leading" && node.chosen.has(slot)))),
+          (phase === "follower" || (phase === "leading" && chosen.has(slot)))),
     },
   },
   history: {

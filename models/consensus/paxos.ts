@@ -268,8 +268,8 @@ export default model({
   obsolete: {
     proposer: {
       Request: ({ value }) => value !== 0,
-      Promise: ({ phase, ...node }, { ballot }) =>
-        ballot < node.ballot || (ballot === node.ballot && phase !== "preparing"),
+      Promise: (node, { ballot }) =>
+        ballot < node.ballot || (ballot === node.ballot && node.phase !== "preparing"),
     },
     acceptor: {
       Prepare: ({ promised }, { ballot }) => ballot <= promised,

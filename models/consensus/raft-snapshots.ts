@@ -216,9 +216,9 @@ export default model({
       AppendEntries: (node, { term }) => term < node.term,
       InstallSnapshot: (node, { term }) => term < node.term,
       Vote: isObsoleteVote,
-      Appended: ({ phase, match, ...node }, { from, term, index }) =>
+      Appended: (node, { from, term, index }) =>
         term < node.term ||
-        (term === node.term && phase !== "candidate" && index <= (match.get(from) ?? 9)),
+        (term === node.term && node.phase !== "candidate" && index <= (node.match.get(from) ?? 9)),
     },
   },
   history: {

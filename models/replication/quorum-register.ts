@@ -171,10 +171,9 @@ export default model({
   rules: { coordinator, replica },
   obsolete: {
     coordinator: {
-      Holds: ({ phase, ...node }, { call }) =>
-        call < node.call || (call === node.call && phase !== "asking"),
-      Stored: ({ phase, ...node }, { call }) =>
-        call < node.call || (call === node.call && phase === "idle"),
+      Holds: (node, { call }) =>
+        call < node.call || (call === node.call && node.phase !== "asking"),
+      Stored: (node, { call }) => call < node.call || (call === node.call && node.phase === "idle"),
     },
   },
   history: {

@@ -16,7 +16,7 @@ import type { JointStep } from "../../model/joint-steps.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import {
   isJointStepRecorded,
-  recorded,
+  recording,
   recordJointStep,
   recorderOf,
 } from "../../model/recorders.ts";
@@ -25,6 +25,13 @@ import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 
 const KEPT_VALUES = 2 ** 12;
+const KEPT_RECORDINGS = 2 ** 14;
+
+/** A recorder, bound to one step. */
+interface Recording {
+  readonly place: DefectLocation;
+  readonly record: (past: object) => object;
+}
 
 /** Interns history values; id 0 is the initial value, and the only one if nothing is recorded. */
 export class History {
@@ -42,6 +49,8 @@ export class History {
    * Cache of the history variable's decoded values, since updates often start from the same one.
    */
   readonly #values = new Map<number, object>();
+  /** Cache by step, since a step is recorded on many values of the history variable. */
+  readonly #recordings = new Map<number, Recording>();
   readonly #next = new PairMap();
   /** Memo: (history variable's id, effect of a multi-node step) -> its next id. */
   readonly #nextJoint = new PairMap();
@@ -147,15 +156,21 @@ export class History {
   }
 
   #record(history: number, step: number): number {
+    const { place, record } = this.#recordings.get(step) ?? this.#bind(step);
+    return this.#derive(history, place, record);
+  }
+
+  #bind(step: number): Recording {
     const node = this.#instance.nodes[this.#steps.node(step)]!;
     const { name, tag, recorder } = this.#recorder(step);
     const event = this.#steps.value(node, this.#steps.event(step));
-    const place = { rule: `history.${name}` };
     const before = this.#steps.state(node.index, this.#steps.before(step));
     const after = this.#steps.state(node.index, this.#steps.after(step));
-    return this.#derive(history, place, (past) =>
-      recorded(recorder!, past, { node, tag, event, before, after }),
-    );
+    const record = recording(recorder!, { node, tag, event, before, after });
+    const bound = { place: { rule: `history.${name}` }, record };
+    if (this.#recordings.size === KEPT_RECORDINGS) this.#recordings.clear();
+    this.#recordings.set(step, bound);
+    return bound;
   }
 
   #recordJointly(history: number, { step, before, after }: JointEffect): number {
@@ -173,7 +188,9 @@ export class History {
   }
 
   #derive(history: number, place: DefectLocation, record: (past: object) => object): number {
-    const next = callModel(() => record(this.value(history)), place);
+    const past = this.value(history);
+    const next = callModel(() => record(past), place);
+    if (next === past) return history;
     return insideSchema("history", place, () => this.#known.intern(this.#codec!.encode(next)));
   }
 

@@ -11,7 +11,7 @@ import { insideSchema } from "../../model/inside-schema.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
   isJointStepRecorded,
-  recorded,
+  recording,
   recordJointStep,
   recorderOf,
   type RecordedJointStep,
@@ -72,7 +72,7 @@ export class RuleRunner {
       recorder === undefined || world.history === undefined
         ? world.history
         : this.canonicalHistory(`history.${name}`, () =>
-            recorded(recorder, world.history!, { node, tag, event, before, after }),
+            recording(recorder, { node, tag, event, before, after })(world.history!),
           );
     return { world: { ...world, states: world.states.with(node.index, after), history }, sends };
   }

@@ -33,10 +33,8 @@ interface Change {
 /**
  * Records in the history variables any leader that a step elects and any entries that it commits.
  */
-export const recorded = (
-  { elected, committed }: History,
-  { self, before, after }: Change,
-): History => {
+export const recorded = (history: History, { self, before, after }: Change): History => {
+  const { elected, committed } = history;
   const isKnown = (index: number, term: number): boolean =>
     [...committed].some((one) => one.index === index && one.term === term);
   const isElected =
@@ -45,6 +43,7 @@ export const recorded = (
     .map((_, at) => ({ index: at + 1, term: termAt(after.log, at + 1), committedIn: after.term }))
     .slice(before.commit, after.phase === "leader" ? after.commit : 0)
     .filter(({ index, term }) => !isKnown(index, term));
+  if (!isElected && fresh.length === 0) return history;
   return {
     elected: isElected ? add(elected, { term: after.term, leader: self }) : elected,
     committed: new Set([...committed, ...fresh]),
