@@ -234,9 +234,9 @@ export default model({
       AppendEntries: (node, { term }) => term < node.term,
       Refused: (node, { term }) => term < node.term,
       Vote: isObsoleteVote,
-      Appended: ({ phase, match, ...node }, { from, term, index }) =>
+      Appended: (node, { from, term, index }) =>
         term < node.term ||
-        (term === node.term && phase !== "candidate" && index <= (match.get(from) ?? 9)),
+        (term === node.term && node.phase !== "candidate" && index <= (node.match.get(from) ?? 9)),
     },
   },
   history: {
@@ -314,6 +314,22 @@ export default model({
       limits: { ...upTo(2, 0), Replicate: 0 },
       outOfReach: ["commits", "commits-for-another", "drops"],
       expect: holds(294),
+    },
+    /** Five servers replicate a command across a change of leader. Too large without `reduce`. */
+    "five-replicate": {
+      ...one,
+      parameters: { servers: 5 },
+      reduce: true,
+      nightly: true,
+      expect: holds(47_832),
+    },
+    /** Four terms, and followers learn the commit index. Too large without `reduce`. */
+    "four-terms-told": {
+      ...three,
+      reduce: true,
+      nightly: true,
+      limits: upTo(4, 2),
+      expect: holds(664_719),
     },
   },
   bugs: {
