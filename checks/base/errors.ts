@@ -93,3 +93,14 @@ export const unlessInterrupted = async <T>(compute: () => Promise<T>): Promise<T
     throw error;
   }
 };
+
+/** Runs code whose errors are expected and never shown, without the cost of their stack traces. */
+export const withoutStackTraces = <T>(run: () => T): T => {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return run();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+};

@@ -20,7 +20,7 @@ const MESSAGES = ["M", "N", "O"] as const;
 const TIMERS = ["A", "B"] as const;
 type Field = (typeof FIELDS)[number];
 
-interface RuleSpec {
+export interface RuleSpec {
   /** The rule acts only while this field is below, or exactly at, a value. */
   readonly guard: readonly [Field, "<" | "=", number] | null;
   /** Whether an event that fails the guard is accepted without effect, or else declined. */

@@ -152,7 +152,7 @@ const obsolete = law({
 });
 
 /** Compares a check with `reduce` to the full one, and returns coverage labels. */
-const comparedWithReduce = async (model: Model): Promise<readonly string[] | null> => {
+export const comparedWithReduce = async (model: Model): Promise<readonly string[] | null> => {
   const plain = await checked(model);
   if (plain.stopped !== null) return null;
   const reduced = await checked(model, { maxStates: 4 * MAX_STATES, reduce: true });

@@ -10,6 +10,7 @@ import { REPORTS } from "./of-reports.ts";
 import { ROUNDS } from "./of-rounds.ts";
 import { TABLES } from "./of-tables.ts";
 import { TRAITORS } from "./of-traitors.ts";
+import { PARTIAL_ORDER } from "./of-partial-order.ts";
 import { SOUNDNESS } from "./of-soundness.ts";
 
 export const MUTANTS: readonly Mutant[] = [
@@ -23,5 +24,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...COUNTEREXAMPLES,
   ...LIVENESS,
   ...SOUNDNESS,
+  ...PARTIAL_ORDER,
   ...REPORTS,
 ];

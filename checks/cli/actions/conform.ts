@@ -128,10 +128,16 @@ const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
     throw new UsageError(`${model.name} has no scenario, so its node count is unknown`);
   if (flags.scenario !== undefined) return { compared: [flags.scenario], nightly: [] };
   if (assignmentsOf(flags).length > 0) return { compared: names.slice(0, 1), nightly: [] };
-  if (flags.nightly || flags.runs !== undefined) return { compared: names, nightly: [] };
-  const nightly = names.filter((name) => model.scenarios[name]?.nightly);
-  if (nightly.length === names.length)
-    throw new UsageError(`${model.name}: all scenarios are nightly; --nightly compares them`);
+  if (flags.runs !== undefined) return { compared: names, nightly: [] };
+  // Conformance needs the full search, which is out of reach if even the reduced one is slow.
+  const nightly = names.filter((name) => {
+    const scenario = model.scenarios[name]!;
+    return scenario.nightly && (!flags.nightly || scenario.reduce);
+  });
+  if (nightly.length === names.length) {
+    const remedy = flags.nightly ? "--scenario compares one" : "--nightly compares them";
+    throw new UsageError(`${model.name}: all scenarios are nightly; ${remedy}`);
+  }
   return { compared: names.filter((name) => !nightly.includes(name)), nightly };
 };
 

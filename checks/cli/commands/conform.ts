@@ -26,7 +26,7 @@ export const addConform = (program: Command, done: (status: number) => void): vo
       "compare only this scenario (default: all)",
       once("--scenario", asTyped),
     )
-    .option("--nightly", "include the slow scenarios marked nightly");
+    .option("--nightly", "include the slow scenarios marked nightly, unless they set reduce");
   addParameters(command)
     .option("--runs <N>", "compare N random runs instead of all states", wholeOnce("--runs", 1))
     .option("--seed <S>", "seed for the random runs (default: 1)", wholeOnce("--seed", 0))

@@ -24,12 +24,12 @@ export const missingTracesText = (
 const NO_SAMPLES = "no sample traces: they are taken only if all properties hold";
 
 const fewerText = (
-  { others, method, generated, notLeast }: CheckReport,
+  { counterexample, others, method, generated, notLeast, reduced }: CheckReport,
   requested: number,
 ): string => {
   const found = `${grouped(1 + others.length)} of ${counted(requested, "counterexample")}`;
   if (method === "composition") return `${found}: a compositional check finds only one`;
-  if (generated > MAX_COMPARED)
+  if (generated > MAX_COMPARED || (reduced !== undefined && counterexample?.minimal === false))
     return `${found}: the state space is too large to search for others`;
   if (notLeast === "limit") return `${found}: there was no time to look for others`;
   return `${found}: all other shortest paths to a violation have the same causal structure`;

@@ -15,8 +15,16 @@ import { FAILS, type Probe } from "./probe.ts";
 
 /** A delivery does not count as confluent if more local states than this would have to be tested. */
 const MAX_LOCALS = 2 ** 11;
-/** The most pairs of a delivery and another event that are tested from one refresh to the next. */
-const MAX_DIAMONDS = 2 ** 19;
+/** The most times that a delivery is tested against another event. Later tests fail. */
+const MAX_DIAMONDS = 2 ** 20;
+
+/** How far a delivery has been tested in one local state. */
+interface Tested {
+  /** The number of the node's events that it commutes with. */
+  events: number;
+  /** The same delivery in the other local states that those events lead to. */
+  readonly next: Pair[];
+}
 
 export class CommutingDeliveries implements Inference {
   readonly #search: Tables;
@@ -27,6 +35,9 @@ export class CommutingDeliveries implements Inference {
   readonly #orbits: GreatestFixpoint;
   /** For each node, the events that it may have to handle, in the probe's ids. */
   readonly #events: readonly number[][];
+  /** By message and local state. Valid while the search has `#histories` history values. */
+  #tested: Tested[][] = [];
+  #histories = 0;
   #envelopesRead = 0;
   #diamonds = 0;
 
@@ -55,39 +66,51 @@ export class CommutingDeliveries implements Inference {
   refresh(): void {
     this.#confluent.invalidate();
     this.#orbits.invalidate();
-    this.#diamonds = 0;
+    const { size } = this.#search.history;
+    if (size !== this.#histories) [this.#tested, this.#histories] = [[], size];
   }
 
   /** Tests a delivery in one local state, and returns the same delivery after each other event. */
   #dependencies(local: number, envelope: number): readonly Pair[] | null {
+    const node = this.#probe.tables.envelopes.receiver(envelope);
+    const delivery = this.#probe.step(node, local, messageEvent(envelope));
+    if (!this.#isInvisible(local, envelope, delivery)) return null;
+    const events = this.#events[node]!;
+    const tested = ((this.#tested[envelope] ??= [])[local] ??= { events: 0, next: [] });
+    for (; tested.events < events.length; tested.events++) {
+      const overtaken = this.#overtake(local, envelope, delivery, events[tested.events]!);
+      if (overtaken === null) return null;
+      if (overtaken !== local) tested.next.push([overtaken, envelope]);
+    }
+    return tested.next;
+  }
+
+  /**
+   * Lets an event happen before a delivery. Returns the local state after the event; null unless
+   * both orders have the same effect.
+   */
+  #overtake(local: number, envelope: number, delivery: number, event: number): number | null {
+    if (event === messageEvent(envelope) || this.#isQueuedBehind(event, envelope)) return local;
+    if (++this.#diamonds > MAX_DIAMONDS) return null;
     const probe = this.#probe;
     const { envelopes } = probe.tables;
     const node = envelopes.receiver(envelope);
-    const delivery = probe.step(node, local, messageEvent(envelope));
-    if (!this.#isInvisible(local, envelope, delivery)) return null;
+    const first = probe.step(node, local, event);
+    const mayVanish = (event & 1) === 0 && discardsDeclined(envelopes.kind(event >> 1));
+    if (first === NONE && !mayVanish) return local;
     const delivered = this.#after(local, delivery);
-    const next: Pair[] = [];
-    for (const event of this.#events[node]!) {
-      if (event === messageEvent(envelope) || this.#isQueuedBehind(event, envelope)) continue;
-      if (++this.#diamonds > MAX_DIAMONDS) return null;
-      const first = probe.step(node, local, event);
-      const mayVanish = (event & 1) === 0 && discardsDeclined(envelopes.kind(event >> 1));
-      if (first === NONE && !mayVanish) continue;
-      const second = probe.step(node, delivered, event);
-      // If both orders fail, the reduced search reports the error wherever the full one would.
-      if (first === FAILS && second === FAILS) continue;
-      if (first === FAILS || second === FAILS || (second === NONE && !mayVanish)) return null;
-      const overtaken = this.#after(local, first);
-      const late = probe.step(node, overtaken, messageEvent(envelope));
-      const commutes =
-        late !== FAILS &&
-        this.#after(overtaken, late) === this.#after(delivered, second) &&
-        areSameSends(this.#sends(delivery, second), this.#sends(first, late), envelopes) &&
-        probe.recordsSame(first, second);
-      if (!commutes) return null;
-      next.push([overtaken, envelope]);
-    }
-    return next;
+    const second = probe.step(node, delivered, event);
+    // If both orders fail, the reduced search reports the error wherever the full one would.
+    if (first === FAILS && second === FAILS) return local;
+    if (first === FAILS || second === FAILS || (second === NONE && !mayVanish)) return null;
+    const overtaken = this.#after(local, first);
+    const late = probe.step(node, overtaken, messageEvent(envelope));
+    const commutes =
+      late !== FAILS &&
+      this.#after(overtaken, late) === this.#after(delivered, second) &&
+      areSameSends(this.#sends(delivery, second), this.#sends(first, late), envelopes) &&
+      probe.recordsSame(first, second);
+    return commutes ? overtaken : null;
   }
 
   /**
@@ -127,7 +150,8 @@ export class CommutingDeliveries implements Inference {
     return step === NONE ? local : this.#probe.tables.steps.after(step);
   }
 
-  #sends(...taken: readonly number[]): readonly number[] {
-    return taken.flatMap((step) => (step === NONE ? [] : this.#probe.tables.steps.sends(step)));
+  #sends(one: number, other: number): readonly number[] {
+    const { sends } = this.#probe.tables.steps;
+    return (one === NONE ? [] : sends(one)).concat(other === NONE ? [] : sends(other));
   }
 }

@@ -43,8 +43,8 @@ export class GreatestFixpoint {
         return false;
       }
       for (const one of next) {
-        if (this.#inside.get(...one) >= 0) continue;
-        if (seen.intern(...one, pairs.length) < pairs.length) continue;
+        if (this.#inside.get(one[0], one[1]) >= 0) continue;
+        if (seen.intern(one[0], one[1], pairs.length) < pairs.length) continue;
         pairs.push(one);
         parents.push(at);
       }

@@ -4,7 +4,7 @@
  * other reductions, or as errors of the model.
  */
 import type { Observation } from "../../../../models/language/protocol.ts";
-import { InvalidModel } from "../../../base/errors.ts";
+import { InvalidModel, withoutStackTraces } from "../../../base/errors.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import type { ObserveFunction } from "../../../model/predicate.ts";
 import { NONE } from "../../../semantics/network/events.ts";
@@ -25,7 +25,8 @@ export class Probe {
   readonly #locals: readonly number[][];
   readonly #envelopes: number[] = [];
   readonly #histories: number[] = [];
-  readonly #failures: readonly PairMap[];
+  /** Memo of `step`, offset so that no value is negative. */
+  readonly #steps: readonly PairMap[];
   readonly #projections: readonly (readonly Projection[])[];
   /** For two steps, on how many history values they are known to agree. */
   readonly #agreed = new PairMap();
@@ -37,7 +38,7 @@ export class Probe {
     this.#search = search;
     this.tables = tablesOf(instance, history.isKept);
     this.#locals = instance.nodes.map(() => []);
-    this.#failures = instance.nodes.map(() => new PairMap());
+    this.#steps = instance.nodes.map(() => new PairMap());
     this.#projections = instance.nodes.map(({ index, role }) =>
       [...new Set(observations.map((observation) => observation[role]))]
         .filter((look) => look !== undefined)
@@ -66,11 +67,14 @@ export class Probe {
 
   /** Returns the step that an event causes, `NONE` if the rule declines it, or `FAILS`. */
   step(node: number, local: number, event: number): number {
-    if (this.#failures[node]!.get(local, event) >= 0) return FAILS;
-    const step = attempt(() => this.tables.steps.step(node, local, event));
-    if (!(step instanceof InvalidModel)) return step;
-    this.#failures[node]!.set(local, event, 0);
-    return FAILS;
+    const known = this.#steps[node]!.get(local, event);
+    if (known >= 0) return known + FAILS;
+    const result = withoutStackTraces(() =>
+      attempt(() => this.tables.steps.stepUncached(node, local, event)),
+    );
+    const step = result instanceof InvalidModel ? FAILS : result;
+    this.#steps[node]!.set(local, event, step - FAILS);
+    return step;
   }
 
   /** Whether no property can distinguish two local states of a running node without traitors. */

@@ -9,7 +9,7 @@ import { isInOrder } from "../../../model/network-kinds.ts";
 import { hasPartitions } from "../../../model/partitions.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
-import { deliverable, discardsDeclined } from "../../../semantics/network/inbox.ts";
+import { deliverable, discardsDeclined, earlierInQueue } from "../../../semantics/network/inbox.ts";
 import type { Tables } from "../../states/tables.ts";
 import { attempt } from "../../transitions/offers.ts";
 import type { Claims } from "./claims.ts";
@@ -165,7 +165,9 @@ export class UrgentSteps {
       if (kind !== "restart" && budget < 0) addEager(inputEvent(at));
     for (const at of deliverable(inbox, envelopes))
       if (envelopes.kind(inbox[at]!) === "set") addEager(messageEvent(inbox[at]!));
-      else deliveries.push(...this.#urgentDelivery(node, cell, inbox[at]!, at));
+      // In a lossy queue, delivering a message loses those ahead of it.
+      else if (earlierInQueue(inbox, at, envelopes).length === 0)
+        deliveries.push(...this.#urgentDelivery(node, cell, inbox[at]!, at));
     return eager.length + deliveries.length === 0 ? NO_STEPS : [...eager, ...deliveries];
   }
 

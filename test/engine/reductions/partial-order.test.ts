@@ -1,0 +1,224 @@
+/** Partial-order reduction, on models that are each built to break one of its conditions. */
+import { describe, expect, it } from "vitest";
+import { check, replay } from "../../../checks/index.ts";
+import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
+import raft from "../../../models/consensus/raft.ts";
+import oralMessages from "../../../models/traitors/oral-messages.ts";
+import { messageModelOf, type MessageSpec, type RuleSpec } from "../../laws/message-models.ts";
+import { comparedWithReduce } from "../../laws/of-reductions.ts";
+import readIndex from "../../reference/read-index.ts";
+
+type Rules = Record<string, Partial<RuleSpec>>;
+
+/** Two nodes that take each timer once in all. A rule that is not given is never enabled. */
+const modelWith = (rules: Rules, scenario: object = {}, more: Partial<MessageSpec> = {}) => {
+  const blank = { guard: null, ignores: false, update: null, send: null };
+  const ruleOf = (tag: string) => [tag, { ...blank, ...(rules[tag] ?? { guard: ["y", "<", 0] }) }];
+  return messageModelOf({
+    nodes: 2,
+    traitors: 0,
+    rules: Object.fromEntries(["A", "B", "M", "N", "O"].map(ruleOf)),
+    recorded: null,
+    durable: [],
+    terminal: null,
+    readsInbox: false,
+    isConstrained: false,
+    scenario: { limits: { A: 1, B: rules["B"] === undefined ? 0 : 1 }, ...scenario },
+    ...more,
+  });
+};
+
+const shows = { update: ["seen", "set", 1] } as const;
+const sendsM = { update: ["z", "set", 1], send: ["self", "M"] } as const;
+const thenSendsN = { guard: ["z", "=", 1], send: ["self", "N"] } as const;
+
+describe("a reduced search has the results of the full one", () => {
+  it.each<[string, Rules, object?, Partial<MessageSpec>?]>([
+    [
+      "if a message has an effect only in a state that is found later",
+      {
+        A: sendsM,
+        B: thenSendsN,
+        N: { update: ["y", "set", 1], send: ["self", "O"] },
+        O: { update: ["y", "set", 2] },
+        M: { guard: ["y", "=", 2], ...shows },
+      },
+    ],
+    [
+      "if a power loss gives a message an effect again",
+      {
+        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        M: { guard: ["y", "=", 0], ignores: true, ...shows },
+      },
+      { faults: { powerLoss: 1, restart: 1 } },
+    ],
+    [
+      "if only a recorder notices a message",
+      { A: sendsM, M: {} },
+      {},
+      { recorded: ["M", "after", "z"] },
+    ],
+    [
+      "if a message without effect is behind another in a lossy queue",
+      { A: sendsM, B: { ...thenSendsN, update: ["seen", "set", 2] }, M: shows, N: {} },
+      { network: "fifo", lossy: true },
+    ],
+    [
+      "if a message without effect can block its queue later",
+      {
+        A: sendsM,
+        B: { ...thenSendsN, update: ["y", "set", 1] },
+        M: { guard: ["y", "=", 0] },
+        N: shows,
+      },
+      { network: "queue" },
+      { terminal: "atQuiescence" },
+    ],
+    [
+      "if a delivery does not commute with a message that is sent later",
+      {
+        A: sendsM,
+        B: thenSendsN,
+        M: { update: ["y", "set", 1] },
+        N: { guard: ["y", "=", 0], ignores: true, ...shows },
+      },
+    ],
+    [
+      "if a delivery disables a timer",
+      {
+        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        M: { update: ["y", "set", 2] },
+        B: { guard: ["y", "=", 1], ...shows },
+      },
+    ],
+    [
+      "if a delivery changes only what a later step sends",
+      {
+        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        B: { send: ["self", "N"] },
+        M: { update: ["y", "set", 2] },
+        N: { guard: ["y", "=", 1], ignores: true, send: ["self", "O"] },
+        O: shows,
+      },
+    ],
+    [
+      "if a delivery changes only what a later step records",
+      {
+        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        B: {},
+        M: { update: ["y", "set", 2] },
+      },
+      {},
+      { recorded: ["B", "before", "y"] },
+    ],
+    [
+      "if a property observes a delivery",
+      { A: { update: ["seen", "set", 2], send: ["peers", "M"] }, M: shows },
+    ],
+    [
+      "if the state constraint observes a delivery",
+      {
+        A: { ...shows, send: ["peers", "M"] },
+        B: { update: ["seen", "increment", 0] },
+        M: { update: ["y", "set", 2] },
+      },
+      {},
+      { isConstrained: true },
+    ],
+    [
+      "if a reply is sent only across a partition",
+      { A: { send: ["peers", "M"] }, M: { send: ["self", "N"] }, N: shows },
+      { network: "set", apart: ["node1"] },
+    ],
+    [
+      "if a step that only sends is recorded",
+      {
+        A: { update: ["seen", "set", 1] },
+        B: { guard: ["seen", "=", 1], send: ["peers", "M"] },
+        M: shows,
+      },
+      { network: "set", limits: { A: 1 } },
+      { recorded: ["B", "after", "seen"] },
+    ],
+    [
+      "if a node resends a message without effect forever",
+      { A: shows, B: { guard: ["seen", "=", 1], send: ["peers", "M"] }, M: {} },
+      { network: "set", limits: { A: 1 } },
+      { terminal: "atQuiescence" },
+    ],
+    [
+      "if commuting deliveries go round in a cycle",
+      { A: { send: ["peers", "M"] }, M: { send: ["from", "M"] }, B: shows },
+    ],
+    [
+      "if only a message without effect can be lost",
+      { A: { ...shows, send: ["peers", "M"] }, M: {} },
+      {
+        faults: { drop: 1 },
+        outOfReach: ["reaches-02-0", "reaches-11-0", "reaches-12-0", "reaches-22-0"],
+      },
+    ],
+    ["if an observation reads inboxEmpty", { A: sendsM, M: {} }, {}, { readsInbox: true }],
+  ])("%s", async (_, rules, scenario, more) => {
+    expect(await comparedWithReduce(modelWith(rules, scenario, more))).not.toBeNull();
+  });
+});
+
+describe("reduce", () => {
+  it("visits a ninth of Raft's states in two terms, and fires the same rules", async () => {
+    const full = await check(raft, { scenario: "two-terms" });
+    const reduced = await check(raft, { scenario: "two-terms", reduce: true });
+    expect([full.states, reduced.states]).toEqual([5_670, 623]);
+    expect(reduced).toMatchObject({ verdict: "holds-within-bounds", reduced: ["eagerSends"] });
+    expect(reduced.rules.map(({ fired }) => fired)).toEqual(full.rules.map(({ fired }) => fired));
+  });
+
+  it("is taken from the scenario, unless the option says otherwise", async () => {
+    const two = { ...readIndex.scenarios["two"]!, reduce: true as const };
+    const model = { ...readIndex, scenarios: { two }, bugs: {} };
+    const [reduced, full] = [await check(model), await check(model, { reduce: false })];
+    expect(reduced.reduced).toEqual(["deadMessages", "commutingDeliveries"]);
+    expect(full.reduced).toBeUndefined();
+    expect(reduced.states).toBeLessThan(full.states / 2);
+  });
+
+  it("gives a minimal counterexample if the full search finds it soon", async () => {
+    const report = await check(raft, { bug: "votes-twice", reduce: true });
+    expect(report.counterexample).toMatchObject({ length: 6, minimal: true });
+  });
+
+  it("otherwise shrinks its own, which replays in the full model", async () => {
+    const report = await check(raft, { bug: "always-truncates", reduce: true, maxStates: 700 });
+    expect(report.counterexample).toMatchObject({ length: 12, minimal: false });
+    expect(replay(raft, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
+  });
+
+  it("shows samples that include the urgent steps", async () => {
+    const { samples } = await check(raft, { scenario: "two-terms", reduce: true, samples: 1 });
+    expect(samples[0]!.steps.map(({ rule }) => rule)).toContain("server.Replicate");
+    expect(samples[0]!.minimal).toBe(false);
+  });
+
+  it.each([
+    [oralMessages, "the model runs in synchronous rounds"],
+    [twoPhaseCommit, /does not preserve the liveness property/],
+    [modelWith({ A: sendsM }, { caps: { inFlight: 1 } }), "caps count the messages in flight"],
+  ])("steps aside and says why: %#", async (model, reason) => {
+    const report = await check(model, { reduce: true });
+    expect(report.reduced).toBeUndefined();
+    expect(report.fallbacks).toMatchObject([
+      { reduction: "reduce", reason: expect.stringMatching(reason) },
+    ]);
+    expect(report.states).toBe((await check(model)).states);
+  });
+
+  it("names the obstacle to a reduction that is off while another is on", async () => {
+    const report = await check(modelWith({ A: sendsM }, { faults: { crash: 1 } }), {
+      reduce: true,
+    });
+    expect(report).toMatchObject({
+      reduced: ["deadMessages"],
+      fallbacks: [{ reduction: "commutingDeliveries", reason: "a node can crash" }],
+    });
+  });
+});
