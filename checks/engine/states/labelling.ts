@@ -28,6 +28,7 @@ export class Labelling {
   readonly #movable: readonly number[];
   readonly #partition: Partition;
   readonly #keys: Int32Array;
+  readonly #sorted: Int32Array;
 
   constructor(sources: ImageSources, group: Group) {
     const colours = colouringOf(sources.instance);
@@ -39,6 +40,7 @@ export class Labelling {
     );
     this.#partition = new Partition(colours);
     this.#keys = new Int32Array(colours.length);
+    this.#sorted = new Int32Array(colours.length + 2);
   }
 
   /** Returns a permutation that maps a state to the representative of its orbit. */
@@ -78,18 +80,19 @@ export class Labelling {
     return -1;
   }
 
-  /** The position of the first block whose nodes are not all twins; -1 if there is none. */
+  /**
+   * The position of the first block whose nodes are not all twins; -1 if there is none. Twins are
+   * tested in the sorted state: there are far fewer of those, so most images are memoised.
+   */
   #firstTied(columns: Int32Array): number {
-    const { order, colours } = this.#partition;
+    const { order, colours, isDiscrete } = this.#partition;
+    if (isDiscrete) return -1;
+    this.#group.sorting(order).apply(columns, this.#sorted);
     for (let at = 1; at < order.length; at++) {
       const start = colours[order[at]!]!;
-      if (start < at && !this.#areTwins(columns, order[at - 1]!, order[at]!)) return start;
+      if (start < at && !this.#group.exchanging(at - 1, at).fixes(this.#sorted)) return start;
     }
     return -1;
-  }
-
-  #areTwins(columns: Int32Array, one: number, other: number): boolean {
-    return this.#group.exchanging(one, other).fixes(columns);
   }
 
   /**
@@ -103,7 +106,7 @@ export class Labelling {
     let left = [...partition.order.subarray(start, partition.endOf(start))];
     while (left.length > 0) {
       const first = left[0]!;
-      const twins = left.filter((node) => node === first || this.#areTwins(columns, first, node));
+      const twins = left.filter((node) => node === first || this.#group.exchanging(first, node).fixes(columns));
       left = left.filter((node) => !twins.includes(node));
       this.#keys.fill(1);
       for (const twin of twins) this.#keys[twin] = 0;
