@@ -8,7 +8,7 @@ import type { Instance } from "../../model/instance.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
 import { type Permutation, permutedLink } from "../../model/permutations.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import { renamerOf } from "../../model/schema/rename.ts";
+import { holdsNode, renamerOf } from "../../model/schema/rename.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { bits, membersOf, type Environment } from "../memos/environment.ts";
@@ -46,6 +46,10 @@ export class Group {
       columns: Array.from({ length: nodes.length + 2 }, () => new PairMap()),
       locals: nodes.map(() => new PairMap()),
       envelopes: new PairMap(),
+      namesNodes: nodes.map(({ shape, receives }) => ({
+        state: holdsNode(shape),
+        payloads: receives.map((message) => holdsNode(message.shape)),
+      })),
       coalitions: new Map(sources.coalitions.map((traitors, at) => [[...traitors].join(), at])),
     };
     this.#trie = new Int32Array(nodes.length);
@@ -97,6 +101,11 @@ interface Memos {
   readonly columns: readonly PairMap[];
   readonly locals: readonly PairMap[];
   readonly envelopes: PairMap;
+  /**
+   * For each node, whether its states and the payloads that it receives can contain node ids. If
+   * not, the images of the owner and the sender replace the permutation as the memo key.
+   */
+  readonly namesNodes: readonly { readonly state: boolean; readonly payloads: readonly boolean[] }[];
   /** Maps a set of traitors, as text, to its index. */
   readonly coalitions: ReadonlyMap<string, number>;
 }
@@ -187,12 +196,13 @@ export class Images {
 
   localOf(node: number, local: number): number {
     const memo = this.#memos.locals[node]!;
-    const known = memo.get(local, this.#number);
+    const key = this.#memos.namesNodes[node]!.state ? this.#number : this.permutation[node]!;
+    const known = memo.get(local, key);
     if (known >= 0) return known;
     const { steps, instance } = this.#sources;
     const state = this.renamed(instance.nodes[node]!.shape, steps.state(node, local));
     const image = steps.internState(this.permutation[node]!, state);
-    memo.set(local, this.#number, image);
+    memo.set(local, key, image);
     return image;
   }
 
@@ -218,15 +228,19 @@ export class Images {
   }
 
   envelopeOf(envelope: number): number {
-    const known = this.#memos.envelopes.get(envelope, this.#number);
-    if (known >= 0) return known;
     const { envelopes, instance } = this.#sources;
-    const [receiver, tag] = [envelopes.receiver(envelope), envelopes.tag(envelope)];
+    const { permutation } = this;
+    const tag = envelopes.tag(envelope);
+    const sender = permutation[envelopes.sender(envelope)]!;
+    const receiver = permutation[envelopes.receiver(envelope)]!;
+    const namesNodes = this.#memos.namesNodes[receiver]!.payloads[tag]!;
+    const key = namesNodes ? this.#number : sender * permutation.length + receiver;
+    const known = this.#memos.envelopes.get(envelope, key);
+    if (known >= 0) return known;
     const { shape } = instance.nodes[receiver]!.receives[tag]!;
     const payload = this.renamed(shape, envelopes.payload(envelope));
-    const sender = this.permutation[envelopes.sender(envelope)]!;
-    const image = envelopes.intern(sender, this.permutation[receiver]!, tag, payload);
-    this.#memos.envelopes.set(envelope, this.#number, image);
+    const image = envelopes.intern(sender, receiver, tag, payload);
+    this.#memos.envelopes.set(envelope, key, image);
     return image;
   }
 

@@ -54,7 +54,8 @@ const compiled = (shape: Shape): Renamer => {
   }
 };
 
-const holdsNode = (shape: Shape): boolean =>
+/** Whether values of a schema can contain node ids. */
+export const holdsNode = (shape: Shape): boolean =>
   shape.kind === "node" || partsOf(shape).some(holdsNode);
 
 const renamerOfFields = (fields: readonly Field[]): Renamer => {
