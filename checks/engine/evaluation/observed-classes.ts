@@ -30,6 +30,11 @@ export class ObservedClasses {
   readonly values: readonly number[][];
   /** By generator, projection and class: the class of the image, or `UNKNOWN`. */
   readonly images: readonly (readonly number[][])[];
+  /**
+   * By projection and class: the class that it becomes in each projection, if that depends only on
+   * where its own node moves, as for a value that names no other node; otherwise null.
+   */
+  readonly placements: readonly (readonly number[] | null)[][];
   readonly #symmetry: Symmetry;
   readonly #projections: readonly Projection[];
   /** By projection: the class of each input, and of each name. */
@@ -46,6 +51,7 @@ export class ObservedClasses {
       columns.map((column) => columns.indexOf(permutation[column] ?? column)),
     );
     this.values = columns.map(() => []);
+    this.placements = columns.map(() => []);
     this.images = symmetry.generators.map(() => columns.map(() => []));
     this.#ofInput = columns.map(() => new Map());
     this.#ofName = columns.map(() => new Map());
@@ -56,9 +62,15 @@ export class ObservedClasses {
       const orbit = this.#orbitOf(at, input);
       if (orbit === null) return this.#intern({ at, input, images: [] }, null);
       const classes = this.#namesOf(orbit).map((name, one) => this.#intern(orbit[one]!, name));
-      for (const [one, member] of orbit.entries())
+      const placement: number[] = [];
+      const isAnonymous = orbit.every(
+        ({ at }, one) => (placement[at] ??= classes[one]!) === classes[one],
+      );
+      for (const [one, member] of orbit.entries()) {
+        this.placements[member.at]![classes[one]!] = isAnonymous ? placement : null;
         for (const [generator, image] of member.images.entries())
           this.images[generator]![member.at]![classes[one]!] = classes[image]!;
+      }
     }
     return this.#ofInput[at]!.get(input)!;
   }
@@ -110,6 +122,7 @@ export class ObservedClasses {
     const [classes, key] = [this.#ofName[at]!, name ?? `${value}`];
     if (!classes.has(key)) {
       classes.set(key, this.values[at]!.push(value) - 1);
+      this.placements[at]!.push(null);
       for (const images of this.images) images[at]!.push(UNKNOWN);
     }
     this.#ofInput[at]!.set(input, classes.get(key)!);

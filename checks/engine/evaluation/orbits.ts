@@ -1,11 +1,12 @@
 /**
  * Evaluates predicates on the whole orbit of a state, which symmetry reduction stores only once.
- * Only the distinct permutations of what they observe are enumerated, by applying the generators of
- * the group to tuples of `ObservedClasses`.
+ * Only the distinct permutations of what they observe are enumerated, as tuples of `ObservedClasses`.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
+import { visitArrangements } from "../../base/arrangements.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";
+import { colouringOf, type Permutation } from "../../model/permutations.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { charge } from "../memos/work-meter.ts";
 import type { Symmetry } from "../states/symmetry.ts";
@@ -58,8 +59,16 @@ class Orbits {
   #image = new Int32Array(0);
   #values: number[][] = [];
 
+  /** For each projection, the range of those whose nodes are interchangeable with its own. */
+  readonly #starts: readonly number[];
+  readonly #ends: readonly number[];
+
   constructor(sources: Sources) {
+    const ofNodes = colouringOf(sources.instance);
+    const colours = sources.plain.projections.map(({ column }) => ofNodes[column] ?? column);
     this.#sources = sources;
+    this.#starts = colours.map((colour) => colours.indexOf(colour));
+    this.#ends = colours.map((colour) => colours.lastIndexOf(colour) + 1);
   }
 
   holding(states: readonly (readonly number[])[]): number {
@@ -69,7 +78,55 @@ class Orbits {
       this.#values = states.map((ids) => [...ids]);
     }
     const first = this.#tuples.intern(tuple);
-    return this.#results[first] ?? this.#evaluateOrbit(first);
+    const known = this.#results[first];
+    if (known !== undefined) return known;
+    const { placements } = this.#sources.classes;
+    if (states.some((ids) => ids.some((id, at) => placements[at]![id] === null)))
+      return this.#evaluateOrbit(first);
+    const placed = states.map((ids) => ids.map((id, at) => placements[at]![id]!));
+    return (this.#results[first] = this.#evaluateArrangements(placed));
+  }
+
+  /**
+   * The common case, in which no observed value names a node: the orbit consists of the arrangements
+   * of a multiset. They need not be stored, since the sorted one identifies the orbit.
+   * @param placed by state and projection, the `placements` of its class.
+   */
+  #evaluateArrangements(placed: readonly (readonly (readonly number[])[])[]): number {
+    const { plain, symmetry, classes } = this.#sources;
+    const starts = this.#starts;
+    const kinds = starts.map((start, at) =>
+      placed.reduce((kind, some) => kind * classes.values[start]!.length + some[at]![start]!, 0),
+    );
+    const sorted = [...kinds.keys()].toSorted(
+      (a, b) => starts[a]! - starts[b]! || kinds[a]! - kinds[b]!,
+    );
+    const id = this.#tuples.intern(
+      placed.flatMap((some) => sorted.map((from, to) => some[from]![to]!)),
+    );
+    if (this.#results[id] !== undefined) return this.#results[id];
+    let [bits, size] = [0, 0];
+    visitArrangements(kinds, this.#ends, (order) => {
+      const values = this.#values;
+      for (let state = 0; state < values.length; state++)
+        for (let to = 0; to < order.length; to++)
+          values[state]![to] = classes.values[to]![placed[state]![order[to]!]![to]!]!;
+      if (size === 0) bits = plain.holding(...values);
+      const differing = size === 0 ? 0 : bits ^ plain.holdingOnce(...values);
+      if (differing !== 0) throw this.#asymmetry(differing, this.#permutationOf(order));
+      charge(1);
+      return symmetry.verification.admits("properties", ++size);
+    });
+    return (this.#results[id] = bits);
+  }
+
+  /** The permutation of nodes that puts the projections into the given order. */
+  #permutationOf(order: readonly number[]): Permutation {
+    const { instance, plain } = this.#sources;
+    const columns = plain.projections.map(({ column }) => column);
+    return instance.nodes.map(
+      ({ index }) => columns[order.indexOf(columns.indexOf(index))] ?? index,
+    );
   }
 
   /** Enumerates the orbit of a new tuple breadth first. Its members get the following ids. */
@@ -83,7 +140,8 @@ class Orbits {
         const image = this.#imageOf(id, generator);
         if (image < this.#results.length) continue;
         const differing = bits ^ plain.holdingOnce(...this.#valuesOf(image));
-        if (differing !== 0) throw this.#asymmetry(differing, generator);
+        if (differing !== 0)
+          throw this.#asymmetry(differing, symmetry.generators[generator]!.permutation);
         this.#results.push(bits);
       }
     }
@@ -103,11 +161,11 @@ class Orbits {
     return this.#tuples.internPrefix(image, image.length);
   }
 
-  /** @param differing the bit mask of the predicates whose results the generator changes. */
-  #asymmetry(differing: number, generator: number): Error {
-    const { instance, symmetry, predicates } = this.#sources;
+  /** @param differing the bit mask of the predicates whose results the permutation changes. */
+  #asymmetry(differing: number, permutation: Permutation): Error {
+    const { instance, predicates } = this.#sources;
     const { name } = predicates[31 - Math.clz32(differing & -differing)]!;
-    return asymmetry(instance, name, symmetry.generators[generator]!.permutation);
+    return asymmetry(instance, name, permutation);
   }
 
   #valuesOf(id: number): readonly (readonly number[])[] {

@@ -100,13 +100,19 @@ export const projectObservation = (
     ),
     ...(history === undefined ? [] : [historyProjection(tables, history as ObserveFunction)]),
   ];
-  const roles = [...seen.map(({ role }) => role), ...(history === undefined ? [] : ["history"])];
-  const valueOf = (ids: readonly number[]): object =>
-    seenBy(
-      observation,
-      roles,
-      ids.map((id, at) => projections[at]!.values[id]!),
-    );
+  const roles = Object.keys(observation)
+    .filter((name) => name !== "history")
+    .map((name) => ({ name, places: [...seen.keys()].filter((at) => seen[at]!.role === name) }));
+  /** Builds a predicate's argument: the loyal nodes' values by role, and the history variable. */
+  const valueOf = (ids: readonly number[]): object => {
+    const value: Record<string, Observed> = {};
+    for (const { name, places } of roles) {
+      const values = places.map((at) => projections[at]!.values[ids[at]!]!);
+      value[name] = values.includes(ABSENT) ? values.filter((one) => one !== ABSENT) : values;
+    }
+    if (history !== undefined) value["history"] = projections.at(-1)!.values[ids.at(-1)!]!;
+    return value;
+  };
   const holdingBy =
     (evaluate: typeof evaluatePredicate): ProjectedObservation["holding"] =>
     (...states) => {
@@ -124,23 +130,6 @@ export const projectObservation = (
     holding: holdingBy(evaluatePredicate),
     holdingOnce: holdingBy(evaluateOnce),
   };
-};
-
-/** Builds a predicate's argument: the loyal nodes' values by role, and the history variable. */
-const seenBy = (
-  observation: Observation,
-  roles: readonly string[],
-  values: readonly Observed[],
-): object => {
-  const seen: Record<string, unknown> = {};
-  for (const name of Object.keys(observation)) if (name !== "history") seen[name] = [];
-  values.forEach((value, at) => {
-    const role = roles[at]!;
-    if (value === ABSENT) return;
-    if (role === "history") seen[role] = value;
-    else (seen[role] as Observed[]).push(value);
-  });
-  return seen;
 };
 
 /** The result of `standingOf` for a traitor. */

@@ -119,12 +119,15 @@ class GroupGenerator {
   readonly #inputs: readonly (readonly (readonly number[])[])[];
   /** The index of each multi-node step's image under the permutation; -1 if it has none. */
   readonly #joint: ReadonlyMap<JointStep, number>;
+  /** Scratch buffer for the local states on which a multi-node step is taken. */
+  readonly #locals: Int32Array;
 
   constructor(sources: Sources, images: Images) {
     this.#sources = sources;
     this.images = images;
     const { nodes, joint } = sources.instance;
     const { permutation } = images;
+    this.#locals = new Int32Array(nodes.length);
     this.#inputs = nodes.map(({ index, inputs }) => {
       const others = nodes[permutation[index]!]!.inputs;
       const byKey = groupedBy([...others.keys()], (at) =>
@@ -230,14 +233,16 @@ class GroupGenerator {
   }
 
   #jointImage(step: JointStep, before: readonly number[]): JointEffect | null {
-    const { instance, joint } = this.#sources;
-    const locals = new Int32Array(instance.nodes.length);
-    for (const [at, node] of step.nodes.entries())
-      locals[this.images.permutation[node]!] = this.images.localOf(node, before[at]!);
-    return joint.take(this.#joint.get(step)!, locals);
+    const { permutation } = this.images;
+    for (let at = 0; at < step.nodes.length; at++) {
+      const node = step.nodes[at]!;
+      this.#locals[permutation[node]!] = this.images.localOf(node, before[at]!);
+    }
+    return this.#sources.joint.take(this.#joint.get(step)!, this.#locals);
   }
 
   #sendsImages(sends: readonly number[], others: readonly number[]): boolean {
+    if (sends.length === 0 || others.length === 0) return sends.length === others.length;
     const images = sends.map((envelope) => this.images.envelopeOf(envelope));
     return areSameSends(images, others, this.#sources.envelopes);
   }

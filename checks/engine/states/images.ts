@@ -105,7 +105,10 @@ interface Memos {
    * For each node, whether its states and the payloads that it receives can contain node ids. If
    * not, the images of the owner and the sender replace the permutation as the memo key.
    */
-  readonly namesNodes: readonly { readonly state: boolean; readonly payloads: readonly boolean[] }[];
+  readonly namesNodes: readonly {
+    readonly state: boolean;
+    readonly payloads: readonly boolean[];
+  }[];
   /** Maps a set of traitors, as text, to its index. */
   readonly coalitions: ReadonlyMap<string, number>;
 }

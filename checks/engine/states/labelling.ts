@@ -106,7 +106,9 @@ export class Labelling {
     let left = [...partition.order.subarray(start, partition.endOf(start))];
     while (left.length > 0) {
       const first = left[0]!;
-      const twins = left.filter((node) => node === first || this.#group.exchanging(first, node).fixes(columns));
+      const twins = left.filter(
+        (node) => node === first || this.#group.exchanging(first, node).fixes(columns),
+      );
       left = left.filter((node) => !twins.includes(node));
       this.#keys.fill(1);
       for (const twin of twins) this.#keys[twin] = 0;
