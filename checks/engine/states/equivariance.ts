@@ -242,7 +242,6 @@ class GroupGenerator {
   }
 
   #sendsImages(sends: readonly number[], others: readonly number[]): boolean {
-    if (sends.length === 0 || others.length === 0) return sends.length === others.length;
     const images = sends.map((envelope) => this.images.envelopeOf(envelope));
     return areSameSends(images, others, this.#sources.envelopes);
   }

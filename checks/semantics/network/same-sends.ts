@@ -12,9 +12,14 @@ export const areSameSends = (
   envelopes: EnvelopeTable,
 ): boolean => {
   if (some.length !== others.length) return false;
-  if (some.every((envelope, at) => envelope === others[at])) return true;
+  if (isEqual(some, others)) return true;
+  const byReceiver = (a: number, b: number): number => envelopes.receiver(a) - envelopes.receiver(b);
+  if (isEqual(some.toSorted(byReceiver), others.toSorted(byReceiver))) return true;
   return effectOf(some, envelopes) === effectOf(others, envelopes);
 };
+
+const isEqual = (some: readonly number[], others: readonly number[]): boolean =>
+  some.every((envelope, at) => envelope === others[at]);
 
 const effectOf = (sends: readonly number[], envelopes: EnvelopeTable): string => {
   const inboxes: Inbox[] = [];
