@@ -21,8 +21,6 @@ import {
   recorderOf,
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
-import { shapeOf } from "../../model/schema/read.ts";
-import type { Shape } from "../../model/schema/shape.ts";
 
 const KEPT_VALUES = 2 ** 12;
 const KEPT_RECORDINGS = 2 ** 14;
@@ -43,7 +41,6 @@ export class History {
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   readonly #codec: Codec | null;
-  #shape: Shape | null = null;
   readonly #known = new ByteTable();
   /**
    * Cache of the history variable's decoded values, since updates often start from the same one.
@@ -87,12 +84,6 @@ export class History {
     return this.#codec !== null;
   }
 
-  /** The schema of the history variable, which must be kept. */
-  get shape(): Shape {
-    const { model, parameters } = this.#instance;
-    return (this.#shape ??= shapeOf(model.vocabulary.history!, parameters));
-  }
-
   get size(): number {
     return this.#known.size;
   }
@@ -116,6 +107,12 @@ export class History {
   /** Interns a value of the history variable, such as that at the end of a replayed trace. */
   intern(value: object): number {
     return this.#known.intern(this.#codec!.encode(value));
+  }
+
+  /** Interns the image of a value of the history variable under a permutation of the nodes. */
+  internPermuted(history: number, to: readonly number[]): number {
+    if (this.#codec === null) return history;
+    return this.#known.intern(this.#codec.permuted(this.#known.get(history), to));
   }
 
   /** Returns the id of the history variable's value after a step. @throws InvalidModel */

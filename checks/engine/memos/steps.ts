@@ -142,6 +142,12 @@ export class StepMemo {
     return this.#locals[node]!.intern(this.#instance.nodes[node]!.state.encode(state));
   }
 
+  /** Interns the image of a local state under a permutation, as a state of the node's image. */
+  internPermuted(node: number, local: number, to: readonly number[]): number {
+    const { state } = this.#instance.nodes[node]!;
+    return this.#locals[to[node]!]!.intern(state.permuted(this.stateBytes(node, local), to));
+  }
+
   /** The number of local states interned for a node; ids range from 0 to this number - 1. */
   locals(node: number): number {
     return this.#locals[node]!.size;

@@ -172,8 +172,7 @@ export class Images {
         known: known.map((signed) => this.#signedOf(signed)).toSorted((a, b) => a - b),
       });
     }
-    if (column > cells.length)
-      return history.isKept ? history.intern(this.renamed(history.shape, history.value(id))) : id;
+    if (column > cells.length) return history.internPermuted(id, this.permutation);
     const [from, to] = [cells[column]!, cells[this.permutation[column]!]!];
     const coalition = this.#coalitionOf(from.coalition(id));
     if (to.isStateless(coalition)) return to.intern(0, 0, false, coalition);
@@ -202,9 +201,7 @@ export class Images {
     const key = this.#memos.namesNodes[node]!.state ? this.#number : this.permutation[node]!;
     const known = memo.get(local, key);
     if (known >= 0) return known;
-    const { steps, instance } = this.#sources;
-    const state = this.renamed(instance.nodes[node]!.shape, steps.state(node, local));
-    const image = steps.internState(this.permutation[node]!, state);
+    const image = this.#sources.steps.internPermuted(node, local, this.permutation);
     memo.set(local, key, image);
     return image;
   }

@@ -7,6 +7,7 @@ import { mix } from "../../base/memory/hash.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
 import { colouringOf } from "../../model/permutations.ts";
 import { outlineOf } from "../../model/schema/outline.ts";
+import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { membersOf } from "../memos/environment.ts";
 import type { ImageSources } from "./images.ts";
@@ -38,6 +39,7 @@ export class Invariants {
   #top = 1;
   /** Scratch matrix that merges the arcs between the same two nodes. */
   readonly #merged: Int32Array;
+  #historyShape: Shape | null = null;
 
   constructor(sources: ImageSources) {
     const { nodes } = sources.instance;
@@ -172,8 +174,10 @@ export class Invariants {
   }
 
   #arcsOfHistory(id: number): readonly number[] {
-    const { history } = this.#sources;
-    return history.isKept ? this.#of(history.shape, history.value(id), NOBODY).arcs : [];
+    const { history, instance } = this.#sources;
+    if (!history.isKept) return [];
+    this.#historyShape ??= shapeOf(instance.model.vocabulary.history!, instance.parameters);
+    return this.#of(this.#historyShape, history.value(id), NOBODY).arcs;
   }
 
   #of(shape: Shape, value: unknown, owner: number): Invariant {

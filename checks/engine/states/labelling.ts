@@ -21,6 +21,8 @@ interface TieBreak {
 }
 
 export class Labelling {
+  /** After `of`, the representative; until then, the state with its nodes in the current order. */
+  readonly image: Int32Array;
   readonly #group: Group;
   readonly #invariants: Invariants;
   /** The partition into classes of interchangeable nodes, and the nodes in classes of several. */
@@ -28,7 +30,8 @@ export class Labelling {
   readonly #movable: readonly number[];
   readonly #partition: Partition;
   readonly #keys: Int32Array;
-  readonly #sorted: Int32Array;
+  /** The permutation that maps the state to `image`. */
+  #sorting: Images;
 
   constructor(sources: ImageSources, group: Group) {
     const colours = colouringOf(sources.instance);
@@ -40,10 +43,11 @@ export class Labelling {
     );
     this.#partition = new Partition(colours);
     this.#keys = new Int32Array(colours.length);
-    this.#sorted = new Int32Array(colours.length + 2);
+    this.image = new Int32Array(colours.length + 2);
+    this.#sorting = group.identity;
   }
 
-  /** Returns a permutation that maps a state to the representative of its orbit. */
+  /** Returns a permutation that maps a state to the representative of its orbit, see `image`. */
   of(columns: Int32Array): Images {
     // phase: symmetry
     const partition = this.#partition;
@@ -55,9 +59,10 @@ export class Labelling {
     partition.assign(this.#classes);
     partition.split(this.#keys);
     const tied = this.#refine(columns);
-    if (tied < 0) return this.#group.sorting(partition.order);
+    if (tied < 0) return this.#sorting;
     const search: TieBreak = { leaves: new Map(), best: null };
     this.#branch(columns, tied, [], search);
+    this.image.set(search.best!.image);
     return search.best!.images;
   }
 
@@ -69,28 +74,29 @@ export class Labelling {
     // phase: symmetry
     const partition = this.#partition;
     const keys = this.#keys;
-    while (!partition.isDiscrete) {
+    if (partition.isDiscrete) return this.#sort(columns);
+    for (;;) {
       for (let node = 0; node < keys.length; node++) keys[node] = 0;
       for (let column = 0; column < columns.length; column++)
         this.#invariants.addRelations(column, columns[column]!, partition.colours, keys);
       const hasSplit = partition.split(keys);
-      const tied = this.#firstTied(columns);
+      const tied = this.#sort(columns);
       if (tied < 0 || !hasSplit) return tied;
     }
-    return -1;
   }
 
   /**
-   * The position of the first block whose nodes are not all twins; -1 if there is none. Twins are
-   * tested in the sorted state: there are far fewer of those, so most images are memoised.
+   * Computes `image`, and returns the position of the first block whose nodes are not all twins, or
+   * -1. Twins are tested there: sorted states are far fewer, so most of their images are memoised.
    */
-  #firstTied(columns: Int32Array): number {
-    const { order, colours, isDiscrete } = this.#partition;
-    if (isDiscrete) return -1;
-    this.#group.sorting(order).apply(columns, this.#sorted);
+  #sort(columns: Int32Array): number {
+    const { order, colours } = this.#partition;
+    this.#sorting = this.#group.sorting(order);
+    if (this.#sorting !== this.#group.identity) this.#sorting.apply(columns, this.image);
+    else for (let at = 0; at < columns.length; at++) this.image[at] = columns[at]!;
     for (let at = 1; at < order.length; at++) {
       const start = colours[order[at]!]!;
-      if (start < at && !this.#group.exchanging(at - 1, at).fixes(this.#sorted)) return start;
+      if (start < at && !this.#group.exchanging(at - 1, at).fixes(this.image)) return start;
     }
     return -1;
   }
@@ -116,9 +122,7 @@ export class Labelling {
       partition.split(this.#keys);
       const [tied, longer] = [this.#refine(columns), [...branch, first]];
       const length =
-        tied < 0
-          ? this.#leaf(columns, longer, search)
-          : this.#branch(columns, tied, longer, search);
+        tied < 0 ? this.#leaf(longer, search) : this.#branch(columns, tied, longer, search);
       if (length < branch.length) return length;
     }
     return branch.length;
@@ -128,10 +132,8 @@ export class Labelling {
    * Compares the image under the current order with the smallest so far. Two branches with equal
    * images reveal an automorphism, under which all that follows their fork is a repetition.
    */
-  #leaf(columns: Int32Array, branch: readonly number[], search: TieBreak): number {
-    const images = this.#group.sorting(this.#partition.order);
-    const image = new Int32Array(columns.length);
-    images.apply(columns, image);
+  #leaf(branch: readonly number[], search: TieBreak): number {
+    const [images, image] = [this.#sorting, this.image.slice()];
     const earlier = search.leaves.get(image.join());
     if (earlier !== undefined) return branch.findIndex((node, at) => node !== earlier[at]);
     search.leaves.set(image.join(), branch);

@@ -22,7 +22,6 @@ export class Symmetry {
   readonly #sources: ImageSources;
   readonly #group: Group;
   readonly #labelling: Labelling;
-  readonly #image: Int32Array;
 
   /** @throws UsageError if the scenario has no symmetry. */
   constructor(sources: ImageSources) {
@@ -34,7 +33,6 @@ export class Symmetry {
     this.#group = new Group(sources);
     this.generators = generatorsOf(instance).map((generator) => this.#group.of(generator));
     this.#labelling = new Labelling(sources, this.#group);
-    this.#image = new Int32Array(instance.nodes.length + 2);
   }
 
   /**
@@ -43,10 +41,8 @@ export class Symmetry {
    */
   canonicalise(columns: Int32Array): boolean {
     // phase: symmetry
-    const images = this.#labelling.of(columns);
-    if (images === this.#group.identity) return false;
-    const image = this.#image;
-    images.apply(columns, image);
+    if (this.#labelling.of(columns) === this.#group.identity) return false;
+    const { image } = this.#labelling;
     for (let column = 0; column < image.length; column++) columns[column] = image[column]!;
     return true;
   }
@@ -60,8 +56,9 @@ export class Symmetry {
 
   /** Applies a permutation to a state. */
   image(columns: readonly number[], permutation: Permutation): readonly number[] {
-    this.#group.of(permutation).apply(Int32Array.from(columns), this.#image);
-    return Array.from(this.#image);
+    const image = new Int32Array(columns.length);
+    this.#group.of(permutation).apply(Int32Array.from(columns), image);
+    return Array.from(image);
   }
 
   /** Returns a permutation that maps one state to another of the same orbit. */

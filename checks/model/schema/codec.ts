@@ -6,6 +6,7 @@ import { Input, Output } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
 import { encoderOf } from "./encoder.ts";
 import { assertMatches } from "./explain.ts";
+import { permuterOf, type Permute } from "./permuter.ts";
 import type { Shape } from "./shape.ts";
 
 export interface Codec {
@@ -16,6 +17,12 @@ export interface Codec {
   readonly encode: (value: unknown) => Uint8Array;
   /** Decodes to canonical form: fields in declaration order, sets and maps sorted by bytes. */
   readonly decode: (bytes: Uint8Array) => unknown;
+  /**
+   * Returns the canonical bytes of a value with its nodes permuted, as a view that the next call or
+   * `encode` overwrites.
+   * @param to maps each node's index to that of its image.
+   */
+  readonly permuted: (bytes: Uint8Array, to: readonly number[]) => Uint8Array;
 }
 
 export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
@@ -23,6 +30,7 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
   const read = decoderOf(shape, nodes);
   const out = new Output();
   const input = new Input();
+  let permute: Permute | null = null;
   return {
     encode(value) {
       out.at = 0;
@@ -36,6 +44,14 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
       input.bytes = bytes;
       input.at = 0;
       return read(input);
+    },
+    permuted(bytes, to) {
+      out.at = 0;
+      for (let at = 0; at < bytes.length; at++) out.byte(bytes[at]!);
+      input.bytes = out.bytes;
+      input.at = 0;
+      (permute ??= permuterOf(shape, nodes))(input, to);
+      return out.bytes.subarray(0, out.at);
     },
   };
 };

@@ -13,7 +13,8 @@ export const areSameSends = (
 ): boolean => {
   if (some.length !== others.length) return false;
   if (isEqual(some, others)) return true;
-  const byReceiver = (a: number, b: number): number => envelopes.receiver(a) - envelopes.receiver(b);
+  const byReceiver = (a: number, b: number): number =>
+    envelopes.receiver(a) - envelopes.receiver(b);
   if (isEqual(some.toSorted(byReceiver), others.toSorted(byReceiver))) return true;
   return effectOf(some, envelopes) === effectOf(others, envelopes);
 };

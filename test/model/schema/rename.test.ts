@@ -4,6 +4,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeId } from "../../../models/language/protocol.ts";
 import { arbitraryOf } from "./arbitrary.ts";
+import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { renamerOf } from "../../../checks/model/schema/rename.ts";
 import { encoded, nodes, rich } from "./rich.ts";
@@ -41,6 +42,17 @@ test("a permutation of node ids keeps a value inside its schema", () => {
       expect(encoded(rich, rename(value, along(nodes, permuted)), permuted)).toBe(
         encoded(rich, value, nodes),
       );
+    }),
+  );
+});
+
+test("permuting the bytes of a value gives the bytes of the renamed value", () => {
+  const codec = codecOf(rich, nodes);
+  fc.assert(
+    fc.property(values, permutations, (value, permuted) => {
+      const expected = codec.encode(rename(value, along(nodes, permuted))).slice();
+      const to = permuted.map((id) => nodes.indexOf(id));
+      expect(codec.permuted(codec.encode(value).slice(), to)).toEqual(expected);
     }),
   );
 });

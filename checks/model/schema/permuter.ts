@@ -1,0 +1,113 @@
+/**
+ * Compiles a schema to a function that permutes the node ids in an encoded value, in place. It is
+ * several times faster than decoding, renaming and encoding, and does not validate the result.
+ */
+import { type Input, widthOf } from "./bytes.ts";
+import { decoderOf } from "./decoder.ts";
+import { holdsNode } from "./rename.ts";
+import type { Shape } from "./shape.ts";
+
+/** Rewrites the value at the cursor, and moves past it. `to` maps a node's index to its image's. */
+export type Permute = (input: Input, to: readonly number[]) => void;
+
+export const permuterOf = (shape: Shape, nodes: readonly string[]): Permute => {
+  const permuter = (inner: Shape): Permute => permuterOf(inner, nodes);
+  switch (shape.kind) {
+    case "node":
+      return node(widthOf(nodes.length));
+    case "struct":
+      return sequence(
+        shape.fields.map((field) =>
+          field.optional ? optional(permuter(field.shape)) : permuter(field.shape),
+        ),
+      );
+    case "tuple":
+      return sequence(shape.items.map(permuter));
+    case "list":
+      return list(permuter(shape.item));
+    case "set":
+      return (holdsNode(shape) ? sorted : list)(permuter(shape.item));
+    case "map":
+      return (holdsNode(shape.key) ? sorted : list)(
+        sequence([permuter(shape.key), permuter(shape.value)]),
+      );
+    case "union": {
+      const width = widthOf(shape.members.length);
+      const members = shape.members.map(permuter);
+      return (input, to) => members[input.number(width)]!(input, to);
+    }
+    case "refined":
+      return permuter(shape.of);
+    case "literal":
+    case "int":
+    case "string":
+      return decoderOf(shape, nodes);
+  }
+};
+
+const node =
+  (width: number): Permute =>
+  (input, to) => {
+    const image = to[input.number(width)]!;
+    for (let at = 0; at < width; at++) input.bytes[input.at - 1 - at] = image >>> (8 * at);
+  };
+
+const optional =
+  (permute: Permute): Permute =>
+  (input, to) => {
+    if (input.byte() === 1) permute(input, to);
+  };
+
+const sequence =
+  (parts: readonly Permute[]): Permute =>
+  (input, to) => {
+    for (let at = 0; at < parts.length; at++) parts[at]!(input, to);
+  };
+
+const list =
+  (permute: Permute): Permute =>
+  (input, to) => {
+    for (let left = input.length(); left > 0; left--) permute(input, to);
+  };
+
+/** Permutes the members of a set or the entries of a map, and sorts them by their bytes again. */
+const sorted =
+  (permute: Permute): Permute =>
+  (input, to) => {
+    const { bytes } = input;
+    const lengths: number[] = [];
+    for (let left = input.length(); left > 0; left--) {
+      let start = input.at;
+      permute(input, to);
+      const length = input.at - start;
+      let at = lengths.length;
+      for (; at > 0 && isAfter(bytes, start - lengths[at - 1]!, start, length); at--) {
+        lengths[at] = lengths[at - 1]!;
+        exchange(bytes, start - lengths[at]!, start, start + length);
+        start -= lengths[at]!;
+      }
+      lengths[at] = length;
+    }
+  };
+
+/** Compares two encoded values. Neither is a proper prefix of the other, so one length suffices. */
+const isAfter = (bytes: Uint8Array, one: number, other: number, length: number): boolean => {
+  for (let at = 0; at < length; at++)
+    if (bytes[one + at] !== bytes[other + at]) return bytes[one + at]! > bytes[other + at]!;
+  return false;
+};
+
+/** Exchanges two adjacent ranges of bytes, by three reversals. */
+const exchange = (bytes: Uint8Array, start: number, middle: number, end: number): void => {
+  reverse(bytes, start, middle);
+  reverse(bytes, middle, end);
+  reverse(bytes, start, end);
+};
+
+const reverse = (bytes: Uint8Array, start: number, end: number): void => {
+  for (let low = start, high = end - 1; low < high; low++, high--) {
+    const byte = bytes[low]!;
+    bytes[low] = bytes[high]!;
+    bytes[high] = byte;
+  }
+};
