@@ -30,8 +30,8 @@ export const ANALYSES: readonly Mutant[] = [
     name: "traitors-are-seen-by-properties",
     class: "lie not counted",
     file: "checks/engine/evaluation/projections.ts",
-    find: "if (value === ABSENT) return;",
-    replace: "",
+    find: "values.includes(ABSENT) ?",
+    replace: "false ?",
     tests: ["test/semantics/adversary/traitors.test.ts"],
   },
   {

@@ -136,6 +136,36 @@ describe("a symmetric scenario", () => {
     );
   });
 
+  const senders = observe({ node: ({ heard }) => [...heard].join() });
+  const asymmetric = (id: string, at: number) => ({
+    "a node id in the history": always(first, ({ history }) => history !== id),
+    "a node id at a position": always(senders, ({ node }) => node[(at + 1) % 4] !== id),
+    "an observation that reads self": always(
+      observe({ node: ({ called }, { self }) => called && self === id }),
+      ({ node }) => !node.includes(true),
+    ),
+    "an observation that compares ids": always(
+      observe({ node: ({ heard }) => heard.size === 1 && heard.has(id as NodeId) }),
+      ({ node }) => !node.includes(true),
+    ),
+    "a step at a position": alwaysStep(called, (a, b) => a.node[at] === b.node[at]),
+  });
+
+  it.each(Object.keys(asymmetric("", 0)))("detects %s, whichever node it names", async (name) => {
+    for (const at of [0, 1, 2, 3]) {
+      const scenarios = { alike: { ...calling.scenarios["alike"]!, limits: { Begin: 1 } } };
+      const properties = asymmetric(`node${at + 1}`, at);
+      const { verdict, fallbacks } = await check(
+        { ...calling, scenarios, properties },
+        { properties: [name], parameters: { nodes: 4 } },
+      );
+      expect([verdict, fallbacks?.[0]?.reason]).toEqual([
+        "violated",
+        expect.stringContaining(`property ${name} distinguishes node`),
+      ]);
+    }
+  });
+
   it("is rejected if no nodes are interchangeable, or partitions name them", async () => {
     const withNodes = (nodes: number) => check(calling, { ...inSymmetric, parameters: { nodes } });
     const alike = calling.scenarios["alike"]!;

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { NodeId } from "../../../models/language/protocol.ts";
 import { arbitraryOf } from "./arbitrary.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
+import { outlineOf } from "../../../checks/model/schema/outline.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { renamerOf } from "../../../checks/model/schema/rename.ts";
 import { encoded, nodes, rich } from "./rich.ts";
@@ -53,6 +54,27 @@ test("permuting the bytes of a value gives the bytes of the renamed value", () =
       const expected = codec.encode(rename(value, along(nodes, permuted))).slice();
       const to = permuted.map((id) => nodes.indexOf(id));
       expect(codec.permuted(codec.encode(value).slice(), to)).toEqual(expected);
+    }),
+  );
+});
+
+test("a renamed value has the same outline, with the mentions renamed", () => {
+  const summaryOf = (value: unknown, ids: readonly string[]) => {
+    const { hash, mentions, pairs } = outlineOf(rich, value, () => 0);
+    const named = mentions.map(({ id, place }) => `${ids.indexOf(id)} ${place}`);
+    const paired = pairs.map((pair) =>
+      pair
+        .map((at) => named[at]!)
+        .toSorted()
+        .join(),
+    );
+    return [hash, named.toSorted(), paired.toSorted()];
+  };
+  const { encode, decode } = codecOf(rich, nodes);
+  fc.assert(
+    fc.property(values, permutations, (value, permuted) => {
+      const renamed = decode(encode(rename(value, along(nodes, permuted))));
+      expect(summaryOf(renamed, permuted)).toEqual(summaryOf(decode(encode(value)), nodes));
     }),
   );
 });
