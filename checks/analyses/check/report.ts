@@ -36,7 +36,9 @@ const violationOf = (
   property: property.name,
   // A reduced search may have ended at another violation, before it reached this shorter one.
   properties: fields.properties.map((one) =>
-    one.name === property.name ? { ...one, status: "violated" as const } : one,
+    one.name === property.name && one.status === "unknown"
+      ? { ...one, status: "violated" as const }
+      : one,
   ),
   counterexample,
   notLeast,

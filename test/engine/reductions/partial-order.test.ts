@@ -30,6 +30,11 @@ const modelWith = (rules: Rules, scenario: object = {}, more: Partial<MessageSpe
 
 const shows = { update: ["seen", "set", 1] } as const;
 const sendsM = { update: ["z", "set", 1], send: ["self", "M"] } as const;
+const raisesYAndSendsM = {
+  guard: ["y", "=", 0],
+  update: ["y", "set", 1],
+  send: ["self", "M"],
+} as const;
 const thenSendsN = { guard: ["z", "=", 1], send: ["self", "N"] } as const;
 
 describe("a reduced search has the results of the full one", () => {
@@ -47,7 +52,7 @@ describe("a reduced search has the results of the full one", () => {
     [
       "if a power loss gives a message an effect again",
       {
-        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        A: raisesYAndSendsM,
         M: { guard: ["y", "=", 0], ignores: true, ...shows },
       },
       { faults: { powerLoss: 1, restart: 1 } },
@@ -86,7 +91,7 @@ describe("a reduced search has the results of the full one", () => {
     [
       "if a delivery disables a timer",
       {
-        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        A: raisesYAndSendsM,
         M: { update: ["y", "set", 2] },
         B: { guard: ["y", "=", 1], ...shows },
       },
@@ -94,7 +99,7 @@ describe("a reduced search has the results of the full one", () => {
     [
       "if a delivery changes only what a later step sends",
       {
-        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        A: raisesYAndSendsM,
         B: { send: ["self", "N"] },
         M: { update: ["y", "set", 2] },
         N: { guard: ["y", "=", 1], ignores: true, send: ["self", "O"] },
@@ -104,12 +109,26 @@ describe("a reduced search has the results of the full one", () => {
     [
       "if a delivery changes only what a later step records",
       {
-        A: { update: ["y", "set", 1], send: ["self", "M"] },
+        A: raisesYAndSendsM,
         B: {},
         M: { update: ["y", "set", 2] },
       },
       {},
       { recorded: ["B", "before", "y"] },
+    ],
+    [
+      "if a delivery commutes with the next event, but not with the one after",
+      {
+        A: { guard: ["z", "=", 0], send: ["self", "M"] },
+        B: { update: ["z", "increment", 0] },
+        M: { guard: ["z", "=", 2], ignores: true, ...shows },
+      },
+      { limits: { A: 1, B: 2 } },
+    ],
+    [
+      "if a timer that only sends is limited",
+      { A: { send: ["peers", "M"] }, M: shows },
+      { network: "set" },
     ],
     [
       "if a property observes a delivery",
