@@ -91,15 +91,28 @@ export const assertNoForgery = (
   signers: readonly NodeId[] = [self],
 ): void => {
   if (signatures.isEmpty) return;
+  let given: readonly SignedValue[] | undefined;
   let keys: ReadonlySet<string> | undefined;
+  const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
   const has = (key: string): boolean =>
-    (keys ??= new Set(before.given().map(signatures.keyOf))).has(key);
+    (keys ??= new Set((given ??= before.given()).map(signatures.keyOf))).has(key);
+  // Most signed values are passed on as the very objects that were given, which saves their keys.
+  const isPassedOn = ({ schema, value }: SignedValue): boolean =>
+    (given ??= before.given()).some((one) => one.value === value && one.schema === schema);
+  const forgedIn = (shape: Shape, value: unknown): SignedValue | undefined => {
+    try {
+      return signatures
+        .within(shape, value)
+        .find((signed) => !isPassedOn(signed) && !signatures.canMake(signed, isOwn, has));
+    } catch (error) {
+      if (accepts(shape, value)) throw error;
+      return undefined;
+    }
+  };
   const expect = (field: string, shape: Shape | undefined, value: unknown): void => {
+    const forged = shape && forgedIn(shape, value);
     // Skip values that violate their schema: the encoder reports those.
-    if (shape === undefined || !accepts(shape, value)) return;
-    const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
-    const forged = signatures.missing(shape, value, isOwn, has);
-    if (forged === null) return;
+    if (forged === undefined || !accepts(shape!, value)) return;
     const message = `${self} forges a signature: it has no ${signatures.lacking(forged)}`;
     throw new InvalidModel(`${message}, or only of another schema`, { ...place, field });
   };

@@ -24,17 +24,22 @@ export const envelopesOf = (
   sender: number,
   { sends }: Outcome<object>,
   place: DefectLocation,
-): readonly number[] =>
-  sends.flatMap(({ to, tag, payload }, at) =>
-    to.flatMap((id) => {
+): readonly number[] => {
+  const envelopes: number[] = [];
+  sends.forEach(({ to, tag, payload }, at) => {
+    for (const id of to) {
       const receiver = indexOf.get(id);
       const number = receiver === undefined ? undefined : nodes[receiver]!.tagNumber.get(tag);
-      if (receiver !== undefined && number === undefined && traitors > 0) return [];
+      if (receiver !== undefined && number === undefined && traitors > 0) continue;
       if (receiver === undefined || number === undefined)
         throw new InvalidModel(`it sends ${tag} to ${String(id)}, who does not receive it`, {
           ...place,
           field: `sends[${at}]`,
         });
-      return insideSchema(`sends[${at}]`, place, () => intern(sender, receiver, number, payload));
-    }),
-  );
+      envelopes.push(
+        insideSchema(`sends[${at}]`, place, () => intern(sender, receiver, number, payload)),
+      );
+    }
+  });
+  return envelopes;
+};

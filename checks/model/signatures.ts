@@ -50,7 +50,8 @@ export interface Certificate {
 type IsOwn = (id: string) => boolean;
 type Has = (key: string) => boolean;
 
-type Finder = (value: unknown) => readonly SignedValue[];
+/** Appends the signed values within a value to a list, innermost first. */
+type Finder = (value: unknown, found: SignedValue[]) => void;
 
 const NOTHING: readonly SignedValue[] = [];
 
@@ -111,7 +112,9 @@ export class Signatures {
 
   /** All signed values within a value, including nested ones. */
   within(shape: Shape, value: unknown): readonly SignedValue[] {
-    return this.#finderOf(shape)?.(value) ?? NOTHING;
+    const found: SignedValue[] = [];
+    this.#finderOf(shape)?.(value, found);
+    return found;
   }
 
   /** Whether a signed value can be forwarded, or built from the available signatures. */
@@ -209,32 +212,39 @@ export class Signatures {
   #compiled(shape: Shape): Finder | null {
     if (!hasSignatures(shape) && partsOf(shape).every((inner) => this.#finderOf(inner) === null))
       return null;
-    const find = (inner: Shape): Finder => this.#finderOf(inner) ?? (() => NOTHING);
+    const find = (inner: Shape): Finder => this.#finderOf(inner) ?? (() => {});
     switch (shape.kind) {
       case "struct":
-        return this.#ofStruct(shape, find);
+        return this.#ofStruct(shape);
       case "tuple": {
         const items = shape.items.map(find);
-        return (value) => items.flatMap((each, at) => each((value as readonly unknown[])[at]));
+        return (value, found) =>
+          items.forEach((each, at) => each((value as readonly unknown[])[at], found));
       }
       case "list":
       case "set": {
         const each = find(shape.item);
-        const inside: Finder = (value) => Array.from(value as Iterable<unknown>).flatMap(each);
-        if (!hasSignatures(shape)) return inside;
-        const schema = this.schemaOf(shape);
-        return (value) => [...inside(value), { schema, value }];
+        const schema = hasSignatures(shape) ? this.schemaOf(shape) : null;
+        return (value, found) => {
+          for (const item of value as Iterable<unknown>) each(item, found);
+          if (schema !== null) found.push({ schema, value });
+        };
       }
       case "map": {
         const [key, item] = [find(shape.key), find(shape.value)];
-        const entries = (value: unknown) =>
-          value instanceof Map ? [...value] : Object.entries(value as object);
-        return (value) => entries(value).flatMap(([name, one]) => [...key(name), ...item(one)]);
+        return (value, found) => {
+          for (const [name, one] of value instanceof Map
+            ? value
+            : Object.entries(value as object)) {
+            key(name, found);
+            item(one, found);
+          }
+        };
       }
       case "union": {
         const members = shape.members.map(find);
         const choose = chooserOf(shape.members, accepts);
-        return (value) => members[choose(value)]?.(value) ?? NOTHING;
+        return (value, found) => members[choose(value)]?.(value, found);
       }
       case "refined":
         return find(shape.of);
@@ -246,20 +256,19 @@ export class Signatures {
     }
   }
 
-  #ofStruct(shape: StructShape, find: (shape: Shape) => Finder): Finder {
-    const fields = shape.fields.map((field) => [field.name, find(field.shape)] as const);
-    const inside: Finder = (value) =>
-      fields.flatMap(([name, each]) => each((value as Readonly<Record<string, unknown>>)[name]));
-    if (!hasSignatures(shape)) return inside;
-    const schema = this.schemaOf(shape);
-    if (shape.needed !== undefined) return (value) => [...inside(value), { schema, value }];
-    return (value) => {
-      const { by, ...fields } = value as { readonly by: string | ReadonlySet<string> };
-      if (typeof by === "string") return [...inside(value), { schema, value }];
-      return [
-        ...inside(value),
-        ...Array.from(by, (id) => ({ schema, value: { ...fields, by: id } })),
-      ];
+  #ofStruct(shape: StructShape): Finder {
+    const fields = shape.fields.flatMap(({ name, shape: inner }) => {
+      const each = this.#finderOf(inner);
+      return each === null ? [] : [{ name, each }];
+    });
+    const schema = hasSignatures(shape) ? this.schemaOf(shape) : null;
+    return (value, found) => {
+      const record = value as Readonly<Record<string, unknown>>;
+      for (const { name, each } of fields) each(record[name], found);
+      if (schema === null) return;
+      const by = record["by"] as string | ReadonlySet<string>;
+      if (shape.needed !== undefined || typeof by === "string") found.push({ schema, value });
+      else for (const id of by) found.push({ schema, value: { ...record, by: id } });
     };
   }
 }

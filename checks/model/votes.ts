@@ -63,14 +63,15 @@ export const holdsVote = (state: object, votes: Votes, vote: Vote): boolean => {
 
 /** Removes other nodes' votes from a node's state. */
 export const withoutVotes = ({ id, receives }: Counting, state: object): object => {
-  const kept = new Map<string, unknown>();
+  const own: Record<string, unknown> = { ...state };
   for (const { votes } of receives) {
     if (votes === null) continue;
-    const all = [...setOf(state, votes)];
-    const byOf = (vote: unknown): unknown => (votes.has === "nodes" ? vote : (vote as Vote).by);
-    kept.set(votes.field, new Set(all.filter((vote) => byOf(vote) === id)));
+    const kept = new Set();
+    for (const vote of setOf(state, votes))
+      if ((votes.has === "nodes" ? vote : (vote as Vote).by) === id) kept.add(vote);
+    own[votes.field] = kept;
   }
-  return { ...state, ...Object.fromEntries(kept) };
+  return own;
 };
 
 /** Resolves a message's `votes` declaration; null if the message is delivered normally. */

@@ -125,7 +125,7 @@ export const TRAITORS: readonly Mutant[] = [
     name: "loyal-nodes-forge-signatures",
     class: "cross-check dropped",
     file: "checks/model/forgery.ts",
-    find: "if (forged === null) return;",
+    find: "if (forged === undefined || !accepts(shape!, value)) return;",
     replace: "if (forged !== self) return;",
     tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },

@@ -75,3 +75,17 @@ export class PairMap {
     }
   }
 }
+
+/** Memoises a predicate of two non-negative integers. */
+export const memoisedTest = (
+  test: (first: number, second: number) => boolean,
+): ((first: number, second: number) => boolean) => {
+  const results = new PairMap();
+  return (first, second) => {
+    const known = results.get(first, second);
+    if (known >= 0) return known === 1;
+    const result = test(first, second);
+    results.set(first, second, result ? 1 : 0);
+    return result;
+  };
+};

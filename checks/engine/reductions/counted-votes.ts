@@ -1,5 +1,6 @@
 /** Verifies after the search that the `countsVotes` reduction missed no run of the full model. */
 import { Interrupted, InvalidModel } from "../../base/errors.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { kindOfNetwork } from "../../model/network-kinds.ts";
 import { NotReducible } from "../../model/reductions.ts";
@@ -46,11 +47,13 @@ export const verifyCountedVotes = async (
    * vote-counting reduction and without it.
    */
   const buckets: { readonly at: number; readonly pair: Pair }[][] = [];
-  const seen = new Set<string>();
+  const seen = new ListInterner();
+  let pairs = 0;
   const add = (at: number, pair: Pair): void => {
-    const key = [at, pair.coalition, pair.counted, pair.single, ...pair.received].join();
-    if (!seen.has(key)) (buckets[pair.received.length] ??= []).push({ at, pair });
-    seen.add(key);
+    if (seen.intern([at, pair.coalition, pair.counted, pair.single, ...pair.received]) < pairs)
+      return;
+    pairs++;
+    (buckets[pair.received.length] ??= []).push({ at, pair });
   };
   for (const { columns } of found.starts)
     for (const [at, { index }] of counting.entries()) {

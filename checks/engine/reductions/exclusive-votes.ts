@@ -3,7 +3,6 @@
  * according to its local state graph.
  */
 import type { Tables } from "../states/tables.ts";
-import { withoutVotes } from "../../model/votes.ts";
 import type { Start } from "../states/starts.ts";
 
 /** An edge of a node's local state graph: the next local state, and the messages sent. */
@@ -22,15 +21,11 @@ export class ExclusiveVotes {
   readonly #later = new Map<number, ReadonlySet<number>>();
 
   constructor(tables: Tables, starts: readonly Start[]) {
-    const { instance, steps, cells, voteGroups } = tables;
+    const { instance, steps, cells, lists, voteGroups } = tables;
     this.#tables = tables;
     this.#edges = instance.nodes.map(() => new Map());
-    const owns = instance.nodes.map((): number[] => []);
-    const own = (at: number, local: number): number =>
-      (owns[at]![local] ??= steps.internState(
-        at,
-        withoutVotes(instance.nodes[at]!, steps.state(at, local)),
-      ));
+    const own = (node: number, local: number): number =>
+      lists.votes.ownOf(instance.nodes[node]!, local);
     const add = (node: number, before: number, after: number, sends: readonly number[]): void => {
       const [edges, from] = [this.#edges[node]!, own(node, before)];
       if (!edges.has(from)) edges.set(from, []);

@@ -4,6 +4,7 @@
  * tried there.
  */
 import type { Tables } from "../states/tables.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
 import { RejectionCache } from "../../base/memory/rejection-cache.ts";
 import { callModel } from "../../model/apply.ts";
 import type { Node } from "../../model/instance.ts";
@@ -14,6 +15,8 @@ import { NotReducible } from "../../model/reductions.ts";
 
 /** The vote messages in one node's inbox. */
 export interface SentVotes {
+  /** Equal for equal lists of votes. */
+  readonly number: number;
   readonly inbox: readonly number[];
   /** The inbox's votes, normalised to the messages that their signers would send directly. */
   readonly direct: ReadonlySet<number>;
@@ -32,8 +35,8 @@ export interface Events {
 export class VoteContexts {
   readonly node: Node;
   readonly #tables: Tables;
-  /** The distinct sets of votes seen in the node's inbox, by traitor set and local state. */
-  readonly #sent = new Map<string, Map<string, SentVotes>>();
+  /** The distinct sets of votes seen in the node's inbox, by `#keyOf` traitor set and local state. */
+  readonly #sent = new Map<number, Set<SentVotes>>();
   readonly #tried = new Map<number, number[]>();
   readonly #events = new Map<number, Events>();
   /** All messages to the node that may become obsolete. */
@@ -46,19 +49,26 @@ export class VoteContexts {
     this.#tables = tables;
     this.node = node;
     const table = cells[node.index]!;
+    const [lists, distinct, byInbox] = [
+      new ListInterner(),
+      [] as SentVotes[],
+      new Map<number, SentVotes>(),
+    ];
+    const votesIn = (id: number): SentVotes => {
+      const inbox = [...table.envelopesIn(id)].filter((one) => voteGroups.of(one) !== null);
+      const number = lists.intern(inbox);
+      return (distinct[number] ??= {
+        number,
+        inbox,
+        direct: new Set(inbox.map((one) => voteGroups.direct(one))),
+      });
+    };
     for (let cell = 0; cell < table.size; cell++) {
       if (!table.isLoyal(cell)) continue;
-      const inbox = [...table.envelopesIn(table.inbox(cell))].filter(
-        (one) => voteGroups.of(one) !== null,
-      );
-      const key = `${table.coalition(cell)} ${table.local(cell)}`;
-      const known = this.#sent.get(key) ?? new Map<string, SentVotes>();
-      this.#sent.set(key, known);
-      if (!known.has(inbox.join()))
-        known.set(inbox.join(), {
-          inbox,
-          direct: new Set(inbox.map((one) => voteGroups.direct(one))),
-        });
+      const votes = byInbox.get(table.inbox(cell)) ?? votesIn(table.inbox(cell));
+      byInbox.set(table.inbox(cell), votes);
+      const key = this.#keyOf(table.coalition(cell), table.local(cell));
+      this.#sent.set(key, (this.#sent.get(key) ?? new Set<SentVotes>()).add(votes));
     }
     for (const [local, event] of steps.inputs(node.index)) {
       const known = this.#tried.get(local);
@@ -87,7 +97,11 @@ export class VoteContexts {
 
   /** Returns every set of votes that the node's inbox held in a given local state. */
   sent(coalition: number, local: number): readonly SentVotes[] {
-    return [...(this.#sent.get(`${coalition} ${local}`)?.values() ?? [])];
+    return [...(this.#sent.get(this.#keyOf(coalition, local)) ?? [])];
+  }
+
+  #keyOf(coalition: number, local: number): number {
+    return local * this.#tables.coalitions.length + coalition;
   }
 
   isObsolete(local: number, envelope: number): boolean {

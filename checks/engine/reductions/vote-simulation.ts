@@ -7,6 +7,7 @@ import type { Counted } from "../transitions/counted-votes.ts";
 import { attempt } from "../transitions/offers.ts";
 import type { Tables } from "../states/tables.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Node } from "../../model/instance.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
@@ -34,6 +35,12 @@ export interface Pair {
  */
 type Steps = readonly Pick<Counted, "step" | "local">[];
 
+/** Equal votes in counting order, and the steps that count them. */
+interface Counts {
+  readonly votes: readonly number[];
+  readonly counted: readonly Counted[];
+}
+
 /**
  * The maximum number of steps under the `countsVotes` reduction that may simulate the delivery of
  * one vote.
@@ -56,6 +63,13 @@ export class VoteSimulation {
   readonly #exclusive: ExclusiveVotes;
   readonly #histories: number;
   readonly #needsProgress: boolean;
+  /** The members of each set of traitors. */
+  readonly #traitors: readonly (readonly number[])[];
+  /** Memos of `#deliverable` and `#counts`, by interned keys. */
+  readonly #deliverableKeys = new ListInterner();
+  readonly #deliverableVotes: (readonly number[])[] = [];
+  readonly #countKeys = new ListInterner();
+  readonly #countsKnown: (readonly Counts[])[] = [];
 
   constructor(
     tables: Tables,
@@ -68,6 +82,7 @@ export class VoteSimulation {
     this.#node = node;
     this.#contexts = new VoteContexts(tables, node);
     this.#views = new VoteViews(tables, node, properties);
+    this.#traitors = tables.coalitions.map((traitors) => [...traitors]);
     this.#histories = tables.history.size;
     this.#needsProgress = needProgress(properties);
   }
@@ -88,18 +103,19 @@ export class VoteSimulation {
     const observer = this.#views.distinguishing(counted, single);
     if (observer !== null)
       throw refuted(`${observer} reads the votes that a ${this.#node.role} holds`);
-    return [
-      ...this.#contexts
-        .events(counted)
-        .others.flatMap((event) => this.#afterOther(pair, inboxes, event)),
-      ...this.#deliverable(pair, inboxes).flatMap((vote) => this.#afterVote(pair, inboxes, vote)),
-      ...this.#afterPowerLoss(pair),
-      ...(this.#needsProgress ? inboxes.flatMap((sent) => this.#expectProgress(pair, sent)) : []),
-    ];
+    const next: Pair[] = [];
+    for (const event of this.#contexts.events(counted).others)
+      next.push(...this.#afterOther(pair, inboxes, event));
+    for (const vote of this.#deliverable(pair, inboxes))
+      next.push(...this.#afterVote(pair, inboxes, vote));
+    next.push(...this.#afterPowerLoss(pair));
+    if (this.#needsProgress)
+      for (const sent of inboxes) next.push(...this.#expectProgress(pair, sent));
+    return next;
   }
 
   #traitorsOf({ coalition }: Pair): readonly number[] {
-    return [...this.#tables.coalitions[coalition]!];
+    return this.#traitors[coalition]!;
   }
 
   /** Whether an inbox is consistent with the delivered votes: it retains all non-obsolete ones. */
@@ -117,14 +133,24 @@ export class VoteSimulation {
   /** Whether a vote may have been dropped as obsolete, in its direct or its forwarded form. */
   #mayHaveLeft(pair: Pair, vote: number): boolean {
     const { voteGroups } = this.#tables;
-    const forwarded = this.#traitorsOf(pair).flatMap(
-      (by) => voteGroups.forwardedBy(by, vote) ?? [],
+    const hasLeft = (form: number | null): boolean =>
+      form !== null && this.#contexts.isObsolete(pair.counted, form);
+    return (
+      hasLeft(vote) ||
+      this.#traitorsOf(pair).some((by) => hasLeft(voteGroups.forwardedBy(by, vote)))
     );
-    return [vote, ...forwarded].some((form) => this.#contexts.isObsolete(pair.counted, form));
   }
 
   /** Returns the deliverable votes: sent by loyal nodes, or cast or forwarded by traitors. */
   #deliverable(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
+    const key = [pair.coalition, pair.counted, ...inboxes.map(({ number }) => number)];
+    return (this.#deliverableVotes[this.#deliverableKeys.intern(key)] ??= this.#votesFor(
+      pair,
+      inboxes,
+    ));
+  }
+
+  #votesFor(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
     const { voteGroups } = this.#tables;
     const traitors = this.#traitorsOf(pair);
     const sent = [...new Set(inboxes.flatMap(({ inbox }) => inbox))];
@@ -256,14 +282,26 @@ export class VoteSimulation {
    * Returns the enabled steps that deliver a quorum of votes at once, given a local state, an inbox
    * and the votes that traitors can cast.
    */
-  #counts(pair: Pair, { inbox }: SentVotes, local: number) {
+  #counts(pair: Pair, sent: SentVotes, local: number): readonly Counts[] {
+    const { voteGroups } = this.#tables;
+    const values = pair.received
+      .filter((vote) => !this.#contexts.isObsolete(local, vote))
+      .map((vote) => voteGroups.of(vote)!);
+    const key = this.#countKeys.intern([pair.coalition, sent.number, local, ...values]);
+    return (this.#countsKnown[key] ??= this.#countsFor(pair, sent, local, values));
+  }
+
+  /** @param received the values of the votes that were delivered, and are not obsolete. */
+  #countsFor(
+    pair: Pair,
+    { inbox }: SentVotes,
+    local: number,
+    received: readonly number[],
+  ): readonly Counts[] {
     const { voteGroups, lists } = this.#tables;
     const traitors = this.#traitorsOf(pair);
-    const isLive = (vote: number): boolean => !this.#contexts.isObsolete(local, vote);
-    const live = inbox.filter(isLive);
-    const values = new Set(
-      [...live, ...pair.received.filter(isLive)].map((vote) => voteGroups.of(vote)!),
-    );
+    const live = inbox.filter((vote) => !this.#contexts.isObsolete(local, vote));
+    const values = new Set([...live.map((vote) => voteGroups.of(vote)!), ...received]);
     return [...values]
       .map((value) => voteGroups.matching(value, live, traitors))
       .filter(({ length }) => length > 0)
@@ -333,7 +371,12 @@ export class VoteSimulation {
   #pairOf(before: Pair, counted: number, single: number): Pair {
     const isKept = (vote: number): boolean =>
       !this.#contexts.isObsolete(counted, vote) || this.#views.holds(single, vote);
-    return { ...before, counted, single, received: before.received.filter(isKept) };
+    return {
+      coalition: before.coalition,
+      counted,
+      single,
+      received: before.received.filter(isKept),
+    };
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type Observation,
   type Standing,
 } from "../../../models/language/protocol.ts";
+import { memoisedTest } from "../../base/memory/pair-map.ts";
 import type { Tables } from "../states/tables.ts";
 import type { ObserveFunction } from "../../model/predicate.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
@@ -38,7 +39,10 @@ export class VoteViews {
   readonly #observers: readonly Observer[];
   /** The names of the state fields that hold sets of votes. */
   readonly #fields: ReadonlySet<string>;
-  readonly #seen: (readonly string[])[] = [];
+  /** The observers' distinct functions of the node, and each context in which they may be called. */
+  readonly #looks: readonly ObserveFunction[];
+  readonly #contexts: readonly (Context & Standing)[];
+  readonly #seen = new Map<number, readonly string[]>();
 
   constructor(tables: Tables, node: Node, properties: readonly CheckedProperty[]) {
     const { within } = tables.instance.scenario;
@@ -54,39 +58,52 @@ export class VoteViews {
     this.#node = node;
     this.#fields = new Set(node.receives.flatMap(({ votes }) => votes?.field ?? []));
     this.#observers = all.filter(({ observation }) => observation[node.role] !== undefined);
+    const { role, context, faults, startsDown } = node;
+    const mayBeDown = startsDown || faults.crash >= 0 || faults.powerLoss >= 0;
+    this.#looks = [
+      ...new Set(this.#observers.map(({ observation }) => observation[role] as ObserveFunction)),
+    ];
+    this.#contexts = NODE_STATUSES.filter(({ up }) => up || mayBeDown).map((status) =>
+      guardedContext({ ...context, ...status }),
+    );
     this.allowsSeveral = all.every(
       ({ observation, seesSteps }) => !seesSteps || observation["history"] === undefined,
     );
   }
 
   /** Whether two states are equal in all fields but their sets of votes. */
-  areEqualWithoutVotes(one: number, other: number): boolean {
-    const [these, those] = [one, other].map(
-      (local) => this.#tables.steps.state(this.#node.index, local) as Fields,
-    );
+  readonly areEqualWithoutVotes = memoisedTest((one, other) => {
+    if (one === other) return true;
+    const [these, those] = [this.#stateOf(one), this.#stateOf(other)];
+    const isEqual = (name: string): boolean =>
+      this.#fields.has(name) || equal(these[name], those[name]);
     return (
-      one === other ||
-      Object.keys({ ...these, ...those }).every(
-        (name) => this.#fields.has(name) || equal(these![name], those![name]),
-      )
+      Object.keys(these).every(isEqual) &&
+      Object.keys(those).every((name) => name in these || isEqual(name))
     );
-  }
+  });
 
   /**
    * Whether a local state under the vote-counting reduction (`counted`) equals one of the full
    * model (`single`), either as it is or with other nodes' votes removed.
    */
-  keepsOwn(counted: number, single: number): boolean {
-    const stateOf = (local: number): object => this.#tables.steps.state(this.#node.index, local);
-    return counted === single || equal(stateOf(counted), withoutVotes(this.#node, stateOf(single)));
-  }
+  readonly keepsOwn = memoisedTest((counted, single) => {
+    if (counted === single) return true;
+    if (!this.areEqualWithoutVotes(counted, single)) return false;
+    const own = withoutVotes(this.#node, this.#stateOf(single)) as Fields;
+    return [...this.#fields].every((name) => equal(this.#stateOf(counted)[name], own[name]));
+  });
 
   /** Whether a local state has recorded a vote in its vote set. */
-  holds(local: number, vote: number): boolean {
-    const { steps, envelopes } = this.#tables;
+  readonly holds = memoisedTest((local, vote) => {
+    const { envelopes } = this.#tables;
     const { votes } = this.#node.receives[envelopes.tag(vote)]!;
     const { from, ...payload } = envelopes.event(vote) as { readonly from: NodeId };
-    return holdsVote(steps.state(this.#node.index, local), votes!, { by: from, payload });
+    return holdsVote(this.#stateOf(local), votes!, { by: from, payload });
+  });
+
+  #stateOf(local: number): Fields {
+    return this.#tables.steps.state(this.#node.index, local) as Fields;
   }
 
   /** Returns the name of a property or state constraint that distinguishes two states, or null. */
@@ -106,23 +123,21 @@ export class VoteViews {
   }
 
   #seenOf(local: number): readonly string[] {
-    const { index, role, context, faults, startsDown } = this.#node;
-    const mayBeDown = startsDown || faults.crash >= 0 || faults.powerLoss >= 0;
-    return (this.#seen[local] ??= this.#observers.map(({ observation }) =>
-      NODE_STATUSES.filter(({ up }) => up || mayBeDown)
-        .map((one) => {
-          const observerContext: Context & Standing = guardedContext({
-            ...context,
-            ...one,
-          });
-          const look = () =>
-            (observation[role] as ObserveFunction)(
-              this.#tables.steps.state(index, local),
-              observerContext,
-            );
-          return readBy(look, { rule: `observation of ${role}` }).text;
-        })
+    const { role } = this.#node;
+    const known = this.#seen.get(local);
+    if (known !== undefined) return known;
+    const state = this.#stateOf(local);
+    const texts = this.#looks.map((look) =>
+      this.#contexts
+        .map(
+          (context) => readBy(() => look(state, context), { rule: `observation of ${role}` }).text,
+        )
         .join(),
-    ));
+    );
+    const seen = this.#observers.map(
+      ({ observation }) => texts[this.#looks.indexOf(observation[role] as ObserveFunction)]!,
+    );
+    this.#seen.set(local, seen);
+    return seen;
   }
 }

@@ -11,10 +11,8 @@ import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { View } from "../evaluation/view.ts";
 import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
+import { EdgeCache } from "./edge-cache.ts";
 import { lastInside, levelOf, lowerBound } from "./levels.ts";
-
-/** The capacity of the edge cache, in edges. */
-const MAX_KEPT = 2 ** 20;
 
 const NO_EDGES: Edges = { to: new Int32Array(0), flags: new Uint8Array(0), begin: 0, end: 0 };
 
@@ -30,9 +28,7 @@ export class FoundStates {
   readonly #tables: Tables;
   readonly #expander: Expander;
   #reader: EdgeReader | null = null;
-  /** The cache of outgoing edges, by state index. */
-  readonly #kept: Edges[] = [];
-  #numberKept = 0;
+  readonly #kept = new EdgeCache();
 
   constructor(tables: Tables, expander: Expander, outside: readonly number[]) {
     this.#tables = tables;
@@ -85,8 +81,8 @@ export class FoundStates {
    * outside the bounds has none. Valid until the next call; fastest for sequential access.
    */
   edges(row: number): Edges {
-    const kept = this.#kept[row];
-    if (kept !== undefined) return kept;
+    const kept = this.#kept.get(row);
+    if (kept !== null) return kept;
     if (this.outside.length > 0 && this.isOutside(row)) return NO_EDGES;
     return this.#keep(row, this.#edgesRead.of(row, this.#readableTo));
   }
@@ -96,8 +92,8 @@ export class FoundStates {
    * neighbouring states can then be read in any order.
    */
   edgesAmong(row: number, first: number, end: number): Edges {
-    const kept = this.#kept[row];
-    if (kept !== undefined) return kept;
+    const kept = this.#kept.get(row);
+    if (kept !== null) return kept;
     const { outside } = this;
     const at = lowerBound(outside, row);
     if (outside[at] === row) return NO_EDGES;
@@ -108,11 +104,7 @@ export class FoundStates {
 
   /** Caches edges only for expanded states: the successors of others may still be stored later. */
   #keep(row: number, edges: Edges): Edges {
-    const { to, flags, begin, end } = edges;
-    if (row >= this.expanded || this.#numberKept + end - begin > MAX_KEPT) return edges;
-    this.#numberKept += end - begin;
-    const kept = { to: to.slice(begin, end), flags: flags.slice(begin, end) };
-    return (this.#kept[row] = { ...kept, begin: 0, end: end - begin });
+    return row < this.expanded ? this.#kept.keep(row, edges) : edges;
   }
 
   /** Evaluates a group of predicates on a state; returns a bit mask of those that hold. */

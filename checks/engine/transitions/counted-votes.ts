@@ -73,11 +73,22 @@ export class CountedVotes {
   /** Memo of vote-counting steps for each node, keyed by the interned (local state, votes) pair. */
   readonly #steps: readonly Map<number, readonly Counted[]>[];
   readonly #receivesVotes: readonly boolean[];
+  /** The members of each set of traitors. */
+  readonly #traitors: readonly (readonly number[])[];
+  /** Memo of `votesSentTo` for each node, by inbox and set of traitors. */
+  readonly #sent: readonly Map<number, readonly (readonly number[])[]>[];
+  /** Memos of `#withVotes` and `ownOf` for each node. */
+  readonly #holding: readonly Map<number, number>[];
+  readonly #own: readonly Map<number, number>[];
   readonly #groups = new PairMap();
   #groupCount = 0;
 
   constructor(sources: Sources) {
     this.#sources = sources;
+    this.#traitors = sources.coalitions.map((traitors) => [...traitors]);
+    this.#sent = sources.cells.map(() => new Map());
+    this.#holding = sources.cells.map(() => new Map());
+    this.#own = sources.cells.map(() => new Map());
     this.#receivesVotes = sources.instance.nodes.map(({ receives }) =>
       receives.some(({ votes }) => votes !== null),
     );
@@ -87,11 +98,13 @@ export class CountedVotes {
   /** Returns the vote-counting steps for each value that has a vote in the node's inbox. */
   sentTo(node: Node, cell: number): readonly VoteSteps[] {
     if (!this.#receivesVotes[node.index]) return NOTHING;
-    const local = this.#sources.cells[node.index]!.local(cell);
-    const traitors = traitorsOfCell(this.#sources, node, cell);
-    return votesSentTo(this.#sources, node, cell).map((cast) =>
-      this.voteStepsOf(node, local, cast, traitors),
-    );
+    const table = this.#sources.cells[node.index]!;
+    const known = this.#sent[node.index]!;
+    const key = table.inbox(cell) * this.#traitors.length + table.coalition(cell);
+    const casts = known.get(key) ?? votesSentTo(this.#sources, node, cell);
+    known.set(key, casts);
+    const traitors = this.#traitors[table.coalition(cell)]!;
+    return casts.map((cast) => this.voteStepsOf(node, table.local(cell), cast, traitors));
   }
 
   /**
@@ -120,8 +133,8 @@ export class CountedVotes {
   ): VoteSteps {
     const known = this.#steps[node.index]!;
     const group = this.#groupOf(local, cast);
-    const counted = known.get(group) ?? this.#stepsOn(node, local, cast);
-    known.set(group, counted);
+    let counted = known.get(group);
+    if (counted === undefined) known.set(group, (counted = this.#stepsOn(node, local, cast)));
     if (this.onInput !== null) {
       const [{ size }, key] = [this.#announced, [node.index, group, ...traitors].join()];
       if (this.#announced.add(key).size > size) this.onInput(node, local, cast, traitors);
@@ -142,17 +155,12 @@ export class CountedVotes {
 
   /** Runs the rule on each prefix of the votes, and returns the steps with distinct effects. */
   #stepsOn(node: Node, local: number, cast: readonly number[]): readonly Counted[] {
-    const { envelopes, voteGroups, steps, history } = this.#sources;
-    const { votes } = node.receives[envelopes.tag(cast[0]!)]!;
-    const state = steps.state(node.index, local);
+    const { steps, history } = this.#sources;
     const found = new Map<string, Counted>();
-    for (const last of cast) {
-      const heard = voteGroups.before(cast, last);
-      const before = steps.internState(node.index, withVotes(state, votes!, heard));
-      const step = steps.stepOnLie(node.index, before, last);
+    for (const [at, last] of cast.entries()) {
+      const step = steps.stepOnLie(node.index, this.#withVotes(node, local, cast, at), last);
       if (step === NONE) continue;
-      const left = withoutVotes(node, steps.state(node.index, steps.after(step)));
-      const after = steps.internState(node.index, left);
+      const after = this.ownOf(node, steps.after(step));
       const sends = steps.sends(step);
       const isRecorded = history.records(step);
       if (after === local && sends.length === 0 && !isRecorded) continue;
@@ -160,5 +168,33 @@ export class CountedVotes {
       if (!found.has(effect)) found.set(effect, { step, local: after, vote: last });
     }
     return [...found.values()];
+  }
+
+  /** Returns the local state that also holds the votes before index `at`. */
+  #withVotes(node: Node, local: number, cast: readonly number[], at: number): number {
+    if (at === 0) return local;
+    const { envelopes, voteGroups, steps } = this.#sources;
+    const { votes } = node.receives[envelopes.tag(cast[0]!)]!;
+    const known = this.#holding[node.index]!;
+    const group = this.#groupOf(local, cast.slice(0, at));
+    const holding =
+      known.get(group) ??
+      steps.internState(
+        node.index,
+        withVotes(steps.state(node.index, local), votes!, voteGroups.before(cast, cast[at]!)),
+      );
+    known.set(group, holding);
+    return holding;
+  }
+
+  /** Returns a local state without other nodes' votes. */
+  ownOf(node: Node, local: number): number {
+    const { steps } = this.#sources;
+    const known = this.#own[node.index]!;
+    const own =
+      known.get(local) ??
+      steps.internState(node.index, withoutVotes(node, steps.state(node.index, local)));
+    known.set(local, own);
+    return own;
   }
 }

@@ -4,6 +4,7 @@
  * (state, inbox) pair needs only a few lists of forged deliveries, besides its regular transitions.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
 import type { VoteSteps, CountedVotes } from "./counted-votes.ts";
@@ -26,14 +27,14 @@ type Sources = Pick<
 
 /** Memos of the messages forgeable for one node. Each set of them is an index into `#forgeries`. */
 interface NodeMemos {
-  /**
-   * Memo: (traitor set, shared state with learnt signatures) -> index of the forgeable messages.
-   */
+  /** Memo: (traitor set, shared state with learnt signatures) -> index into `menus`. */
   readonly coalitions: PairMap;
+  /** The distinct lists of menus, one menu for each traitor and message type, and their indices. */
   readonly menus: (readonly Menu[])[];
+  readonly menuLists: ListInterner;
   /** Memo: (local state, list of forgeable messages) -> those messages that affect the node. */
   readonly parts: PairMap;
-  /** Memo: (local state, shared state with learnt signatures) -> forged messages with an effect. */
+  /** Memo: (local state, index into `menus`) -> forged messages with an effect. */
   readonly all: PairMap;
   /**
    * Interns pairs of a node's (state, inbox) id and a set of forged messages; the two arrays below
@@ -59,6 +60,7 @@ export class ForgeryTable {
     this.#memos = sources.cells.map(() => ({
       coalitions: new PairMap(),
       menus: [],
+      menuLists: new ListInterner(),
       parts: new PairMap(),
       all: new PairMap(),
       numbers: new PairMap(),
@@ -69,15 +71,10 @@ export class ForgeryTable {
 
   /** Interns a node's state and inbox with the messages forgeable for it; 0 if there are none. */
   numberOf(node: Node, cell: number, environment: number): number {
-    const { all, numbers, cells, forgeries } = this.#memos[node.index]!;
+    const { numbers, cells, forgeries } = this.#memos[node.index]!;
     const table = this.#sources.cells[node.index]!;
-    const packedState = table.packedState(cell);
-    let now = all.get(packedState, environment);
-    if (now < 0) {
-      const listens = table.isUp(cell) && table.isLoyal(cell);
-      now = listens ? this.#derive(node, cell, environment) : 0;
-      all.set(packedState, environment, now);
-    }
+    const listens = table.isUp(cell) && table.isLoyal(cell);
+    const now = listens ? this.#derive(node, cell, environment) : 0;
     if (now === 0) return 0;
     const number = numbers.intern(cell, now, cells.length);
     if (number === cells.length) {
@@ -98,25 +95,33 @@ export class ForgeryTable {
   }
 
   #derive(node: Node, cell: number, environment: number): number {
-    const { cells, coalitions } = this.#sources;
-    const memos = this.#memos[node.index]!;
-    const coalition = cells[node.index]!.coalition(cell);
-    const fresh = memos.menus.length;
-    const at = memos.coalitions.intern(coalition, environment, fresh);
-    if (at === fresh) memos.menus.push(this.#menusFor(node, coalitions[coalition]!, environment));
+    const table = this.#sources.cells[node.index]!;
+    const { all, menus } = this.#memos[node.index]!;
+    const at = this.#menusFor(node, table.coalition(cell), environment);
+    const known = all.get(table.packedState(cell), at);
+    if (known >= 0) return known;
     let forgeries = 0;
-    for (const menu of memos.menus[at]!)
-      forgeries = this.#add(forgeries, this.#partOf(node, cell, menu));
+    for (const menu of menus[at]!) forgeries = this.#add(forgeries, this.#partOf(node, cell, menu));
+    all.set(table.packedState(cell), at, forgeries);
     return forgeries;
   }
 
-  #menusFor(node: Node, traitors: ReadonlySet<number>, environment: number): readonly Menu[] {
+  /** Returns the index of a node's menus, which many shared states have in common. */
+  #menusFor(node: Node, coalition: number, environment: number): number {
+    const { coalitions, menus, menuLists } = this.#memos[node.index]!;
+    const found = coalitions.get(coalition, environment);
+    if (found >= 0) return found;
+    const traitors = this.#sources.coalitions[coalition]!;
     const { known } = this.#sources.environment.value(environment);
-    return [...traitors].flatMap((sender) =>
+    const list = [...traitors].flatMap((sender) =>
       node.receives.map((_, tag) =>
         this.#sources.adversary.menuOf(node, tag, { sender, round: 0, traitors, known }),
       ),
     );
+    const at = menuLists.intern(list.map(({ key }) => key));
+    menus[at] = list;
+    coalitions.set(coalition, environment, at);
+    return at;
   }
 
   /** Filters the messages that a traitor can forge to those that affect the receiving node. */
@@ -125,6 +130,7 @@ export class ForgeryTable {
     const { parts } = this.#memos[node.index]!;
     const table = cells[node.index]!;
     const packedState = table.packedState(cell);
+    if (menu.offers.length === 0) return 0;
     const known = parts.get(packedState, menu.key);
     if (known >= 0) return known;
     const local = table.local(cell);

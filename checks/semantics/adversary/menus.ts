@@ -2,6 +2,7 @@
  * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
  * node. They are derived from the message schemas, so models need not define them.
  */
+import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, Message, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import type { Forgery } from "./forgeries.ts";
@@ -60,7 +61,8 @@ export class Menus implements Adversary {
    * Memo of the messages that a Byzantine node can send, keyed by sender, receiver, message type,
    * round and the signatures available to it.
    */
-  readonly #menus = new Map<string, Menu>();
+  readonly #menus: Menu[] = [];
+  readonly #keys = new ListInterner();
   /**
    * Memo of forgeable messages, keyed by receiver role, tag and the signatures available to
    * traitors.
@@ -86,18 +88,17 @@ export class Menus implements Adversary {
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu {
     const schemas = this.#schemasIn(reader.receives[tag]!);
     const matters = (one: number): boolean => schemas.has(this.#envelopes.knownSchema(one));
-    return this.#known(reader, { ...speaker, known: speaker.known.filter(matters) }, tag);
+    const { sender, round, traitors, known } = speaker;
+    return this.#known(reader, { sender, round, traitors, known: known.filter(matters) }, tag);
   }
 
   #known(reader: Node, speaker: Speaker, tag?: number): Menu {
     const { sender, round, traitors, known } = speaker;
+    const key = [sender, reader.index, tag ?? -1, round];
     // Without signatures, the forgeable messages do not depend on what traitors have received.
-    const signed = this.#instance.signatures.isEmpty ? [] : [...traitors, "", ...known];
-    const place = [sender, reader.index, tag, round].join(" ");
-    const name = [place, ...signed].join(" ");
-    const menu = this.#menus.get(name) ?? this.#menuOf(reader, speaker, place, tag);
-    this.#menus.set(name, menu);
-    return menu;
+    if (!this.#instance.signatures.isEmpty) key.push(...traitors, -1, ...known);
+    const number = this.#keys.intern(key);
+    return (this.#menus[number] ??= this.#menuOf(reader, speaker, key.slice(0, 4).join(), tag));
   }
 
   #menuOf(reader: Node, speaker: Speaker, place: string, tag?: number): Menu {

@@ -132,7 +132,7 @@ export class EnvelopeTable implements Envelopes {
   }
 
   /** Returns the schema of a signed value interned by `internKnown`. */
-  knownSchema = (envelope: number): number => this.key(envelope)[HEADER]!;
+  knownSchema = (envelope: number): number => this.known(envelope).schema;
 
   /** Decodes a signed value interned by `internKnown`. */
   known(envelope: number): SignedValue {

@@ -21,7 +21,7 @@ export class VoteGroups {
    * Memo from a vote to an id shared by all matching votes: that of the same vote as if cast by its
    * receiver.
    */
-  readonly #groupIds: number[] = [];
+  readonly #groupIds = new Map<number, number | null>();
   readonly #direct: number[] = [];
   /** Memo of the messages in which Byzantine nodes forward signed votes, by node and vote. */
   readonly #forwarded: number[][] = [];
@@ -38,10 +38,12 @@ export class VoteGroups {
    * vote.
    */
   of(envelope: number): number | null {
-    const known = this.#groupIds[envelope];
+    const known = this.#groupIds.get(envelope);
     if (known !== undefined) return known;
-    if (this.#messageOf(envelope).votes === null) return null;
-    return (this.#groupIds[envelope] = this.#castBy(this.#envelopes.receiver(envelope), envelope));
+    const isVote = this.#messageOf(envelope).votes !== null;
+    const group = isVote ? this.#castBy(this.#envelopes.receiver(envelope), envelope) : null;
+    this.#groupIds.set(envelope, group);
+    return group;
   }
 
   /**
