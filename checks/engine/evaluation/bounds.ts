@@ -25,12 +25,14 @@ export class Bounds {
   found(store: Store, first: number): void {
     // phase: judging
     if (this.#within === null && this.#caps === null) return;
+    const recalled = this.#within?.recall(store, first, store.size);
     for (let row = first; row < store.size; row++)
-      if (!this.#isInside(store, row)) this.outside.push(row);
+      if (!this.#isInside(store, row, recalled?.[row - first] ?? -1)) this.outside.push(row);
   }
 
-  #isInside(store: Store, row: number): boolean {
+  /** @param known the memoised result of `within`; negative if there is none. */
+  #isInside(store: Store, row: number, known: number): boolean {
     if (this.#caps?.holds((node) => store.read(row, node)) === false) return false;
-    return this.#within === null || this.#within.holding(store, row) !== 0;
+    return this.#within === null || (known >= 0 ? known : this.#within.holding(store, row)) !== 0;
   }
 }

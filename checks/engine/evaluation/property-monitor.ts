@@ -30,8 +30,6 @@ export interface Settlement {
 interface Group {
   readonly view: View;
   readonly properties: readonly CheckedProperty[];
-  /** The buffer for `view.recall` on the new states of one batch. */
-  readonly recalled: Int32Array;
   /** Bit mask of the invariants, which a state violates if the predicate is false. */
   violable: number;
   /** Bit mask of the reachability goals (`sometimes`), reached when the predicate is true. */
@@ -62,8 +60,8 @@ export class PropertyMonitor implements Observer {
   readonly #tables: Tables;
   readonly #groups: readonly Group[];
   readonly #steps: readonly StepGroup[];
-  /** The buffer for `findChanges`. */
-  readonly #changes = new Int32Array(BATCH);
+  /** Scratch buffer with a number for each state or transition of a batch. */
+  readonly #marks = new Int32Array(BATCH);
   readonly stepping: ((store: Store, arrivals: Arrivals) => void) | null;
 
   constructor(tables: Tables, properties: readonly CheckedProperty[]) {
@@ -91,21 +89,38 @@ export class PropertyMonitor implements Observer {
    */
   found(store: Store, first: number, outside: readonly number[]): void {
     // phase: judging
+    const due = this.#findDue(store, first);
     let next = outside.length;
     while (next > 0 && outside[next - 1]! >= first) next--;
-    const open = this.#groups.filter((group) => (group.violable | group.meetable) !== 0);
-    for (const { view, recalled } of open) view.recall(store, first, recalled);
     for (let row = first; row < store.size; row++) {
       const inside = next === outside.length || outside[next] !== row;
       if (!inside) next++;
-      for (const group of open) {
+      if (due[row - first] === 0) continue;
+      for (const group of this.#groups) {
         if ((group.violable | group.meetable) === 0) continue;
-        const known = group.recalled[row - first]!;
-        const holding = known >= 0 ? known : group.view.holding(store, row);
+        const holding = group.view.holding(store, row);
         const settled = (~holding & group.violable) | (inside ? holding & group.meetable : 0);
         if (settled !== 0) this.#settle(group, settled, row);
       }
     }
+  }
+
+  /**
+   * Returns a number for each new state, which is 0 if its observations were all evaluated before
+   * and settle no property. Nearly all states are like that.
+   */
+  #findDue(store: Store, first: number): Int32Array {
+    const count = store.size - first;
+    const due = this.#marks.fill(0, 0, count);
+    for (const { view, violable, meetable } of this.#groups) {
+      if ((violable | meetable) === 0) continue;
+      const recalled = view.recall(store, first, store.size);
+      for (let at = 0; at < count; at++) {
+        const known = recalled[at]!;
+        due[at]! |= (known >> 31) | (~known & violable) | (known & meetable);
+      }
+    }
+    return due;
   }
 
   /** Checks action properties on a batch of transitions, before their targets are stored. */
@@ -114,7 +129,7 @@ export class PropertyMonitor implements Observer {
     const { items, pending } = arrivals;
     const { layout, rows } = store;
     const { words } = layout;
-    const changes = this.#changes;
+    const changes = this.#marks;
     // An initial state has no parent, and a batch to itself.
     if (pending === 0 || items[words + 1]! < 0) return;
     for (const group of this.#steps) {
@@ -229,7 +244,6 @@ const groupOf = (
   return {
     view: new View(tables, observation, predicatesOf(properties)),
     properties,
-    recalled: new Int32Array(BATCH),
     violable: bitsOf("state"),
     meetable: bitsOf("state", true),
     quiescent: bitsOf("final"),

@@ -4,6 +4,7 @@
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import { BATCH } from "../store/batch.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
@@ -33,6 +34,7 @@ export class View {
   readonly #folds: PairMap[] = [];
   readonly #folded: number[] = [];
   #partial = 0;
+  readonly #recalled = new Int32Array(BATCH);
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
     const { projections, holding } = observedIn(tables, observation, predicates);
@@ -48,16 +50,29 @@ export class View {
     return this.#shifts === null ? this.#fold(store, row) : this.#lookUp(store, row);
   }
 
+  /** Calls `take` with the result of `holding` for each of the states `first..end - 1`, in order. */
+  each(store: Store, first: number, end: number, take: (row: number, bits: number) => void): void {
+    for (let from = first; from < end; from += BATCH) {
+      const to = Math.min(end, from + BATCH);
+      const recalled = this.recall(store, from, to);
+      for (let row = from; row < to; row++) {
+        const known = recalled[row - from]!;
+        take(row, known >= 0 ? known : this.holding(store, row));
+      }
+    }
+  }
+
   /**
-   * Writes to `results` the memoised result of `holding` for each state from `first` on, or a
-   * negative number where there is none. Runs no code of the model. It goes column by column, which
-   * is several times faster than state by state.
+   * Returns the memoised results of `holding` for the states `first..end - 1`, at most `BATCH`, with
+   * a negative number where there is none. Runs no code of the model. It goes column by column,
+   * which is several times faster than state by state. The array is valid until the next call.
    */
-  recall({ rows, size, layout }: Store, first: number, results: Int32Array): void {
-    const count = size - first;
+  recall({ rows, layout }: Store, first: number, end: number): Int32Array {
+    const count = end - first;
+    const results = this.#recalled;
     const shifts = this.#shifts;
     results.fill(shifts === null ? -1 : 0, 0, count);
-    if (shifts === null) return;
+    if (shifts === null) return results;
     for (let at = 0; at < shifts.length; at++) {
       const { column, ids } = this.#projections[at]!;
       const { words } = layout;
@@ -77,6 +92,7 @@ export class View {
     }
     const direct = this.#direct;
     for (let i = 0; i < count; i++) if (results[i]! >= 0) results[i] = direct[results[i]!]! - KNOWN;
+    return results;
   }
 
   #lookUp(store: Store, row: number): number {

@@ -29,8 +29,9 @@ export const checkAlwaysPossible = async (
   };
   const view = new View(tables, definition.observation, [predicate]);
   const marks = new Uint8Array(found.size).fill(TRUNCATED, found.expanded);
-  for (let row = 0; row < found.expanded; row++)
-    marks[row] = found.holding(view, row) * REACHES_GOAL;
+  found.eachHolding(view, found.expanded, (row, bits) => {
+    marks[row] = bits * REACHES_GOAL;
+  });
   for (const row of found.outside) marks[row] = TRUNCATED;
   const propagateBackwards = (mark: number): Promise<void> =>
     sweep(

@@ -63,13 +63,12 @@ export class LivenessMarks {
       if (definition.kind === "eventually") return false;
       return definition.kind === "infinitelyOften" || (bits & 2) !== 0;
     };
-    for (let row = 0; row < found.size; row++) {
-      const bits = found.holding(view, row);
+    found.eachHolding(view, found.size, (row, bits) => {
       const isTrigger = triggers(row, bits);
       this.isEverTriggered ||= isTrigger;
       if ((bits & 1) === 0)
         this.#marks[row] = Mark.unmet | Mark.reachesCycle | (isTrigger ? Mark.triggered : 0);
-    }
+    });
     for (const row of found.outside) this.#truncate(row);
     for (let row = found.expanded; row < found.size; row++) this.#truncate(row);
   }
@@ -86,7 +85,8 @@ export class LivenessMarks {
 
   /** Whether any state has at least one of the given liveness flags. */
   hasAny(marks: number): boolean {
-    return this.#marks.some((known) => (known & marks) !== 0);
+    for (let row = 0; row < this.#marks.length; row++) if ((this.#marks[row]! & marks) !== 0) return true;
+    return false;
   }
 
   /** Returns the first state that has all the given flags and satisfies the predicate, or -1. */
@@ -112,7 +112,8 @@ export class LivenessMarks {
       {
         shouldVisit: (row) => (marks[row]! & Mark.reachesCycle) !== 0,
         visit: (row, { to, flags, begin, end }) => {
-          let [canStutter, reachesCycle] = [true, false];
+          let canStutter = true;
+          let reachesCycle = false;
           for (let at = begin; at < end; at++) {
             const next = to[at]!;
             if (next === row && !this.#countsSelfLoops) continue;

@@ -112,6 +112,11 @@ export class FoundStates {
     return view.holding(this.#expander.store, row);
   }
 
+  /** Like `holding`, for all states below `end` in order, and faster. */
+  eachHolding(view: View, end: number, take: (row: number, bits: number) => void): void {
+    view.each(this.#expander.store, 0, end, take);
+  }
+
   get #edgesRead(): EdgeReader {
     return (this.#reader ??= new EdgeReader(this.#tables, this.#expander.store, () =>
       this.#expander.widen(),
