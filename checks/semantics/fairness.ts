@@ -9,9 +9,10 @@
  * This is weak fairness, WF(C), if all actions of C are required and there are no traitors. Loss,
  * `unfair` and traitors shrink only the left side, so they cannot remove a fair run.
  */
+import { PairMap } from "../base/memory/pair-map.ts";
 import type { Instance } from "../model/instance.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
-import { isOptionalAction, type Action, type Kind } from "./actions.ts";
+import { actionOf, isOptionalAction, type Action, type Kind } from "./actions.ts";
 
 type Described = Pick<Action, "node" | "subject"> & { readonly kind: Kind };
 
@@ -62,6 +63,9 @@ export class Fairness {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   readonly #unfair: ReadonlySet<string>;
+  /** Memo of `classesOf`: (node + 1, encoded action) -> index into `#classes`. */
+  readonly #classNumbers = new PairMap();
+  readonly #classes: (readonly string[])[] = [];
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
@@ -104,7 +108,14 @@ export class Fairness {
    * request share one, as do those of a multi-node step with the same participants: the choice of
    * value is not subject to fairness.
    */
-  classesOf({ kind, node, subject }: Action): readonly string[] {
+  classesOf(action: Action): readonly string[] {
+    const { kind, node, subject } = action;
+    const fresh = this.#classes.length;
+    const number = this.#classNumbers.intern(node + 1, actionOf(kind, subject), fresh);
+    return (this.#classes[number] ??= this.#classesFor(action));
+  }
+
+  #classesFor({ kind, node, subject }: Action): readonly string[] {
     const { nodes, joint } = this.#instance;
     const ofNode = `node ${node}`;
     switch (kind) {

@@ -5,6 +5,7 @@
  */
 import { Interrupted } from "../../base/errors.ts";
 import { Starvation } from "../../semantics/fairness.ts";
+import { lowerBound } from "../search/levels.ts";
 import type { Search } from "../search/search.ts";
 import { componentsOf } from "../../base/scc.ts";
 import type { LimitBlockedActions } from "./limit-blocked.ts";
@@ -30,22 +31,21 @@ export const findFairComponents = async (
   const loops = { fair: [] as (readonly number[])[], limited: [] as (readonly number[])[] };
   let visited = 0;
   for (const rows of pendingComponents(search, marks)) {
-    const isInside = new Set(rows);
     const [withLimits, withoutLimits] = [new Starvation(), new Starvation()];
     let isCycle = false;
     for (const row of rows) {
       if (visited++ % ROWS_APART === 0 && (await isOver()))
         throw new Interrupted("checking SCCs for fairness");
-      const steps = stepsFrom(search, row);
-      const inside = steps.filter(({ to }) => isInside.has(to));
-      const enabled = steps.flatMap(({ enables }) => enables);
-      const served = inside.flatMap(({ serves }) => serves);
-      isCycle ||= inside.length > 0;
+      const [enabled, served]: [string[], string[]] = [[], []];
+      for (const { to, enables, serves } of stepsFrom(search, row)) {
+        for (const name of enables) enabled.push(name);
+        if (rows[lowerBound(rows, to)] !== to) continue;
+        isCycle = true;
+        for (const name of serves) served.push(name);
+      }
       withLimits.visit({ enabled, served });
-      withoutLimits.visit({
-        enabled: [...enabled, ...limited.classes(search.found.columns(row))],
-        served,
-      });
+      for (const name of limited.classes(search.found.columns(row))) enabled.push(name);
+      withoutLimits.visit({ enabled, served });
       if (withoutLimits.isFair) break;
     }
     if (!isCycle) continue;

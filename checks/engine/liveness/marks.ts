@@ -85,7 +85,8 @@ export class LivenessMarks {
 
   /** Whether any state has at least one of the given liveness flags. */
   hasAny(marks: number): boolean {
-    for (let row = 0; row < this.#marks.length; row++) if ((this.#marks[row]! & marks) !== 0) return true;
+    for (let row = 0; row < this.#marks.length; row++)
+      if ((this.#marks[row]! & marks) !== 0) return true;
     return false;
   }
 

@@ -13,19 +13,24 @@ export interface ClassifiedStep extends NumberedAction, Classes {
   readonly to: number;
 }
 
+/** @param row an expanded state within the scenario's bounds. */
 export const stepsFrom = ({ found, tables }: Search, row: number): readonly ClassifiedStep[] => {
   const from = found.columns(row);
   const traitors = [...traitorsOf(tables, from)];
-  const listed = [...successors(tables, from)].map(({ action, columns, entry }, number) => {
-    const to = found.rowOf(columns);
-    const transition = { action, changesState: to !== row, sends: sendsOf(tables, from, entry) };
-    return { action, number, to, ...tables.fairness.classify(transition, traitors) };
-  });
-  const unlisted = idleLies(tables, from).map((action) => {
-    const transition = { action, changesState: false, sends: [] };
-    return { action, number: -1, to: row, ...tables.fairness.classify(transition, traitors) };
-  });
-  return [...listed, ...unlisted].filter(({ to, serves }) => to !== row || serves.length > 0);
+  const steps: ClassifiedStep[] = [];
+  const add = (action: Action, number: number, to: number, sends: readonly number[]): void => {
+    const transition = { action, changesState: to !== row, sends };
+    const { enables, serves } = tables.fairness.classify(transition, traitors);
+    if (to !== row || serves.length > 0) steps.push({ action, number, to, enables, serves });
+  };
+  // Edges and successors are both in the fixed order of actions.
+  const { to, begin, end } = found.edges(row);
+  let at = begin;
+  for (const { action, entry } of successors(tables, from))
+    add(action, at - begin, to[at++]!, sendsOf(tables, from, entry));
+  if (at !== end) throw new Error("a state has other edges than successors");
+  for (const action of idleLies(tables, from)) add(action, -1, row, []);
+  return steps;
 };
 
 /**

@@ -58,7 +58,9 @@ export function* entriesOf(pool: Int32Array, start: number): Generator<ReadEntry
   for (let at = start + HEADER; at < end;) {
     const flags = pool[at]!;
     const next = at + entryLength(flags);
-    const firstSend = next - 2 * (flags >>> SENDS_SHIFT);
+    const sends = [];
+    for (let send = next - 2 * (flags >>> SENDS_SHIFT); send < next; send += 2)
+      sends.push({ receiver: pool[send]!, envelope: pool[send + 1]! });
     yield {
       at,
       delta: pool[at + 1]!,
@@ -67,10 +69,7 @@ export function* entriesOf(pool: Int32Array, start: number): Generator<ReadEntry
       gate: (flags & GATED) === 0 ? null : pool[at + GATE]!,
       isRecorded: (flags & RECORDED) !== 0,
       isJoint: (flags & JOINT) !== 0,
-      sends: Array.from({ length: flags >>> SENDS_SHIFT }, (_, index) => ({
-        receiver: pool[firstSend + 2 * index]!,
-        envelope: pool[firstSend + 2 * index + 1]!,
-      })),
+      sends,
     };
     at = next;
   }

@@ -206,7 +206,9 @@ export class Store {
 
   /** Unpacks all components of a stored state vector. */
   columns(row: number): number[] {
-    return Array.from(this.layout.word, (_, column) => this.read(row, column));
+    const columns: number[] = [];
+    while (columns.length < this.layout.word.length) columns.push(this.read(row, columns.length));
+    return columns;
   }
 
   /** Rewrites all states in another bit layout, and rehashes the visited set. */
