@@ -58,18 +58,22 @@ export const enterModel = (): void => {
   if (depth++ > 0) return;
   read = null;
   compareByValue(true);
-  [originals.Date, originals.random, originals.now] = [Date, Math.random, timer.now];
-  [globalThis.Date, Math.random, timer.now] = [
-    replacements.Date,
-    replacements.random,
-    replacements.now,
-  ];
+  originals.Date = Date;
+  originals.random = Math.random;
+  originals.now = timer.now;
+  install(replacements);
 };
 
 export const leaveModel = (): void => {
   if (--depth > 0) return;
   compareByValue(false);
-  [globalThis.Date, Math.random, timer.now] = [originals.Date, originals.random, originals.now];
+  install(originals);
+};
+
+const install = (sources: typeof originals): void => {
+  globalThis.Date = sources.Date;
+  Math.random = sources.random;
+  timer.now = sources.now;
 };
 
 /** Whether the protocol code that ran last read the clock or `Math.random`. */

@@ -32,21 +32,23 @@ export class Lies {
    */
   among(said: readonly number[], node: Node, local: number): readonly Lie[] {
     const { instance, steps, envelopes, history } = this.#sources;
-    const all = said.flatMap((envelope): readonly Lie[] => {
-      if (node.receives[envelopes.tag(envelope)]!.votes !== null) return [];
+    const all: Lie[] = [];
+    for (const envelope of said) {
+      if (node.receives[envelopes.tag(envelope)]!.votes !== null) continue;
       const step = steps.stepOnLie(node.index, local, envelope);
-      if (step === NONE) return [];
-      const [after, sends] = [steps.after(step), steps.sends(step)];
+      if (step === NONE) continue;
+      const after = steps.after(step);
+      const sends = steps.sends(step);
       const isRecorded = history.records(step);
       // Keep a message without effect if it updates the history variable, or if the receiver can
       // crash while handling it.
       const matters = isRecorded || node.faults.crashMidStep >= 0;
-      if (after === local && sends.length === 0 && !matters) return [];
+      if (after === local && sends.length === 0 && !matters) continue;
       // With partitions the sender matters: one traitor may be reachable while another is not.
       const link = hasPartitions(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
       const effect = link + (isRecorded ? `step ${step}` : [after, ...sends].join());
-      return [{ envelope, step, effect }];
-    });
+      all.push({ envelope, step, effect });
+    }
     return distinct(all);
   }
 }

@@ -99,9 +99,8 @@ export class StepMemo {
     if (known >= 0) return known - 1;
     const declined = this.#declinedBy(this.#instance.nodes[node]!, this.#envelopes.tag(envelope));
     if (declined.has(local, envelope)) {
-      this.coverage.declines(
-        this.coverage.rule(this.#placeOf(this.#instance.nodes[node]!, event).rule),
-      );
+      const { name } = this.handler(this.#instance.nodes[node]!, event);
+      this.coverage.declines(this.coverage.rule(name));
       this.#memo[node]!.set(local, event, NONE + 1);
       this.onInput?.(node, local, event);
       return NONE;

@@ -27,7 +27,7 @@ type Sources = Pick<
 
 /** Memos of the messages forgeable for one node. Each set of them is an index into `#forgeries`. */
 interface NodeMemos {
-  /** Memo: (traitor set, shared state with learnt signatures) -> index into `menus`. */
+  /** Memo: (traitor set, id of the learnt signatures) -> index into `menus`. */
   readonly coalitions: PairMap;
   /** The distinct lists of menus, one menu for each traitor and message type, and their indices. */
   readonly menus: (readonly Menu[])[];
@@ -54,6 +54,9 @@ export class ForgeryTable {
   readonly #known = new Map<string, number>();
   /** Memo of the unions of two sets of forged messages. */
   readonly #sums = new PairMap();
+  /** Memo of `#learntIn`. */
+  readonly #learnt: number[] = [];
+  readonly #learntLists = new ListInterner();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -109,7 +112,8 @@ export class ForgeryTable {
   /** Returns the index of a node's menus, which many shared states have in common. */
   #menusFor(node: Node, coalition: number, environment: number): number {
     const { coalitions, menus, menuLists } = this.#memos[node.index]!;
-    const found = coalitions.get(coalition, environment);
+    const learnt = this.#learntIn(environment);
+    const found = coalitions.get(coalition, learnt);
     if (found >= 0) return found;
     const traitors = this.#sources.coalitions[coalition]!;
     const { known } = this.#sources.environment.value(environment);
@@ -120,8 +124,15 @@ export class ForgeryTable {
     );
     const at = menuLists.intern(list.map(({ key }) => key));
     menus[at] = list;
-    coalitions.set(coalition, environment, at);
+    coalitions.set(coalition, learnt, at);
     return at;
+  }
+
+  /** Interns the signatures that traitors have learnt in a shared state. */
+  #learntIn(environment: number): number {
+    for (let id = this.#learnt.length; id <= environment; id++)
+      this.#learnt.push(this.#learntLists.intern(this.#sources.environment.value(id).known));
+    return this.#learnt[environment]!;
   }
 
   /** Filters the messages that a traitor can forge to those that affect the receiving node. */

@@ -44,6 +44,8 @@ export const forgeriesBy = (
 
 /** The signed values that traitors have collected, grouped by schema. */
 class CollectedSignatures {
+  /** Memo of what can be forged from these values, by schema. */
+  readonly forgeable = new Map<Shape, ForgeableValues>();
   readonly #under = new Map<number, KnownValue[]>();
 
   constructor({ signatures }: Instance, values: readonly SignedValue[]) {
@@ -108,6 +110,8 @@ class Forger {
   }
 
   #all(shape: Shape, known: CollectedSignatures): ForgeableValues {
+    const found = known.forgeable.get(shape);
+    if (found !== undefined) return found;
     const { signatures } = this.#instance;
     const made = this.#made.get(shape) ?? new Map<string, ForgeableValues>();
     this.#made.set(shape, made);
@@ -116,6 +120,7 @@ class Forger {
     const name = `${own} ${parts.join()}`;
     const all = made.get(name) ?? this.#list(shape, known, parts.join());
     made.set(name, all);
+    known.forgeable.set(shape, all);
     return all;
   }
 
@@ -174,9 +179,16 @@ class Forger {
   }
 }
 
+const SIGNED_WITHIN = new WeakMap<Shape, readonly Shape[]>();
+
 /** Returns the outermost signed schemas nested in a schema. */
-const signedWithin = (shape: Shape): readonly Shape[] =>
-  partsOf(shape).flatMap((inner) => {
-    if (hasSignatures(inner)) return [inner];
-    return isSigned(inner) ? signedWithin(inner) : [];
-  });
+const signedWithin = (shape: Shape): readonly Shape[] => {
+  const signed =
+    SIGNED_WITHIN.get(shape) ??
+    partsOf(shape).flatMap((inner) => {
+      if (hasSignatures(inner)) return [inner];
+      return isSigned(inner) ? signedWithin(inner) : [];
+    });
+  SIGNED_WITHIN.set(shape, signed);
+  return signed;
+};
