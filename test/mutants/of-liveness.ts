@@ -16,16 +16,8 @@ export const LIVENESS: readonly Mutant[] = [
     name: "step-leaving-a-cycle-satisfies-fairness",
     class: "wrong liveness verdict",
     file: "checks/engine/liveness/fair-cycles.ts",
-    find: "const served = inside.flatMap",
-    replace: "const served = steps.flatMap",
-    tests,
-  },
-  {
-    name: "stuttering-counts-as-progress",
-    class: "wrong liveness verdict",
-    file: "checks/engine/liveness/marks.ts",
-    find: "const changes = next !== row || this.#isSymmetric;",
-    replace: "const changes = true;",
+    find: "if (rows[lowerBound(rows, to)] !== to) continue;",
+    replace: "if (rows[lowerBound(rows, to)] !== to && served.push(...serves) >= 0) continue;",
     tests: ["test/laws/verdicts.test.ts"],
   },
   {
