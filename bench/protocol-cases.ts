@@ -135,7 +135,7 @@ export const SYMMETRIC: readonly Pair[] = [
   withoutSymmetry(twoPhase(6, 553), 50_816),
   withoutSymmetry(pinned("Raft, 2 terms", "raft", "two-terms"), 33_913),
   withoutSymmetry(pinned("Multi-Paxos, 2 ballots", "multi-paxos", "two-ballots"), 37_789),
-  withoutSymmetry(pinned("ZAB, 2 servers", "zab", "two-servers"), 49_085),
+  withoutSymmetry(pinned("ZAB, 2 servers", "zab", "two-servers"), 49_067),
   withoutSymmetry(pinned("Kafka, 1 election", "kafka", "three-replicas"), 104_076),
 ];
 
