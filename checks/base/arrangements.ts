@@ -1,33 +1,33 @@
-/** Enumerates the permutations of a multiset without storing them. */
+/** Enumerates the permutations of a multiset in place, in lexicographic order. */
 
 /**
- * Visits each distinct arrangement of some items once, until `visit` returns false.
+ * Advances to the next distinct arrangement of some items. After the last it returns false, and has
+ * restored the first, in which each range is sorted by kind.
+ * @param order the index of the item at each position.
  * @param kinds for each item, a number that is equal for indistinguishable items.
- * @param ends for each position, the end of the range of positions within which its item may move.
- * @param visit takes the index of the item at each position.
+ * @param starts for each position, the start of the range within which its item may move.
  */
-export const visitArrangements = (
+export const rearrange = (
+  order: number[],
   kinds: readonly number[],
-  ends: readonly number[],
-  visit: (order: readonly number[]) => boolean,
-): void => {
-  const order = [...kinds.keys()];
-  const swap = (one: number, other: number): void => {
-    const item = order[one]!;
-    order[one] = order[other]!;
-    order[other] = item;
-  };
-  const arrangeFrom = (at: number): boolean => {
-    if (at === order.length) return visit(order);
-    for (let from = at; from < ends[at]!; from++) {
-      let same = at;
-      while (kinds[order[same]!] !== kinds[order[from]!]) same++;
-      if (same < from) continue;
-      swap(at, from);
-      if (!arrangeFrom(at + 1)) return false;
-      swap(at, from);
-    }
+  starts: readonly number[],
+): boolean => {
+  for (let last = order.length - 1; last >= 0; last = starts[last]! - 1) {
+    const start = starts[last]!;
+    let tail = last;
+    while (tail > start && kinds[order[tail - 1]!]! >= kinds[order[tail]!]!) tail--;
+    for (let low = tail, high = last; low < high; low++, high--) swap(order, low, high);
+    if (tail === start) continue;
+    let larger = tail;
+    while (kinds[order[larger]!]! <= kinds[order[tail - 1]!]!) larger++;
+    swap(order, tail - 1, larger);
     return true;
-  };
-  arrangeFrom(0);
+  }
+  return false;
+};
+
+const swap = (order: number[], one: number, other: number): void => {
+  const item = order[one]!;
+  order[one] = order[other]!;
+  order[other] = item;
 };

@@ -3,7 +3,7 @@
  * Only the distinct permutations of what they observe are enumerated, as tuples of `ObservedClasses`.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
-import { visitArrangements } from "../../base/arrangements.ts";
+import { rearrange } from "../../base/arrangements.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";
 import { colouringOf, type Permutation } from "../../model/permutations.ts";
@@ -59,16 +59,14 @@ class Orbits {
   #image = new Int32Array(0);
   #values: number[][] = [];
 
-  /** For each projection, the range of those whose nodes are interchangeable with its own. */
+  /** For each projection, the first of those whose nodes are interchangeable with its own. */
   readonly #starts: readonly number[];
-  readonly #ends: readonly number[];
 
   constructor(sources: Sources) {
     const ofNodes = colouringOf(sources.instance);
     const colours = sources.plain.projections.map(({ column }) => ofNodes[column] ?? column);
     this.#sources = sources;
     this.#starts = colours.map((colour) => colours.indexOf(colour));
-    this.#ends = colours.map((colour) => colours.lastIndexOf(colour) + 1);
   }
 
   holding(states: readonly (readonly number[])[]): number {
@@ -98,25 +96,26 @@ class Orbits {
     const kinds = starts.map((start, at) =>
       placed.reduce((kind, some) => kind * classes.values[start]!.length + some[at]![start]!, 0),
     );
-    const sorted = [...kinds.keys()].toSorted(
+    const order = [...kinds.keys()].toSorted(
       (a, b) => starts[a]! - starts[b]! || kinds[a]! - kinds[b]!,
     );
     const id = this.#tuples.intern(
-      placed.flatMap((some) => sorted.map((from, to) => some[from]![to]!)),
+      placed.flatMap((some) => order.map((from, to) => some[from]![to]!)),
     );
     if (this.#results[id] !== undefined) return this.#results[id];
-    let [bits, size] = [0, 0];
-    visitArrangements(kinds, this.#ends, (order) => {
-      const values = this.#values;
+    const values = this.#values;
+    const bits = plain.holding(
+      ...placed.map((some) => some.map((own, at) => classes.values[at]![own[at]!]!)),
+    );
+    let size = 0;
+    do {
       for (let state = 0; state < values.length; state++)
         for (let to = 0; to < order.length; to++)
           values[state]![to] = classes.values[to]![placed[state]![order[to]!]![to]!]!;
-      if (size === 0) bits = plain.holding(...values);
-      const differing = size === 0 ? 0 : bits ^ plain.holdingOnce(...values);
+      const differing = bits ^ plain.holdingOnce(...values);
       if (differing !== 0) throw this.#asymmetry(differing, this.#permutationOf(order));
       charge(1);
-      return symmetry.verification.admits("properties", ++size);
-    });
+    } while (rearrange(order, kinds, starts) && symmetry.verification.admits("properties", ++size));
     return (this.#results[id] = bits);
   }
 

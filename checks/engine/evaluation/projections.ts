@@ -120,10 +120,10 @@ export const projectObservation = (
       // A transition that leaves the observation unchanged is a stuttering step, and always allowed.
       if (after?.every((id, at) => id === before![at]) === true) return 2 ** predicates.length - 1;
       const values = states.map(valueOf);
-      return predicates.reduce(
-        (bits, { name, holds }, at) => (evaluate(holds, values, name) ? bits | (1 << at) : bits),
-        0,
-      );
+      let bits = 0;
+      for (let at = 0; at < predicates.length; at++)
+        if (evaluate(predicates[at]!.holds, values, predicates[at]!.name)) bits |= 1 << at;
+      return bits;
     };
   return {
     projections,

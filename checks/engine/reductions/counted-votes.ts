@@ -38,6 +38,8 @@ export const verifyCountedVotes = async (
     const obstacle = obstacleAt(instance, node, needProgress(properties));
     if (obstacle !== null) throw new NotReducible("countsVotes", obstacle);
   }
+  // The simulations read every inbox that a node can have, also in states that are not stored.
+  tables.symmetry?.closeComponents();
   const exclusive = new ExclusiveVotes(tables, found.starts);
   const simulations = counting.map(
     (node) => new VoteSimulation(tables, node, properties, exclusive),

@@ -136,23 +136,23 @@ export class Images {
   apply(columns: Int32Array, image: Int32Array): void {
     // phase: symmetry
     for (let column = 0; column < columns.length; column++)
-      image[this.#targets[column]!] = this.#of(column, columns[column]!);
+      image[this.#targets[column]!] = this.of(column, columns[column]!);
   }
 
   /** Whether a state is its own image. */
   fixes(columns: Int32Array): boolean {
     // phase: symmetry
     for (let column = 0; column < columns.length; column++)
-      if (columns[this.#targets[column]!] !== this.#of(column, columns[column]!)) return false;
+      if (columns[this.#targets[column]!] !== this.of(column, columns[column]!)) return false;
     return true;
   }
 
   historyOf(id: number): number {
-    return this.#of(this.permutation.length + 1, id);
+    return this.of(this.permutation.length + 1, id);
   }
 
   /** Returns the image of one component of a state vector, as an id of the one that it moves to. */
-  #of(column: number, id: number): number {
+  of(column: number, id: number): number {
     const memo = this.#memos.columns[column]!;
     const known = memo.get(id, this.#number);
     if (known >= 0) return known;

@@ -74,23 +74,46 @@ export class Symmetry {
    * of all interned values then covers the states that the representatives stand for.
    */
   closeValues(): void {
-    const { instance, steps, envelopes } = this.#sources;
-    const total = (): number =>
-      instance.nodes.reduce((sum, { index }) => sum + steps.locals(index), envelopes.size);
+    const { steps, envelopes } = this.#sources;
+    this.#close(
+      1,
+      () => envelopes.size,
+      (images, _, envelope) => {
+        if (!envelopes.isKnown(envelope)) images.envelopeOf(envelope);
+      },
+    );
+    this.#close(
+      this.#sources.cells.length,
+      (node) => steps.locals(node),
+      (images, node, local) => images.localOf(node, local),
+    );
+  }
+
+  /** Like `closeValues`, for the components of the state vector. */
+  closeComponents(): void {
+    const { cells, environment, history } = this.#sources;
+    const tables = [...cells, environment, history];
+    this.#close(
+      tables.length,
+      (column) => tables[column]!.size,
+      (images, column, id) => images.of(column, id),
+    );
+  }
+
+  /** Applies the generators to all ids of some intern tables, including the ids that this adds. */
+  #close(
+    tables: number,
+    sizeOf: (table: number) => number,
+    apply: (images: Images, table: number, id: number) => unknown,
+  ): void {
+    const closed = Array.from({ length: tables }, () => 0);
+    const total = (): number => closed.reduce((sum, _, table) => sum + sizeOf(table), 0);
     const first = total();
-    const admits = (): boolean => this.verification.admits("rules", total() - first, RENAMING);
-    for (let envelope = 0; envelope < envelopes.size && admits(); envelope++)
-      if (!envelopes.isKnown(envelope))
-        for (const images of this.generators) images.envelopeOf(envelope);
-    const closed = instance.nodes.map(() => 0);
-    const isOpen = (count: number, node: number): boolean => count < steps.locals(node);
-    for (
-      let node = closed.findIndex(isOpen);
-      node >= 0 && admits();
-      node = closed.findIndex(isOpen)
-    ) {
-      for (const images of this.generators) images.localOf(node, closed[node]!);
-      closed[node]!++;
+    for (;;) {
+      const table = closed.findIndex((count, at) => count < sizeOf(at));
+      if (table < 0 || !this.verification.admits("rules", total() - first, RENAMING)) return;
+      for (const images of this.generators) apply(images, table, closed[table]!);
+      closed[table]!++;
     }
   }
 }

@@ -3,6 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { hasSymmetricStart } from "../../../checks/analyses/check/search.ts";
 import { host } from "../../../checks/base/host/host.ts";
+import { verifyCountedVotes } from "../../../checks/engine/reductions/counted-votes.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { check } from "../../../checks/index.ts";
@@ -22,6 +23,7 @@ import {
   type Model,
   type Scenario,
 } from "../../../models/language/protocol.ts";
+import reliableBroadcast from "../../../models/traitors/reliable-broadcast.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { sized } from "../../support/tiers.ts";
 
@@ -185,6 +187,14 @@ describe("nodes that refer to each other", () => {
     const { states, fallbacks } = await check(graphs(parameters));
     expect({ states, fallbacks }).toEqual({ states: count, fallbacks: undefined });
   });
+});
+
+it("counted votes are verified on all inboxes of the plain search", async () => {
+  const plain = await searched(reliableBroadcast, "counted-votes", false);
+  const reduced = await searched(reliableBroadcast, "counted-votes", true);
+  await verifyCountedVotes(reduced, [], false, () => Promise.resolve(false));
+  for (const [node, { size }] of plain.tables.cells.entries())
+    expect(reduced.tables.cells[node]!.size).toBeGreaterThanOrEqual(size);
 });
 
 describe("a large group", () => {
