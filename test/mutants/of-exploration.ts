@@ -118,8 +118,8 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "cache-compares-first-word-only",
     class: "equality check skipped",
     file: "checks/engine/expand/walk-two.ts",
-    find: "(filter[recent]! ^ n0) | (filter[recent + 1]! ^ n1);",
-    replace: "filter[recent]! ^ n0;",
+    find: "filter[recent] === n0 && filter[recent + 1] === n1",
+    replace: "filter[recent] === n0",
     tests: ["test/engine/store/wide.full.test.ts"],
   },
   {

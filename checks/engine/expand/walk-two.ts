@@ -24,7 +24,6 @@ export class WalkTwo implements Walk {
     const { items, filter, isFiltering, dropsLoops, isRecent, flags: entryFlags } = batch;
     const places = firsts.length;
     const shared = word.length - 2;
-    const keepsRecent = isFiltering ? 0 : 1;
     let { starts, words: pool } = lists.pool;
     for (let row = from; row < to; row++) {
       stepper.begin(row);
@@ -77,18 +76,17 @@ export class WalkTwo implements Walk {
           // phase: hashing
           const hash = hashTwo(n0, n1);
           const recent = (hash >>> (32 - FILTER_BITS)) << 1;
-          const differs = (filter[recent]! ^ n0) | (filter[recent + 1]! ^ n1);
-          // 1 unless `differs` is 0. A branch on it would often be mispredicted.
-          const isNew = (differs | (0 - differs)) >>> 31;
+          const isSeen = filter[recent] === n0 && filter[recent + 1] === n1;
+          if (!isFiltering) {
+            entryFlags[pending] = flags;
+            isRecent[pending] = isSeen ? 1 : 0;
+          } else if (isSeen) continue;
           // phase: successors
           items[item] = filter[recent] = n0;
           items[item + 1] = filter[recent + 1] = n1;
           items[item + 2] = hash;
           items[item + 3] = row;
-          entryFlags[pending] = flags;
-          isRecent[pending] = isNew ^ 1;
-          pending += isNew | keepsRecent;
-          if (pending < BATCH) continue;
+          if (++pending < BATCH) continue;
           batch.save(pending, counted);
           if (!pace.flush(row)) return stepper.abandon(row, node + 1);
           pending = 0;
