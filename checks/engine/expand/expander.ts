@@ -152,6 +152,7 @@ export class Expander {
   #flush(walked: number): boolean {
     const first = this.store.size;
     for (const observer of this.#observers) observer.stepping?.(this.store, this.#batch);
+    // Duplicates that were kept only for the observers can go now.
     if (this.#batch.dropsLoops && !this.#batch.isFiltering) this.#batch.dropRecent();
     const { rewriter } = this.#walker;
     if (rewriter !== null) {

@@ -1,7 +1,7 @@
 /**
- * The slow path of successor generation: computes transitions that are not memoised yet, and
- * applies an action's effects outside the acting node: on shared state such as fault budgets, the
- * history variable and other inboxes.
+ * What the inner loop delegates: computing transitions that are not memoised yet, and applying an
+ * action's effects outside the acting node: on shared state such as fault budgets, the history
+ * variable and other inboxes.
  */
 import { FORBIDDEN } from "../memos/environment.ts";
 import type { Batch } from "../store/batch.ts";

@@ -3,8 +3,8 @@ import type { Arrivals, Store } from "../store/store.ts";
 
 export interface Observer {
   /**
-   * Called with each batch of successors before it is stored, including visited states. If null,
-   * recent duplicates can be dropped early.
+   * Called with each batch of successors before it is stored, including visited states; self-loops
+   * may be left out. If null, recent duplicates can be dropped early.
    */
   readonly stepping?: ((store: Store, arrivals: Arrivals) => void) | null;
   /**

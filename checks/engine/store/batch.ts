@@ -16,7 +16,7 @@ export class Batch {
   filter = new Int32Array(0);
   /** The action flags of each buffered successor. Valid only when duplicate filtering is off. */
   readonly flags = new Uint8Array(BATCH);
-  /** 1 for each buffered successor that `filter` would have dropped; see `dropRecent`. */
+  /** While filtering is off: 1 for each buffered successor that `filter` would have dropped. */
   readonly isRecent = new Uint8Array(BATCH);
   /** The transition count before each state's first buffered successor, kept for rollback. */
   readonly #counts = new Float64Array(BATCH);
