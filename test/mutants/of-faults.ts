@@ -126,6 +126,14 @@ export const FAULTS: readonly Mutant[] = [
     tests: ["test/analyses/check/step-properties.test.ts"],
   },
   {
+    name: "dropped-duplicates-shift-the-counts-at-a-limit",
+    class: "limit not enforced",
+    file: "checks/engine/store/batch.ts",
+    find: "if (this.origin(at) !== parent) counts[kept] = counts[at]!;",
+    replace: "",
+    tests: ["test/engine/search/action-properties.test.ts"],
+  },
+  {
     name: "self-loop-is-a-deadlock",
     class: "quiescence counts faults",
     file: "checks/engine/states/deadlock.ts",
