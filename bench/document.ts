@@ -6,7 +6,7 @@ import type { Phases } from "./phases.ts";
 import type { LivenessTiming } from "./liveness.ts";
 import type { Reads } from "./reads.ts";
 import type { Result } from "./result.ts";
-import type { BugDetection } from "./simulate.ts";
+import type { SimulationTimings } from "./simulate.ts";
 import type { Start } from "./start.ts";
 
 /** A measurement, with the name of the benchmark on which it was taken. */
@@ -33,8 +33,8 @@ export interface Document {
   readonly histories: readonly HistoryTiming[];
   /** Start-up times of whole programs; empty if they were skipped. */
   readonly starts: readonly Start[];
-  /** Bug detection rates of random simulation; empty if skipped. */
-  readonly catches: readonly BugDetection[];
+  /** The bugs that guided simulation finds, and its speed; null if skipped. */
+  readonly simulation: SimulationTimings | null;
   readonly aims: readonly Aim[];
   /** Notes on benchmarks that could not run on this machine. */
   readonly notMeasured: readonly string[];
@@ -44,7 +44,7 @@ export const documentOf = (
   measured: Pick<
     Document,
     | ("baseline" | "read" | "results" | "phases" | "edges" | "promises")
-    | ("histories" | "starts" | "catches" | "notMeasured")
+    | ("histories" | "starts" | "simulation" | "notMeasured")
   >,
   node: string,
 ): Document => ({ version: 3, node, ...measured, aims: aimsOf(measured.results) });

@@ -14,7 +14,7 @@
  *     npm run bench -- --only liveness  time to check liveness properties after a search
  *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only start  start-up times of whole programs
- *     npm run bench -- --only simulate  bugs of the catalogue that 1,000 random schedules find
+ *     npm run bench -- --only simulate  time that guided simulation takes for each bug
  *
  * Compare only numbers from one run. Cases are interleaved and repeated, so that other load on the
  * machine affects them equally. The exit status depends on state counts, never on speed.
@@ -42,7 +42,7 @@ import type { Phases } from "./phases.ts";
 import type { LivenessTiming } from "./liveness.ts";
 import { type HistoryTiming, measureHistories } from "./histories.ts";
 import { casesFor, measureRepeatedly, type CaseOptions, type Options } from "./rounds.ts";
-import { detectionsOf, detectionTexts } from "./simulate.ts";
+import { measureSimulation, simulationTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
 
@@ -58,13 +58,11 @@ const main = async (): Promise<number> => {
   const commit = await commitOf(ROOT, options.baseline ?? DEFAULT_BASELINE);
   if (commit === null && options.baseline !== undefined)
     return refuse(`--baseline: this clone has no revision ${JSON.stringify(options.baseline)}`);
-  // This never yields to the event loop, so Ctrl-C only works before signal handlers are installed.
-  const catches = options.aims ? [] : detectionsOf(options);
   abortOnSignals();
   await compile(`${ROOT}bench/tsconfig.json`);
   const measured = await compareExplorers(options, commit);
   const others = options.aims ? NO_OTHERS : await measureOthers(options);
-  const document = documentOf({ ...measured, ...others, catches }, process.version);
+  const document = documentOf({ ...measured, ...others }, process.version);
   console.log(options.json ? JSON.stringify(document, null, 2) : textOf(document));
   return document.results.every(({ correct }) => correct) ? 0 : 1;
 };
@@ -120,8 +118,16 @@ const measureOthers = async (options: Options) => ({
   edges: await edgesOf(options),
   promises: await livenessOf(options),
   histories: await historiesOf(options),
+  simulation: await measureSimulation(options, COMPILED),
 });
-const NO_OTHERS = { starts: [], phases: null, edges: null, promises: [], histories: [] };
+const NO_OTHERS = {
+  starts: [],
+  phases: null,
+  edges: null,
+  promises: [],
+  histories: [],
+  simulation: null,
+};
 
 const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
   const { name, scenario } = smoke ? TINY : LARGE;
@@ -157,13 +163,13 @@ const textOf = ({
   promises,
   histories,
   starts,
-  catches,
+  simulation,
   aims,
   notMeasured,
 }: Document): string =>
   [
     ...startTexts(starts),
-    ...detectionTexts(catches),
+    ...(simulation === null ? [] : simulationTexts(simulation)),
     ...(results.length === 0 ? [] : [heading, ...results.map(rowOf), readText(read)]),
     ...(baseline === null ? [] : [`baseline: commit ${baseline.slice(0, 8)}`]),
     ...notMeasured,

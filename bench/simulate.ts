@@ -1,56 +1,111 @@
-/** Measures which seeded bugs in the bundled models random simulation finds, and how quickly. */
-import { instanceOf } from "../checks/model/instance.ts";
-import { Simulation } from "../checks/analyses/simulate/simulation.ts";
+/** Measures which bugs of the catalogue guided simulation finds on one core, and how quickly. */
+import { grouped } from "../checks/base/counted.ts";
+import { KINDS } from "../checks/model/kinds.ts";
+import { isWitnessIn } from "../checks/model/properties/witnesses.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
+import { runJsonScript } from "./command.ts";
 import type { Options } from "./rounds.ts";
+import type { BugDetection, StepRates } from "./simulate-model.ts";
 
-/** How well random simulation, with one random seed, detects one seeded bug. */
-export interface BugDetection {
-  /** The names of the model and the bug. */
-  readonly name: string;
-  /** Length of the shortest counterexample: actions, or messages read in synchronous models. */
-  readonly length: number;
-  /** The number of the first random schedule that finds the bug; null if none does. */
-  readonly first: number | null;
-  /** The number of random schedules that find the bug. */
-  readonly found: number;
+/** Some bugs, and the CPU seconds within which each should be found. */
+interface BugTable {
+  readonly title: string;
+  readonly seconds: number;
+  readonly bugs: readonly BugDetection[];
 }
 
-const TITLE = "simulate";
-const SEED = 1;
-const RUNS = 1_000;
-const STEPS = 200;
+export interface SimulationTimings {
+  readonly tables: readonly BugTable[];
+  readonly rates: readonly StepRates[];
+}
+
+/** Bugs that need long and specific schedules, by model. */
+const DEEP: Readonly<Record<string, readonly string[]>> = {
+  raft: ["figure-8", "skips-the-check-before", "compares-length-only", "commits-what-it-is-told"],
+  paxos: ["takes-the-earliest-value"],
+  "multi-paxos": ["uses-a-ballot-again"],
+  zab: [
+    "never-truncates",
+    "skips-synchronization",
+    "hides-its-log",
+    "leads-behind-others",
+    "enters-before-it-writes",
+  ],
+  "kafka-isr": ["answers-any-epoch"],
+  pbft: ["takes-the-first-certificate"],
+  "fast-leader-election": ["does-not-ask-the-leader"],
+};
+const RATE_SECONDS = 10;
+
+/** The bugs of a model that violate a safety property, or those that violate a liveness one. */
+export const bugsOf = (model: Model, kind: "safety" | "liveness"): readonly string[] =>
+  Object.entries(model.bugs).flatMap(([bug, { breaks, in: scenario }]) => {
+    const isLiveness = KINDS[model.properties[breaks]!.kind].scope === "run";
+    return isWitnessIn(model, breaks, scenario) || isLiveness !== (kind === "liveness")
+      ? []
+      : [bug];
+  });
 
 /** Runs only with `--only` or `--smoke`: simulating every bug takes far longer than the rest. */
-export const detectionsOf = ({ quick, smoke, only }: Options): readonly BugDetection[] => {
-  if (quick || (only === "" && !smoke) || !TITLE.includes(only.toLowerCase())) return [];
-  const models = smoke ? catalogue.slice(0, 1) : catalogue;
-  return models.flatMap((model) =>
-    Object.keys(model.bugs).map((bug) => detectionOf(model, bug, RUNS)),
-  );
+export const measureSimulation = async (
+  { quick, smoke, only }: Pick<Options, "quick" | "smoke" | "only">,
+  compiled: string,
+): Promise<SimulationTimings | null> => {
+  if (quick || (only === "" && !smoke) || !"simulate".includes(only.toLowerCase())) return null;
+  const measured = async <Result>(runs: readonly (readonly (string | number)[])[]) => {
+    const results: Result[] = [];
+    for (const words of smoke ? runs.slice(0, 1) : runs) {
+      const args = (smoke ? words.with(2, 0.1) : words).map(String);
+      results.push(...((await runJsonScript(`${compiled}/simulate-model.js`, args)) as Result[]));
+    }
+    return results;
+  };
+  /** @param groups for each process: the model, its parameters as JSON or "", and the bugs. */
+  const table = async (title: string, seconds: number, groups: readonly (readonly string[])[]) => {
+    const runs = groups.map(([model = "", ...rest]) => ["bugs", model, seconds, ...rest]);
+    return { title, seconds, bugs: await measured<BugDetection>(runs) };
+  };
+  const ofCatalogue = (kind: "safety" | "liveness") =>
+    catalogue
+      .map((model) => [model.name, "", ...bugsOf(model, kind)])
+      .filter(({ length }) => length > 2);
+  const deep = Object.entries(DEEP);
+  const alone = deep.flatMap(([model, bugs]) => bugs.map((bug) => [model, "", bug]));
+  const scenarioOf = (name: string, bug: string): string =>
+    catalogue.find((model) => model.name === name)!.bugs[bug]!.in;
+  return {
+    tables: [
+      await table("safety bugs", 10, ofCatalogue("safety")),
+      await table("liveness bugs", 10, ofCatalogue("liveness")),
+      await table("deep bugs", 5, alone),
+      await table("bugs with five servers", 60, [["raft", '{"servers":5}', "figure-8"]]),
+    ],
+    rates: await measured<StepRates>(
+      deep.map(([model, [bug]]) => ["rates", model, RATE_SECONDS, scenarioOf(model, bug!)]),
+    ),
+  };
 };
 
-/** Counts the random schedules that find a bug; unlike `simulate`, does not stop at the first. */
-export const detectionOf = (model: Model, bug: string, runs: number): BugDetection => {
-  const random = { seed: SEED, steps: STEPS };
-  const simulation = new Simulation(instanceOf(model, { bug }), {}, random);
-  const finds: number[] = [];
-  while (simulation.done < runs) if (simulation.play() !== null) finds.push(simulation.done);
-  const { length } = model.bugs[bug]!;
-  return { name: `${model.name} ${bug}`, length, first: finds[0] ?? null, found: finds.length };
-};
+const row = (name: string, ...cells: readonly string[]): string =>
+  `  ${name.padEnd(64)}${cells.map((cell) => cell.padStart(11)).join("")}`;
 
-export const detectionTexts = (catches: readonly BugDetection[]): readonly string[] => {
-  if (catches.length === 0) return [];
-  const caught = catches.filter(({ found }) => found > 0).length;
-  const row = (...[name, ...cells]: readonly [string, ...string[]]): string =>
-    `  ${name.padEnd(52)}${cells.map((cell) => cell.padStart(8)).join("")}`;
+const tableTexts = ({ title, seconds: limit, bugs }: BugTable): readonly string[] => {
+  const inTime = bugs.filter(({ shrunk, seconds }) => shrunk !== null && seconds <= limit).length;
   return [
-    `${caught} of ${catches.length} bugs are found by ${RUNS} schedules of seed ${SEED}:`,
-    row("", "length", "first", "found"),
-    ...catches.map(({ name, length, first, found }) =>
-      row(name, String(length), first === null ? "-" : String(first), String(found)),
+    `${inTime} of ${bugs.length} ${title} are found and shrunk within ${limit} CPU seconds each:`,
+    row("", "shortest", "found", "steps", "CPU s"),
+    ...bugs.map(({ name, length, shrunk, steps, seconds }) =>
+      row(name, String(length), String(shrunk ?? "-"), grouped(steps), seconds.toFixed(1)),
     ),
   ];
 };
+
+export const simulationTexts = ({ tables, rates }: SimulationTimings): readonly string[] => [
+  ...tables.flatMap(tableTexts),
+  "steps of simulation in a CPU second:",
+  row("", "guided", "unguided", "ratio"),
+  ...rates.map(({ name, guided, unguided }) =>
+    row(name, ...[guided, unguided, guided / unguided].map((one) => grouped(Math.round(one)))),
+  ),
+];

@@ -28,7 +28,7 @@ export class Random {
 }
 
 /** The finalizer of MurmurHash3: every input bit affects all output bits. */
-const fmix32 = (number: number): number => {
+export const fmix32 = (number: number): number => {
   let bits = number | 0;
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);

@@ -1,35 +1,33 @@
 import { describe, expect, it } from "vitest";
-import { detectionsOf, detectionOf, detectionTexts } from "../../bench/simulate.ts";
-import { simulate } from "../../checks/index.ts";
-import { catalogue } from "../../models/index.ts";
+import { bugsOf, measureSimulation, simulationTexts } from "../../bench/simulate.ts";
+import changRoberts from "../../models/elections/chang-roberts.ts";
 
-describe("the table of bugs found by random simulation", () => {
-  const model = catalogue.find(({ name }) => name === "two-phase-commit")!;
-
-  it("reports the same first failing schedule as simulate", async () => {
-    const bug = "decides-by-majority";
-    const { random } = await simulate(model, { bug });
-    const { first, found, length } = detectionOf(model, bug, 100);
-    expect([first, length]).toEqual([random.done, 7]);
-    expect(found).toBeGreaterThan(1);
-    expect(detectionOf(model, bug, random.done)).toMatchObject({ first: random.done, found: 1 });
-  });
-
-  it("has a row for each bug, and the number of bugs found", () => {
-    const some = { name: "a b", length: 3, first: 7, found: 20 };
-    const [title, , ...rows] = detectionTexts([
-      some,
-      { ...some, name: "a c", first: null, found: 0 },
-    ]);
-    expect(title).toBe("1 of 2 bugs are found by 1000 schedules of seed 1:");
-    expect(rows.map((row) => row.trim().split(/\s+/))).toEqual([
-      ["a", "b", "3", "7", "20"],
-      ["a", "c", "3", "-", "0"],
+describe("the tables of bugs found by guided simulation", () => {
+  it("count only the bugs that are found in time", () => {
+    const some = { name: "a b", length: 3, shrunk: 4, steps: 7_000, seconds: 1.5 };
+    const bugs = [some, { ...some, shrunk: null }, { ...some, seconds: 6 }];
+    const lines = simulationTexts({
+      tables: [{ title: "deep bugs", seconds: 5, bugs }],
+      rates: [{ name: "a c", guided: 90_000, unguided: 2_000 }],
+    });
+    expect(lines.map((line) => line.trim().replaceAll(/ +/g, " "))).toEqual([
+      "1 of 3 deep bugs are found and shrunk within 5 CPU seconds each:",
+      "shortest found steps CPU s",
+      "a b 3 4 7,000 1.5",
+      "a b 3 - 7,000 1.5",
+      "a b 3 4 7,000 6.0",
+      "steps of simulation in a CPU second:",
+      "guided unguided ratio",
+      "a c 90,000 2,000 45",
     ]);
   });
 
-  it.each(["hub", ""])("is skipped unless it is selected: --only %j", (only) => {
-    const options = { json: false, quick: false, smoke: false, "spin-all": false, only };
-    expect(detectionTexts(detectionsOf(options))).toEqual([]);
+  it("separate liveness bugs from safety bugs", () => {
+    expect(bugsOf(changRoberts, "liveness")).toEqual(["never-comes-to-rest"]);
+    expect(bugsOf(changRoberts, "safety")).not.toContain("never-comes-to-rest");
+  });
+
+  it.each(["hub", ""])("are skipped unless they are selected: --only %j", async (only) => {
+    expect(await measureSimulation({ quick: false, smoke: false, only }, "")).toBeNull();
   });
 });

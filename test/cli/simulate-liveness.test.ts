@@ -56,6 +56,13 @@ describe("simulate with a liveness property", () => {
     });
   });
 
+  it("finds a livelock with guided schedules", async () => {
+    expect(await strategos("simulate job.ts --bug loops")).toEqual({
+      status: 0,
+      out: expect.stringContaining("steps 1 and 2 repeat forever"),
+    });
+  });
+
   it("writes a counterexample that replays, from its file and by its path", async () => {
     const { out } = await strategos("simulate job.ts --bug stuck --out found");
     const commands = out.match(/replay (?:job\.ts --path \S+ --bug stuck|\S+\.json)/g)!;

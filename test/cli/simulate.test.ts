@@ -150,6 +150,7 @@ export default model({
       ["simulate", "two-phase-commit", "--seed", "4294967296"],
       "--seed: expected a whole number up",
     ],
+    [["simulate", "two-phase-commit", "--runs", "9", "--jobs", "2"], "--jobs: only guided"],
     [["simulate", "two-phase-commit", "--scenario", "x"], 'unknown scenario "x"'],
     [["simulate", "two-phase-commit", "--property", "x"], 'unknown property "x"'],
   ])("exits with 2 and a one-line error: %j", async (args, line) => {
@@ -157,5 +158,32 @@ export default model({
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(line);
     expect(err.trimEnd().split("\n")).toHaveLength(1);
+  });
+});
+
+describe("simulate with guided schedules", () => {
+  const reportOf = async (run: typeof strategos, ...args: readonly string[]) => {
+    const { seconds: _, ...report } = JSON.parse((await run(["simulate", ...args, "--json"])).out);
+    return report;
+  };
+
+  it("is the default, and prints a command that repeats it", async () => {
+    const { out } = await strategos(["simulate", ...hasty]);
+    expect(out).toContain("budget  100,000 guided schedules of at most 1,000 steps, seed 1\n");
+    const [, again = ""] = /^ {2}npx strategos simulate (.* --guided .*)$/m.exec(out)!;
+    expect(await reportOf(strategos, ...again.split(" "))).toEqual(
+      await reportOf(strategos, ...hasty),
+    );
+  });
+
+  it.each(["--seed 1", "--runs 1000", "--steps 200"])("is off with %s alone", async (option) => {
+    const { random } = await reportOf(strategos, ...hasty, ...option.split(" "));
+    expect(random).toEqual({ seed: 1, runs: 1_000, steps: 200, done: expect.any(Number) });
+  });
+
+  it.each(["--guided", "--seed=1"])("exits with 3 at the memory limit: %s", async (option) => {
+    const { status, out } = await strategos(["simulate", "raft", option, "--max-memory", "1"]);
+    expect(status).toBe(3);
+    expect(out).toContain("Stopped by --max-memory 1 after ");
   });
 });

@@ -4,11 +4,11 @@
  */
 import { strict as assert } from "node:assert";
 import { Schema as S } from "@effect/schema";
-import { bounds, simulate } from "../../checks/index.ts";
+import { bounds, follow, replay, simulate } from "../../checks/index.ts";
 import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
 import { checked, reference } from "./outcome.ts";
-import { type Any, modelOf, randomSpec } from "./table-models.ts";
+import { type Any, KINDS, modelOf, randomSpec } from "./table-models.ts";
 
 const simulation = law({
   name: "simulate",
@@ -36,6 +36,54 @@ const simulation = law({
   },
   covers: ["violated", "nothing-found"],
   quickModels: 100,
+});
+
+const guided = law({
+  name: "guided",
+  statement: "guided simulation violates only what check violates, with a trace that replays",
+  draw: (prng) => {
+    const spec = randomSpec(prng);
+    const scenario = {
+      ...spec.scenario,
+      ...(prng.chance(0.2) && { lossy: true }),
+      ...(prng.chance(0.2) && { unfair: [prng.pick(["A", "Ping"])] }),
+    };
+    return { ...spec, scenario, ...(prng.chance(0.2) && { traitors: 1, nodes: 2 }) };
+  },
+  test: async (spec) => {
+    const model = modelOf(spec);
+    const labels: string[] = [];
+    for (const name of Object.keys(model.properties)) {
+      const properties = [name];
+      const whole = await reference(model, { properties });
+      if (whole === null) return null;
+      const { kind, status } = whole.properties.find((one) => one.name === name)!;
+      const drawn = await simulate(model, { guided: true, runs: 200, properties });
+      const { verdict, counterexample, notChecked } = drawn;
+      assert.equal([...drawn.properties, ...notChecked].length, 1);
+      if (counterexample === null) {
+        assert.equal(verdict, "nothing-found");
+        labels.push(status === "violated" ? "missed" : (notChecked[0]?.reason ?? verdict));
+        continue;
+      }
+      assert.equal(status, "violated");
+      assert.equal(replay(model, { ...drawn, counterexample }).outcome, "violates");
+      assert.equal(follow(model, counterexample.path!, { properties }).outcome, "violates");
+      const { loop, length, lies } = counterexample;
+      labels.push(kind, ...(lies > 0 ? ["lies"] : []));
+      if (loop !== undefined) labels.push(loop < length ? "cycle" : "stuttering");
+    }
+    return labels;
+  },
+  covers: [
+    ...KINDS.filter((kind) => kind !== "sometimes"),
+    "cycle",
+    "stuttering",
+    "lies",
+    "nothing-found",
+    "open-search",
+  ],
+  quickModels: 300,
 });
 
 const grid = law({
@@ -80,4 +128,4 @@ const grid = law({
   quickModels: 40,
 });
 
-export const OF_COMMANDS = [simulation, grid];
+export const OF_COMMANDS = [simulation, guided, grid];

@@ -293,7 +293,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "simulate-passes-liveness-in-silence",
     class: "unsound verdict",
-    file: "checks/analyses/simulate/simulation.ts",
+    file: "checks/analyses/simulate/properties.ts",
     find: "      notChecked,\n",
     replace: "      notChecked: [],\n",
     tests: commands,

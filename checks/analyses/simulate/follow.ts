@@ -54,7 +54,8 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const instance = instanceOf(model, choice);
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
-  const stateChecker = new StateChecker(walker.tables, checkedProperties);
+  // The path may come from a search without traitors' loyal copies, whose messages it adds.
+  const stateChecker = new StateChecker(walker.tables, checkedProperties, true);
   const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
   if (initial >= length)
@@ -71,6 +72,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   });
   const { length: taken } = walked.moves;
   if (taken < actions.length) assertStoppedAtViolation(stateChecker, last!, taken + 1, settled);
+  if (!settled.some(isDecided)) settled = stateChecker.settled(amongLoyal(walked));
   const violated = settled.filter(isViolation);
   const decided = violated.find(({ decides }) => decides);
   // If a bug is enabled, check the property it should violate first.
@@ -95,6 +97,19 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
     property: property?.name ?? null,
     trace: property === null ? walker.traceOf(walked) : walker.counterexampleOf(walked, property),
   };
+};
+
+/**
+ * Returns the last state of a path, in which no action changes a traitor's loyal copy. A step that
+ * only sends to a traitor does not prevent quiescence.
+ */
+const amongLoyal = ({ moments, traitors }: WalkedPath): RunState => {
+  const last = moments.at(-1)!;
+  const moves = last.moves.map(({ action, columns }) => ({
+    action,
+    columns: columns.map((id, column) => (traitors.includes(column) ? last.columns[column]! : id)),
+  }));
+  return { ...last, moves };
 };
 
 interface LivenessResult {

@@ -12,11 +12,13 @@ import type {
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
-import { Simulation, type ViolatingSchedule } from "./simulation.ts";
+import { inThisProcess, simulateGuided, type SearchRunner } from "./guided/guided.ts";
+import { pausedFor } from "./limits.ts";
+import { Simulation, type Outcome, type ViolatingSchedule } from "./simulation.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 
-const RUNS = 1_000;
-const STEPS = 200;
+const BUDGET = { runs: 1_000, steps: 200 };
+const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
 const EMPTY_COVERAGE: RunCoverage = {
   steps: 0,
   shortest: 0,
@@ -34,12 +36,20 @@ const EMPTY_COVERAGE: RunCoverage = {
  * counterexample is minimised.
  * @throws UsageError for an unknown scenario, bug, property or parameter value.
  */
-export const simulate = async (
+export const simulate = (model: Model, options: SimulateOptions = {}): Promise<SimulateReport> =>
+  simulateWith(inThisProcess, model, options);
+
+/** @param runner runs the searches of a guided simulation. */
+export const simulateWith = async (
+  runner: SearchRunner,
   model: Model,
-  options: SimulateOptions = {},
+  options: SimulateOptions,
 ): Promise<SimulateReport> => {
   const since = host.now();
-  const { seed = 1, runs = RUNS, steps = STEPS } = options;
+  const { guided = false, properties } = options;
+  const budget = guided ? GUIDED_BUDGET : BUDGET;
+  const { seed = 1, runs = budget.runs, steps = budget.steps } = options;
+  const random = { seed, runs, steps, ...(guided && { guided }) };
   const named = {
     ...identityOf(model, options),
     parameters: {},
@@ -47,7 +57,7 @@ export const simulate = async (
     partlyChecked: [],
     notChecked: [],
     property: null,
-    random: { seed, runs, steps, done: 0 },
+    random: { ...random, done: 0 },
     coverage: EMPTY_COVERAGE,
     stopped: null,
     counterexample: null,
@@ -55,14 +65,19 @@ export const simulate = async (
   };
   try {
     const instance = instanceOf(model, selectionOf(options));
-    const simulation = new Simulation(instance, options, named.random);
-    const outcome = await runSchedules(simulation, options, named.random);
-    const parameters = toJsonRecord(instance.parameters);
-    const assumptions = assumptionsOfSchedules(instance, outcome.verdict === "violated");
+    const searches = { ...selectionOf(options), ...(properties && { properties }), ...random };
+    const { done, ...outcome } = await (guided
+      ? simulateGuided(instance, searches, options, runner)
+      : runSchedules(new Simulation(instance, options, random), options, runs));
+    const isViolated = outcome.property !== null;
+    const nothing = outcome.stopped === null ? "nothing-found" : "budget-exceeded";
+    const assumptions = assumptionsOfSchedules(instance, isViolated);
     return {
       ...named,
-      parameters,
+      parameters: toJsonRecord(instance.parameters),
+      verdict: isViolated ? "violated" : nothing,
       ...outcome,
+      random: { ...random, done },
       ...(assumptions.length > 0 && { assumptions }),
       seconds: host.now() - since,
     };
@@ -76,21 +91,23 @@ export const simulate = async (
 
 const runSchedules = async (
   simulation: Simulation,
-  { timeout = Infinity, signal, onRuns }: SimulateOptions,
-  random: SimulateReport["random"],
-) => {
-  const onPause = (seconds: number): void => onRuns?.(simulation.done, seconds);
-  const pacer = new Pacer(host, { timeout, signal, onPause });
-  let found: ViolatingSchedule | null = null;
-  while (found === null && simulation.done < random.runs && !(await pacer.isOver()))
+  { timeout = Infinity, maxMemory = Infinity, signal, onRuns }: SimulateOptions,
+  runs: number,
+): Promise<Outcome> => {
+  const pacer = new Pacer(host, { timeout, maxMemory: maxMemory * 2 ** 20 });
+  let [found, stopped]: [ViolatingSchedule | null, Outcome["stopped"]] = [null, null];
+  while (found === null && simulation.done < runs) {
+    if (pacer.shouldYield) {
+      onRuns?.(simulation.done, pacer.seconds);
+      stopped = await pausedFor(pacer, signal);
+    }
+    if (stopped !== null) break;
     found = simulation.play();
-  const { stopped } = pacer;
-  const nothing = stopped === null ? ("nothing-found" as const) : ("budget-exceeded" as const);
+  }
   return {
-    verdict: found === null ? nothing : ("violated" as const),
     ...simulation.checked,
     property: found?.property.name ?? null,
-    random: { ...random, done: simulation.done },
+    done: simulation.done,
     coverage: simulation.coverage,
     stopped,
     counterexample: found === null ? null : simulation.counterexampleOf(found),

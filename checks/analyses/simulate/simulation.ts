@@ -1,10 +1,8 @@
-/** Generates and checks the random schedules of one seed, one at a time. */
+/** Generates and checks the unguided random schedules of one seed, one at a time. */
 import type { Instance } from "../../model/instance.ts";
 import {
   propertyScope,
-  propertiesOf,
   isViolation,
-  isWitness,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -19,6 +17,7 @@ import type {
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
+import { SimulatedProperties, type Checked } from "./properties.ts";
 import { Tally } from "./tally.ts";
 import { PathWalker, type WalkedPath } from "./walker.ts";
 
@@ -28,7 +27,12 @@ export interface ViolatingSchedule {
   readonly path: WalkedPath;
 }
 
-type Checked = Pick<SimulateReport, "properties" | "partlyChecked" | "notChecked">;
+/** The parts of a report that its schedules determine. */
+export interface Outcome
+  extends Checked, Pick<SimulateReport, "property" | "coverage" | "stopped" | "counterexample"> {
+  /** The number of schedules that were run. */
+  readonly done: number;
+}
 
 export class Simulation {
   /** The number of schedules run so far. */
@@ -37,35 +41,22 @@ export class Simulation {
   readonly #stateChecker: StateChecker;
   readonly #tally: Tally;
   readonly #random: Pick<SimulateReport["random"], "seed" | "steps">;
-  /** The names of the selected properties, in declaration order. */
-  readonly #selected: readonly string[];
+  readonly #properties: SimulatedProperties;
   readonly #liveness: readonly LivenessChecker[];
   /** The liveness properties that could be evaluated in at least one state. */
   readonly #evaluated = new Set<CheckedProperty>();
 
   constructor(
     instance: Instance,
-    { properties, parameters }: Pick<SimulateOptions, "properties" | "parameters">,
+    options: Pick<SimulateOptions, "properties" | "parameters">,
     random: Pick<SimulateReport["random"], "seed" | "steps">,
   ) {
-    const { model, scenario, bug } = instance;
-    const all = propertiesOf(instance, properties, parameters !== undefined);
-    const isPlain = bug === null && properties === undefined && parameters === undefined;
-    const pinned = isPlain && scenario.expect?.verdict === "violated" ? scenario.expect : null;
-    // `check` reports liveness last. In simulation a liveness violation could come first and hide
-    // the violation that the scenario expects.
-    const checkedProperties = all.map((property) =>
-      pinned !== null && isLiveness(property)
-        ? { ...property, decides: property.name === pinned.property }
-        : property,
-    );
+    this.#properties = new SimulatedProperties(instance, options);
+    const checkedProperties = this.#properties.all;
     this.#walker = new PathWalker(instance, checkedProperties);
     this.#stateChecker = new StateChecker(this.#walker.tables, checkedProperties);
     this.#tally = new Tally(this.#walker, this.#stateChecker);
     this.#random = random;
-    this.#selected = Object.keys(model.properties).filter(
-      (name) => properties?.includes(name) ?? true,
-    );
     this.#liveness = checkedProperties
       .filter((property) => property.decides && isLiveness(property))
       .map((property) => new LivenessChecker(this.#walker, this.#stateChecker, property));
@@ -73,18 +64,7 @@ export class Simulation {
 
   /** Reports which of the selected properties the schedules so far have checked. */
   get checked(): Checked {
-    const notChecked = this.#selected.flatMap((name) => {
-      const reason = this.#whyNotChecked(name);
-      return reason === null ? [] : [{ name, reason }];
-    });
-    const checked = this.#walker.properties.filter(
-      ({ name }) => this.#whyNotChecked(name) === null,
-    );
-    return {
-      properties: checked.map(({ name }) => ({ name })),
-      partlyChecked: checked.filter(isLiveness).map(({ name }) => ({ name })),
-      notChecked,
-    };
+    return this.#properties.checked((property) => this.#gapOf(property));
   }
 
   get coverage(): RunCoverage {
@@ -132,10 +112,7 @@ export class Simulation {
     return length < 0 ? null : { property, path: this.#walker.prefixOf(path, length) };
   }
 
-  #whyNotChecked(name: string): NotChecked["reason"] | null {
-    const property = this.#walker.properties.find((one) => one.name === name);
-    if (property === undefined) return "rounds";
-    if (!property.decides && !isWitness(property)) return "other-expected";
+  #gapOf(property: CheckedProperty): NotChecked["reason"] | null {
     if (isLiveness(property)) return this.#evaluated.has(property) ? null : "not-quiescent";
     return propertyScope(property) === "final" && !this.#tally.hasSeenQuiescence
       ? "not-quiescent"

@@ -1,5 +1,6 @@
 /** Coverage statistics of random schedules: states, rules, witnesses and lengths. */
 import { firedBy } from "../../semantics/traces/counterexample.ts";
+import type { Instance } from "../../model/instance.ts";
 import { isWitness, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { isSame, mayEndIn } from "../../engine/states/quiescence.ts";
 import type { Tables } from "../../engine/states/tables.ts";
@@ -23,14 +24,10 @@ export class Tally {
   #last: RunState | null = null;
 
   constructor(walker: PathWalker, stateChecker: StateChecker) {
-    const { rules, joint } = walker.instance.model;
     this.#walker = walker;
     this.#stateChecker = stateChecker;
-    for (const [role, table] of Object.entries(rules))
-      for (const tag of Object.keys(table)) this.#rules.set(`${role}.${tag}`, 0);
-    for (const name of Object.keys(joint ?? {})) this.#rules.set(`joint.${name}`, 0);
-    for (const property of walker.properties)
-      if (isWitness(property)) this.#witnesses.set(property.name, 0);
+    for (const rule of ruleNamesOf(walker.instance)) this.#rules.set(rule, 0);
+    for (const name of witnessNamesOf(walker.properties)) this.#witnesses.set(name, 0);
   }
 
   /** Whether a state has been visited before. */
@@ -99,7 +96,16 @@ export class Tally {
   }
 }
 
-const lengthsIn = (
+export const ruleNamesOf = ({ model: { rules, joint } }: Instance): readonly string[] =>
+  [...Object.entries(rules), ["joint", joint ?? {}] as const].flatMap(([role, table]) =>
+    Object.keys(table).map((tag) => `${role}.${tag}`),
+  );
+
+export const witnessNamesOf = (properties: readonly CheckedProperty[]): readonly string[] =>
+  properties.filter(isWitness).map(({ name }) => name);
+
+/** @param lengths the number of schedules of each length. */
+export const lengthsIn = (
   lengths: ReadonlyMap<number, number>,
 ): Pick<RunCoverage, "steps" | "shortest" | "median" | "longest"> => {
   const inOrder = [...lengths].toSorted(([a], [b]) => a - b);

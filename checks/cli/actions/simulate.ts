@@ -8,6 +8,8 @@ import { simulateText } from "../../reports/terminal/simulate-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { parametersOf } from "../input/parameters.ts";
+import { counted } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/command-line.ts";
 import {
   choiceWords,
@@ -20,7 +22,7 @@ import { problemLine } from "../../reports/text/problem-text.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { onInterrupt } from "../explore.ts";
-import { loadModel } from "../input/load-model.ts";
+import { loadModel, type Loaded } from "../input/load-model.ts";
 import { randomGiven } from "../input/random-flags.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
@@ -30,10 +32,13 @@ export interface SimulateFlags extends ParameterFlags, OutFlags {
   readonly scenario?: string;
   readonly bug?: string;
   readonly property?: readonly string[];
+  readonly guided?: true;
   readonly runs?: number;
   readonly seed?: number;
   readonly steps?: number;
   readonly timeout?: number;
+  readonly maxMemory?: number;
+  readonly jobs?: number;
   readonly json?: true;
 }
 
@@ -65,6 +70,7 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
     isBounded: isBounded(model, report),
     hasOtherParameters,
     bounds: boundsOf(model, report.scenario, [{ reduction: "symmetric", property: null }]),
+    limits: flags.maxMemory === undefined ? {} : { maxMemory: flags.maxMemory },
     expected,
     again: [
       found,
@@ -79,14 +85,17 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
 /** Loads the model and runs the random schedules, without writing any file. */
 const searched = async (name: string, flags: SimulateFlags) => {
   const random = randomGiven(flags);
+  const guided = flags.guided ?? Object.keys(random).length === 0;
+  if (!guided && flags.jobs !== undefined)
+    throw new UsageError("--jobs: only guided schedules run in parallel; add --guided");
   const loaded = await loadModel(name);
-  const { scenario, bug, property: properties, timeout } = flags;
+  const { scenario, bug, property: properties, timeout, maxMemory } = flags;
   const parameters = await parametersOf(loaded.model, flags);
-  const given = { scenario, bug, properties, parameters, timeout, ...random };
+  const given = { scenario, bug, properties, parameters, timeout, maxMemory, guided, ...random };
   const options = Object.fromEntries(
     Object.entries(given).filter(([, value]) => value !== undefined),
   );
-  return { loaded, report: await simulated(loaded.model, options) };
+  return { loaded, report: await simulated(loaded, options, flags.jobs) };
 };
 
 const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {
@@ -111,19 +120,27 @@ const statusOf = (report: SimulateReport, expected: string | null): ExitStatus =
 
 const choicesOf = (
   flags: SimulateFlags,
-  { random: { seed, runs, steps } }: SimulateReport,
-): readonly string[] =>
-  choiceWords(flags, ["--seed", String(seed), "--runs", String(runs), "--steps", String(steps)]);
+  { random: { seed, runs, steps, guided } }: SimulateReport,
+): readonly string[] => {
+  const words = ["--seed", seed, "--runs", runs, "--steps", steps].map(String);
+  return choiceWords(flags, guided ? ["--guided", ...words] : words);
+};
 
-const simulated = async (model: Model, options: SimulateOptions): Promise<SimulateReport> => {
-  const { simulate } = await import("../../analyses/simulate/simulate.ts");
+const simulated = async (
+  loaded: Loaded,
+  options: SimulateOptions,
+  jobs: number | undefined,
+): Promise<SimulateReport> => {
+  const { model } = loaded;
+  const { simulateWith } = await import("../../analyses/simulate/simulate.ts");
+  const { searchRunnerFor } = await import("../jobs/search-pool.ts");
   const { signal, stopListening } = onInterrupt();
   const { showText, clear } = progressLine(model.name);
   try {
-    return await simulate(model, {
+    return await simulateWith(searchRunnerFor(jobs, loaded, signal), model, {
       ...options,
       signal,
-      onRuns: (done, seconds) => showText?.(`${done} schedules`, seconds),
+      onRuns: (done, seconds) => showText?.(counted(done, "schedule"), seconds),
     });
   } finally {
     clear();

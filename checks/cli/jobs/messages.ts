@@ -1,5 +1,6 @@
 /** IPC messages between the main process and its workers. They must be serialisable. */
 import type { CheckOptions, UnboundedChannel, Progress } from "../../results/report.ts";
+import type { Searched, SearchOptions } from "../../analyses/simulate/guided/searcher.ts";
 import type { CheckOutcome } from "../../analyses/suite/runner.ts";
 
 export interface CheckRequest {
@@ -11,12 +12,24 @@ export interface CheckRequest {
   readonly jobs: number;
 }
 
-/** A message to a worker: a check to run, or an interrupt from the user. */
-export type ToWorker = CheckRequest | { readonly kind: "interrupt" };
+/** One search of a guided simulation. */
+export interface SearchRequest {
+  readonly kind: "search";
+  readonly model: string;
+  /** The same in all requests to one worker. */
+  readonly options: SearchOptions;
+  readonly index: number;
+  /** This worker's share of the memory, in bytes. */
+  readonly maxMemory: number;
+}
 
-/** A message from a worker that has become idle: it has started, or finished a check. */
+/** A message to a worker: a check or search to run, or an interrupt from the user. */
+export type ToWorker = CheckRequest | SearchRequest | { readonly kind: "interrupt" };
+
+/** A message from a worker that has become idle: it has started, or finished a request. */
 export type Reply =
   | { readonly kind: "ready" }
+  | { readonly kind: "searched"; readonly searched: Searched; readonly digest: string }
   | {
       readonly kind: "answer";
       /** Null if the check exceeded this worker's share of the memory. */

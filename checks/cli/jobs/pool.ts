@@ -2,8 +2,6 @@
  * A process pool for checks. The main process runs checks itself, and forks workers if the run
  * lasts. Results and their order are the same as in a sequential run.
  */
-import { availableParallelism } from "node:os";
-import { realpathSync } from "node:fs";
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import { host } from "../../base/host/host.ts";
@@ -11,7 +9,7 @@ import { progressLine } from "../../reports/terminal/progress.ts";
 import { printError } from "../print-error.ts";
 import type { Progress } from "../../results/report.ts";
 import { print } from "../../model/schema/print.ts";
-import { moduleFile, shownFiles } from "../../base/host/paths.ts";
+import { shownFiles } from "../../base/host/paths.ts";
 import {
   runWithMemoryShare,
   runSuiteCheck,
@@ -24,7 +22,7 @@ import {
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { Loaded } from "../input/load-model.ts";
 import type { Reply } from "./messages.ts";
-import { startWorker, type Worker } from "./start-worker.ts";
+import { jobsOf, startWorker, type Worker } from "./start-worker.ts";
 
 /**
  * The delay before forking workers. They take most of a second to start, so short runs skip them.
@@ -39,7 +37,7 @@ export const runnerFor = (
   requested: number | undefined,
   subjects: readonly Loaded[],
 ): CheckRunner => {
-  const jobs = isProgram() ? (requested ?? availableParallelism()) : 1;
+  const jobs = jobsOf(requested);
   const names = new Map(subjects.map(({ model, module }) => [model, module ?? model.name]));
   return (checks, signal) => {
     const parallel = Math.min(jobs, checks.length);
@@ -47,17 +45,6 @@ export const runnerFor = (
       ? runSequentially(checks, signal)
       : new Pool(checks, { jobs: parallel, names, signal }).outcomes();
   };
-};
-
-/**
- * Whether this process is the real CLI, rather than an in-process test, which cannot fork workers.
- */
-const isProgram = (): boolean => {
-  try {
-    return realpathSync(process.argv[1] ?? "") === realpathSync(moduleFile("checks/cli/main"));
-  } catch {
-    return false;
-  }
 };
 
 interface PoolOptions {

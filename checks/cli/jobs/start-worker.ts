@@ -1,9 +1,11 @@
-/** Forks a worker process that runs checks, and communicates with it over IPC. */
+/** Forks a worker process that runs checks or searches, and communicates with it over IPC. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
+import { realpathSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import type { CheckOptions } from "../../results/report.ts";
 import { cacheFolder, moduleFile } from "../../base/host/paths.ts";
-import type { FromWorker, CheckRequest, Reply, ToWorker } from "./messages.ts";
+import type { FromWorker, CheckRequest, Reply, SearchRequest, ToWorker } from "./messages.ts";
 
 /** The worker exited before replying; `signal` is null unless it was killed. */
 interface Ended {
@@ -15,13 +17,28 @@ export interface Worker {
   /** Resolves once the worker is ready for a check, or has exited. */
   readonly started: Promise<Reply | Ended>;
   readonly run: (
-    request: CheckRequest,
+    request: CheckRequest | SearchRequest,
     listener: Pick<CheckOptions, "onProgress" | "onPile">,
   ) => Promise<Reply | Ended>;
   /** Makes the worker stop its check and reply with the partial result. */
   readonly interrupt: () => void;
   readonly end: () => void;
 }
+
+/**
+ * The number of processes to use. An in-process test, unlike the real CLI, cannot fork workers.
+ * @param requested by default, the number of cores.
+ */
+export const jobsOf = (requested: number | undefined): number =>
+  isProgram() ? (requested ?? availableParallelism()) : 1;
+
+const isProgram = (): boolean => {
+  try {
+    return realpathSync(process.argv[1] ?? "") === realpathSync(moduleFile("checks/cli/main"));
+  } catch {
+    return false;
+  }
+};
 
 /** @param model the name or path of a model, which the worker preloads. */
 export const startWorker = (model: string): Worker => {

@@ -1,11 +1,14 @@
-/** Entry point of a worker process, which runs the checks that its parent sends. */
+/** Entry point of a worker process, which runs the checks or searches that its parent sends. */
 import { Worker } from "node:worker_threads";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { UnboundedChannel, Progress } from "../../results/report.ts";
 import { shownFiles } from "../../base/host/paths.ts";
 import { runWithMemoryShare } from "../../analyses/suite/runner.ts";
+import { modelDigest, selectionOf } from "../../analyses/check/identity.ts";
+import type { Searcher } from "../../analyses/simulate/guided/searcher.ts";
+import { instanceOf } from "../../model/instance.ts";
 import { loadModel } from "../input/load-model.ts";
-import type { FromWorker, CheckRequest, ToWorker } from "./messages.ts";
+import type { FromWorker, CheckRequest, SearchRequest, ToWorker } from "./messages.ts";
 
 /**
  * Kills this worker when the parent exits and so closes the pipe. It runs in a separate thread, to
@@ -54,8 +57,20 @@ const handleRequest = async ({ model, options, jobs }: CheckRequest): Promise<vo
   send({ kind: "answer", outcome: found, files: [...shownFiles] });
 };
 
+let searcher: Searcher | undefined;
+
+const handleSearch = async (request: SearchRequest): Promise<void> => {
+  const { options, index, maxMemory } = request;
+  const model = await modelNamed(request.model);
+  const guided = await import("../../analyses/simulate/guided/searcher.ts");
+  searcher ??= new guided.Searcher(instanceOf(model, selectionOf(options)), options);
+  const searched = await searcher.search(index, { timeout: Infinity, maxMemory });
+  send({ kind: "searched", searched, digest: modelDigest(model) });
+};
+
 process.on("message", (message: ToWorker) => {
   if (message.kind === "interrupt") interrupt.abort();
+  else if (message.kind === "search") void handleSearch(message);
   else void handleRequest(message);
 });
 

@@ -8,8 +8,15 @@ export class InFlightLimits {
   readonly #copies: number;
   /** Memo of message counts by node and inbox id; Infinity if a message has too many copies. */
   readonly #counts: readonly number[][];
+  readonly #ignoresShadows: boolean;
 
-  constructor(tables: Tables, { inFlight, copies }: NonNullable<Scenario["caps"]>) {
+  /** @param ignoresShadows whether to leave out messages to and from traitors' loyal copies. */
+  constructor(
+    tables: Tables,
+    { inFlight, copies }: NonNullable<Scenario["caps"]>,
+    ignoresShadows = false,
+  ) {
+    this.#ignoresShadows = ignoresShadows;
     this.#tables = tables;
     this.#inFlight = inFlight ?? Infinity;
     this.#copies = copies ?? Infinity;
@@ -20,7 +27,9 @@ export class InFlightLimits {
   holds(cellOf: (node: number) => number): boolean {
     let inFlight = 0;
     for (const [node, cells] of this.#tables.cells.entries())
-      inFlight += this.#countIn(node, cells.inbox(cellOf(node)));
+      inFlight += this.#ignoresShadows
+        ? this.#countAmongLoyal(node, cellOf(node))
+        : this.#countIn(node, cells.inbox(cellOf(node)));
     return inFlight <= this.#inFlight && inFlight < Infinity;
   }
 
@@ -28,6 +37,14 @@ export class InFlightLimits {
     return (this.#counts[node]![inbox] ??= this.#count(
       this.#tables.cells[node]!.envelopesIn(inbox),
     ));
+  }
+
+  #countAmongLoyal(node: number, cell: number): number {
+    const { cells, coalitions, envelopes } = this.#tables;
+    const traitors = coalitions[cells[node]!.coalition(cell)]!;
+    if (traitors.has(node)) return 0;
+    const all = cells[node]!.envelopesIn(cells[node]!.inbox(cell));
+    return this.#count(all.filter((envelope) => !traitors.has(envelopes.sender(envelope))));
   }
 
   #count(envelopes: Int32Array): number {

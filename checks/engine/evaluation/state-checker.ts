@@ -25,11 +25,12 @@ export class StateChecker {
   readonly #within: StatePredicate | null;
   readonly #caps: InFlightLimits | null;
 
-  constructor(tables: Tables, properties: readonly CheckedProperty[]) {
+  /** @param ignoresShadows whether `caps` leaves out messages to and from traitors' loyal copies. */
+  constructor(tables: Tables, properties: readonly CheckedProperty[], ignoresShadows = false) {
     const { within, caps } = tables.instance.scenario;
     this.#tables = tables;
     this.#within = within === undefined ? null : new StatePredicate(tables, "within", within);
-    this.#caps = caps === undefined ? null : new InFlightLimits(tables, caps);
+    this.#caps = caps === undefined ? null : new InFlightLimits(tables, caps, ignoresShadows);
     this.#checkers = properties.map((property) => new PropertyChecker(tables, property));
   }
 

@@ -14,7 +14,8 @@ export const SimulateDocument = S.Struct({
   properties: S.optionalWith(Names, { default: () => [] }),
   partlyChecked: S.optionalWith(
     Names.annotations({
-      description: "Liveness properties: checked in quiescent states only, not on cycles.",
+      description:
+        "Liveness properties: checked in quiescent states and, if guided, on the cycles found.",
     }),
     { default: () => [] },
   ),
@@ -33,6 +34,7 @@ export const SimulateDocument = S.Struct({
       description: "Number of schedules that ran, up to and including the first violation.",
     }),
     steps: count,
+    guided: S.optionalWith(S.Literal(true), { exact: true }),
   }),
   coverage: S.Struct({
     steps: count,
@@ -40,7 +42,8 @@ export const SimulateDocument = S.Struct({
     median: S.optionalWith(count, { default: () => 0 }),
     longest: count,
     states: count.annotations({
-      description: "Number of distinct states visited; counting stops at a fixed limit.",
+      description:
+        "Number of distinct states visited, up to a fixed limit; a lower bound if guided.",
     }),
     ended: count.annotations({
       description: "Schedules that ended in a quiescent state: only a fault could change it.",
@@ -49,7 +52,7 @@ export const SimulateDocument = S.Struct({
     rules: S.Array(S.Struct({ rule: S.String, times: count })),
     witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
   }),
-  stopped: S.NullOr(S.Literal("time", "interrupt")),
+  stopped: S.NullOr(S.Literal("time", "interrupt", "memory", "heap")),
   counterexample: S.NullOr(Counterexample),
   problem: S.NullOr(Problem),
   seconds: S.NonNegative,

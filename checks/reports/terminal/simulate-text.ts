@@ -6,6 +6,8 @@ import {
   type NotChecked,
   type SimulateReport,
 } from "../../results/simulate-report.ts";
+import type { LimitOptions } from "../../results/report.ts";
+import { stopText } from "../text/limits.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { secondsText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
@@ -23,6 +25,8 @@ interface SimulateTextOptions {
   readonly hasOtherParameters: boolean;
   /** Network, faults and limits of the scenario. */
   readonly bounds: readonly string[];
+  /** The memory limit, if one was given. */
+  readonly limits: Pick<LimitOptions, "maxMemory">;
   /** The property that the scenario or bug is expected to violate, if any. */
   readonly expected: string | null;
   /** Command lines that reproduce the result. */
@@ -70,13 +74,13 @@ const headOf = (
   const given = parametersText(parameters);
   const other = hasOtherParameters ? " with other parameters" : "";
   const variant = `${other}${bug === null ? "" : `, with the bug ${bug}`}`;
-  const { seed, runs, steps } = random;
+  const { seed, runs, steps, guided } = random;
   return [
     `${paint("strong", sanitize(model))}, scenario ${sanitize(scenario + variant)}`,
     wrapped("bounds  ", sanitize([...given, ...bounds].join("; "))),
     wrapped(
       "budget  ",
-      `${counted(runs, "schedule")} of at most ${grouped(steps)} steps, seed ${seed}`,
+      `${counted(runs, guided ? "guided schedule" : "schedule")} of at most ${grouped(steps)} steps, seed ${seed}`,
     ),
   ];
 };
@@ -86,7 +90,7 @@ const NOT_EXHAUSTIVE =
 
 const verdictOf = (
   report: SimulateReport,
-  { expected }: SimulateTextOptions,
+  { expected, limits }: SimulateTextOptions,
 ): readonly string[] => {
   const { verdict, property, random, stopped } = report;
   const headline = (text: string): string => wrapped("", sanitize(text + assumingText(report)), 2);
@@ -107,7 +111,7 @@ const verdictOf = (
       paint("doubtful", "budget exceeded"),
       wrapped(
         "  ",
-        `Stopped by ${stopped === "time" ? "--timeout" : "an interrupt"} after ` +
+        `Stopped by ${stopText({ stopped, memoryLimit: null }, limits)} after ` +
           `${counted(random.done, "schedule")}; nothing was found in them.`,
       ),
       wrapped("  ", NOT_EXHAUSTIVE),
@@ -120,17 +124,21 @@ const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
   "not-quiescent": "no schedule became quiescent, except at a limit or bound of the scenario",
   "other-expected": "another property is expected to be violated (--property selects one)",
   rounds: "this is not supported in synchronous rounds",
+  "open-search": "a search for the goal met a limit, a bound or too many states",
 };
 
 /** Names the properties that were checked only in part, or not at all. */
-const gapsOf = ({ partlyChecked, notChecked, property }: SimulateReport): readonly string[] => {
+const gapsOf = (report: SimulateReport): readonly string[] => {
+  const { partlyChecked, notChecked, property, random } = report;
   const line = (what: string, some: readonly { readonly name: string }[]): readonly string[] =>
     some.length === 0
       ? []
       : [wrapped("  ", sanitize(`${what}: ${some.map(({ name }) => name).join(", ")}.`))];
   return [
     ...line(
-      "Checked only in quiescent states, not on cycles",
+      random.guided
+        ? "Checked only at the ends and on the cycles of these schedules"
+        : "Checked only in quiescent states, not on cycles",
       partlyChecked.filter(({ name }) => name !== property),
     ),
     ...NOT_CHECKED_REASONS.flatMap((reason) =>
@@ -149,7 +157,9 @@ const coverageOf = (report: SimulateReport, options: SimulateTextOptions): reado
   const silent = rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
   const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const known =
-    states >= MAX_STATES ? `at least ${counted(states, "state")}` : counted(states, "state");
+    states >= MAX_STATES || random.guided
+      ? `at least ${counted(states, "state")}`
+      : counted(states, "state");
   const counts = [
     counted(random.done, "schedule"),
     counted(steps, "step"),
@@ -183,6 +193,7 @@ const endsOf = (
   const { ended, longest } = coverage;
   const quiescent = `${grouped(ended)} quiescent`;
   if (ended === random.done) return quiescent;
+  if (random.guided) return `${quiescent}, the others earlier`;
   const others = [
     ...(isBounded ? ["at a bound of the scenario"] : []),
     ...(verdict === "violated" ? ["with the violation"] : []),

@@ -1,0 +1,95 @@
+/**
+ * Checks `alwaysPossible` in single states, by a depth-first search for the goal without faults. A
+ * state violates it only if that search is closed: it ends without meeting a bound or a limit.
+ */
+import { ListInterner } from "../../../base/memory/list-interner.ts";
+import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
+import type { Tables } from "../../../engine/states/tables.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { MAX_FOLLOWING } from "../../../semantics/traces/lasso-check.ts";
+import type { Test } from "./observations.ts";
+import { tested, type Run } from "./run.ts";
+import { Stepper, type Columns } from "./stepper.ts";
+
+/** `open`: the search met neither the goal nor an end. */
+export type Reachability = "reachable" | "unreachable" | "open";
+
+interface Frame {
+  readonly id: number;
+  readonly state: readonly number[];
+  /** The number of the next action to try. */
+  number: number;
+}
+
+export class ClosedSearch {
+  readonly property: CheckedProperty;
+  /** Whether the goal holds in the state that is being observed. */
+  readonly holds: Test;
+  /** The number of successors computed since `forgetStates`. */
+  work = 0;
+  readonly #run: Run;
+  readonly #actions: Stepper;
+  readonly #limited: LimitBlockedActions;
+  #ids = new ListInterner();
+  #known = new Map<number, Reachability>();
+
+  /** @param run lends its observations, and must be resumed after each search. */
+  constructor(tables: Tables, run: Run, property: CheckedProperty) {
+    this.property = property;
+    this.holds = tested(run.observations, property).holds;
+    this.#run = run;
+    this.#actions = new Stepper(tables);
+    this.#limited = new LimitBlockedActions(tables, false);
+  }
+
+  forgetStates(): void {
+    this.#ids = new ListInterner();
+    this.#known = new Map();
+    this.work = 0;
+  }
+
+  /** Whether the goal is reachable from a state. */
+  from(state: readonly number[]): Reachability {
+    const id = this.#ids.intern(state);
+    const result = this.#known.get(id) ?? this.#search(state);
+    this.#known.set(id, result);
+    return result;
+  }
+
+  #search(first: readonly number[]): Reachability {
+    const seen = new Set<number>();
+    const stack: Frame[] = [];
+    let isOpen = false;
+    let state: readonly number[] | null = first;
+    // `replay` confirms a violation by a search of at most `MAX_FOLLOWING` states.
+    for (; state !== null && seen.size <= MAX_FOLLOWING; state = this.#nextOn(stack, seen)) {
+      const id = this.#ids.intern(state);
+      seen.add(id);
+      this.#run.observations.moveTo(state, false);
+      if (this.#run.exceedsBounds(state)) isOpen = true;
+      else if (this.holds() || this.#known.get(id) === "reachable") {
+        for (const frame of stack) this.#known.set(frame.id, "reachable");
+        return "reachable";
+      } else {
+        isOpen ||= this.#limited.actions(state).length > 0;
+        stack.push({ id, state, number: 0 });
+      }
+    }
+    return isOpen || state !== null ? "open" : "unreachable";
+  }
+
+  /** Backtracks to the next successor that has not been seen; null if there is none. */
+  #nextOn(stack: Frame[], seen: ReadonlySet<number>): readonly number[] | null {
+    const next: Columns = [];
+    for (let frame = stack.at(-1); frame !== undefined; stack.pop(), frame = stack.at(-1)) {
+      this.#actions.list(frame.state);
+      while (frame.number < this.#actions.count) {
+        const number = frame.number++;
+        if (this.#actions.isFault(number)) continue;
+        this.work++;
+        if (this.#actions.apply(number, next) && !seen.has(this.#ids.intern(next))) return next;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * One guided search. Each of its schedules continues the path to a state of a rare class by one
+ * phase. What it does depends on its PRNG stream alone, and not on what the memos hold.
+ */
+import type { Random } from "../../../base/random.ts";
+import { Archive, numbersOf, type Trail } from "./archive.ts";
+import { countIn, noCounts, type Counts } from "./counts.ts";
+import type { Explorer } from "./explorer.ts";
+import { Phase } from "./phase.ts";
+
+/** A path that violates a property. */
+export interface Found {
+  readonly property: string;
+  /** The index of the initial state, then the number of each action. */
+  readonly numbers: readonly number[];
+}
+
+/** The number of steps in a phase. */
+const PHASE = 20;
+/** The share of schedules that begin in an initial state. */
+const FRESH = 1 / 32;
+/**
+ * The share of schedules that branch off at a random point of the stored path. Its last state may
+ * be doomed by an earlier choice, in a way that no property observes.
+ */
+const BRANCHING = 1 / 2;
+/**
+ * The share of schedules that are probes. A probe lasts many phases, to reach an end or close a
+ * cycle, and avoids the goal of one liveness property.
+ */
+const PROBES = 1 / 64;
+const PROBE_PHASES = 10;
+/** The share of the other schedules that enter no state that the search has visited. */
+const SELF_AVOIDING = 7 / 8;
+
+const ANY = (): boolean => true;
+
+export class GuidedSearch {
+  readonly #explorer: Explorer;
+  readonly #random: Random;
+  readonly #maxLength: number;
+  /** One for each way to classify states. */
+  readonly #archives: readonly Archive[];
+  readonly #phase: Phase;
+  readonly #counts = noCounts();
+  readonly #timesByRule: number[] = [];
+  /** For each witness, the last schedule that met it. */
+  readonly #metBy: number[];
+  /** The classes of the schedule's previous state. */
+  readonly #classes: number[] = [];
+
+  /** @param maxLength the maximum number of steps from an initial state. */
+  constructor(explorer: Explorer, random: Random, maxLength: number) {
+    explorer.forgetStates();
+    this.#explorer = explorer;
+    this.#random = random;
+    this.#maxLength = maxLength;
+    this.#archives = explorer.novelty.classes.map(() => new Archive(random));
+    this.#phase = new Phase(explorer.run, random);
+    this.#metBy = explorer.run.witnesses.map(() => -1);
+  }
+
+  get schedules(): number {
+    return this.#counts.schedules;
+  }
+
+  get counts(): Counts {
+    const { tables, run } = this.#explorer;
+    const fired = tables.steps.coverage.rules.map(
+      ({ rule }, id) => [rule, this.#timesByRule[id] ?? 0] as const,
+    );
+    return { ...this.#counts, states: run.states, rules: new Map(fired) };
+  }
+
+  /** Runs the next schedule, and returns its violation or null. */
+  play(): Found | null {
+    const { run } = this.#explorer;
+    const random = this.#random;
+    const start = this.#start();
+    const isProbe = random.next() < PROBES;
+    const isAllowed = isProbe
+      ? this.#avoidingGoal()
+      : random.next() < SELF_AVOIDING
+        ? run.leadsToNewState
+        : ANY;
+    const end = Math.min(this.#maxLength, start.length + PHASE * (isProbe ? PROBE_PHASES : 1));
+    run.resume(start);
+    let trail = this.#record(start.before, start.number, start.length === 0);
+    while (run.violation === null && run.length < end) {
+      if ((run.length - start.length) % PHASE === 0) this.#phase.begin();
+      const number = this.#phase.pick(isAllowed);
+      if (number < 0) break;
+      this.#count(number);
+      run.advance();
+      trail = this.#record(trail, number, true);
+    }
+    this.#counts.schedules++;
+    if (run.isQuiescent) this.#counts.ended++;
+    countIn(this.#counts.lengths, run.length);
+    if (run.violation === null && run.isOutside) trail = trail.before ?? trail;
+    const property = run.violation?.property.name ?? this.#unreachableGoal(trail);
+    return property === null ? null : { property, numbers: numbersOf(trail) };
+  }
+
+  /** Draws the path that a schedule continues. */
+  #start(): Trail {
+    const [random, archives] = [this.#random, this.#archives];
+    let trail = random.next() < FRESH ? null : archives[random.below(archives.length)]!.draw();
+    if (trail === null) {
+      const initial = random.below(this.#explorer.starts.length);
+      return { ...this.#explorer.startAt(initial), before: null, number: initial };
+    }
+    const length = trail.length - (random.next() < BRANCHING ? random.below(trail.length) : 0);
+    while (trail.length > length) trail = trail.before!;
+    return trail;
+  }
+
+  /** Draws a liveness property, and returns a test that rejects its goal while that is due. */
+  #avoidingGoal(): () => boolean {
+    const { run } = this.#explorer;
+    const at = this.#random.below(run.obligations.length);
+    return () => run.pending[at] !== true || !run.wouldHold(run.obligations[at]!.holds);
+  }
+
+  /** Counts an action that is about to be taken. */
+  #count(number: number): void {
+    const { actions } = this.#explorer.run;
+    const rule = actions.rule(number);
+    if (rule >= 0) this.#timesByRule[rule] = (this.#timesByRule[rule] ?? 0) + 1;
+    this.#counts.faultsAndLies += actions.faultsAndLies(number);
+    this.#counts.steps++;
+  }
+
+  /**
+   * Returns the path to the current state, and offers it to the archives of the classes it enters.
+   * @param isOffered false for a path that was drawn from an archive.
+   */
+  #record(before: Trail | null, number: number, isOffered: boolean): Trail {
+    const { run, novelty } = this.#explorer;
+    const { length, pending } = run;
+    const trail = { state: run.state.slice(), length, pending, before, number };
+    if (run.isOutside) return trail;
+    this.#cover();
+    if (length === this.#maxLength || run.actions.count === 0) return trail;
+    novelty.classify(run);
+    for (let at = 0; at < novelty.classes.length; at++) {
+      const hash = novelty.classes[at]!;
+      if (isOffered && (length === 0 || hash !== this.#classes[at]))
+        this.#archives[at]!.enter(hash, trail);
+      this.#classes[at] = hash;
+    }
+    return trail;
+  }
+
+  /** Adds the current state to the coverage. */
+  #cover(): void {
+    const { run } = this.#explorer;
+    const counts = this.#counts;
+    counts.hasSeenQuiescence ||= run.isQuiescent;
+    if (run.isNew) run.actions.countStuttering(this.#timesByRule);
+    for (let at = 0; at < run.witnesses.length; at++) {
+      const { property, holds } = run.witnesses[at]!;
+      if (this.#metBy[at] === counts.schedules || !holds()) continue;
+      this.#metBy[at] = counts.schedules;
+      countIn(counts.witnesses, property.name);
+    }
+    for (const { property, holds } of run.violation === null ? run.obligations : [])
+      if (!counts.decided.has(property.name) && (holds() || run.mayStutter()))
+        counts.decided.add(property.name);
+  }
+
+  /**
+   * Returns an `alwaysPossible` property whose goal is unreachable from the end of a path, or
+   * null. Its searches are skipped while they have computed more successors than the schedules.
+   */
+  #unreachableGoal({ state }: Trail): string | null {
+    for (const search of this.#explorer.closedSearches) {
+      if (search.work > this.#counts.steps) continue;
+      const result = search.from(state);
+      if (result === "unreachable") return search.property.name;
+      this.#counts[result === "open" ? "open" : "decided"].add(search.property.name);
+    }
+    return null;
+  }
+}

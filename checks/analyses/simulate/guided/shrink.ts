@@ -1,0 +1,144 @@
+/**
+ * Shrinks the violation of an asynchronous model that a guided search found. Candidates run on the
+ * transition lists, so it can try far more of them than delta debugging alone does.
+ */
+import { ddmin } from "../../../base/ddmin.ts";
+import { InvalidModel } from "../../../base/errors.ts";
+import { pathFrom, type NumberedAction, type Path } from "../../../engine/states/path.ts";
+import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";
+import { attempt } from "../../../engine/transitions/offers.ts";
+import { propertyScope } from "../../../model/properties/checked-property.ts";
+import { kindOf } from "../../../semantics/actions.ts";
+import type { ClosedSearch } from "./closed-search.ts";
+import type { Explorer } from "./explorer.ts";
+import type { Violation } from "./run.ts";
+import type { Found } from "./search.ts";
+
+/** An action, with what identifies it in other states. */
+interface Move extends NumberedAction {
+  readonly actor: number;
+  readonly code: number;
+  readonly rule: number;
+}
+
+interface Played extends Violation {
+  readonly moves: readonly Move[];
+}
+
+/** The number of successors after which no further candidate is tried. */
+const MAX_WORK = 400_000;
+
+/** Returns a short run that ends with the first violation on the path that was found. */
+export const shrunk = (explorer: Explorer, found: Found): Violation & { readonly path: Path } => {
+  const [initial = 0] = found.numbers;
+  const { moves, ...violation } = new Shrinker(explorer, found).shrunk();
+  return { ...violation, path: pathFrom(explorer.starts[initial]!, initial, moves) };
+};
+
+class Shrinker {
+  readonly #explorer: Explorer;
+  readonly #initial: number;
+  /** Present if the property is `alwaysPossible`. */
+  readonly #closedSearch: ClosedSearch | undefined;
+  #best: Played;
+  #steps = 0;
+
+  constructor(explorer: Explorer, { property, numbers: [initial = 0, ...numbers] }: Found) {
+    explorer.forgetStates();
+    this.#explorer = explorer;
+    this.#initial = initial;
+    this.#closedSearch = explorer.closedSearches.find((one) => one.property.name === property);
+    const played = this.#play(numbers, (number) => number, 0);
+    if (played === null) throw new Error(`the run found for "${property}" does not violate it`);
+    this.#best = played;
+  }
+
+  shrunk(): Played {
+    for (let before = Infinity; this.#best.moves.length < before;) {
+      before = this.#best.moves.length;
+      for (const isLoose of [false, true])
+        ddmin(this.#best.moves, (moves) =>
+          this.#hasWorkLeft && this.#improves(moves, isLoose) ? this.#best.moves : null,
+        );
+      for (const moves of withoutSome(this.#best.moves))
+        if (!this.#hasWorkLeft || this.#improves(moves, true)) break;
+    }
+    // The trace of an unreachable goal must end with the step that made it so.
+    while (this.#closedSearch && this.#improves(this.#best.moves.slice(0, -1), false));
+    return this.#best;
+  }
+
+  get #hasWorkLeft(): boolean {
+    return this.#steps + (this.#closedSearch?.work ?? 0) < MAX_WORK;
+  }
+
+  /**
+   * Keeps the run of a candidate if it is shorter and violates the same property.
+   * @param isLoose whether a disabled action is replaced by one of the same rule and node, and a
+   * run that must end is completed.
+   */
+  #improves(moves: readonly Move[], isLoose: boolean): boolean {
+    const { property, moves: best } = this.#best;
+    const isCompleted = isLoose && !["state", "step"].includes(propertyScope(property));
+    const played = attempt(() =>
+      this.#play(moves, (move) => this.#numberOf(move, isLoose), isCompleted ? best.length - 1 : 0),
+    );
+    if (played instanceof InvalidModel || played?.property !== property) return false;
+    if (played.moves.length >= best.length) return false;
+    this.#best = played;
+    return true;
+  }
+
+  /**
+   * Takes those of the wanted actions that are enabled, up to the first violation.
+   * @param length the length up to which fair actions are added afterwards.
+   */
+  #play<T>(wanted: readonly T[], numberOf: (one: T) => number, length: number): Played | null {
+    const { run } = this.#explorer;
+    const { actions } = run;
+    const moves: Move[] = [];
+    const take = (number: number): boolean => {
+      this.#steps++;
+      if (run.violation !== null || number < 0 || !run.tryAction(number)) return false;
+      const [actor, code, rule] = [
+        actions.actor(number),
+        actions.code(number),
+        actions.rule(number),
+      ];
+      moves.push({ action: actions.action(number), number, actor, code, rule });
+      run.advance();
+      return true;
+    };
+    run.resume(this.#explorer.startAt(this.#initial));
+    for (const one of wanted) take(numberOf(one));
+    while (run.length < length && take(actions.firstWithout(FAULT | UNFAIR)));
+    if (run.violation !== null) return { ...run.violation, moves };
+    const search = this.#closedSearch;
+    return search?.from(run.state) === "unreachable" ? { property: search.property, moves } : null;
+  }
+
+  #numberOf({ actor, code, rule }: Move, isLoose: boolean): number {
+    const { actions } = this.#explorer.run;
+    let similar = -1;
+    for (let number = 0; number < actions.count; number++) {
+      if (actions.actor(number) !== actor) continue;
+      if (actions.code(number) === code) return number;
+      if (!isLoose || similar >= 0 || actions.rule(number) !== rule) continue;
+      if (kindOf(actions.code(number)) === kindOf(code) && actions.changes(number))
+        similar = number;
+    }
+    return similar;
+  }
+}
+
+/**
+ * Yields what is left of a run without any two of its actions, such as a crash and its restart, and
+ * without any stretch of them, such as a cycle.
+ */
+function* withoutSome(moves: readonly Move[]): Generator<readonly Move[]> {
+  for (let last = moves.length - 1; last > 0; last--)
+    for (let first = last - 1; first >= 0; first--) {
+      yield moves.toSpliced(last, 1).toSpliced(first, 1);
+      if (first < last - 1) yield moves.toSpliced(first, last - first + 1);
+    }
+}

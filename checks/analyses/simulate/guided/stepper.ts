@@ -1,0 +1,176 @@
+/**
+ * Lists the enabled actions of a state from the memoised transition lists, and computes a successor
+ * only on request. Actions are numbered as in a path.
+ */
+import { subjectOf, type Action } from "../../../semantics/actions.ts";
+import { afterJoint, decodedAction } from "../../../engine/states/path.ts";
+import { isSame } from "../../../engine/states/quiescence.ts";
+import type { Tables } from "../../../engine/states/tables.ts";
+import {
+  entryLength,
+  FAULT,
+  GATE,
+  GATED,
+  HEADER,
+  JOINT,
+  RECORDED,
+  SENDS_SHIFT,
+  UNFAIR,
+} from "../../../engine/store/entries.ts";
+
+/** A state vector that is overwritten in place. */
+export type Columns = number[];
+
+export const copyInto = (to: Columns, from: readonly number[]): void => {
+  for (let column = 0; column < from.length; column++) to[column] = from[column]!;
+};
+
+export class Stepper {
+  /** The number of enabled actions. */
+  count = 0;
+  readonly #tables: Tables;
+  #state: readonly number[] = [];
+  /** For each enabled action: the offset of its entry, and the column of the list that has it. */
+  readonly #entries: number[] = [];
+  readonly #columns: number[] = [];
+  /** The offsets of the state's transition lists. */
+  readonly #lists: number[] = [];
+  readonly #locals: Int32Array;
+  readonly #scratch: Columns = [];
+  readonly #jointRules: readonly number[];
+
+  constructor(tables: Tables) {
+    this.#tables = tables;
+    this.#locals = new Int32Array(tables.cells.length);
+    this.#jointRules = tables.instance.joint.map(({ name }) => tables.steps.coverage.rule(name));
+  }
+
+  /** Lists the actions of a state, which must not change while they are used. */
+  list(state: readonly number[]): void {
+    const { lists, environment, joint, cells } = this.#tables;
+    const nodes = cells.length;
+    let count = 0;
+    for (let place = 0; place < lists.pool.firsts.length; place++) {
+      const start = lists.listAt(place, state);
+      const { words } = lists.pool;
+      const column = lists.columnOf(place);
+      this.#lists[place] = start;
+      if (column === nodes)
+        for (let node = 0; node < nodes; node++)
+          this.#locals[node] = joint.localOf(node, state[node]!);
+      for (let at = start + HEADER; at < words[start + 1]!; at += entryLength(words[at]!)) {
+        const flags = words[at]!;
+        if ((flags & GATED) !== 0 && !environment.isOpen(state[nodes]!, words[at + GATE]!))
+          continue;
+        if ((flags & JOINT) !== 0 && joint.take(subjectOf(words[at + 3]!), this.#locals) === null)
+          continue;
+        this.#entries[count] = at;
+        this.#columns[count++] = column;
+      }
+    }
+    this.#state = state;
+    this.count = count;
+  }
+
+  /** Lists no action, as for a state outside the bounds. */
+  clear(): void {
+    this.count = 0;
+    this.#lists.length = 0;
+  }
+
+  /** The action as an integer; see `actionOf`. */
+  code(number: number): number {
+    return this.#word(number, 3);
+  }
+
+  /** The node that acts; the number of nodes for partitions and heals. */
+  actor(number: number): number {
+    return (this.#word(number, 0) & JOINT) === 0
+      ? this.#columns[number]!
+      : this.#tables.instance.joint[subjectOf(this.code(number))]!.node;
+  }
+
+  action(number: number): Action {
+    return decodedAction(this.#tables, this.#columns[number]!, this.code(number));
+  }
+
+  /** The id of the rule that an action fires; -1 if it fires none. */
+  rule(number: number): number {
+    const step = this.#word(number, 2);
+    if (step >= 0) return this.#tables.steps.rule(step);
+    const isJoint = (this.#word(number, 0) & JOINT) !== 0;
+    return isJoint ? this.#jointRules[subjectOf(this.code(number))]! : -1;
+  }
+
+  /** Whether an action is a fault, or controlled by a traitor. A lossy delivery is neither. */
+  isFault(number: number): boolean {
+    return (this.#word(number, 0) & (FAULT | UNFAIR)) === FAULT;
+  }
+
+  /** Whether weak fairness applies to an action. */
+  isRequired(number: number): boolean {
+    return (this.#word(number, 0) & (FAULT | UNFAIR)) === 0;
+  }
+
+  /** The first action that has none of the entry flags and changes the state; -1 if none does. */
+  firstWithout(flags: number): number {
+    for (let number = 0; number < this.count; number++)
+      if ((this.#word(number, 0) & flags) === 0 && this.changes(number)) return number;
+    return -1;
+  }
+
+  /** Whether an action changes the state. Seldom needs the successor to decide that. */
+  changes(number: number): boolean {
+    const { words } = this.#tables.lists.pool;
+    const at = this.#entries[number]!;
+    const end = at + entryLength(words[at]!);
+    // Only a message to itself can undo the change of a node's cell.
+    let isCertain = words[at + 1] !== 0;
+    for (let send = end - 2 * (words[at]! >>> SENDS_SHIFT); send < end; send += 2)
+      if (words[send] === this.#columns[number]) isCertain = false;
+    return isCertain || this.apply(number, this.#scratch);
+  }
+
+  /** Writes the successor of an action to `next`, and returns whether it differs from the state. */
+  apply(number: number, next: Columns): boolean {
+    const { lists, environment, history, sending, cells } = this.#tables;
+    const { words } = lists.pool;
+    const state = this.#state;
+    const nodes = cells.length;
+    const at = this.#entries[number]!;
+    const flags = words[at]!;
+    copyInto(next, state);
+    next[this.#columns[number]!]! += words[at + 1]!;
+    if ((flags & JOINT) !== 0) afterJoint(this.#tables, next, subjectOf(words[at + 3]!));
+    if ((flags & GATED) !== 0) next[nodes] = environment.pass(next[nodes]!, words[at + GATE]!);
+    if ((flags & RECORDED) !== 0)
+      next[nodes + 1] = history.after(state[nodes + 1]!, words[at + 2]!);
+    const end = at + entryLength(flags);
+    for (let send = end - 2 * (flags >>> SENDS_SHIFT); send < end; send += 2)
+      next[words[send]!] = sending.send(words[send + 1]!, next[words[send]!]!);
+    return !isSame(state, next);
+  }
+
+  /** The number of lies in an action, plus 1 if it is a fault. */
+  faultsAndLies(number: number): number {
+    const { instance, turns } = this.#tables;
+    if (!instance.inRounds) return Number(this.isFault(number));
+    const node = this.actor(number);
+    return turns.of(instance.nodes[node]!, this.#state[node]!)[number]!.lies;
+  }
+
+  /**
+   * Counts the rules that can fire in the state without an action of their own: in stuttering
+   * steps, and within the turns of synchronous rounds.
+   */
+  countStuttering(timesByRule: number[]): void {
+    const { words } = this.#tables.lists.pool;
+    for (const start of this.#lists)
+      for (let at = words[start + 1]! + 1; at < words[start + 3]!; at += 2)
+        if (words[at]! >= 0) timesByRule[words[at]!] = (timesByRule[words[at]!] ?? 0) + 1;
+  }
+
+  #word(number: number, offset: number): number {
+    return this.#tables.lists.pool.words[this.#entries[number]! + offset]!;
+  }
+}
