@@ -166,6 +166,18 @@ describe("a symmetric scenario", () => {
     }
   });
 
+  it.each([1, 2, 3, 4, 5, 6])("detects a property that names node%i of six", async (at) => {
+    // Only two states are stored, so most ids occur only in their images.
+    const silent = {
+      ...calling,
+      rules: { node: { ...calling.rules["node"], Call: () => null } },
+      properties: { named: always(first, ({ history }) => history !== `node${at}`) },
+      scenarios: { alike: { ...calling.scenarios["alike"]!, limits: { Begin: 1 } } },
+    } as Model;
+    const { verdict, fallbacks } = await check(silent, { parameters: { nodes: 6 } });
+    expect([verdict, fallbacks?.[0]?.reduction]).toEqual(["violated", "symmetric"]);
+  });
+
   it("is rejected if no nodes are interchangeable, or partitions name them", async () => {
     const withNodes = (nodes: number) => check(calling, { ...inSymmetric, parameters: { nodes } });
     const alike = calling.scenarios["alike"]!;
