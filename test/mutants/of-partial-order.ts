@@ -42,7 +42,7 @@ export const PARTIAL_ORDER: readonly Mutant[] = [
   mutant(
     "urgent-steps-skip-recorders",
     "urgent-steps",
-    "urgent.isRecorded && history.after(past, step) !== past",
+    "urgent.isRecorded && attempt(() => history.after(past, step)) !== past",
     "false",
   ),
   mutant("eager-sends-ignore-limits", "urgent-steps", " && budget < 0", ""),

@@ -22,7 +22,7 @@ import { problemOf } from "./problem.ts";
 import { BLANK, report, unexplored } from "./report.ts";
 import { hasSymmetricStart, search } from "./search.ts";
 import { warningsOf } from "./warnings.ts";
-import { assertReducible, confirmVacuity } from "./partial-order.ts";
+import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
@@ -122,8 +122,7 @@ const checkInstance = async (
   if ((strategies ?? Infinity) > (options.maxStrategies ?? Infinity))
     return { ...plan, ...unexplored(instance, properties), stopped: "strategies" };
   const task = { instance, properties, limits, options };
-  const explored = await search(task);
-  confirmVacuity(explored, properties);
+  const explored = withConfirmedVacuity(task, await search(task));
   const liveness = await checkLiveness(task, explored);
   const decision = await decide(task, explored, liveness);
   const traces = await minimise(task, explored, decision);

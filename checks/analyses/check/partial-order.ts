@@ -12,7 +12,7 @@ import { PARTIAL_ORDER } from "../../results/trace.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import type { FoundViolation } from "./found-violation.ts";
 import { missedWitnesses } from "./statuses.ts";
-import type { Explored } from "./task.ts";
+import type { CheckTask, Explored } from "./task.ts";
 
 export const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
   reduce ?? scenario.reduce === true;
@@ -33,17 +33,20 @@ export const assertReducible = (
 
 /**
  * A reduced search can leave a budget unused that the full one spends, such as a loss of a dead
- * message. Only unreachable witnesses are certain to make the full search vacuous too.
- * @throws NotReducible if the search is vacuous for other reasons alone.
+ * message. Keeps only the reasons for vacuity that the full search has too: unreachable witnesses.
+ * @throws NotReducible if the verdict would depend on another reason.
  */
-export const confirmVacuity = (
-  { search, coverage: { vacuity } }: Explored,
-  properties: readonly CheckedProperty[],
-): void => {
+export const withConfirmedVacuity = (
+  { properties, options }: CheckTask,
+  explored: Explored,
+): Explored => {
+  const { search, coverage } = explored;
   const { tables, monitor } = search;
-  if (tables.urgent === null || vacuity.length === 0 || monitor.hasSeenEnough) return;
-  if (missedWitnesses(properties, (property) => monitor.settled.has(property)).length === 0)
-    throw new NotReducible("reduce", `in the reduced search, ${vacuity[0]}`);
+  if (tables.urgent === null || coverage.vacuity.length === 0) return explored;
+  const vacuity = missedWitnesses(properties, (property) => monitor.settled.has(property));
+  if (vacuity.length === 0 && !monitor.hasSeenEnough && options.seek === undefined)
+    throw new NotReducible("reduce", `in the reduced search, ${coverage.vacuity[0]}`);
+  return { ...explored, coverage: { ...coverage, vacuity } };
 };
 
 /** Says which partial-order reductions a search used, and why not the others. */

@@ -115,14 +115,17 @@ const mismatchedCounts = (
   report: CheckReport,
 ): readonly { readonly figure: string; readonly from: number; readonly to: number }[] => {
   if (report.stopped !== null) return [];
-  const { states, generated, depth } = report;
+  const { states, generated, depth, counterexample } = report;
+  const length = counterexample?.length ?? 0;
+  // The pinned length is the minimal one, which a reduced search may exceed.
+  const isComparable =
+    report.reduced === undefined ||
+    counterexample?.minimal === true ||
+    length < (expected.counts.length ?? 0);
   const actual = {
     // Pinned counts refer to global states, which compositional checking does not enumerate.
     ...(report.method !== "composition" && { states, generated, depth }),
-    // The pinned length is the minimal one, which a reduced search may not find.
-    ...((report.reduced === undefined || report.counterexample?.minimal === true) && {
-      length: report.counterexample?.length ?? 0,
-    }),
+    ...(isComparable && { length }),
   };
   return Object.entries(actual).flatMap(([figure, to]) => {
     const from = expected.counts[figure as keyof Expectation["counts"]];

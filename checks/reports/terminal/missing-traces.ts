@@ -29,7 +29,9 @@ const fewerText = (
 ): string => {
   const found = `${grouped(1 + others.length)} of ${counted(requested, "counterexample")}`;
   if (method === "composition") return `${found}: a compositional check finds only one`;
-  if (generated > MAX_COMPARED || (reduced !== undefined && counterexample?.minimal === false))
+  if (reduced !== undefined && counterexample?.minimal === false)
+    return `${found}: a search with partial-order reduction finds only one`;
+  if (generated > MAX_COMPARED)
     return `${found}: the state space is too large to search for others`;
   if (notLeast === "limit") return `${found}: there was no time to look for others`;
   return `${found}: all other shortest paths to a violation have the same causal structure`;

@@ -58,7 +58,7 @@ export const caveatNotes = ({
   sampled = [],
 }: Caveats): readonly string[] => [
   ...(reduced
-    ? [`states are counted after reducing ${listed(reduced.map((it) => REDUCED[it]))}`]
+    ? [`partial-order reduction is on: ${listed(reduced.map((it) => REDUCED[it]))}`]
     : []),
   ...fallbacks.map(
     ({ reduction, property, reason }) =>

@@ -7,6 +7,8 @@ import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { messageModelOf, type MessageSpec, type RuleSpec } from "../../laws/message-models.ts";
 import { comparedWithReduce } from "../../laws/of-reductions.ts";
 import readIndex from "../../reference/read-index.ts";
+import { Schema as S } from "@effect/schema";
+import { always, become, int, vocabulary, within } from "../../../models/language/protocol.ts";
 
 type Rules = Record<string, Partial<RuleSpec>>;
 
@@ -183,7 +185,79 @@ describe("a reduced search has the results of the full one", () => {
   });
 });
 
+/** One node whose timer counts up to 2, and another timer that sends a message without effect. */
+const counter = vocabulary({
+  parameters: S.Struct({}),
+  history: S.Struct({ beats: int(0, 2) }),
+  roles: {
+    node: {
+      state: S.Struct({ epoch: int(0, 2) }),
+      receives: { Ping: { epoch: int(0, 2) } },
+      timers: { Next: {}, Beat: {} },
+    },
+  },
+});
+const epochs = counter.observe({ node: ({ epoch }) => epoch });
+const counterWith = (scenario: object, parts: object) =>
+  counter.model({
+    name: "counter",
+    source: "a toy",
+    population: () => ({ node: 1 }),
+    initial: { node: () => [become({ epoch: 0 })] },
+    rules: {
+      node: counter.rules.node({
+        Next: ({ epoch }) => become({ epoch: (epoch + 1) % 3 }),
+        Beat: (node, _, { self }) => become(node, counter.to(self, "Ping", node)),
+        Ping: (node, { epoch }) => (epoch < node.epoch ? null : become(node)),
+      }),
+    },
+    history: { initial: { beats: 0 }, record: {} },
+    properties: { any: always(epochs, () => true) },
+    scenarios: { one: { parameters: {}, network: "set", ...scenario } },
+    ...parts,
+  });
+
+describe("urgent steps", () => {
+  it("report no error of a recorder in a state that violates a property", async () => {
+    const beats = counter.observe({ history: ({ beats }) => beats });
+    const record = { node: { Beat: ({ beats }: { beats: number }) => ({ beats: beats + 1 }) } };
+    const properties = { once: always(beats, ({ history }) => history < 2) };
+    const model = counterWith({}, { history: { initial: { beats: 0 }, record }, properties });
+    expect((await check(model, { reduce: true })).verdict).toBe("violated");
+  });
+
+  it("run no rule outside the bounds, where a message would stop being obsolete", async () => {
+    const isOld = (node: { epoch: number }, ping: { epoch: number }) => ping.epoch < node.epoch;
+    const bounds = { within: within(epochs, ({ node }) => node[0]! < 2) };
+    const report = await check(counterWith(bounds, { obsolete: { node: isOld } }), {
+      reduce: true,
+    });
+    expect(report).toMatchObject({ verdict: "holds-within-bounds", reduced: ["eagerSends"] });
+  });
+
+  it("are given up for deliveries that cause each other forever", async () => {
+    const model = modelWith({ A: { send: ["peers", "M"] }, M: { send: ["from", "M"] } });
+    expect(await check(model, { reduce: true })).toMatchObject({
+      reduced: ["deadMessages"],
+      fallbacks: [{ reduction: "commutingDeliveries", reason: "messages keep causing each other" }],
+    });
+  });
+});
+
 describe("reduce", () => {
+  it("steps aside for inboxEmpty even if a limit stops the search", async () => {
+    const model = modelWith({ A: sendsM, B: thenSendsN }, {}, { readsInbox: true });
+    const report = await check(model, { reduce: true, maxStates: 1 });
+    expect(report.fallbacks).toMatchObject([{ reason: "an observation reads inboxEmpty" }]);
+  });
+
+  it("does not call a budget unused that only dead messages spend", async () => {
+    const model = modelWith({ A: sendsM, M: {} }, { faults: { drop: 1 } });
+    const [full, reduced] = [await check(model), await check(model, { reduce: true })];
+    expect(reduced.reduced).toEqual(["deadMessages"]);
+    expect(reduced.vacuity).toEqual(full.vacuity);
+  });
+
   it("visits a ninth of Raft's states in two terms, and fires the same rules", async () => {
     const full = await check(raft, { scenario: "two-terms" });
     const reduced = await check(raft, { scenario: "two-terms", reduce: true });

@@ -64,6 +64,16 @@ export const applicabilityOf = (
   return { messages, fallbacks };
 };
 
+/** Switches one reduction off, for a reason that the search has found. */
+export const without = (
+  { messages, fallbacks }: Applicability,
+  reduction: PartialOrder,
+  reason: string,
+): Applicability => ({
+  messages: { ...messages, [reduction]: new Set() },
+  fallbacks: [...fallbacks, { reduction, property: null, reason }],
+});
+
 /** Whether a property is evaluated in the states where a run may end. */
 export const isTerminal = (property: CheckedProperty): boolean =>
   ["final", "deadlock"].includes(propertyScope(property));

@@ -13,13 +13,13 @@ import { CheckingSearch } from "../../search/checking-search.ts";
 import type { Limits } from "../../search/limits.ts";
 import { successors, type Path } from "../../states/path.ts";
 import type { Tables } from "../../states/tables.ts";
-import { applicabilityOf, type Applicability } from "./applicability.ts";
+import { applicabilityOf, without, type Applicability } from "./applicability.ts";
 import { Claims } from "./claims.ts";
 import { CommutingDeliveries } from "./commuting-deliveries.ts";
 import { DeadMessages } from "./dead-messages.ts";
 import { played } from "./plain-path.ts";
 import { Probe } from "./probe.ts";
-import { UrgentSteps, type UrgentSources } from "./urgent-steps.ts";
+import { Divergent, UrgentSteps, type UrgentSources } from "./urgent-steps.ts";
 
 /** Claims are verified at this many states, whenever their number has doubled, and at the end. */
 const FIRST_VERIFIED = 2 ** 8;
@@ -44,7 +44,7 @@ export const searchReduced = async (
   { limits, host }: { readonly limits: Limits; readonly host: Host },
   run: (search: CheckingSearch) => Promise<void>,
 ): Promise<ReducedSearch> => {
-  const inferred = inferredFor(tables, properties);
+  let inferred = inferredFor(tables, properties, applicabilityOf(tables.instance, properties));
   const since = host.now();
   // Each attempt but the last withdraws a claim for good, and `Claims` bounds their total cost.
   for (;;) {
@@ -52,15 +52,29 @@ export const searchReduced = async (
     try {
       await run(search);
       if (search.stopped === null || search.monitor.hasSeenEnough) verify(inferred, search.states);
+      assertInboxUnread(inferred);
       return search;
     } catch (error) {
-      if (!(error instanceof Refuted)) throw error;
+      if (error instanceof Divergent)
+        inferred = inferredFor(tables, properties, convergent(inferred));
+      else if (!(error instanceof Refuted)) throw error;
     }
   }
 };
 
-const inferredFor = (tables: Tables, properties: readonly CheckedProperty[]): Inferred => {
-  const applicability = applicabilityOf(tables.instance, properties);
+/** Gives up commuting deliveries, the usual cause of divergence. @throws NotReducible if it was not. */
+const convergent = ({ applicability }: Inferred): Applicability => {
+  const reason = "messages keep causing each other";
+  if (applicability.messages.commutingDeliveries.size === 0)
+    throw new NotReducible("reduce", reason);
+  return without(applicability, "commutingDeliveries", reason);
+};
+
+const inferredFor = (
+  tables: Tables,
+  properties: readonly CheckedProperty[],
+  applicability: Applicability,
+): Inferred => {
   const { messages } = applicability;
   const probe = new Probe(tables, observationsOf(tables.instance, properties));
   return {
@@ -83,11 +97,15 @@ const observationsOf = ({ scenario: { within } }: Instance, all: readonly Checke
   );
 
 /** @throws Refuted or NotReducible unless the search so far is sound. */
-const verify = ({ tables, probe, dead, confluent }: Inferred, states: number): void => {
-  const verified = [dead, confluent].map((claims) => claims.verify(states));
+const verify = (inferred: Inferred, states: number): void => {
+  const verified = [inferred.dead, inferred.confluent].map((claims) => claims.verify(states));
+  assertInboxUnread(inferred);
+  if (verified.includes(false)) throw new Refuted();
+};
+
+const assertInboxUnread = ({ tables, probe }: Inferred): void => {
   if (tables.observed.dependsOnInbox || probe.tables.observed.dependsOnInbox)
     throw new NotReducible("reduce", "an observation reads inboxEmpty");
-  if (verified.includes(false)) throw new Refuted();
 };
 
 const verifierOf = (inferred: Inferred): Observer => {
@@ -154,7 +172,7 @@ export class ReducedSearch extends CheckingSearch {
       this.#urgent.onAction = null;
       if (this.found.rowOf([...settled]) === row) return { actions, columns: [...settled] };
     }
-    // Under symmetry, the bound on urgent steps can cut the images of a state at different points.
-    throw new NotReducible("reduce", "confluent deliveries go on without end");
+    // Under symmetry, claims that were left unverified at a limit may differ within an orbit.
+    throw new NotReducible("reduce", "a path of the reduced search could not be reconstructed");
   }
 }

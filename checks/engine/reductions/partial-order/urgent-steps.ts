@@ -13,9 +13,13 @@ import { deliverable, discardsDeclined, earlierInQueue } from "../../../semantic
 import type { Tables } from "../../states/tables.ts";
 import { attempt } from "../../transitions/offers.ts";
 import type { Claims } from "./claims.ts";
+import { StatePredicate } from "../../evaluation/state-predicate.ts";
 
-/** The most urgent steps after one transition, since confluent deliveries can go on forever. */
-const MAX_STEPS = 2 ** 10;
+/** The most rounds of urgent steps after one transition. */
+const MAX_ROUNDS = 2 ** 9;
+
+/** Thrown if urgent steps keep enabling each other, as when a message circulates forever. */
+export class Divergent extends Error {}
 
 interface UrgentStep {
   readonly action: Action;
@@ -49,11 +53,15 @@ export class UrgentSteps {
   readonly #steps: readonly (readonly UrgentStep[])[][];
   /** Memo, by rule step: it as an eager send; null if it is none. */
   readonly #eager: (UrgentStep | null)[] = [];
-  /** For each node, the cell in which it is known to have no urgent step left. */
+  /** For each node, the last cell whose urgent steps were tried. */
   readonly #settled: Int32Array;
+  readonly #within: StatePredicate | null;
 
   constructor(sources: UrgentSources) {
-    const { cells } = sources.tables;
+    const { cells, instance } = sources.tables;
+    const { within } = instance.scenario;
+    this.#within =
+      within === undefined ? null : new StatePredicate(sources.tables, "within", within);
     this.#sources = sources;
     this.#pruned = cells.map(() => []);
     this.#steps = cells.map(() => []);
@@ -64,15 +72,18 @@ export class UrgentSteps {
    * Takes urgent steps in a successor state, in place, until none is left. Returns whether it
    * changed.
    * @param row the index of the parent state, for coverage.
+   * @throws Divergent
    */
   settle(columns: Int32Array, parent: Int32Array, row: number): boolean {
+    // No rule may run in a state outside the bounds.
+    if (this.#within?.holds(Array.from(columns)) === false) return false;
     const settled = this.#settled;
     const nodes = settled.length;
     const isSameElsewhere =
       columns[nodes] === parent[nodes] && columns[nodes + 1] === parent[nodes + 1];
     for (let node = 0; node < nodes; node++) settled[node] = isSameElsewhere ? parent[node]! : -1;
     let hasChanged = false;
-    for (let node = 0, left = MAX_STEPS; node < nodes && left > 0;) {
+    for (let node = 0, rounds = 0; node < nodes;) {
       const cell = columns[node]!;
       if (cell === settled[node]) {
         node++;
@@ -83,7 +94,7 @@ export class UrgentSteps {
       hasChanged ||= hasActed || pruned !== cell;
       if (!hasActed) continue;
       node = 0;
-      left--;
+      if (++rounds > MAX_ROUNDS) throw new Divergent();
     }
     return hasChanged;
   }
@@ -98,8 +109,9 @@ export class UrgentSteps {
       const { step, gate, next } = urgent;
       if (next >= 0 ? columns[node] !== cell : !this.#addsMessage(urgent, columns, row)) continue;
       if (gate >= 0 && !environment.isOpen(now, gate)) continue;
-      if (urgent.isRecorded && history.after(past, step) !== past) continue;
-      if (next >= 0) columns[node] = next;
+      // A recorder may fail in a state that the search never expands. Otherwise it is reported then.
+      if (urgent.isRecorded && attempt(() => history.after(past, step)) !== past) continue;
+      if (next >= 0) [columns[node], this.#settled[node]] = [next, -1];
       this.#send(urgent, columns);
       if (step !== NONE) steps.coverage.took(steps.rule(step), row);
       this.onAction?.(urgent.action);
