@@ -76,9 +76,7 @@ export class Expander {
     this.#walker = new RowWalker(tables, this.store, this.#pace);
     this.#batch = this.#walker.batch;
     this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);
-    // Urgent steps may depend on the parent, so equal successors of two states are no duplicates.
-    if (tables.urgent !== null) this.#batch.isFiltering = false;
-    this.#batch.dropsLoops = tables.urgent === null;
+    this.#batch.dropsLoops = true;
     this.#stepper = this.#walker.stepper;
     tables.lists.pool.onEvict = () => this.addToCoverage();
   }
@@ -153,7 +151,7 @@ export class Expander {
     const first = this.store.size;
     for (const observer of this.#observers) observer.stepping?.(this.store, this.#batch);
     // Duplicates that were kept only for the observers can go now.
-    if (this.#batch.dropsLoops && !this.#batch.isFiltering) this.#batch.dropRecent();
+    if (!this.#batch.isFiltering) this.#batch.dropRecent();
     const { rewriter } = this.#walker;
     if (rewriter !== null) {
       rewriter.rewrite(this.#batch);
