@@ -216,7 +216,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/search/search.ts",
     find: "this.#withinLimits(() => this.#expander.widen());",
     replace: "",
-    tests: ["test/engine/search/found.test.ts"],
+    tests: ["test/engine/search/found.full.test.ts"],
   },
   {
     name: "edge-reader-drops-recent-duplicates",
@@ -224,7 +224,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/edge-reader.ts",
     find: "this.#walker.batch.isFiltering = false;",
     replace: "",
-    tests: ["test/engine/search/found.test.ts"],
+    tests: ["test/engine/search/found.full.test.ts"],
   },
   {
     name: "columns-have-no-bit-to-spare",

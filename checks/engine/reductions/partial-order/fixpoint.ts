@@ -9,6 +9,9 @@ export type Pair = readonly [local: number, envelope: number];
 /** Returns the pairs that a pair depends on; null if it fails the local test. */
 type Dependencies = (local: number, envelope: number) => readonly Pair[] | null;
 
+/** Bounds the work for one pair, whose orbit can be huge if many nodes are symmetric. */
+const MAX_PAIRS = 2 ** 17;
+
 export class GreatestFixpoint {
   readonly #dependencies: Dependencies;
   readonly #maxPairs: number;
@@ -16,7 +19,7 @@ export class GreatestFixpoint {
   #inside = new PairMap();
 
   /** @param maxPairs a pair that depends on more undecided pairs than this counts as outside. */
-  constructor(dependencies: Dependencies, maxPairs = Infinity) {
+  constructor(dependencies: Dependencies, maxPairs = MAX_PAIRS) {
     this.#dependencies = dependencies;
     this.#maxPairs = maxPairs;
   }
