@@ -9,6 +9,7 @@ import { isInOrder } from "../../model/network-kinds.ts";
 import { type Permutation, permutedLink } from "../../model/permutations.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { holdsNode, renamerOf } from "../../model/schema/rename.ts";
+import { asymmetry } from "../../model/reductions.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { bits, membersOf, type Environment } from "../memos/environment.ts";
@@ -178,7 +179,11 @@ export class Images {
     if (to.isStateless(coalition)) return to.intern(0, 0, false, coalition);
     const local = this.localOf(column, from.local(id));
     const inbox = to.internInbox(this.#inboxOf(from.envelopesIn(from.inbox(id))));
-    return to.intern(local, inbox, from.isUp(id), coalition);
+    const image = to.intern(local, inbox, from.isUp(id), coalition);
+    // A message that is obsolete only at the other node would make the image a different state.
+    if (to.inbox(image) !== inbox)
+      throw asymmetry(this.#sources.instance, "an obsolete predicate", this.permutation);
+    return image;
   }
 
   #coalitionOf(coalition: number): number {

@@ -7,7 +7,8 @@ import { decoderOf } from "./decoder.ts";
 import { encoderOf } from "./encoder.ts";
 import { assertMatches } from "./explain.ts";
 import { permuterOf, type Permute } from "./permuter.ts";
-import type { Shape } from "./shape.ts";
+import { holdsNode } from "./rename.ts";
+import { partsOf, type Shape } from "./shape.ts";
 
 export interface Codec {
   /**
@@ -21,6 +22,7 @@ export interface Codec {
    * Returns the canonical bytes of a value with its nodes permuted, as a view that the next call or
    * `encode` overwrites.
    * @param to maps each node's index to that of its image.
+   * @throws OutsideSchema if a refinement rejects the permuted value.
    */
   readonly permuted: (bytes: Uint8Array, to: readonly number[]) => Uint8Array;
 }
@@ -31,7 +33,8 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
   const out = new Output();
   const input = new Input();
   let permute: Permute | null = null;
-  return {
+  const mayReject = refinesNodes(shape);
+  const codec: Codec = {
     encode(value) {
       out.at = 0;
       if (!write(value, out)) {
@@ -51,7 +54,13 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
       input.bytes = out.bytes;
       input.at = 0;
       (permute ??= permuterOf(shape, nodes))(input, to);
-      return out.bytes.subarray(0, out.at);
+      const image = out.bytes.subarray(0, out.at);
+      return mayReject ? codec.encode(codec.decode(image)) : image;
     },
   };
+  return codec;
 };
+
+/** Whether a user's predicate narrows a part that holds nodes, and so may reject a permuted value. */
+const refinesNodes = (shape: Shape): boolean =>
+  (shape.kind === "refined" && holdsNode(shape)) || partsOf(shape).some(refinesNodes);

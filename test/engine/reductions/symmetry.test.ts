@@ -192,3 +192,50 @@ describe("a symmetric scenario", () => {
     await expect(check(named)).rejects.toThrow("its partitions name their sides");
   });
 });
+
+describe("symmetry reduction steps aside if the image of a state is no state of the model", () => {
+  const Backup = NodeId.pipe(S.filter((id) => id !== "node3"));
+  const toy = vocabulary({
+    parameters: S.Struct({}),
+    roles: {
+      node: {
+        state: S.Struct({ steps: int(0, 1), backup: S.Union(Backup, S.Literal("none")) }),
+        receives: { Note: {} },
+        requests: { Go: {} },
+      },
+    },
+  });
+  const checked = (backup: string, obsolete = {}) =>
+    check(
+      toy.model({
+        name: "toy",
+        source: "a toy",
+        population: () => ({ node: 3 }),
+        initial: { node: () => [become({ steps: 0, backup: backup as NodeId })] },
+        rules: {
+          node: toy.rules.node({
+            Go: ({ steps }, _, { peers }) =>
+              steps === 0 ? become({ steps: 1, backup: "none" }, toy.to(peers, "Note")) : null,
+            Note: () => null,
+          }),
+        },
+        obsolete,
+        properties: { any: always(toy.observe({ node: ({ steps }) => steps }), () => true) },
+        scenarios: { one: { parameters: {}, symmetric: true } },
+      }),
+    );
+  const plain = {
+    verdict: "holds-within-bounds",
+    states: 8,
+    fallbacks: [{ reduction: "symmetric" }],
+  };
+
+  it("because a message is obsolete at one node only", async () => {
+    const isFirst = (_: object, __: object, { self }: { self: string }) => self === "node1";
+    expect(await checked("none", { node: isFirst })).toMatchObject(plain);
+  });
+
+  it("because a schema excludes one node", async () => {
+    expect(await checked("node2")).toMatchObject(plain);
+  });
+});
