@@ -29,6 +29,17 @@ describe("simulate", () => {
     expect(out).toMatch(/^met {5}commits in \d+ schedules?, aborts in \d+ schedules$/m);
   });
 
+  it.each([
+    ["--param", "participants=4"],
+    ["--property", "atomicity"],
+  ])("expects a bug to show with %s %s too", async (...flags) => {
+    const result = await strategos(["simulate", ...hasty, ...flags]);
+    expect(result).toMatchObject({
+      status: 0,
+      out: expect.stringContaining("as expected of the bug"),
+    });
+  });
+
   it("exits with 0 for a bug that is found, with a path to replay", async () => {
     const { status, out } = await strategos(["simulate", ...hasty]);
     expect(status).toBe(0);

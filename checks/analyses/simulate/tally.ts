@@ -2,7 +2,7 @@
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isWitness, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import { isSame, mayEndIn } from "../../engine/states/quiescence.ts";
+import { isRetransmitting, isSame, mayEndIn } from "../../engine/states/quiescence.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { StateChecker, RunState } from "../../engine/evaluation/state-checker.ts";
 import { MAX_STATES, type RunCoverage } from "../../results/simulate-report.ts";
@@ -37,7 +37,8 @@ export class Tally {
   state(moment: RunState): void {
     const { columns } = moment;
     this.#last = moment;
-    this.hasSeenQuiescence ||= this.#endsQuiescent();
+    this.hasSeenQuiescence ||=
+      this.#endsQuiescent() && !isRetransmitting(this.#walker.tables, columns);
     if (this.#states.size >= MAX_STATES || this.hasVisited(columns)) return;
     this.#states.add(columns.join());
     for (const rule of idleRules(this.#walker.tables, moment)) this.#count(this.#rules, rule);

@@ -63,8 +63,7 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
   const { model } = loaded;
   const { counterexample } = report;
   const hasOtherParameters = assignmentsOf(flags).length > 0;
-  const isPlain = !hasOtherParameters && flags.property === undefined;
-  const expected = isPlain ? expectedOf(model, report) : null;
+  const expected = expectedOf(model, report, flags);
   const textOptions = {
     inRounds: model.vocabulary.synchronous === true,
     isBounded: isBounded(model, report),
@@ -103,12 +102,23 @@ const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {
   return within !== undefined || caps !== undefined;
 };
 
-/** The property that the scenario or bug is expected to violate; null if none. */
-const expectedOf = (model: Model, { scenario, bug }: SimulateReport): string | null => {
-  const { expect } = model.scenarios[scenario] ?? {};
-  const ofScenario = expect?.verdict === "violated" ? expect.property : null;
-  const breaks = bug === null ? ofScenario : (model.bugs[bug]?.breaks ?? null);
-  return breaks === null || (bug !== null && isWitnessIn(model, breaks, scenario)) ? null : breaks;
+/**
+ * The property that the scenario or bug is expected to violate; null if none. As in `check`, a bug
+ * is expected to show with other parameters too.
+ */
+const expectedOf = (
+  model: Model,
+  { scenario, bug }: SimulateReport,
+  flags: SimulateFlags,
+): string | null => {
+  if (bug === null) {
+    const { expect } = model.scenarios[scenario] ?? {};
+    const isPlain = assignmentsOf(flags).length === 0 && flags.property === undefined;
+    return isPlain && expect?.verdict === "violated" ? expect.property : null;
+  }
+  const { breaks } = model.bugs[bug]!;
+  const isSelected = flags.property?.includes(breaks) ?? true;
+  return isSelected && !isWitnessIn(model, breaks, scenario) ? breaks : null;
 };
 
 const statusOf = (report: SimulateReport, expected: string | null): ExitStatus => {
@@ -120,8 +130,10 @@ const statusOf = (report: SimulateReport, expected: string | null): ExitStatus =
 
 const choicesOf = (
   flags: SimulateFlags,
-  { random: { seed, runs, steps, guided } }: SimulateReport,
+  { verdict, random }: SimulateReport,
 ): readonly string[] => {
+  const { seed, steps, done, guided } = random;
+  const runs = verdict === "budget-exceeded" && done > 0 ? done : random.runs;
   const words = ["--seed", seed, "--runs", runs, "--steps", steps].map(String);
   return choiceWords(flags, guided ? ["--guided", ...words] : words);
 };

@@ -25,15 +25,17 @@ export const isQuiescent = (
  * Whether a state only seems quiescent: a node can resend a message, but that changes nothing,
  * because a lossy network is modelled by leaving lost messages in flight.
  */
-export const isRetransmitting = (tables: Tables, from: readonly number[]): boolean =>
-  tables.envelopes.isLossy &&
-  retransmits(
+export const isRetransmitting = (tables: Tables, from: readonly number[]): boolean => {
+  if (!tables.envelopes.isLossy) return false;
+  const isOfTraitor = traitorsAct(tables, from);
+  return retransmits(
     Array.from(successors(tables, from), ({ action, columns, entry }) => ({
       action,
       changesState: !isSame(from, columns),
       sends: sendsOf(tables, from, entry),
-    })),
+    })).filter(({ action }) => !isOfTraitor(action)),
   );
+};
 
 /** Whether a run may end in a state: it is quiescent, or the last synchronous round is over. */
 export const mayEndIn = (

@@ -33,6 +33,8 @@ interface SimulateTextOptions {
   readonly again: readonly string[];
 }
 
+const GUIDED_HINT = "  These schedules were not guided: --guided finds deeper bugs.";
+
 export const simulateText = (report: SimulateReport, options: SimulateTextOptions): string => {
   const { counterexample, property } = report;
   const end = paint("bad", `violates ${sanitize(property ?? "")}`);
@@ -40,9 +42,10 @@ export const simulateText = (report: SimulateReport, options: SimulateTextOption
     counterexample === null
       ? []
       : traceText(sanitizeReport(counterexample), { title: "found", end }, options.inRounds);
+  const mayGuide = report.verdict === "nothing-found" && !report.random.guided;
   const parts = [
     headOf(report, options),
-    [...verdictOf(report, options), ...gapsOf(report)],
+    [...verdictOf(report, options), ...gapsOf(report), ...(mayGuide ? [GUIDED_HINT] : [])],
     coverageOf(report, options),
     trace,
     [
@@ -193,7 +196,7 @@ const endsOf = (
   const { ended, longest } = coverage;
   const quiescent = `${grouped(ended)} quiescent`;
   if (ended === random.done) return quiescent;
-  if (random.guided) return `${quiescent}, the others earlier`;
+  if (random.guided) return `${quiescent}, the others cut short`;
   const others = [
     ...(isBounded ? ["at a bound of the scenario"] : []),
     ...(verdict === "violated" ? ["with the violation"] : []),

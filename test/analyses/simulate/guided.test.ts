@@ -4,6 +4,9 @@ import { follow, replay, simulate, type SimulateOptions } from "../../../checks/
 import {
   always,
   alwaysPossible,
+  atQuiescence,
+  become,
+  vocabulary,
   eventually,
   infinitelyOften,
   leadsTo,
@@ -15,6 +18,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { isIn, seen, walkOn } from "../../fuzz/liveness/graphs.ts";
 import { counted, counter } from "../../support/toys.ts";
+import { Schema as S } from "@effect/schema";
 
 type Edges = Parameters<typeof walkOn>[0]["edges"];
 
@@ -75,6 +79,45 @@ describe.each([
 it("does not report a cycle on which the goal holds", async () => {
   expect((await walked(infinitelyOften(seen, isIn(2)), LASSO)).verdict).toBe("nothing-found");
   expect((await walked(eventually(seen, isIn(0)), LASSO)).verdict).toBe("nothing-found");
+});
+
+describe("a property is reported as not checked", () => {
+  it("if its goal holds now and then, but no schedule ends or closes a cycle", async () => {
+    const model = walkOn({
+      edges: LINE,
+      properties: { live: infinitelyOften(seen, isIn(0)) },
+      scenario: {},
+    });
+    expect((await simulated(model, { steps: 1 })).notChecked).toEqual([
+      { name: "live", reason: "not-quiescent" },
+    ]);
+  });
+
+  it.each([true, false])(
+    "if nodes only seem quiescent while they retransmit, guided: %s",
+    async (guided) => {
+      const { model, observe, rules, to } = vocabulary({
+        parameters: S.Struct({}),
+        roles: { node: { state: S.Struct({}), receives: { Ping: {} }, timers: { Retry: {} } } },
+      });
+      const retrying = model({
+        name: "retrying",
+        source: "a toy",
+        population: () => ({ node: 2 }),
+        initial: { node: () => [become({})] },
+        rules: {
+          node: rules.node({
+            Retry: (node, _, { peers }) => become(node, to(peers, "Ping")),
+            Ping: (node) => become(node),
+          }),
+        },
+        properties: { never: atQuiescence(observe({ node: () => 0 }), () => false) },
+        scenarios: { one: { parameters: {}, network: "latest", lossy: true } },
+      });
+      const { notChecked } = await simulate(retrying, { guided, runs: 20 });
+      expect(notChecked).toEqual([{ name: "never", reason: "not-quiescent" }]);
+    },
+  );
 });
 
 describe("guided simulation of alwaysPossible", () => {

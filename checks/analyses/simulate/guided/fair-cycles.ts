@@ -56,6 +56,11 @@ export class FairCycles {
     this.#numbers[at] = number;
   }
 
+  /** Whether the last state closes a fair cycle, whatever holds on it. */
+  get hasClosed(): boolean {
+    return this.loopFrom(this.#first) >= 0;
+  }
+
   /**
    * Returns the length of the prefix before a fair cycle that ends in the last state, or -1. Only
    * the longest cycle is tested: under weak fairness, it is fair if a shorter one is.

@@ -193,6 +193,12 @@ export class Run implements Position {
     }
   }
 
+  /** Whether a liveness property can be decided on the run so far, with some infinite suffix. */
+  decides({ property, holds }: Tested): boolean {
+    const isMet = property.definition.kind === "eventually" && holds();
+    return isMet || this.#cycles.hasClosed || this.mayStutter();
+  }
+
   /** Whether a fair run may stay in the state forever, and not only because a limit is used up. */
   mayStutter(): boolean {
     return (

@@ -7,6 +7,7 @@ import { Archive, numbersOf, type Trail } from "./archive.ts";
 import { countIn, noCounts, type Counts } from "./counts.ts";
 import type { Explorer } from "./explorer.ts";
 import { Phase } from "./phase.ts";
+import { isRetransmitting } from "../../../engine/states/quiescence.ts";
 
 /** A path that violates a property. */
 export interface Found {
@@ -154,9 +155,9 @@ export class GuidedSearch {
 
   /** Adds the current state to the coverage. */
   #cover(): void {
-    const { run } = this.#explorer;
+    const { run, tables } = this.#explorer;
     const counts = this.#counts;
-    counts.hasSeenQuiescence ||= run.isQuiescent;
+    counts.hasSeenQuiescence ||= run.isQuiescent && !isRetransmitting(tables, run.state);
     if (run.isNew) run.actions.countStuttering(this.#timesByRule);
     for (let at = 0; at < run.witnesses.length; at++) {
       const { property, holds } = run.witnesses[at]!;
@@ -164,9 +165,10 @@ export class GuidedSearch {
       this.#metBy[at] = counts.schedules;
       countIn(counts.witnesses, property.name);
     }
-    for (const { property, holds } of run.violation === null ? run.obligations : [])
-      if (!counts.decided.has(property.name) && (holds() || run.mayStutter()))
-        counts.decided.add(property.name);
+    for (const obligation of run.violation === null ? run.obligations : []) {
+      const { name } = obligation.property;
+      if (!counts.decided.has(name) && run.decides(obligation)) counts.decided.add(name);
+    }
   }
 
   /**
