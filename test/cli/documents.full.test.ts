@@ -159,7 +159,7 @@ describe("the output of --json matches its schema:", () => {
     expect(JSON.stringify(rounds)).toContain('"network":"rounds"');
     const models = all["models"] as readonly { readonly name: string }[];
     expect(models.map(({ name }) => name)).toContain("two-phase-commit");
-    expect(one).toMatchObject({ models: [{ parameters: [{ name: "rms", range: "1..9" }] }] });
+    expect(one).toMatchObject({ models: [{ parameters: [{ name: "rms", range: "1..20" }] }] });
   });
 
   it("split-brain", async () => {

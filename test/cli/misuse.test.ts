@@ -79,7 +79,7 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["check", twoPhase, "--bug", "commits"], 'unknown bug "commits" of two-phase'],
     [["check", twoPhase, "--property", "commit"], 'of two-phase; did you mean "commits"?'],
     [["check", twoPhase, "--param", "rm=3"], 'unknown parameter "rm" of two-phase'],
-    [["check", twoPhase, "--param", "rms=99"], "--param rms: expected a whole number from 1 to 9"],
+    [["check", twoPhase, "--param", "rms=99"], "--param rms: expected a whole number from 1 to 20"],
     [["check", twoPhase, "--param", "rms=2", "--param", "rms=3"], '"rms" is given twice'],
     [["check", twoPhase, "--bug", "a", "--bug", "b"], "--bug is given twice"],
     [["check", twoPhase, "--max-states", "3", "--max-states", "4"], "--max-states is given twice"],
