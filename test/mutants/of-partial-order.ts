@@ -42,7 +42,7 @@ export const PARTIAL_ORDER: readonly Mutant[] = [
   mutant(
     "urgent-steps-skip-recorders",
     "urgent-steps",
-    "urgent.isRecorded && attempt(() => history.after(past, step)) !== past",
+    "urgent.isRecorded && !this.#keepsHistory(past, step)",
     "false",
   ),
   mutant("eager-sends-ignore-limits", "urgent-steps", " && budget < 0", ""),

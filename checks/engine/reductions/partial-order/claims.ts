@@ -26,6 +26,11 @@ export class Claims {
     this.#types = new Set(types);
   }
 
+  /** Whether no message type is left to make claims about. */
+  get isOff(): boolean {
+    return this.#types.size === 0;
+  }
+
   /** Whether the claim holds as far as is known. If so, the search relies on it from now on. */
   assume(local: number, envelope: number): boolean {
     if (!this.#types.has(this.#typeOf(envelope)) || !this.#inference.holds(local, envelope))

@@ -101,16 +101,16 @@ export class UrgentSteps {
 
   /** Takes a node's eager sends, and then one urgent delivery. Returns whether any had an effect. */
   #act(node: number, columns: Int32Array, row: number): boolean {
-    const { environment, history, steps } = this.#sources.tables;
+    const { environment, steps } = this.#sources.tables;
     const cell = columns[node]!;
-    const [now, past] = [columns[columns.length - 2]!, columns[columns.length - 1]!];
+    const now = columns[columns.length - 2]!;
+    const past = columns[columns.length - 1]!;
     let hasActed = false;
     for (const urgent of (this.#steps[node]![cell] ??= this.#derive(node, cell))) {
       const { step, gate, next } = urgent;
       if (next >= 0 ? columns[node] !== cell : !this.#addsMessage(urgent, columns, row)) continue;
       if (gate >= 0 && !environment.isOpen(now, gate)) continue;
-      // A recorder may fail in a state that the search never expands. Otherwise it is reported then.
-      if (urgent.isRecorded && attempt(() => history.after(past, step)) !== past) continue;
+      if (urgent.isRecorded && !this.#keepsHistory(past, step)) continue;
       if (next >= 0) [columns[node], this.#settled[node]] = [next, -1];
       this.#send(urgent, columns);
       if (step !== NONE) steps.coverage.took(steps.rule(step), row);
@@ -118,6 +118,11 @@ export class UrgentSteps {
       hasActed = true;
     }
     return hasActed;
+  }
+
+  /** False if the recorder fails: the search reports that if it ever expands such a state. */
+  #keepsHistory(past: number, step: number): boolean {
+    return attempt(() => this.#sources.tables.history.after(past, step)) === past;
   }
 
   #addsMessage({ sends }: UrgentStep, columns: Int32Array, row: number): boolean {
@@ -141,6 +146,7 @@ export class UrgentSteps {
   }
 
   #prune(node: number, cell: number, row: number): number {
+    if (this.#sources.dead.isOff) return cell;
     return (this.#pruned[node]![cell] ??= this.#withoutDead(node, cell, row));
   }
 
