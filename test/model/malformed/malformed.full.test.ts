@@ -35,10 +35,13 @@ const COMMANDS = {
   ],
 };
 
+/** The two lines that announce a nightly check, before it starts. */
+const SIZE_NOTICE = /^whole: .* may take minutes\n {2}.*\n/;
+
 /** Runs a command; returns its stderr if it is a multi-line or internal error, otherwise null. */
 const faultOf = async (command: readonly string[]): Promise<string | null> => {
   const { status, err } = await strategosHere(command, { cwd: folder });
-  const isOneLine = status !== 2 || /^strategos: [^\n]+\n$/.test(err);
+  const isOneLine = status !== 2 || /^strategos: [^\n]+\n$/.test(err.replace(SIZE_NOTICE, ""));
   const isInternal = status === 70 || / is not (?:a function|iterable)/.test(err);
   return isOneLine && !isInternal ? null : `${command.join(" ")}: ${err.slice(0, 300)}`;
 };
