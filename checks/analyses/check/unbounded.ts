@@ -55,8 +55,7 @@ const sourceOf = (
   { steps, envelopes, instance }: Tables,
   tag: string,
 ): Pick<UnboundedChannel, "rule" | "limits"> => {
-  const tagOf = (envelope: number): string =>
-    instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.tag;
+  const tagOf = (envelope: number): string => envelopes.type(envelope).tag;
   let sender: string | null = null;
   for (let step = 0; step < steps.size; step++) {
     if (!steps.sends(step).some((envelope) => tagOf(envelope) === tag)) continue;

@@ -113,8 +113,7 @@ export class ActionsWalk implements Walk {
   *#withVotes(row: number, node: Node, cell: number): Generator<ReplayedNode> {
     const { tables, found } = this.#search;
     const { actions, outcomes } = found.pathTo(row);
-    const rows = [row];
-    for (let one = found.parentOf(row); one >= 0; one = found.parentOf(one)) rows.unshift(one);
+    const rows = found.rowsTo(row);
     const cellAt = (at: number): number => found.columns(rows[at]!)[node.index]!;
     const initial = tables.steps.internState(node.index, outcomes[node.index]!.state);
     const replayed = this.#votes.replay(node, initial, pastOf(node, actions), cellAt);

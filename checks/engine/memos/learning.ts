@@ -40,7 +40,7 @@ export class Learning {
   #derive(traitors: ReadonlySet<number>, sent: number): readonly number[] {
     const { instance, envelopes } = this.#sources;
     const learnt = learntFrom(this.#sources, traitors, sent);
-    const { shape } = instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!;
+    const { shape } = envelopes.type(sent);
     for (const { schema } of instance.signatures.within(shape, envelopes.payload(sent)))
       this.schemas.add(schema);
     if (!instance.inRounds) return learnt.map((signed) => envelopes.internKnown(0, signed, 0));

@@ -95,10 +95,8 @@ export const assumptionsOfObsolete = (
 };
 
 /** Whether some step leaves its node unchanged, and sends a message that may be obsolete. */
-const maySendInVain = ({ instance, steps, envelopes, joint }: Tables): boolean => {
-  const mayBeObsolete = (envelope: number): boolean =>
-    instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!.obsolete !==
-    null;
+const maySendInVain = ({ steps, envelopes, joint }: Tables): boolean => {
+  const mayBeObsolete = (envelope: number): boolean => envelopes.type(envelope).obsolete !== null;
   for (let step = 0; step < steps.size; step++) {
     const event = steps.event(step);
     const consumes =

@@ -76,6 +76,11 @@ export class FoundStates {
     return this.#expander.store.parents.of(row);
   }
 
+  /** Returns the states on the BFS path to a state, from its initial state to itself. */
+  rowsTo(row: number): readonly number[] {
+    return this.#expander.store.parents.chainTo(row);
+  }
+
   /**
    * Returns a state's outgoing edges in the fixed order of actions, omitting no-op actions. A state
    * outside the bounds has none. Valid until the next call; fastest for sequential access.

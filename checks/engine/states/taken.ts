@@ -29,33 +29,25 @@ export const takenTo = (
   start: (row: number) => Vector,
 ): Taken => {
   const { symmetry } = tables;
-  const rows = [row];
-  for (let at = store.parents.of(row); at >= 0; at = store.parents.of(at)) rows.push(at);
-  rows.reverse();
+  const rows = store.parents.chainTo(row);
   const taken: NumberedAction[] = [];
   let here = start(rows[0]!);
   for (const [at, parent] of rows.entries()) {
     const stored = store.columns(parent);
     const child = rows[at + 1];
-    const last = after === null ? [] : [after];
-    const states = child === undefined ? last : statesInto(tables, stored, store.columns(child));
-    const permutation = symmetry?.between(stored, here);
-    for (const next of states) {
-      const there = permutation === undefined ? next : symmetry!.image(next, permutation);
-      taken.push(stepBetween(tables, here, there));
-      here = there;
-    }
+    const next = child === undefined ? after : successorInto(tables, stored, store.columns(child));
+    if (next === null) break;
+    const there = symmetry === null ? next : symmetry.image(next, symmetry.between(stored, here));
+    taken.push(stepBetween(tables, here, there));
+    here = there;
   }
   return { initial: rows[0]!, taken };
 };
 
-/**
- * Returns the states, each a successor of the one before, by which the search went from a stored
- * state to its stored child. The last is the child or, under symmetry reduction, in its orbit.
- */
-const statesInto = (tables: Tables, parent: Vector, child: Vector): readonly Vector[] => {
+/** Returns the successor of a stored state that is its stored child, or in that child's orbit. */
+const successorInto = (tables: Tables, parent: Vector, child: Vector): Vector => {
   for (const { columns } of successors(tables, parent))
-    if (isSame(tables.symmetry?.canonical(columns) ?? columns, child)) return [columns];
+    if (isSame(tables.symmetry?.canonical(columns) ?? columns, child)) return columns;
   throw new Error("a stored state does not follow from its parent");
 };
 

@@ -46,4 +46,11 @@ export class Parents {
     this.#steps[row] = ESCAPE;
     this.#escaped.set(row, parent);
   }
+
+  /** Returns the states on the BFS path to a state, from its initial state to itself. */
+  chainTo(row: number): readonly number[] {
+    const rows = [];
+    for (let at = row; at >= 0; at = this.of(at)) rows.push(at);
+    return rows.toReversed();
+  }
 }

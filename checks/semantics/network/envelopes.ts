@@ -4,7 +4,7 @@
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import type { Instance } from "../../model/instance.ts";
+import type { Instance, Message } from "../../model/instance.ts";
 import type { InternEnvelope } from "../../model/sends.ts";
 import type { SignedValue } from "../../model/signatures.ts";
 import { compareBytes } from "../../model/schema/compare.ts";
@@ -48,6 +48,9 @@ export class EnvelopeTable implements Envelopes {
   receiver = (envelope: number): number => this.#receivers[envelope]!;
   /** Returns the index of a message's type in the `receives` list of the receiver's role. */
   tag = (envelope: number): number => this.#tags[envelope]!;
+  /** Returns the declaration of a message's type at its receiver. */
+  type = (envelope: number): Message =>
+    this.#instance.nodes[this.receiver(envelope)]!.receives[this.tag(envelope)]!;
   /** Returns the kind of network that carries a message. */
   kind = (envelope: number): NetworkKind => this.#kinds[envelope]!;
   /** Returns the round in which a message is received; 0 in asynchronous models. */
@@ -78,8 +81,7 @@ export class EnvelopeTable implements Envelopes {
   }
 
   payload(envelope: number): unknown {
-    const { payload } =
-      this.#instance.nodes[this.receiver(envelope)]!.receives[this.tag(envelope)]!;
+    const { payload } = this.type(envelope);
     return payload.decode(this.key(envelope).subarray(HEADER));
   }
 

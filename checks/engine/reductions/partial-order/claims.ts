@@ -33,7 +33,10 @@ export class Claims {
 
   /** Whether the claim holds as far as is known. If so, the search relies on it from now on. */
   assume(local: number, envelope: number): boolean {
-    if (!this.#types.has(this.#typeOf(envelope)) || !this.#inference.holds(local, envelope))
+    if (
+      !this.#types.has(this.#tables.envelopes.type(envelope)) ||
+      !this.#inference.holds(local, envelope)
+    )
       return false;
     this.#used.set(local, envelope, 0);
     return true;
@@ -47,7 +50,9 @@ export class Claims {
     this.#inference.refresh();
     const refuted = [...this.#used.keys()].filter((pair) => !this.#inference.holds(...pair));
     this.#largest = Math.max(this.#largest, states);
-    for (const type of new Set(refuted.map(([, envelope]) => this.#typeOf(envelope)))) {
+    for (const type of new Set(
+      refuted.map(([, envelope]) => this.#tables.envelopes.type(envelope)),
+    )) {
       const wasted = (this.#wasted.get(type) ?? 0) + states;
       this.#wasted.set(type, wasted);
       if (wasted > MAX_WASTE.times * this.#largest + MAX_WASTE.states) this.#types.delete(type);
@@ -58,10 +63,5 @@ export class Claims {
   /** Call it when a new search begins. */
   clear(): void {
     this.#used = new PairMap();
-  }
-
-  #typeOf(envelope: number): Message {
-    const { instance, envelopes } = this.#tables;
-    return instance.nodes[envelopes.receiver(envelope)]!.receives[envelopes.tag(envelope)]!;
   }
 }

@@ -119,13 +119,12 @@ export class CommutingDeliveries implements Inference {
    */
   #isInvisible(local: number, envelope: number, step: number): boolean {
     const probe = this.#probe;
-    const { instance, envelopes, steps } = probe.tables;
+    const { envelopes, steps } = probe.tables;
     if (step === FAILS) return false;
     if (step === NONE) return envelopes.kind(envelope) !== "queue";
     // A message may be sent early unless it replaces a message, or merges with one that is then lost.
     const maySendEarly = (sent: number): boolean => {
-      const { network, drop } =
-        instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!;
+      const { network, drop } = envelopes.type(sent);
       return network !== "latest" && (network !== "set" || drop < 0);
     };
     return (

@@ -149,9 +149,7 @@ export class ReducedSearch extends CheckingSearch {
   /** Returns a path of the unreduced model, with the urgent steps; dead messages stay in flight. */
   override pathTo(row: number): Path {
     const { found, tables } = this;
-    const rows = [row];
-    for (let at = found.parentOf(row); at >= 0; at = found.parentOf(at)) rows.unshift(at);
-    const [initial = row, ...rest] = rows;
+    const [initial = row, ...rest] = found.rowsTo(row);
     const start = found.starts[initial]!;
     const actions: Action[] = [];
     let here = start.columns;

@@ -192,14 +192,13 @@ export class UrgentSteps {
   /** Returns the step for an event if it changes nothing but `set` networks; otherwise null. */
   #eagerSend(node: Node, cell: number, event: number): UrgentStep | null {
     const { tables, eager } = this.#sources;
-    const { instance, envelopes, steps, cells, coalitions, learning } = tables;
+    const { envelopes, steps, cells, coalitions, learning } = tables;
     const table = cells[node.index]!;
     const step = eager.size === 0 ? null : this.#stepOn(node, cell, event);
     if (step === null || step === NONE || steps.after(step) !== table.local(cell)) return null;
     const sends = steps.sends(step);
     if (learning.from(coalitions[table.coalition(cell)]!, sends).length > 0) return null;
-    const isEager = (sent: number): boolean =>
-      eager.has(instance.nodes[envelopes.receiver(sent)]!.receives[envelopes.tag(sent)]!);
+    const isEager = (sent: number): boolean => eager.has(envelopes.type(sent));
     if (this.#eager[step] !== undefined) return this.#eager[step];
     return (this.#eager[step] =
       sends.length > 0 && sends.every(isEager) ? this.#urgent(node, event, step, -1) : null);
