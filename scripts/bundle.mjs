@@ -14,6 +14,7 @@ const entries = [
   "checks/cli/jobs/worker",
   "checks/cli/watchdog-thread",
   "checks/index",
+  "checks/sim",
   "checks/vitest",
   "checks/effect",
   "impl/adapter",

@@ -12,6 +12,27 @@ export const ddmin = <T>(
   all: readonly T[],
   replay: (items: readonly T[]) => readonly T[] | null,
 ): readonly T[] => {
+  const attempts = attemptsOn(all);
+  let attempt = attempts.next();
+  while (attempt.done !== true) attempt = attempts.next(replay(attempt.value));
+  return attempt.value;
+};
+
+/** `ddmin` with an asynchronous replay. */
+export const ddminAsync = async <T>(
+  all: readonly T[],
+  replay: (items: readonly T[]) => Promise<readonly T[] | null>,
+): Promise<readonly T[]> => {
+  const attempts = attemptsOn(all);
+  let attempt = attempts.next();
+  while (attempt.done !== true) attempt = attempts.next(await replay(attempt.value));
+  return attempt.value;
+};
+
+/** Yields each subset to replay, is given the result, and returns the smallest that failed. */
+function* attemptsOn<T>(
+  all: readonly T[],
+): Generator<readonly T[], readonly T[], readonly T[] | null> {
   let items = all;
   let [size, work] = [Math.max(1, all.length >> 1), 0];
   while (items.length > 0 && work < MAX_REPLAYED) {
@@ -20,10 +41,10 @@ export const ddmin = <T>(
     for (let end = items.length; end > 0 && work < MAX_REPLAYED; end -= size) {
       const rest = items.toSpliced(Math.max(0, end - size), Math.min(size, end));
       work += rest.length + 1;
-      items = replay(rest) ?? items;
+      items = (yield rest) ?? items;
     }
     if (size === 1 && items.length === before) break;
     size = Math.max(1, size >> 1);
   }
   return items;
-};
+}

@@ -29,7 +29,7 @@ const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
 const CLI = /^checks\/cli\//;
 const DOOR = "checks/base/host/host.ts";
-const HOST = /^(?:checks\/(?:cli|reports|base\/host)\/|impl\/runtime\/)/;
+const HOST = /^(?:checks\/(?:cli|reports|sim|base\/host)\/|impl\/runtime\/)/;
 
 /** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
@@ -42,9 +42,11 @@ const LAYERS = `
   semantics/explanation semantics/traces
   engine/store engine/memos engine/rounds engine/transitions engine/states engine/evaluation
   engine/expand engine/search engine/composition engine/shortest engine/liveness engine/reductions
+  sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/world sim/redis sim/trace
+  sim/search
   analyses/check analyses/scenes analyses/conform analyses/simulate analyses/suite analyses/bounds
   analyses/compare
-  reports replay.ts cli index.ts vitest vitest.ts
+  reports replay.ts cli index.ts sim.ts vitest vitest.ts
 `
   .trim()
   .split(/\s+/);

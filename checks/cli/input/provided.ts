@@ -19,6 +19,7 @@ export const provided = (): Provided => ({
     ...modelFiles(),
     "strategos/model": moduleFile("models/language/protocol"),
     "strategos/adapter": moduleFile("impl/adapter"),
+    "strategos/sim": moduleFile("checks/sim"),
     "strategos/vitest": moduleFile("checks/vitest"),
     "strategos/schemas": join(packageRoot, "docs/schemas"),
     "strategos/package.json": join(packageRoot, "package.json"),

@@ -1,0 +1,18 @@
+/** The simulator: runs ordinary asynchronous code as hosts with virtual clocks, network and disks. */
+export type {
+  WorldBounds,
+  WorldFaults,
+  WorldOptions,
+  WorldReport,
+} from "./results/world-report.ts";
+export type { Disk, DiskContents } from "./sim/disk/disk.ts";
+export { simulate } from "./sim/search/simulate.ts";
+export { world } from "./sim/world/world.ts";
+export type {
+  Host,
+  HostMain,
+  HostOptions,
+  Remote,
+  World,
+  WorldBuilder,
+} from "./sim/world/world.ts";

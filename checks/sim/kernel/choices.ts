@@ -1,0 +1,94 @@
+/**
+ * The nondeterministic choices of a run. Each has a name that survives the removal of other
+ * deviations, such as `net a>b #4`, and a default: the calm run takes all defaults. A schedule lists
+ * the exceptions, so replay, shrinking and all searches share one format.
+ */
+
+/** A choice that differs from the calm run: the `index`-th at a site, counted from 1. */
+export interface Deviation {
+  readonly site: string;
+  readonly index: number;
+  readonly value: string;
+}
+
+/** Determines a run: the seed of the hosts' randomness, and the deviations in their order. */
+export interface Schedule {
+  readonly seed: number;
+  readonly deviations: readonly Deviation[];
+}
+
+/**
+ * - `timing`: a delay, or another variation that needs no budget;
+ * - `outcome`: the effect of a fault that has occurred, such as which unsynced data is lost;
+ * - `before`, `after`, `io`: a fault before a step, after a step, or in a disk call.
+ */
+export const SITE_KINDS = ["timing", "outcome", "before", "after", "io"] as const;
+export type SiteKind = (typeof SITE_KINDS)[number];
+
+/** The alternatives to the default, in groups: a random search first draws a group. */
+export type Menu = readonly (readonly string[])[];
+
+/** A place where the same choice recurs, such as the delays on one link. */
+export interface Site {
+  readonly name: string;
+  readonly kind: SiteKind;
+  /** The alternatives at this moment. */
+  readonly menu: () => Menu;
+  /** Whether a replayed value can be taken. It need not be on the menu. */
+  readonly allows: (value: string) => boolean;
+  /** The number of choices made here so far. */
+  count: number;
+}
+
+/** Decides the latest choice of a site: returns a deviation's value, or null for the default. */
+export type Strategy = (site: Site) => string | null;
+
+export const CALM: Strategy = () => null;
+
+/** Takes the given deviations, as far as they occur and are allowed. */
+export const following = (deviations: readonly Deviation[]): Strategy => {
+  const bySite = new Map<string, Map<number, string>>();
+  for (const { site, index, value } of deviations)
+    bySite.set(site, (bySite.get(site) ?? new Map<number, string>()).set(index, value));
+  return (site) => {
+    const value = bySite.get(site.name)?.get(site.count);
+    return value !== undefined && site.allows(value) ? value : null;
+  };
+};
+
+export class Choices {
+  /** The deviations taken so far. */
+  readonly taken: Deviation[] = [];
+  /** Cleared when faults stop: all later choices are calm. */
+  isOpen = true;
+  readonly #sites = new Map<string, Site>();
+  readonly #strategy: Strategy;
+  readonly #onDeviation: (deviation: Deviation) => void;
+
+  constructor(strategy: Strategy, onDeviation: (deviation: Deviation) => void) {
+    this.#strategy = strategy;
+    this.#onDeviation = onDeviation;
+  }
+
+  /** The site of a name, which is created on first use. By default it allows what is on its menu. */
+  site(name: string, kind: SiteKind, menu: () => Menu, allows?: Site["allows"]): Site {
+    let site = this.#sites.get(name);
+    if (site !== undefined) return site;
+    allows ??= (value) => menu().some((group) => group.includes(value));
+    site = { name, kind, menu, allows, count: 0 };
+    this.#sites.set(name, site);
+    return site;
+  }
+
+  /** Makes the next choice at a site. Returns null for the default. */
+  choose(site: Site): string | null {
+    if (!this.isOpen) return null;
+    site.count++;
+    const value = this.#strategy(site);
+    if (value === null) return null;
+    const deviation = { site: site.name, index: site.count, value };
+    this.taken.push(deviation);
+    this.#onDeviation(deviation);
+    return value;
+  }
+}

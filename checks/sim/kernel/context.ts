@@ -1,0 +1,75 @@
+/**
+ * Tells which host is running. All code between two steps belongs to the host that took the step,
+ * except the continuation of a promise, which belongs to the host that awaited it. V8's promise
+ * hooks cost a fraction of `AsyncLocalStorage`, and also reveal promises that connect hosts.
+ */
+import { promiseHooks } from "node:v8";
+import { deepStack } from "./log.ts";
+import type { Life, Run } from "./run.ts";
+
+const OWNER = Symbol("the life that created this promise");
+const ORIGIN = Symbol("where this promise was created");
+
+type Owned = Promise<unknown> & { [OWNER]?: Life; [ORIGIN]?: Error };
+
+let current: Life | null = null;
+let stepping: Life | null = null;
+/** The run in progress, or else the latest one. */
+let latest: Run | null = null;
+
+/** The life whose code is running; null outside of all hosts. */
+export const currentLife = (): Life | null => current;
+
+/** Runs synchronous code as part of a life, or with null outside of all hosts. */
+export const within = <T>(life: Life | null, run: () => T): T => {
+  const outer = current;
+  current = life;
+  try {
+    return run();
+  } finally {
+    current = outer;
+  }
+};
+
+/** Attributes all code to a life until the next call, including ticks and microtasks. */
+export const enter = (life: Life | null): void => {
+  current = stepping = life;
+};
+
+export const beginRun = (run: Run | null): void => {
+  latest = run;
+};
+
+export const ownerOf = (promise: Owned): Life | null => promise[OWNER] ?? null;
+
+/** Tracks the owners of promises. Returns the function that stops it. */
+export const trackPromises = (): (() => void) =>
+  promiseHooks.createHook({
+    init: (promise: Owned) => {
+      if (current === null) return;
+      promise[OWNER] = current;
+      if (current.run.log !== null) promise[ORIGIN] = deepStack();
+    },
+    before: (promise: Owned) => {
+      current = promise[OWNER] ?? null;
+      if (current !== stepping && current !== null) reportWaking(current, promise[ORIGIN] ?? null);
+    },
+    after: () => {
+      current = stepping;
+    },
+  }) as () => void;
+
+/** Reports a continuation that runs outside the steps of its own host. */
+const reportWaking = ({ run, machine, isAlive }: Life, stack: Error | null): void => {
+  const { name } = machine;
+  if (stepping?.run !== run) {
+    const message = `${name} awaits something that the simulator does not control`;
+    return latest?.report(`${message}, such as real I/O or a promise from outside`, name, stack);
+  }
+  if (machine.main === null) return;
+  const shared = `${name} awaits a promise that ${stepping.machine.name} settles`;
+  const advice = "hosts share no memory, so put the object behind host.remote, or poll";
+  if (isAlive && machine.backlog === null)
+    return void run.warnings.set(`${shared}, with no delay and through any partition`, stack);
+  run.report(`${shared} while ${name} is ${isAlive ? "paused" : "down"}: ${advice}`, name, stack);
+};

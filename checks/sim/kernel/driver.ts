@@ -1,0 +1,100 @@
+/**
+ * Drives a run on Node's event loop. Each step gets one real immediate: Node drains ticks and
+ * microtasks between two immediates in its own order, and polls no I/O within a batch of them.
+ */
+import timers from "node:timers";
+import { beginRun, currentLife, enter, ownerOf } from "./context.ts";
+import { raise } from "./lifecycle.ts";
+import type { Run } from "./run.ts";
+
+/** Taken before any patch or fake timer replaces it. */
+const { setImmediate } = timers;
+
+/** Batches start small, since most runs are short, and double up to the second size. */
+const BATCH = { first: 16, last: 128 };
+
+/**
+ * Counts steps while one is running, and is 0 otherwise. It is shared memory, so that another
+ * thread can notice a step that never ends.
+ */
+export const heartbeat = new Int32Array(new SharedArrayBuffer(4));
+let beats = 0;
+
+/** After an uncaught error Node runs the next immediate before the remaining ticks. */
+let isDraining = false;
+
+let queue: Promise<unknown> = Promise.resolve();
+
+/**
+ * Calls `step` until it returns false, after all earlier calls of `drive` have ended.
+ * @param step its first call may set up the run.
+ */
+export const drive = (run: Run, step: () => boolean): Promise<void> => {
+  const driven = queue.then(() => driveAlone(run, step));
+  queue = driven.catch(() => {});
+  return driven;
+};
+
+const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
+  new Promise((resolve, reject) => {
+    let isOver = false;
+    const next = (): void => {
+      if (isDraining) return void (isDraining = false);
+      enter(null);
+      if (isOver) return;
+      heartbeat[0] = beats = (beats % 2 ** 30) + 1;
+      try {
+        isOver = !step();
+      } catch (error) {
+        isOver = true;
+        enter(null);
+        reject(error);
+      }
+    };
+    const batch = (size: number): void => {
+      if (isDraining) {
+        isDraining = false;
+        return void setImmediate(batch, size);
+      }
+      enter(null);
+      heartbeat[0] = 0;
+      if (isOver) return resolve();
+      for (let count = 0; count < size; count++) setImmediate(next);
+      setImmediate(batch, Math.min(2 * size, BATCH.last));
+    };
+    beginRun(run);
+    batch(BATCH.first);
+  });
+
+/**
+ * Gives uncaught errors of hosts to their lives, and hides them from the listeners of a test
+ * runner. Returns the function that restores those listeners.
+ */
+export const catchErrors = (): (() => void) => {
+  const exceptions = process.rawListeners("uncaughtException");
+  const rejections = process.rawListeners("unhandledRejection");
+  const forward = (listeners: readonly Function[], error: unknown, more: unknown): void => {
+    if (listeners.length === 0) throw error;
+    for (const listener of listeners) Reflect.apply(listener, process, [error, more]);
+  };
+  const onException = (error: unknown, origin: string): void => {
+    const life = currentLife();
+    if (life === null) return forward(exceptions, error, origin);
+    isDraining = true;
+    raise(life, error, false);
+  };
+  const onRejection = (error: unknown, promise: Promise<unknown>): void => {
+    const life = ownerOf(promise);
+    if (life === null) forward(rejections, error, promise);
+    else raise(life, error, true);
+  };
+  const events: NodeJS.EventEmitter = process;
+  events.removeAllListeners("uncaughtException").on("uncaughtException", onException);
+  events.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
+  return () => {
+    events.off("uncaughtException", onException).off("unhandledRejection", onRejection);
+    for (const listener of exceptions) events.on("uncaughtException", listener as () => void);
+    for (const listener of rejections) events.on("unhandledRejection", listener as () => void);
+    beginRun(null);
+  };
+};

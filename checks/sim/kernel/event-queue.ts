@@ -1,0 +1,51 @@
+/** A binary min-heap of events, by due time and then in the order of insertion. */
+
+export interface Queued {
+  due: number;
+  order: number;
+}
+
+const precedes = (a: Queued, b: Queued): boolean =>
+  a.due < b.due || (a.due === b.due && a.order < b.order);
+
+export class EventQueue<T extends Queued> {
+  #heap: T[] = [];
+  #inserted = 0;
+
+  peek(): T | undefined {
+    return this.#heap[0];
+  }
+
+  push(event: T): void {
+    const heap = this.#heap;
+    event.order = this.#inserted++;
+    let at = heap.length;
+    for (let up = (at - 1) >> 1; at > 0 && precedes(event, heap[up]!); up = (at - 1) >> 1) {
+      heap[at] = heap[up]!;
+      at = up;
+    }
+    heap[at] = event;
+  }
+
+  /** Removes the first event. */
+  shift(): void {
+    const heap = this.#heap;
+    const last = heap.pop();
+    if (last === undefined || heap.length === 0) return;
+    let at = 0;
+    for (let down = 1; down < heap.length; down = 2 * at + 1) {
+      if (down + 1 < heap.length && precedes(heap[down + 1]!, heap[down]!)) down++;
+      if (!precedes(heap[down]!, last)) break;
+      heap[at] = heap[down]!;
+      at = down;
+    }
+    heap[at] = last;
+  }
+
+  /** Changes the due times of all events. */
+  retime(dueOf: (event: T) => number): void {
+    for (const event of this.#heap) event.due = dueOf(event);
+    // A sorted array is a heap.
+    this.#heap.sort((a, b) => a.due - b.due || a.order - b.order);
+  }
+}

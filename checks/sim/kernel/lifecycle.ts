@@ -1,0 +1,78 @@
+/** Starts, stops and pauses the process of a machine. */
+import { within } from "./context.ts";
+import { type Death, Life, type Machine, type SimEvent } from "./run.ts";
+
+/** Thrown to stop a process in the middle of a step. It never counts as an uncaught error. */
+export class Killed extends Error {
+  override readonly name = "Killed";
+}
+
+/** Starts a new life, whose first step runs the host's main function. */
+export const boot = (machine: Machine, delay: number): void => {
+  const { run, main } = machine;
+  const life = new Life(machine);
+  const start = async (): Promise<void> => {
+    machine.hasStarted = true;
+    await main?.(life);
+    if (life.isAlive) machine.hasFinished = true;
+  };
+  const label = (): string => (life.number === 0 ? "starts" : "restarts");
+  const fail = (error: unknown): void => raise(life, error, true);
+  life.schedule(delay, { kind: "start", label, run: () => void start().catch(fail) });
+  run.mix(life.number);
+};
+
+/** Handles an exception or a rejection that the code of a life did not catch. */
+export const raise = (life: Life, error: unknown, isRejection: boolean): void => {
+  if (!life.isAlive) return;
+  try {
+    if (within(life, () => life.catches?.(error, isRejection)) === true) return;
+  } catch (thrown) {
+    error = thrown;
+  }
+  if (life.isAlive) life.run.uncaught ??= { host: life.machine.name, error };
+};
+
+/** Ends the current life. Without power a machine answers nothing, so its messages wait. */
+export const kill = (machine: Machine, death: Death, label: string): void => {
+  const { run, life, name } = machine;
+  if (life !== null) run.log?.add({ time: run.now, kind: death, host: name, label });
+  within(null, () => life?.end(death));
+  if (death === "power-loss") machine.backlog = [...(machine.backlog ?? [])];
+  else release(machine, false);
+};
+
+/**
+ * Holds back all events of a machine for some time.
+ * @param isIoFirst after a stall Node may poll for I/O before it runs the timers, or after.
+ * @param onResume called at the end, unless the process has died.
+ */
+export const hold = (
+  machine: Machine,
+  duration: number,
+  isIoFirst: boolean,
+  onResume: () => void = () => {},
+): void => {
+  const backlog: SimEvent[] = [];
+  machine.backlog = backlog;
+  machine.run.disturb(duration);
+  machine.run.after(duration, () => {
+    if (machine.backlog !== backlog) return;
+    onResume();
+    release(machine, isIoFirst);
+  });
+};
+
+/** Queues the backlog of a machine before all other events, by the phases of Node's event loop. */
+const release = (machine: Machine, isIoFirst: boolean): void => {
+  const phaseOf = ({ task: { kind } }: SimEvent): number => {
+    if (kind === "start" || kind === "immediate") return 0;
+    return (kind === "timer") === isIoFirst ? 2 : 1;
+  };
+  const backlog = machine.backlog ?? [];
+  machine.backlog = null;
+  for (const event of backlog.toSorted((a, b) => phaseOf(a) - phaseOf(b))) {
+    event.due = 0;
+    machine.run.queue.push(event);
+  }
+};

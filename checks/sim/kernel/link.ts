@@ -1,0 +1,142 @@
+/**
+ * Ordered delivery between two machines, and partitions. Links are independent of each other. As in
+ * TCP, a partition loses nothing: it holds messages back until it heals.
+ */
+import type { Menu, Site } from "./choices.ts";
+import type { Origin } from "./log.ts";
+import { type Gate, isDelay, JITTER, LATENCY, type Life, type Machine } from "./run.ts";
+import { type Run, SimEvent } from "./run.ts";
+
+export interface Packet {
+  /** Describes the packet for a trace: `GET /orders`. */
+  readonly label: () => string;
+  /** Runs as a step of the receiver's current life; with null, and in no host, if it has none. */
+  readonly deliver: (life: Life | null) => void;
+}
+
+/**
+ * The deviation that delays a message until the next one for the same host arrives. Both are then
+ * read in one turn of the event loop, which exposes an `await` between a check and an update.
+ */
+export const RACE = "race";
+
+interface InFlight {
+  readonly packet: Packet;
+  readonly due: number;
+  readonly isRacing: boolean;
+  readonly origin: Origin | null;
+}
+
+/** Whether a partition blocks messages from one machine to another. */
+export type Cut = (from: Machine, to: Machine) => boolean;
+
+class Network {
+  readonly cuts = new Set<Cut>();
+  /** Links whose first message is due, but blocked by a partition. */
+  readonly blocked: Link[] = [];
+  /** Links whose first message waits for another one to the same machine. */
+  readonly racing = new Set<Link>();
+  readonly menu: Menu;
+
+  constructor({ delays }: Run) {
+    const short = delays.filter((delay) => delay <= JITTER[1]).map((delay) => [String(delay)]);
+    const long = delays.filter((delay) => delay > JITTER[1]).map(String);
+    this.menu = delays.length === 0 ? [] : [...short, [RACE], ...(long.length > 0 ? [long] : [])];
+  }
+}
+
+const networkOf = (run: Run): Network => new Network(run);
+
+/** Starts a partition. Returns the function that heals it. */
+export const partition = (run: Run, cut: Cut): (() => void) => {
+  const network = run.extension(networkOf);
+  network.cuts.add(cut);
+  return () => {
+    network.cuts.delete(cut);
+    for (const link of network.blocked.splice(0)) link.release();
+  };
+};
+
+/** One direction of a connection. */
+export class Link implements Gate {
+  readonly from: Machine;
+  readonly to: Machine;
+  readonly #network: Network;
+  readonly #site: Site;
+  /** Whether the link stays within one machine, where no partition or long delay affects it. */
+  readonly #isLocal: boolean;
+  readonly #queue: InFlight[] = [];
+  /** The event of the first message. Later ones get theirs when it is delivered. */
+  #event: SimEvent | null = null;
+
+  /** @param medium `ipc` connects processes or threads as if they shared a machine. */
+  constructor(from: Machine, to: Machine, medium: "net" | "ipc" = "net") {
+    const { run } = from;
+    const network = run.extension(networkOf);
+    const name = `${medium} ${from.name}>${to.name}`;
+    const allows = (value: string): boolean => value === RACE || isDelay(value);
+    this.from = from;
+    this.to = to;
+    this.#network = network;
+    this.#isLocal = medium === "ipc" || from === to;
+    this.#site = this.#isLocal
+      ? run.jitterSite(name)
+      : run.choices.site(name, "timing", () => network.menu, allows);
+  }
+
+  send(packet: Packet): void {
+    const { run } = this.from;
+    const value = run.choices.choose(this.#site);
+    const isRacing = value === RACE;
+    const delay = isRacing ? Math.max(LATENCY, ...run.delays) : Number(value ?? LATENCY);
+    if (value !== null && !isRacing) run.disturb(delay);
+    const origin = run.log?.origin() ?? null;
+    if (this.#queue.push({ packet, due: run.now + delay, isRacing, origin }) === 1) this.#next();
+  }
+
+  /** Discards the messages in flight, which a machine without power can no longer retransmit. */
+  clear(): void {
+    this.#queue.length = 0;
+    this.#network.racing.delete(this);
+    if (this.#event !== null) this.#event.isCancelled = true;
+  }
+
+  admits(): boolean {
+    const { cuts, blocked, racing } = this.#network;
+    racing.delete(this);
+    if (cuts.size > 0 && !this.#isLocal && [...cuts].some((cut) => cut(this.from, this.to))) {
+      blocked.push(this);
+      return false;
+    }
+    for (const link of racing) if (link.to === this.to && racing.delete(link)) link.release();
+    return true;
+  }
+
+  /** Makes the first message due at once. */
+  release(): void {
+    if (this.#event !== null) this.#event.isCancelled = true;
+    if (this.#queue.length > 0) this.#schedule(0);
+  }
+
+  #next(): void {
+    const [first] = this.#queue;
+    if (first === undefined) return;
+    if (first.isRacing) this.#network.racing.add(this);
+    this.#schedule(first.due);
+  }
+
+  #schedule(due: number): void {
+    const { run } = this.to;
+    const { packet, origin } = this.#queue[0]!;
+    const deliver = (): void => {
+      this.#queue.shift();
+      this.#next();
+      packet.deliver(this.to.life);
+    };
+    const task = { kind: "message", label: packet.label, run: deliver } as const;
+    const event = new SimEvent(Math.max(due, run.now), this.to, null, task);
+    event.gate = this;
+    event.origin = origin;
+    run.queue.push((this.#event = event));
+  }
+}

@@ -1,0 +1,80 @@
+/** The record of one run, from which its trace is built. Only replayed runs keep one. */
+import type { Deviation } from "./choices.ts";
+
+/** What runs in a host. `immediate` is any callback that Node would call from its event loop. */
+export type TaskKind = "start" | "timer" | "immediate" | "message" | "disk";
+
+/** What happens to a host, or to the network. */
+export type FaultKind =
+  | "crash"
+  | "exit"
+  | "power-loss"
+  | "pause"
+  | "resume"
+  | "partition"
+  | "one-way"
+  | "heal"
+  | "clock";
+
+/** Where an event was scheduled. */
+export interface Origin {
+  /** The index of the entry that scheduled it; -1 for the world's setup. */
+  readonly cause: number;
+  /** Holds the stack trace. Read it only after the run: that may load source maps. */
+  readonly stack: Error;
+}
+
+export interface Entry {
+  /** Virtual time, in milliseconds. */
+  readonly time: number;
+  readonly kind: TaskKind | FaultKind;
+  /** The host that runs or is affected; null for partitions and heals. */
+  readonly host: string | null;
+  /** The sender of a message. */
+  readonly from: string | null;
+  /** The message, the call or the fault in a few words: `GET /orders`, `mkdir /f.lock`. */
+  readonly label: string;
+  /** The hosts on one side of a partition. */
+  readonly side: readonly string[];
+  readonly origin: Origin | null;
+  /** What the host printed or noted, and the results of its synchronous disk calls. */
+  readonly notes: string[];
+  /** The deviations that were chosen from the start of this entry to that of the next. */
+  readonly deviations: Deviation[];
+}
+
+/** Enough frames to get from a simulated built-in through a library to the user's code. */
+const FRAMES = 40;
+
+/** An error whose stack trace reaches the user's code. */
+export const deepStack = (message?: string): Error => {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = FRAMES;
+  const error = new Error(message);
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+};
+
+export class Log {
+  readonly entries: Entry[] = [];
+  /** The deviations that were chosen before the first entry. */
+  readonly deviations: Deviation[] = [];
+  /** Called when the world has reached the state after the latest entry, or its initial state. */
+  onState: () => void = () => {};
+
+  origin(): Origin {
+    return { cause: this.entries.length - 1, stack: deepStack() };
+  }
+
+  add(entry: Pick<Entry, "time" | "kind" | "host" | "label"> & Partial<Entry>): void {
+    this.entries.push({ from: null, side: [], origin: null, notes: [], deviations: [], ...entry });
+  }
+
+  note(text: string): void {
+    this.entries.at(-1)?.notes.push(text);
+  }
+
+  deviate(deviation: Deviation): void {
+    (this.entries.at(-1) ?? this).deviations.push(deviation);
+  }
+}

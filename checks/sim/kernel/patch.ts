@@ -1,0 +1,51 @@
+/** Replaces functions of the platform inside hosts, and leaves them unchanged for all other code. */
+import { currentLife } from "./context.ts";
+import type { Life } from "./run.ts";
+
+/** Collects the changes to globals and built-ins, so that the end of a search can undo them. */
+export class Patches {
+  readonly #undo: (() => void)[] = [];
+
+  /** Registers more work for `restore`. */
+  add(undo: () => void): void {
+    this.#undo.push(undo);
+  }
+
+  /** Sets a property, whether it was a value, an accessor, inherited or missing. */
+  set(target: object, key: PropertyKey, value: unknown): void {
+    const own = Object.getOwnPropertyDescriptor(target, key);
+    const enumerable = own?.enumerable ?? false;
+    const configurable = own?.configurable ?? true;
+    Object.defineProperty(target, key, { value, writable: true, enumerable, configurable });
+    this.add(() => {
+      if (own === undefined) Reflect.deleteProperty(target, key);
+      else Object.defineProperty(target, key, own);
+    });
+  }
+
+  /**
+   * Replaces a method by one that calls `simulated` in a host, and the original elsewhere. The
+   * original's own properties, such as `promisify.custom`, are copied.
+   */
+  method<Args extends unknown[]>(
+    target: object,
+    key: PropertyKey,
+    simulated: (life: Life, ...args: Args) => unknown,
+  ): void {
+    const real: (...args: Args) => unknown = Reflect.get(target, key);
+    const patched = function (this: unknown, ...args: Args): unknown {
+      const life = currentLife();
+      return life === null ? Reflect.apply(real, this, args) : simulated.call(this, life, ...args);
+    };
+    for (const own of Reflect.ownKeys(real)) {
+      if (own === "prototype" || own === "arguments" || own === "caller") continue;
+      const descriptor = Object.getOwnPropertyDescriptor(real, own);
+      Object.defineProperty(patched, own, { ...descriptor, configurable: true });
+    }
+    this.set(target, key, patched);
+  }
+
+  restore(): void {
+    for (const undo of this.#undo.splice(0).toReversed()) undo();
+  }
+}

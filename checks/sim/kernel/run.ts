@@ -1,0 +1,303 @@
+/**
+ * The state of one simulated run: virtual time, the event queue, the machines, and the process that
+ * lives on each. Simulated built-ins are written against these three classes.
+ */
+import { Random } from "../../base/random.ts";
+import { Choices, type Menu, type Site, type Strategy } from "./choices.ts";
+import { EventQueue } from "./event-queue.ts";
+import { deepStack, type Log, type Origin, type TaskKind } from "./log.ts";
+
+/** The delay of an immediate, in ms. It is above 0, so that a chain of them lets timers fire. */
+export const TICK = 1 / 128;
+/** The wall-clock time at which every run starts: 2024-01-01T00:00:00Z. */
+export const EPOCH = 1_704_067_200_000;
+/** The calm latency of a message or a disk call, in ms. */
+export const LATENCY = 1;
+/** The other latencies within one machine, in ms. A network has these and longer ones. */
+export const JITTER = [5, 40] as const;
+
+/** A step that reads a clock more often is busy-waiting: each further read takes 1 ms. */
+const MAX_CLOCK_READS = 10_000;
+
+export interface Task {
+  readonly kind: TaskKind;
+  /** Describes the task for a trace. Called only if the run has a log, just before `run`. */
+  readonly label: () => string;
+  readonly run: () => void;
+}
+
+/** Sees a message before its delivery, and may keep it back. */
+export interface Gate {
+  readonly from: Machine;
+  readonly admits: () => boolean;
+}
+
+export class SimEvent {
+  due: number;
+  order = 0;
+  isCancelled = false;
+  /** Whether the choices before this event have been made. It may then wait for a pause to end. */
+  isChosen = false;
+  /** Set for a message, which goes to whichever process runs on the machine when it arrives. */
+  gate: Gate | null = null;
+  origin: Origin | null = null;
+  /** Null for an event of the simulator itself, such as the end of a partition. */
+  readonly machine: Machine | null;
+  /** The event is dropped if this life has ended. */
+  readonly life: Life | null;
+  readonly task: Task;
+
+  constructor(due: number, machine: Machine | null, life: Life | null, task: Task) {
+    this.due = due;
+    this.machine = machine;
+    this.life = life;
+    this.task = task;
+  }
+}
+
+/** Something that the simulator cannot control. It ends the search, even if the host catches it. */
+export class Refusal extends Error {
+  override readonly name = "Refusal";
+}
+
+export interface RunProblem {
+  readonly message: string;
+  readonly host: string | null;
+  /** Holds the stack trace of the place; null if the place is unknown. */
+  readonly stack: Error | null;
+}
+
+export interface RunSetup {
+  readonly seed: number;
+  readonly strategy: Strategy;
+  /** The network delays that a message may have, besides the calm one. */
+  readonly delays: readonly number[];
+  readonly log: Log | null;
+}
+
+export class Run {
+  /** Virtual time since the start, in milliseconds. */
+  now = 0;
+  /** The time by which all faults and delays so far are over. */
+  calmAt = 0;
+  steps = 0;
+  /** A hash of all that has happened. Two runs of one schedule must agree on it. */
+  digest = 0;
+  problem: RunProblem | null = null;
+  /** The first exception or rejection that no host handled. */
+  uncaught: { readonly host: string; readonly error: unknown } | null = null;
+  /** Clock reads in the current step. */
+  clockReads = 0;
+  /** Probable mistakes in the world, each with the stack trace of its place, if known. */
+  readonly warnings = new Map<string, Error | null>();
+  /** What the search does not explore; each completes "assuming that". */
+  readonly assumptions = new Set<string>();
+  /** The durations of the timers that hosts have set, from which menus of delays are derived. */
+  readonly timers = new Set<number>();
+  /** By lower-case name. */
+  readonly machines = new Map<string, Machine>();
+  readonly queue = new EventQueue<SimEvent>();
+  readonly seed: number;
+  readonly delays: readonly number[];
+  readonly choices: Choices;
+  readonly log: Log | null;
+  readonly #extensions = new Map<object, unknown>();
+
+  constructor({ seed, strategy, delays, log }: RunSetup) {
+    this.seed = seed;
+    this.delays = delays;
+    this.log = log;
+    this.choices = new Choices(strategy, (deviation) => log?.deviate(deviation));
+  }
+
+  /** The state that a simulated module keeps for this run. `create` is its key, so keep it fixed. */
+  extension<T>(create: (run: Run) => T): T {
+    if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
+    return this.#extensions.get(create) as T;
+  }
+
+  /** Schedules an action of the simulator itself. It runs in no host, and is not a step. */
+  after(delay: number, run: () => void): void {
+    this.queue.push(new SimEvent(this.now + delay, null, null, { ...CONTROL, run }));
+  }
+
+  /** Notes that a fault or a delay lasts for some more milliseconds. */
+  disturb(duration: number): void {
+    this.calmAt = Math.max(this.calmAt, this.now + duration);
+  }
+
+  /** Chooses among a few outcomes of a fault. The first is the default. */
+  outcome<T extends string>(name: string, outcomes: readonly [T, ...T[]]): T {
+    const site = this.choices.site(name, "outcome", () => outcomes.slice(1).map((one) => [one]));
+    return (this.choices.choose(site) as T | null) ?? outcomes[0];
+  }
+
+  /** The site of a latency within one machine, such as `disk a`. */
+  jitterSite(name: string): Site {
+    return this.choices.site(name, "timing", () => JITTER_MENU, isDelay);
+  }
+
+  /** Chooses a latency at a site of delays, in ms. */
+  latency(site: Site): number {
+    const value = this.choices.choose(site);
+    if (value === null) return LATENCY;
+    this.disturb(Number(value));
+    return Number(value);
+  }
+
+  /** Adds a 32-bit number to the digest. */
+  mix(value: number): void {
+    this.digest = (Math.imul(this.digest ^ value, 0x01000193) + (this.digest >>> 15)) | 0;
+  }
+
+  /** Adds text or bytes to the digest. Of long data only the length and the start count. */
+  mixData(data: string | Uint8Array): void {
+    this.mix(hashOf(data));
+  }
+
+  /** Records a problem, which ends the run after the current step. The first one counts. */
+  report(message: string, host: string | null, stack: Error | null): void {
+    this.problem ??= { message, host, stack };
+  }
+}
+
+const CONTROL = { kind: "immediate", label: () => "" } as const;
+const JITTER_MENU: Menu = JITTER.map((delay) => [String(delay)]);
+const MAX_HASHED = 512;
+
+export const isDelay = (value: string): boolean => /^\d+(?:\.\d+)?$/.test(value);
+
+/** FNV-1a of the length and the start of some data. */
+const hashOf = (data: string | Uint8Array): number => {
+  let hash = 0x811c9dc5 ^ data.length;
+  const end = Math.min(data.length, MAX_HASHED);
+  if (typeof data === "string")
+    for (let at = 0; at < end; at++) hash = Math.imul(hash ^ data.charCodeAt(at), 0x01000193);
+  else for (let at = 0; at < end; at++) hash = Math.imul(hash ^ data[at]!, 0x01000193);
+  return hash;
+};
+
+/** What the kernel needs of a disk. */
+export interface Storage {
+  /** Reverts what was not fsynced: everything, or only file contents while new names survive. */
+  readonly losePower: (lost: "all" | "data") => void;
+}
+
+export interface MachineSetup {
+  readonly name: string;
+  /** Runs at the start of each life. Null for a machine that no fault strikes: a remote object. */
+  readonly main: ((life: Life) => unknown) | null;
+  readonly disk?: Storage | undefined;
+  readonly env?: Readonly<Record<string, string>> | undefined;
+}
+
+/** A host across its lives: its name, clock and disk. */
+export class Machine {
+  /** The running process; null while the host is down. */
+  life: Life | null = null;
+  lives = 0;
+  /** Whether the main function was called, and whether it has returned, in some life. */
+  hasStarted = false;
+  hasFinished = false;
+  /** While the machine is paused or without power, the events that have become due; else null. */
+  backlog: SimEvent[] | null = null;
+  /** Null until the host first uses a disk of its own. */
+  disk: Storage | null;
+  /** How far the wall clock is ahead, in ms. */
+  clockOffset = 0;
+  /** Local milliseconds per virtual millisecond. */
+  clockRate = 1;
+  /** The monotonic clock, extrapolated back to time 0 at the current rate. */
+  clockBase = 0;
+  readonly run: Run;
+  readonly name: string;
+  /** The position among the machines of the run, from 0. */
+  readonly id: number;
+  readonly main: MachineSetup["main"];
+  readonly env: Readonly<Record<string, string>>;
+
+  constructor(run: Run, { name, main, disk, env = {} }: MachineSetup) {
+    this.run = run;
+    this.name = name;
+    this.id = run.machines.size;
+    this.main = main;
+    this.disk = disk ?? null;
+    this.env = env;
+    run.machines.set(name.toLowerCase(), this);
+  }
+
+  /** Reads the monotonic clock, in ms. */
+  monotonic(): number {
+    const { run } = this;
+    if (++run.clockReads > MAX_CLOCK_READS) run.now++;
+    return this.clockBase + run.now * this.clockRate;
+  }
+
+  /** Reads the wall clock, as `Date.now` does. */
+  wall(): number {
+    return Math.floor(EPOCH + this.clockOffset + this.monotonic());
+  }
+}
+
+/** How a life ends. After an exit or a crash the operating system still closes its connections. */
+export type Death = "exit" | "crash" | "power-loss";
+
+/** One process of a host, from a start to a crash. It has its own modules and randomness. */
+export class Life {
+  isAlive = true;
+  /** Offered uncaught errors first, as by `process.on("uncaughtException")`; true if handled. */
+  catches: ((error: unknown, isRejection: boolean) => boolean) | null = null;
+  /** Called once when the life ends, outside of any host. Not called at the end of a run. */
+  readonly onDeath = new Set<(death: Death) => void>();
+  readonly run: Run;
+  readonly machine: Machine;
+  /** The number of earlier lives of the host. */
+  readonly number: number;
+  readonly random: Random;
+  readonly #extensions = new Map<object, unknown>();
+
+  constructor(machine: Machine) {
+    this.run = machine.run;
+    this.machine = machine;
+    this.number = machine.lives++;
+    this.random = new Random(this.run.seed ^ hashOf(machine.name), this.number);
+    machine.life = this;
+  }
+
+  /** The state that a simulated module keeps for this life. `create` is its key, so keep it fixed. */
+  extension<T>(create: (life: Life) => T): T {
+    if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
+    return this.#extensions.get(create) as T;
+  }
+
+  /** Runs a task as a step of this life after `delay` virtual ms, unless the life ends first. */
+  schedule(delay: number, task: Task): SimEvent {
+    const { run } = this;
+    const event = new SimEvent(run.now + delay, this.machine, this, task);
+    event.origin = run.log?.origin() ?? null;
+    run.queue.push(event);
+    return event;
+  }
+
+  /** Adds a line to the trace. Use `run.log?.note` for text that takes time to build. */
+  note(text: string): void {
+    if (this.isAlive) this.run.log?.note(text);
+  }
+
+  /** Ends the search with a problem at the caller's place, and throws. */
+  refuse(message: string): never {
+    this.run.report(message, this.machine.name, deepStack());
+    throw new Refusal(message);
+  }
+
+  /**
+   * Drops all events of this life. Its promises then never settle, and no `catch` or `finally`
+   * runs.
+   */
+  end(death: Death): void {
+    if (!this.isAlive) return;
+    this.isAlive = false;
+    this.machine.life = null;
+    for (const listener of this.onDeath) listener(death);
+  }
+}

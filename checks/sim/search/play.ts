@@ -1,0 +1,84 @@
+/** Runs a world once. */
+import { UsageError } from "../../base/errors.ts";
+import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
+import { audit } from "../guards/guards.ts";
+import { Budgets } from "../kernel/budgets.ts";
+import type { Strategy } from "../kernel/choices.ts";
+import { enter } from "../kernel/context.ts";
+import { drive } from "../kernel/driver.ts";
+import { faultsOf } from "../kernel/faults.ts";
+import { Log } from "../kernel/log.ts";
+import { Run } from "../kernel/run.ts";
+import { Scheduler } from "../kernel/scheduler.ts";
+import { type Recording, startRecording } from "../trace/recording.ts";
+import { Stage } from "../world/stage.ts";
+import type { World } from "../world/world.ts";
+import type { Menus } from "./menus.ts";
+import type { Settings } from "./settings.ts";
+
+export interface Subject {
+  readonly world: World;
+  readonly settings: Settings;
+  readonly menus: Menus;
+}
+
+/** `audited` also watches for real resources; `traced` also records all that a trace needs. */
+export type Scrutiny = "plain" | "audited" | "traced";
+
+export interface Played {
+  readonly run: Run;
+  readonly stage: Stage;
+  /** The violated property; null if there is none, or if the run has a problem. */
+  readonly property: string | null;
+  readonly history: CheckHistoryResult | null;
+  readonly recording: Recording | null;
+}
+
+/** @param strategyOf is given the run before its first choice. */
+export const play = async (
+  { world, settings, menus }: Subject,
+  seed: number,
+  strategyOf: (run: () => Run) => Strategy,
+  scrutiny: Scrutiny = "plain",
+): Promise<Played> => {
+  const log = scrutiny === "traced" ? new Log() : null;
+  const run: Run = new Run({ seed, strategy: strategyOf(() => run), delays: menus.delays, log });
+  const faults = faultsOf(run);
+  faults.budgets = new Budgets(settings.faults);
+  faults.menus = { outages: menus.outages, drift: settings.drift };
+  const stage = new Stage(world, run, settings.properties);
+  const recording = log === null ? null : startRecording(stage, log);
+  let scheduler: Scheduler | null = null;
+  let endAudit = async (): Promise<void> => {};
+  try {
+    await drive(run, () => {
+      if (scheduler !== null) return scheduler.step();
+      if (scrutiny !== "plain") endAudit = audit(run);
+      scheduler = new Scheduler(run, stage.properties, settings);
+      enter(stage.observer);
+      stage.setUp();
+      return true;
+    });
+  } finally {
+    for (const { life } of run.machines.values()) if (life !== null) life.isAlive = false;
+    await endAudit();
+  }
+  const isSound = run.problem === null && stage.properties.violated === null;
+  const history = isSound ? await checked(stage, run) : null;
+  const violated = history?.verdict === "no" ? stage.history.property!.name : null;
+  const property = run.problem === null ? (stage.properties.violated ?? violated) : null;
+  return { run, stage, property, history, recording };
+};
+
+const checked = async ({ history }: Stage, run: Run): Promise<CheckHistoryResult | null> => {
+  if (history.property === null) return null;
+  const { name, options } = history.property;
+  try {
+    return await checkHistory(history.operations, { ...options });
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    run.report(`the history of "${name}": ${error.message.replace(/^line/, "call")}`, null, null);
+    return null;
+  }
+};

@@ -1,0 +1,69 @@
+/** Runs a known schedule again: to check determinism, to shrink it, and to trace it. */
+import { ddminAsync } from "../../base/ddmin.ts";
+import { following, type Deviation, type Schedule } from "../kernel/choices.ts";
+import type { Entry } from "../kernel/log.ts";
+import { JITTER } from "../kernel/run.ts";
+import { play, type Played, type Scrutiny, type Subject } from "./play.ts";
+import { type Finding, findingOf, problemIn } from "./tally.ts";
+
+export const replay = (
+  subject: Subject,
+  { seed, deviations }: Schedule,
+  scrutiny: Scrutiny = "plain",
+): Promise<Played> => play(subject, seed, () => following(deviations), scrutiny);
+
+export const isSameRun = (one: Played, other: Played): boolean =>
+  one.run.digest === other.run.digest && one.property === other.property;
+
+/** The problem of a schedule whose runs differ. Shows the first difference, if it recurs. */
+export const nondeterminismIn = async (
+  subject: Subject,
+  schedule: Schedule,
+  earlier?: Played,
+): Promise<Finding> => {
+  const first = earlier?.run.log ? earlier : await replay(subject, schedule, "traced");
+  const second = await replay(subject, schedule, "traced");
+  const escape = [first, second].map(findingOf).find((found) => found?.kind === "problem");
+  if (escape) return escape;
+  const [ones, others] = [first.run.log!.entries, second.run.log!.entries];
+  const longer = ones.length < others.length ? others : ones;
+  const at = longer.findIndex((_, index) => entryText(ones[index]) !== entryText(others[index]));
+  const difference =
+    at < 0 ? "" : `: step ${at + 1} is ${entryText(ones[at])}, then ${entryText(others[at])}`;
+  const causes = "state outside the world's function, or a real clock or random numbers";
+  const message = `two runs of one schedule differ${difference}; look for ${causes}`;
+  const { host = null, origin = null } = longer[at] ?? {};
+  return problemIn(schedule, { message, host, stack: origin?.stack ?? null });
+};
+
+const entryText = (entry: Entry | undefined): string => {
+  if (entry === undefined) return "the end";
+  const { time, host, label, notes } = entry;
+  const text = `${host ?? "the network"} at ${Math.floor(time)} ms: ${[label, ...notes].join(", ")}`;
+  return JSON.stringify(text.slice(0, 200));
+};
+
+/**
+ * Removes deviations, and shortens delays, while the same property is violated.
+ * @param isStopped ends the shrinking early.
+ */
+export const shrink = async (
+  subject: Subject,
+  { seed, deviations }: Schedule,
+  property: string,
+  isStopped: () => boolean,
+): Promise<Schedule> => {
+  const failing = async (some: readonly Deviation[]): Promise<readonly Deviation[] | null> => {
+    if (isStopped()) return null;
+    const played = await replay(subject, { seed, deviations: some });
+    return played.property === property ? played.run.choices.taken : null;
+  };
+  let least = await ddminAsync(deviations, failing);
+  for (let at = 0; at < least.length; at++)
+    for (const delay of JITTER) {
+      const deviation = least[at];
+      if (deviation === undefined || !(Number(deviation.value) > delay)) break;
+      least = (await failing(least.with(at, { ...deviation, value: String(delay) }))) ?? least;
+    }
+  return { seed, deviations: least };
+};

@@ -1,0 +1,142 @@
+/** Validates the options of a search, and merges them with the world's own. */
+import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import { isRecord } from "../../base/records.ts";
+import { NO_UNCAUGHT_ERROR, WORLD_FAULTS } from "../../results/world-report.ts";
+import type { WorldFaults, WorldOptions } from "../../results/world-report.ts";
+import { isSides, roleOf } from "../kernel/budgets.ts";
+import type { RunLimits } from "../kernel/scheduler.ts";
+import type { World } from "../world/world.ts";
+
+/** What determines the runs of a search. It can be sent to a worker process. */
+export interface Settings extends RunLimits {
+  readonly faults: WorldFaults;
+  /** Null to derive them from the timers of the calm run. */
+  readonly delays: readonly number[] | null;
+  readonly outages: readonly number[] | null;
+  readonly drift: number;
+  readonly properties: readonly string[] | null;
+  readonly seed: number;
+  readonly runs: number;
+  readonly deviations: number | null;
+  readonly stepTimeout: number;
+}
+
+type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
+
+const isPositive = (value: unknown): boolean =>
+  typeof value === "number" && value > 0 && value < 2 ** 31;
+const isWhole = (value: unknown, least: number): boolean =>
+  typeof value === "number" && Number.isInteger(value) && value >= least && value < 2 ** 32;
+const isListOf = (value: unknown, fits: (one: unknown) => boolean): boolean =>
+  Array.isArray(value) && value.every(fits);
+const isText = (value: unknown): boolean => typeof value === "string";
+
+const whole = (least: number): Rule => [
+  `a whole number of at least ${least}`,
+  (value) => isWhole(value, least),
+];
+const MILLISECONDS: Rule = ["a positive number of milliseconds", isPositive];
+const SECONDS: Rule = ["a positive number of seconds", isPositive];
+
+const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
+  faults: ["budgets, as in { crash: 1 }", isRecord],
+  duration: MILLISECONDS,
+  settle: MILLISECONDS,
+  delays: ["a list of whole milliseconds", (value) => isListOf(value, (one) => isWhole(one, 1))],
+  outages: [
+    "a list of whole milliseconds, not empty",
+    (value) => isListOf(value, (one) => isWhole(one, 1)) && (value as unknown[]).length > 0,
+  ],
+  drift: ["a number between 0 and 1", (value) => isPositive(value) && Number(value) < 1],
+  steps: whole(1),
+  properties: [
+    "a list of names, not empty",
+    (value) => isListOf(value, isText) && (value as unknown[]).length > 0,
+  ],
+  seed: whole(0),
+  runs: whole(1),
+  deviations: whole(0),
+  replay: ["a token as a report prints it", isText],
+  timeout: SECONDS,
+  stepTimeout: SECONDS,
+  signal: ["an AbortSignal", (value) => value instanceof AbortSignal],
+  onRuns: ["a function", (value) => typeof value === "function"],
+};
+
+/** The options that a world may have itself. The others belong to one search. */
+const BOUNDS = ["faults", "duration", "settle", "delays", "outages", "drift", "steps"];
+
+const RUNS = 1_000;
+
+/** @throws UsageError for an unknown option or an invalid value. */
+export const settingsOf = (world: World, options: WorldOptions): Settings => {
+  const given = { ...validated(world.bounds, BOUNDS), ...validated(options, Object.keys(RULES)) };
+  const { faults = {}, deviations = null, replay } = given;
+  for (const [fault, budget] of Object.entries(faults)) validateBudget(fault, budget);
+  const ignored = (["seed", "runs", "deviations"] as const).find((name) => name in given);
+  if (replay !== undefined && ignored !== undefined)
+    throw new UsageError(`${ignored}: a replay runs one schedule, which its token determines`);
+  return {
+    faults,
+    duration: given.duration ?? null,
+    settle: given.settle ?? 30_000,
+    delays: given.delays ?? null,
+    outages: given.outages ?? null,
+    drift: given.drift ?? 0.1,
+    steps: given.steps ?? 1_000_000,
+    properties: given.properties ?? null,
+    seed: given.seed ?? 1,
+    runs: given.runs ?? (deviations === null ? RUNS : 0),
+    deviations,
+    stepTimeout: given.stepTimeout ?? 10,
+  };
+};
+
+/** Returns the options without those that are undefined. */
+const validated = (options: WorldOptions, known: readonly string[]): WorldOptions => {
+  if (!isRecord(options)) throw new UsageError("the options of a world must be an object");
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  for (const [name, value] of entries) {
+    if (!known.includes(name)) throw new UsageError(unknownName("option", name, known));
+    const [expected, fits] = RULES[name as keyof WorldOptions];
+    if (!fits(value)) throw new UsageError(`${name}: expected ${expected}, actual ${shown(value)}`);
+  }
+  return Object.fromEntries(entries);
+};
+
+const shown = (value: unknown): string =>
+  typeof value === "number" || typeof value === "bigint" ? String(value) : JSON.stringify(value);
+
+const validateBudget = (fault: string, budget: unknown): void => {
+  if (!WORLD_FAULTS.some((known) => known === fault))
+    throw new UsageError(unknownName("fault", fault, WORLD_FAULTS));
+  const isCount = (value: unknown): boolean => value === Infinity || isWhole(value, 0);
+  const hasSides = fault === "partition" || fault === "oneWay";
+  const fits = isSides(budget)
+    ? hasSides && isCount(budget.times) && isListOf(budget.sides, (side) => isListOf(side, isText))
+    : isCount(budget) || (isRecord(budget) && Object.values(budget).every(isCount));
+  if (fits || budget === undefined) return;
+  const expected = `a whole number, or numbers by host${hasSides ? ", or { times, sides }" : ""}`;
+  throw new UsageError(`faults.${fault}: expected ${expected}, actual ${shown(budget)}`);
+};
+
+/** @throws UsageError if the settings name a host or a property that the world does not have. */
+export const validateNames = (
+  { faults, properties }: Settings,
+  hosts: readonly string[],
+  declared: readonly string[],
+): void => {
+  const roles = [...new Set([...hosts, ...hosts.map(roleOf)])];
+  for (const fault of WORLD_FAULTS) {
+    const budget = faults[fault] ?? 0;
+    const [names, known] = isSides(budget)
+      ? [budget.sides.flat(), hosts]
+      : [Object.keys(budget), roles];
+    const unknown = names.find((name) => !known.includes(name));
+    if (unknown !== undefined)
+      throw new UsageError(`faults.${fault}: ${unknownName("host", unknown, known)}`);
+  }
+  const unknown = properties?.find((name) => ![...declared, NO_UNCAUGHT_ERROR].includes(name));
+  if (unknown !== undefined) throw new UsageError(unknownName("property", unknown, declared));
+};

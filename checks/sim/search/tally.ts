@@ -1,0 +1,105 @@
+/** What some runs have shown. Tallies are plain data, so that workers can send them. */
+import type { WorldProblem } from "../../results/world-report.ts";
+import type { Schedule } from "../kernel/choices.ts";
+import { faultsOf } from "../kernel/faults.ts";
+import type { RunProblem } from "../kernel/run.ts";
+import { placeOf } from "../trace/places.ts";
+import type { Played } from "./play.ts";
+import { tokenOf } from "./token.ts";
+
+/** Ends a search. */
+export type Finding =
+  | { readonly kind: "violation"; readonly schedule: Schedule; readonly property: string }
+  | { readonly kind: "problem"; readonly schedule: Schedule; readonly problem: WorldProblem }
+  | { readonly kind: "stop"; readonly stopped: "time" | "interrupt" | "history" };
+
+export interface Tally {
+  runs: number;
+  random: number;
+  steps: number;
+  /** Virtual milliseconds. */
+  time: number;
+  /** The most steps of one run. */
+  longest: number;
+  /** The calls of the history that returned. */
+  responses: number;
+  /** Runs by witness, and occurrences by fault. */
+  readonly met: Map<string, number>;
+  readonly faults: Map<string, number>;
+  /** The hosts whose main function was called, and those in which it returned. */
+  readonly started: Set<string>;
+  readonly finished: Set<string>;
+  /** Each warning with its place. */
+  readonly warnings: Map<string, string | null>;
+  readonly assumptions: Set<string>;
+  found: Finding | null;
+}
+
+export const emptyTally = (): Tally => ({
+  runs: 0,
+  random: 0,
+  steps: 0,
+  time: 0,
+  longest: 0,
+  responses: 0,
+  met: new Map(),
+  faults: new Map(),
+  started: new Set(),
+  finished: new Set(),
+  warnings: new Map(),
+  assumptions: new Set(),
+  found: null,
+});
+
+const increase = (counts: Map<string, number>, key: string, by: number): void =>
+  void counts.set(key, (counts.get(key) ?? 0) + by);
+
+export const addRun = (tally: Tally, played: Played): void => {
+  const { run, stage } = played;
+  tally.runs++;
+  tally.steps += run.steps;
+  tally.time += run.now;
+  tally.longest = Math.max(tally.longest, run.steps);
+  for (const { end } of stage.history.operations) if (end !== null) tally.responses++;
+  for (const name of stage.properties.met) increase(tally.met, name, 1);
+  for (const [fault, times] of faultsOf(run).budgets.used) increase(tally.faults, fault, times);
+  for (const { name, hasStarted, hasFinished } of stage.hosts) {
+    if (hasStarted) tally.started.add(name);
+    if (hasFinished) tally.finished.add(name);
+  }
+  for (const [text, stack] of run.warnings)
+    if (!tally.warnings.has(text)) tally.warnings.set(text, placeOf(stack));
+  for (const text of run.assumptions) tally.assumptions.add(text);
+  tally.found ??= findingOf(played);
+};
+
+export const addTally = (tally: Tally, more: Tally): void => {
+  for (const key of ["runs", "random", "steps", "time", "responses"] as const)
+    tally[key] += more[key];
+  tally.longest = Math.max(tally.longest, more.longest);
+  for (const key of ["met", "faults"] as const)
+    for (const [name, count] of more[key]) increase(tally[key], name, count);
+  for (const key of ["started", "finished", "assumptions"] as const)
+    for (const name of more[key]) tally[key].add(name);
+  for (const [text, place] of more.warnings)
+    tally.warnings.set(text, tally.warnings.get(text) ?? place);
+  tally.found ??= more.found;
+};
+
+export const scheduleIn = ({ run }: Played): Schedule => ({
+  seed: run.seed,
+  deviations: run.choices.taken,
+});
+
+export const findingOf = (played: Played): Finding | null => {
+  const { run, property, history } = played;
+  if (run.problem !== null) return problemIn(scheduleIn(played), run.problem);
+  if (property !== null) return { kind: "violation", schedule: scheduleIn(played), property };
+  return history?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
+};
+
+export const problemIn = (schedule: Schedule, { message, host, stack }: RunProblem): Finding => ({
+  kind: "problem",
+  schedule,
+  problem: { message, host, source: placeOf(stack), token: tokenOf(schedule) },
+});

@@ -1,0 +1,51 @@
+/** Finds the reasons why a search without a violation shows nothing. */
+import { WORLD_FAULTS, type WorldFault } from "../../results/world-report.ts";
+import { Budgets } from "../kernel/budgets.ts";
+import type { Played } from "./play.ts";
+import type { Settings } from "./settings.ts";
+import type { Tally } from "./tally.ts";
+
+/** The faults that the settings give a budget above 0. */
+export const budgetedFaults = ({ faults }: Settings, { stage }: Played): readonly WorldFault[] => {
+  const budgets = new Budgets(faults);
+  return WORLD_FAULTS.filter(
+    (fault) =>
+      faults[fault] !== undefined && stage.hosts.some(({ name }) => budgets.covers(fault, name)),
+  );
+};
+
+export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): readonly string[] => {
+  const { hosts, properties, history } = calm.stage;
+  if (hosts.length === 0) return ["the world has no host"];
+  const witnesses = properties.selected.filter(({ kind }) => kind === "sometimes");
+  const isStuck = tally.finished.size === 0 && calm.run.choices.isOpen && witnesses.length === 0;
+  const isIdle = tally.longest <= hosts.length;
+  return [
+    ...(isIdle
+      ? ["nothing happened: no host set a timer, sent a message or awaited its disk"]
+      : []),
+    ...(isStuck && !isIdle ? ["every host waits for something that never happens"] : []),
+    ...hosts
+      .filter(({ name }) => !tally.started.has(name))
+      .map(({ name }) => `${name} never started`),
+    ...witnesses
+      .filter(({ name }) => !tally.met.has(name))
+      .map(({ name }) => `no run met "${name}"`),
+    ...(history.property !== null && tally.responses === 0
+      ? [`no recorded call returned, so "${history.property.name}" had nothing to check`]
+      : []),
+    ...budgetedFaults(settings, calm)
+      .filter((fault) => !tally.faults.has(fault))
+      .map((fault) => `the fault ${fault} never occurred`),
+  ];
+};
+
+/** Warnings of the runs, and about hosts that were cut short or blocked in all of them. */
+export const warningsOf = (tally: Tally, calm: Played, isComplete: boolean): readonly string[] => {
+  const unfinished = [...tally.started].filter((name) => !tally.finished.has(name));
+  const why = calm.run.choices.isOpen ? "was left waiting" : "had not returned at the end";
+  return [
+    ...[...tally.warnings].map(([text, place]) => (place === null ? text : `${place}: ${text}`)),
+    ...(isComplete ? unfinished.map((name) => `the function of ${name} ${why} in every run`) : []),
+  ];
+};

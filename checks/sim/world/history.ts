@@ -1,0 +1,50 @@
+/** Records the calls of clients in a run, for the checker of histories. */
+import type { Operation } from "../../histories/linearizability/history.ts";
+import type { Json } from "../../results/trace.ts";
+import type { Life } from "../kernel/run.ts";
+import type { HistoryOptions, RecordedCall } from "./world.ts";
+
+/** The calls whose response has a value. That of any other call is ignored. */
+const ANSWERING = new Set(["read", "get", "dequeue", "compare-and-set"]);
+
+export class History {
+  /** The property that checks this history; null if it is not declared, or not selected. */
+  property: { readonly name: string; readonly options: HistoryOptions } | null = null;
+  isDeclared = false;
+  readonly operations: Operation[] = [];
+  #position = 0;
+
+  async record<T>(
+    life: Life,
+    client: string,
+    { key, ...call }: RecordedCall,
+    perform: () => T,
+  ): Promise<Awaited<T>> {
+    if (!this.isDeclared)
+      life.refuse('w.record needs a property, such as w.linearizable("name", { object: "store" })');
+    if (typeof call.do !== "string" || typeof perform !== "function")
+      life.refuse('w.record: expected a client, a call such as { do: "read" }, and a function');
+    const { operations } = this;
+    const index = operations.length;
+    const invoked = {
+      client: String(client),
+      key: key === undefined ? null : String(key),
+      call: jsonOf(call) as Operation["call"],
+      start: this.#position++,
+      line: index + 1,
+    };
+    operations.push({ ...invoked, answer: undefined, end: null });
+    life.run.log?.note(`${client} invokes ${JSON.stringify({ key, ...call })}`);
+    const result = await perform();
+    if (!life.isAlive) return result;
+    const answer = ANSWERING.has(call.do) ? jsonOf(result) : null;
+    operations[index] = { ...invoked, answer, end: this.#position++ };
+    life.run.mixData(JSON.stringify(answer));
+    life.note(
+      `${client}'s ${call.do} returns${answer === null ? "" : ` ${JSON.stringify(answer)}`}`,
+    );
+    return result;
+  }
+}
+
+const jsonOf = (value: unknown): Json => JSON.parse(JSON.stringify(value) ?? "null");

@@ -1,0 +1,84 @@
+/** The properties of one run, and their evaluation between steps. */
+import { isPromise } from "../../base/thenable.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
+import { within } from "../kernel/context.ts";
+import type { Life } from "../kernel/run.ts";
+import type { Monitor } from "../kernel/scheduler.ts";
+
+export interface Property {
+  readonly name: string;
+  readonly kind: "always" | "sometimes" | "eventually" | "linearizable";
+  /** Null for `linearizable`, which is checked after the run. */
+  readonly holds: (() => unknown) | null;
+}
+
+export class Properties implements Monitor {
+  /** The names of all declared properties, also of those that are not selected. */
+  readonly declared: string[] = [];
+  /** The properties that are checked, in the order of declaration. */
+  readonly selected: Property[] = [];
+  /** The names of the witnesses that were met. */
+  readonly met = new Set<string>();
+  violated: string | null = null;
+  readonly #observer: Life;
+  readonly #only: readonly string[] | null;
+
+  /**
+   * @param observer the life in which predicates run, so that they read the true virtual time.
+   * @param only the names to check; null for all. Witnesses are always checked.
+   */
+  constructor(observer: Life, only: readonly string[] | null) {
+    this.#observer = observer;
+    this.#only = only;
+  }
+
+  /** Returns whether the property is selected. */
+  add(property: Property): boolean {
+    const { name, kind, holds } = property;
+    if (typeof name !== "string" || name === "")
+      this.#observer.refuse(`w.${kind}: the first argument must be a name`);
+    if (this.declared.includes(name) || name === NO_UNCAUGHT_ERROR)
+      this.#observer.refuse(`two properties are named "${name}"`);
+    if (kind !== "linearizable" && typeof holds !== "function")
+      this.#observer.refuse(`w.${kind}("${name}"): the second argument must be a function`);
+    this.declared.push(name);
+    const isSelected = kind === "sometimes" || (this.#only?.includes(name) ?? true);
+    if (isSelected) this.selected.push(property);
+    return isSelected;
+  }
+
+  check(): boolean {
+    const { run } = this.#observer;
+    if (run.uncaught !== null) this.violated = NO_UNCAUGHT_ERROR;
+    for (const property of this.selected) {
+      const { name, kind } = property;
+      if (kind === "always" && !this.evaluate(property)) this.violated ??= name;
+      else if (kind === "sometimes" && !this.met.has(name) && this.evaluate(property)) {
+        this.met.add(name);
+        run.mix(this.met.size);
+      }
+    }
+    return this.violated === null;
+  }
+
+  isSettled(isLast: boolean): boolean {
+    const pending = this.selected.find((one) => one.kind === "eventually" && !this.evaluate(one));
+    if (isLast && pending !== undefined) this.violated = pending.name;
+    return pending === undefined;
+  }
+
+  /** The truth of a predicate now. One that throws or returns no boolean is a problem. */
+  evaluate({ name, holds }: Property): boolean {
+    const { run } = this.#observer;
+    try {
+      const value = holds === null || within(this.#observer, holds);
+      if (typeof value === "boolean") return value;
+      const actual = isPromise(value) ? "a promise" : typeof value;
+      run.report(`the property "${name}" must return a boolean, not ${actual}`, null, null);
+    } catch (error) {
+      const stack = error instanceof Error ? error : null;
+      run.report(`the property "${name}" throws ${String(error)}`, null, stack);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,152 @@
+/** Instantiates a world for one run: implements the `w` and the `host` that its functions receive. */
+import { unknownName } from "../../base/names.ts";
+import { sleep } from "../builtins/timers.ts";
+import { createDisk } from "../disk/disk.ts";
+import { currentLife } from "../kernel/context.ts";
+import { boot } from "../kernel/lifecycle.ts";
+import { LATENCY, Life, Machine, type Run } from "../kernel/run.ts";
+import { importInto } from "../modules/loader.ts";
+import { History } from "./history.ts";
+import { Properties, type Property } from "./properties.ts";
+import { remoteView } from "./remote.ts";
+import type { Host, HostMain, HostOptions, Remote, World, WorldBuilder } from "./world.ts";
+
+/** The machine on which the setup and the properties run. No host can have this name. */
+const OBSERVER = "the world";
+/** Host names are also DNS names, and parts of replay tokens. */
+const NAME = /^[a-z\d][\w.-]*$/i;
+const HOST_OPTIONS = ["disk", "start", "env"];
+
+/** One instance of a world, for one run. */
+export class Stage {
+  readonly observer: Life;
+  readonly properties: Properties;
+  readonly history = new History();
+  /** The hosts, without remote objects. */
+  readonly hosts: Machine[] = [];
+  readonly #world: World;
+  readonly #run: Run;
+  #isSetUp = false;
+
+  constructor(world: World, run: Run, only: readonly string[] | null) {
+    this.#world = world;
+    this.#run = run;
+    this.observer = new Life(new Machine(run, { name: OBSERVER, main: null }));
+    this.properties = new Properties(this.observer, only);
+  }
+
+  /** Runs the world's setup. The caller must have entered `observer`. */
+  setUp(): void {
+    try {
+      const result: unknown = this.#world.setup(this.#builder());
+      if (result instanceof Promise) {
+        result.catch(() => {});
+        this.observer.refuse("the function of a world must not be async: await in its hosts");
+      }
+    } catch (error) {
+      const stack = error instanceof Error ? error : null;
+      this.#run.report(`the function of the world throws ${String(error)}`, null, stack);
+    }
+    this.#isSetUp = true;
+  }
+
+  #builder(): WorldBuilder {
+    const run = this.#run;
+    const declare = (kind: Property["kind"]) => (name: string, holds: () => boolean) =>
+      void this.#declare({ name, kind, holds });
+    return {
+      get now() {
+        return run.now;
+      },
+      host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
+        typeof first === "function" ? this.#host(name, {}, first) : this.#host(name, first, second),
+      disk: (contents = {}) => createDisk(run, contents),
+      always: declare("always"),
+      sometimes: declare("sometimes"),
+      eventually: declare("eventually"),
+      linearizable: (name, options) => {
+        if (this.history.isDeclared) this.observer.refuse("a world has only one history");
+        this.history.isDeclared = true;
+        if (this.#declare({ name, kind: "linearizable", holds: null }))
+          this.history.property = { name, options };
+      },
+      record: (client, call, perform) =>
+        this.history.record(currentLife() ?? this.observer, client, call, perform),
+    };
+  }
+
+  #declare(property: Property): boolean {
+    this.#assertSetup(property.kind);
+    return this.properties.add(property);
+  }
+
+  #assertSetup(method: string): void {
+    if (this.#isSetUp)
+      this.observer.refuse(`w.${method} must be called while the world is set up, not in a host`);
+  }
+
+  #host(name: string, options: HostOptions | undefined, main: HostMain | undefined): void {
+    const { observer } = this;
+    this.#assertSetup("host");
+    this.#assertName(name);
+    if (this.#run.machines.has(name.toLowerCase())) observer.refuse(`two hosts are named ${name}`);
+    if (typeof main !== "function")
+      return observer.refuse(`w.host("${name}"): the last argument must be a function`);
+    const unknown = Object.keys(options ?? {}).find((key) => !HOST_OPTIONS.includes(key));
+    if (unknown !== undefined)
+      observer.refuse(unknownName("option", unknown, HOST_OPTIONS, { of: `the host ${name}` }));
+    const { disk, env, start = 0 } = options ?? {};
+    if (!(Number.isFinite(start) && start >= 0))
+      observer.refuse(`start of the host ${name}: expected a time in ms, actual ${String(start)}`);
+    if (disk !== undefined && typeof disk?.losePower !== "function")
+      observer.refuse(`disk of the host ${name}: expected the result of w.disk()`);
+    const machine = new Machine(this.#run, {
+      name,
+      disk,
+      env,
+      main: (life) => main(this.#hostOf(life)),
+    });
+    this.hosts.push(machine);
+    const jitter = this.#run.latency(this.#run.jitterSite(`start ${name}`)) - LATENCY;
+    boot(machine, start + jitter);
+  }
+
+  #assertName(name: string): void {
+    if (typeof name === "string" && NAME.test(name) && name.toLowerCase() !== "localhost") return;
+    const expected = "letters, digits, dots and dashes, other than localhost";
+    this.observer.refuse(`${JSON.stringify(name)} is no name for a host: expected ${expected}`);
+  }
+
+  #hostOf(life: Life): Host {
+    return {
+      name: life.machine.name,
+      life: life.number,
+      get isAlive() {
+        return life.isAlive;
+      },
+      import: <T>(specifier: string) => importInto(life, specifier, this.#world.file) as Promise<T>,
+      sleep: (ms) => sleep(life, ms),
+      remote: <T extends object>(name: string, target: T) =>
+        remoteView(life, this.#remoteLife(life, name, target), target, name) as Remote<T>,
+      note: (text) => {
+        life.run.mixData(String(text));
+        life.note(String(text));
+      },
+      onCrash: (listener) => void life.onDeath.add(() => this.#notify(listener)),
+    };
+  }
+
+  #notify(listener: () => void): void {
+    this.properties.evaluate({ name: "onCrash", kind: "always", holds: () => (listener(), true) });
+  }
+
+  #remoteLife(caller: Life, name: string, target: unknown): Life {
+    this.#assertName(name);
+    if (typeof target !== "object" || target === null)
+      caller.refuse(`host.remote("${name}"): the second argument must be an object`);
+    const machine = this.#run.machines.get(name.toLowerCase());
+    if (machine === undefined) return new Life(new Machine(this.#run, { name, main: null }));
+    if (machine.main === null && machine.life !== null) return machine.life;
+    return caller.refuse(`host.remote("${name}"): a host has this name; choose another one`);
+  }
+}

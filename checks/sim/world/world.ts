@@ -1,0 +1,114 @@
+/** The definition of a world: hosts and properties. This module loads nothing of the simulator. */
+import { basename, extname } from "node:path";
+import { UsageError } from "../../base/errors.ts";
+import type { Call, CheckHistoryOptions } from "../../histories/linearizability/history.ts";
+import type { WorldBounds } from "../../results/world-report.ts";
+import type { Disk, DiskContents } from "../disk/disk.ts";
+import { callerFile } from "./caller.ts";
+
+/** A simulated system. It is plain data, so any copy of this package can run it. */
+export interface World {
+  readonly kind: "strategos.world";
+  readonly name: string;
+  /** The file that defines the world, against which `host.import` resolves. */
+  readonly file: string;
+  readonly setup: (w: WorldBuilder) => void;
+  readonly bounds: WorldBounds;
+}
+
+/** Declares the hosts and properties of one run. */
+export interface WorldBuilder {
+  /** The true virtual time since the start of the run, in ms. */
+  readonly now: number;
+  /** Adds a host. `main` runs when it starts, and again after each restart. */
+  readonly host: {
+    (name: string, main: HostMain): void;
+    (name: string, options: HostOptions, main: HostMain): void;
+  };
+  /** Creates a disk, which several hosts may share. */
+  readonly disk: (contents?: DiskContents) => Disk;
+  /** An invariant: it must hold after every step. */
+  readonly always: (name: string, holds: () => boolean) => void;
+  /** A witness: it must hold after some step of some run, or else the verdict is vacuous. */
+  readonly sometimes: (name: string, holds: () => boolean) => void;
+  /** A liveness property: it must hold once faults have stopped and the world has settled. */
+  readonly eventually: (name: string, holds: () => boolean) => void;
+  /** Requires the calls of `record` to be linearizable, or to meet another `guarantee`. */
+  readonly linearizable: (name: string, options: HistoryOptions) => void;
+  /**
+   * Performs a client's call and records it in the history. If it rejects, or its host crashes, it
+   * may or may not have taken effect.
+   */
+  readonly record: <T>(client: string, call: RecordedCall, perform: () => T) => Promise<Awaited<T>>;
+}
+
+export type HistoryOptions = Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">;
+
+/** A call such as `{ do: "put", key: "x", value: 1 }`. */
+export type RecordedCall = Call & { readonly key?: string };
+
+export interface HostOptions {
+  /** Default: an empty disk of its own. */
+  readonly disk?: Disk;
+  /** When the host first starts, in ms. Default: 0. */
+  readonly start?: number;
+  /** The contents of `process.env`. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+export type HostMain = (host: Host) => unknown;
+
+/** One life of a host, from a start to a crash. */
+export interface Host {
+  readonly name: string;
+  /** The number of earlier lives: 0 at first, 1 after a restart. */
+  readonly life: number;
+  /** False once this life has crashed or exited. */
+  readonly isAlive: boolean;
+  /**
+   * Imports a package, a built-in, or a file relative to the world's file. Every life evaluates its
+   * modules anew. Pass `typeof import("...")` for types.
+   */
+  // oxlint-disable-next-line no-explicit-any
+  readonly import: <T = any>(specifier: string) => Promise<T>;
+  /** Waits for some ms on this host's clock. */
+  readonly sleep: (ms: number) => Promise<void>;
+  /** Puts an object behind the network, on a machine of this name that never fails. */
+  readonly remote: <T extends object>(name: string, target: T) => Remote<T>;
+  /** Adds a line to the trace. */
+  readonly note: (text: string) => void;
+  /** Calls a function when this life ends, to update what the properties observe. */
+  readonly onCrash: (listener: () => void) => void;
+}
+
+/** An object behind the network: all its methods are asynchronous. */
+export type Remote<T> = {
+  readonly [Key in keyof T]: T[Key] extends (...args: never) => Promise<unknown>
+    ? T[Key]
+    : T[Key] extends (...args: infer Args) => infer Result
+      ? (...args: Args) => Promise<Awaited<Result>>
+      : T[Key] extends object
+        ? Remote<T[Key]>
+        : T[Key];
+};
+
+export interface WorldDefaults extends WorldBounds {
+  /** The name in reports. Default: that of the file. */
+  readonly name?: string;
+}
+
+/**
+ * Defines a world. `setup` runs at the start of every run, so all state that it creates is fresh.
+ * The options of a search override `defaults`.
+ */
+export const world = (setup: (w: WorldBuilder) => void, defaults: WorldDefaults = {}): World => {
+  if (typeof setup !== "function")
+    throw new UsageError("world: expected a function, as in world((w) => { ... }, options)");
+  const file = callerFile(world);
+  const { name = basename(file, extname(file)).replace(/\.(?:test|spec|world)$/, ""), ...bounds } =
+    defaults;
+  return { kind: "strategos.world", name, file, setup, bounds };
+};
+
+export const isWorld = (value: unknown): value is World =>
+  typeof value === "object" && value !== null && Reflect.get(value, "kind") === "strategos.world";
