@@ -1,5 +1,6 @@
 // Prepares a clone: installs missing packages, then rebuilds stale output. Runs before `npm start`
 // and `npm test`, so it needs only Node. Prints nothing if everything is up to date.
+// With --examples it also installs the packages that the worlds of `examples` run.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -9,12 +10,14 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 /**
  * Compares the lockfile with the copy that npm leaves in node_modules after every installation.
  * Missing optional packages are ignored, since they serve other platforms.
+ *
+ * @param {string} folder relative to the root: empty, or with a slash at its end.
  */
-function isInstalled() {
-  const installed = packagesOf("node_modules/.package-lock.json");
-  return Object.entries(packagesOf("package-lock.json") ?? {}).every(
+function isInstalled(folder) {
+  const installed = packagesOf(`${folder}node_modules/.package-lock.json`);
+  return Object.entries(packagesOf(`${folder}package-lock.json`) ?? {}).every(
     ([path, { version, integrity, optional }]) =>
-      path === "" ||
+      !path.startsWith("node_modules/") ||
       (optional && installed !== null) ||
       (installed?.[path]?.version === version && installed[path].integrity === integrity),
   );
@@ -39,9 +42,9 @@ function packagesOf(lockfile) {
  * @param {string} command
  * @param {string[]} args
  */
-function run(what, command, args) {
+function run(what, command, args, folder = "") {
   const { status, signal, error } = spawnSync(command, args, {
-    cwd: root,
+    cwd: root + folder,
     stdio: ["ignore", 2, 2],
   });
   if (status === 0) return;
@@ -49,13 +52,17 @@ function run(what, command, args) {
   process.exit(status ?? 1);
 }
 
-if (!isInstalled()) {
-  console.error("ready: installing the packages of package-lock.json (npm ci)");
+/** @param {string} folder */
+function install(folder) {
+  if (isInstalled(folder)) return;
+  console.error(`ready: installing the packages of ${folder}package-lock.json (npm ci)`);
   // Uses the npm that runs this script, even if none is on the path.
   const npm = process.env.npm_execpath;
   const args = ["ci", "--include=dev"];
-  if (npm?.endsWith("npm-cli.js")) run("npm ci", process.execPath, [npm, ...args]);
-  else run("npm ci", "npm", args);
+  if (npm?.endsWith("npm-cli.js")) run("npm ci", process.execPath, [npm, ...args], folder);
+  else run("npm ci", "npm", args, folder);
 }
 
+install("");
 run("the build", process.execPath, [`${root}scripts/build.mjs`]);
+if (process.argv.includes("--examples")) install("examples/");

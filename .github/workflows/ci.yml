@@ -30,7 +30,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: brew install spin
+      - run: brew install spin redis
         if: ${{ runner.os == 'macOS' }}
       - run: bash .ci/run
 
