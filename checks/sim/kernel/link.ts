@@ -89,7 +89,7 @@ export class Link implements Gate {
     const value = run.choices.choose(this.#site);
     const isRacing = value === RACE;
     const delay = isRacing ? Math.max(LATENCY, ...run.delays) : Number(value ?? LATENCY);
-    if (value !== null && !isRacing) run.disturb(delay);
+    if (value !== null) run.disturb(delay);
     const origin = run.log?.origin() ?? null;
     if (this.#queue.push({ packet, due: run.now + delay, isRacing, origin }) === 1) this.#next();
   }

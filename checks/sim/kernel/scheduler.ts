@@ -63,7 +63,8 @@ export class Scheduler {
     }
     for (;;) {
       const event = this.#first();
-      if (this.#endsBefore(event) || event === undefined) return false;
+      if (event === undefined) this.#monitor.isSettled(true);
+      if (event === undefined || this.#endsBefore(event)) return false;
       run.queue.shift();
       if (event.due > run.now) run.now = event.due;
       if (event.machine === null) event.task.run();
@@ -88,9 +89,8 @@ export class Scheduler {
     return undefined;
   }
 
-  #endsBefore(event: SimEvent | undefined): boolean {
+  #endsBefore(event: SimEvent): boolean {
     const { choices, now, calmAt } = this.#run;
-    if (event === undefined) return this.#monitor.isSettled(true) || true;
     if (choices.isOpen) {
       if (event.due <= this.#duration) return false;
       const isExtended = this.#limits.duration === null && event.due <= MAX_DURATION;

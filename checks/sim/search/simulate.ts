@@ -96,7 +96,7 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
   const schedule = scheduleOf(token);
   const { subject, first } = await calibrate(world, settings);
   const [calm, again] = [
-    await replay(subject, schedule, "audited"),
+    await replay(subject, schedule, "traced"),
     await replay(subject, schedule),
   ];
   const tally = emptyTally();

@@ -19,7 +19,7 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
   if (hosts.length === 0) return ["the world has no host"];
   const witnesses = properties.selected.filter(({ kind }) => kind === "sometimes");
   const isStuck = tally.finished.size === 0 && calm.run.choices.isOpen && witnesses.length === 0;
-  const isIdle = tally.longest <= hosts.length;
+  const isIdle = tally.longest <= tally.started.size;
   return [
     ...(isIdle
       ? ["nothing happened: no host set a timer, sent a message or awaited its disk"]

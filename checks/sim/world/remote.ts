@@ -33,14 +33,15 @@ const stub =
   (...given) =>
     new Promise((resolve, reject) => {
       if (!caller.isAlive) return;
-      const args = given.map((arg) => copy(arg, caller, owner, "callback", new Map()));
+      const { run } = caller;
+      const args = given.map((arg) => new Transfer(caller, owner, "callback", false).copy(arg));
       const respond = (value: unknown, isError: boolean): void => {
-        const result = copy(value, owner, caller, name, new Map());
+        const result = new Transfer(owner, caller, name, true).copy(value);
         const deliver = (life: Life | null): void => {
           if (life === caller) (isError ? reject : resolve)(result);
         };
         const label = (): string => `${name} ${isError ? "throws" : "returns"} ${brief(result)}`;
-        caller.run.mixData(typeof result === "object" ? "" : String(result));
+        if (isPrimitive(result)) run.mixData(String(result));
         new Link(owner.machine, caller.machine).send({ label, deliver });
       };
       const invoke = async (): Promise<void> => {
@@ -54,73 +55,108 @@ const stub =
       const deliver = (life: Life | null): void =>
         life === owner ? void invoke() : respond(connectionReset(), true);
       const label = (): string => `${name}(${args.map(brief).join(", ")})`;
-      caller.run.mixData(name);
-      for (const arg of args) if (typeof arg !== "object") caller.run.mixData(brief(arg));
+      for (const part of [name, ...args]) if (isPrimitive(part)) run.mixData(String(part));
       new Link(caller.machine, owner.machine).send({ label, deliver });
     });
 
 const connectionReset = (): Error =>
   Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
 
+const isPrimitive = (value: unknown): value is string | number | boolean | null | undefined =>
+  value === null || (typeof value !== "object" && typeof value !== "function");
+
 const brief = (value: unknown): string => {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "function") return "callback";
-  if (typeof value !== "object" || types.isNativeError(value)) return String(value);
+  if (types.isNativeError(value)) return String(value);
+  if (types.isProxy(value)) return "a remote object";
   return inspect(value, { depth: 2, breakLength: Infinity, compact: true, maxArrayLength: 8 });
 };
 
-/** Copies a value from one life to another. */
-const copy = (
-  value: unknown,
-  from: Life,
-  to: Life,
-  name: string,
-  seen: Map<object, unknown>,
-): unknown => {
-  if (typeof value === "function") return stub(to, from, value as Method, undefined, name);
-  if (typeof value !== "object" || value === null) return value;
-  if (seen.has(value)) return seen.get(value);
-  if (Buffer.isBuffer(value)) return Buffer.from(value);
-  if (isOpaque(value)) return structuredClone(value);
-  const prototype: object | null = Object.getPrototypeOf(value);
-  const inner = (part: unknown): unknown => copy(part, from, to, name, seen);
-  const remember = <T>(result: T): T => (seen.set(value, result), result);
-  if (Array.isArray(value)) return Object.assign(remember([]), value.map(inner));
-  if (value instanceof Set) return remember(new Set([...value].map(inner)));
-  if (value instanceof Map)
-    return remember(new Map([...value].map(([key, part]) => [inner(key), inner(part)])));
-  const isError = types.isNativeError(value);
-  if (!isError && hasMethods(prototype)) return remember(remoteView(to, from, value, name));
-  const result = remember(
-    isError
-      ? Object.setPrototypeOf(structuredClone(new Error()), prototype)
-      : Object.create(prototype),
-  );
-  if (isError) Object.defineProperties(result, hidden(value, "message", "stack"));
-  for (const [key, part] of Object.entries(value)) {
-    const isMethod = typeof part === "function";
-    const copied = isMethod ? stub(to, from, part, value, `${name}.${key}`) : inner(part);
-    Object.defineProperty(result, key, { value: copied, ...ORDINARY });
+/** Copies one argument or result from one life to another. */
+class Transfer {
+  readonly #from: Life;
+  readonly #to: Life;
+  readonly #name: string;
+  readonly #isResult: boolean;
+  #copies: Map<object, unknown> | undefined;
+
+  constructor(from: Life, to: Life, name: string, isResult: boolean) {
+    this.#from = from;
+    this.#to = to;
+    this.#name = name;
+    this.#isResult = isResult;
   }
-  return result;
+
+  copy(value: unknown, self?: object, name = this.#name): unknown {
+    if (typeof value === "function") return stub(this.#to, this.#from, value as Method, self, name);
+    if (typeof value !== "object" || value === null) return value;
+    if (Buffer.isBuffer(value)) return Buffer.from(value);
+    if (isBuiltInData(value)) return structuredClone(value);
+    this.#copies ??= new Map();
+    if (!this.#copies.has(value)) this.#fill(value, this.#copies);
+    return this.#copies.get(value);
+  }
+
+  /** Registers the copy before its parts, so that cycles close. */
+  #fill(value: object, copies: Map<object, unknown>): void {
+    const begin = <T>(empty: T): T => {
+      copies.set(value, empty);
+      return empty;
+    };
+    if (value instanceof Set) {
+      const set = begin(new Set());
+      for (const member of value) set.add(this.copy(member));
+    } else if (value instanceof Map) {
+      const map = begin(new Map());
+      for (const [key, member] of value) map.set(this.copy(key), this.copy(member));
+    } else if (this.#staysRemote(value)) {
+      begin(remoteView(this.#to, this.#from, value, this.#name));
+    } else {
+      const result = begin(blankOf(value));
+      for (const [key, part] of Object.entries(value)) {
+        const copied = this.copy(part, value, `${this.#name}.${key}`);
+        Object.defineProperty(result, key, { ...FIELD, value: copied });
+      }
+    }
+  }
+
+  /**
+   * An instance with asynchronous methods is a handle. One with only synchronous methods is data as
+   * an argument, but as a result it may be a connection, whose copy would silently lose all writes.
+   */
+  #staysRemote(value: object): boolean {
+    if (Array.isArray(value) || types.isNativeError(value)) return false;
+    const methods = methodsOf(Object.getPrototypeOf(value));
+    if (methods.some(types.isAsyncFunction)) return true;
+    if (methods.length === 0 || !this.#isResult) return false;
+    const instance = `${this.#name} returns an instance of ${value.constructor.name}`;
+    this.#from.run.warnings.set(`${instance}, whose methods are called remotely too`, null);
+    return true;
+  }
+}
+
+const FIELD = { enumerable: true, writable: true, configurable: true };
+
+/** An object of the same class, without its enumerable fields. */
+const blankOf = (value: object): object => {
+  if (Array.isArray(value)) return Array.from({ length: value.length });
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (!types.isNativeError(value)) return Object.create(prototype);
+  const error = Object.assign(new Error(value.message), { stack: value.stack });
+  return Object.setPrototypeOf(error, prototype);
 };
 
-const ORDINARY = { enumerable: true, writable: true, configurable: true };
-
-const hidden = (error: Error, ...keys: ("message" | "stack")[]): PropertyDescriptorMap =>
-  Object.fromEntries(
-    keys.map((key) => [key, { ...ORDINARY, value: error[key], enumerable: false }]),
-  );
-
-const isOpaque = (value: object): boolean =>
+const isBuiltInData = (value: object): boolean =>
   types.isDate(value) ||
   types.isRegExp(value) ||
   types.isAnyArrayBuffer(value) ||
   ArrayBuffer.isView(value);
 
-/** Whether a class has methods. Its instances may have private state, so they cannot be copied. */
-const hasMethods = (prototype: object | null): boolean =>
-  prototype !== null &&
-  prototype !== Object.prototype &&
-  (Object.getOwnPropertyNames(prototype).length > 1 ||
-    hasMethods(Object.getPrototypeOf(prototype)));
+const methodsOf = (prototype: object | null): readonly unknown[] => {
+  if (prototype === null || prototype === Object.prototype) return [];
+  const own = Object.entries(Object.getOwnPropertyDescriptors(prototype))
+    .filter(([key, { value }]) => key !== "constructor" && typeof value === "function")
+    .map(([, { value }]): unknown => value);
+  return [...own, ...methodsOf(Object.getPrototypeOf(prototype))];
+};
