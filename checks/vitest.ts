@@ -1,6 +1,7 @@
-/** Vitest matchers for models. `import "strategos/vitest"` in a test registers them. */
+/** Vitest matchers for models and worlds. `import "strategos/vitest"` in a test registers them. */
 import { expect } from "vitest";
 import type { Model } from "../models/language/protocol.ts";
+import type { WorldOptions } from "./results/world-report.ts";
 import { matchers, type Asked, type AskedWithin } from "./vitest/matchers.ts";
 
 export type { Asked, AskedWithin };
@@ -9,17 +10,14 @@ declare module "vitest" {
   interface Matchers<T> {
     /**
      * Passes if every reachable state was visited, no property is violated, and the result is not
-     * vacuous.
+     * vacuous. For a world: if no run violates a property, and the result is not vacuous.
      */
-    toHold: OfModel<T, [options?: Asked]>;
+    toHold: OfSubject<T, [options?: Asked], [options?: WorldOptions]>;
     /**
      * Passes if the given property (by default, any property) is violated; with `within`, in at
      * most that many actions.
      */
-    toViolate: OfModel<
-      T,
-      [options?: AskedWithin] | [property: string | undefined, options?: AskedWithin]
-    >;
+    toViolate: OfSubject<T, PropertyWords<AskedWithin>, PropertyWords<WorldOptions>>;
     /** Passes if this `sometimes` property is met; with `within`, in at most that many actions. */
     toReach: OfModel<T, [witness: string, options?: AskedWithin]>;
   }
@@ -28,5 +26,15 @@ declare module "vitest" {
 /** Makes `expect(value)` offer a matcher only if the value is a model. */
 type OfModel<T, Words extends readonly unknown[]> =
   Awaited<T> extends Model ? (...words: Words) => Promise<void> : never;
+
+/** Makes `expect(value)` offer a matcher only if the value is a model or a world. */
+type OfSubject<T, ModelWords extends readonly unknown[], WorldWords extends readonly unknown[]> =
+  Awaited<T> extends { readonly kind: "strategos.world" }
+    ? (...words: WorldWords) => Promise<void>
+    : OfModel<T, ModelWords>;
+
+type PropertyWords<Options> =
+  | [options?: Options]
+  | [property: string | undefined, options?: Options];
 
 expect.extend(matchers);

@@ -3,7 +3,9 @@ import { UsageError } from "../base/errors.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions } from "../results/report.ts";
-import type { MatcherOutcome } from "./outcome.ts";
+import type { WorldOptions } from "../results/world-report.ts";
+import { isWorld } from "../sim/world/world.ts";
+import type { MatcherOutcome, Matching, Result } from "./outcome.ts";
 import { failureText } from "./failure-text.ts";
 import { checkHolds, checkReaches, checkViolates } from "./run-matcher.ts";
 
@@ -17,19 +19,14 @@ export interface AskedWithin extends Asked {
   readonly within?: number;
 }
 
-/** The part of Vitest's `this` that matchers use. */
-interface Matching {
-  readonly isNot: boolean;
-}
-
-interface Result {
-  readonly pass: boolean;
-  readonly message: () => string;
-}
+/** Loaded only for a world, since it loads the simulator. */
+const worldMatchers = () => import("./world-matchers.ts");
 
 /** The matchers for `expect.extend`. Vitest sets `this.isNot` when one is negated with `.not`. */
 export const matchers = {
   async toHold(this: Matching, received: unknown, options: Asked = {}): Promise<Result> {
+    if (isWorld(received))
+      return (await worldMatchers()).worldHolds(this, received, options as WorldOptions);
     const model = modelFor("toHold", received);
     return resultOf(await checkHolds(model, options), this.isNot);
   },
@@ -39,9 +36,18 @@ export const matchers = {
     received: unknown,
     ...[first, second]: [(string | AskedWithin)?, AskedWithin?]
   ): Promise<Result> {
-    const model = modelFor("toViolate", received);
     const [property, given] = typeof first === "object" ? [undefined, first] : [first, second];
     const { within, ...options } = given ?? {};
+    if (isWorld(received)) {
+      if (within !== undefined) throw new UsageError(NO_WITHIN);
+      return (await worldMatchers()).worldViolates(
+        this,
+        received,
+        property,
+        options as WorldOptions,
+      );
+    }
+    const model = modelFor("toViolate", received);
     return resultOf(await checkViolates(model, property, maxLengthOf(within), options), this.isNot);
   },
 
@@ -51,10 +57,16 @@ export const matchers = {
     witness: string,
     { within, ...options }: AskedWithin = {},
   ): Promise<Result> {
+    if (isWorld(received)) throw new UsageError(NO_REACH);
     const model = modelFor("toReach", received);
     return resultOf(await checkReaches(model, witness, maxLengthOf(within), options), this.isNot);
   },
 };
+
+const NO_WITHIN =
+  "within: a world's trace is not a shortest one; bound its search with `deviations` or `duration`";
+const NO_REACH =
+  "toReach expects a model: for a world use toHold, which fails unless every `sometimes` is met";
 
 /** An inconclusive check fails the test, whether or not the matcher is negated with `.not`. */
 const resultOf = (outcome: MatcherOutcome, isNot: boolean): Result => ({

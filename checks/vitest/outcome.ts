@@ -1,6 +1,19 @@
 /** The outcome of the check behind one Vitest matcher. */
+import type { TestContext } from "vitest";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport } from "../results/report.ts";
+
+/** The part of Vitest's `this` that matchers use. */
+export interface Matching {
+  readonly isNot: boolean;
+  /** The running test; absent outside of tests, and before Vitest 4. */
+  readonly task?: { readonly context: Pick<TestContext, "onTestFailed"> } | undefined;
+}
+
+export interface Result {
+  readonly pass: boolean;
+  readonly message: () => string;
+}
 
 export interface MatcherOutcome {
   readonly model: Model;

@@ -22,6 +22,7 @@ import { SimulateDocument } from "../../checks/reports/documents/simulate-docume
 import { CompareDocument } from "../../checks/reports/documents/compare-document.ts";
 import { SplitBrainDocument } from "../../checks/reports/documents/split-brain-document.ts";
 import { TransactionsDocument } from "../../checks/reports/documents/transactions-document.ts";
+import { WorldDocument } from "../../checks/reports/documents/world-document.ts";
 import { sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -36,6 +37,7 @@ const published: readonly [string, Schema.Schema.AnyNoContext][] = [
   ["conform", ConformDocument],
   ["replay-path", PathDocument],
   ["simulate", SimulateDocument],
+  ["world", WorldDocument],
   ["init", InitDocument],
   ["gallery", GalleryDocument],
   ["split-brain", SplitBrainDocument],

@@ -1,10 +1,12 @@
 /** Describes the bounds of a scenario in a few words. */
 import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
-import { counted } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/counted.ts";
 import { print } from "../../model/schema/print.ts";
 import { unreduced } from "../../model/reductions.ts";
 import type { Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
+import type { WorldFault, WorldReport } from "../../results/world-report.ts";
+import { rangesOf } from "../trace/swimlane/lanes.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
 export type Network = NonNullable<Scenario["network"]> | "rounds";
@@ -96,8 +98,33 @@ const networkText = (network: Network): string => {
   return `network ${[...kinds, `all else ${others}`].join(", ")}`;
 };
 
+/** Returns the bounds of a world, one clause each. Menus that no fault uses are left out. */
+export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): readonly string[] => {
+  const { faults, duration, settle, delays, outages, drift } = bounds;
+  const has = (fault: string): boolean => amountsOf(faults[fault] as Budget).length > 0;
+  const isLive = properties.some(({ kind }) => kind === "eventually");
+  const times = (values: readonly number[]): string => `${values.map(grouped).join(", ")} ms`;
+  return [
+    hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${rangesOf(hosts)}`,
+    ...faultsText(faults as Budgets),
+    duration === null ? "default duration" : `duration ${times([duration])}`,
+    ...(isLive ? [`${times([settle])} to settle`] : []),
+    delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
+    ...(outages.length > 0 && LASTING.some(has) ? [`outages of ${times(outages)}`] : []),
+    ...(has("clockDrift") ? [`drift ${drift}`] : []),
+  ];
+};
+
+/** The faults whose length is taken from the menu of outages. */
+const LASTING = ["crash", "powerLoss", "pause", "partition", "oneWay", "clockJump", "slowDisk"];
+
+type Fault = keyof Faults | WorldFault;
+/** In a report, null stands for an unlimited budget. */
+type Budget = Faults[keyof Faults] | null;
+type Budgets = Readonly<Partial<Record<Fault, Budget>>>;
+
 /** Singular and plural label of each kind of fault. */
-const WORDS: Readonly<Record<keyof Faults, readonly [string, string]>> = {
+const WORDS: Readonly<Record<Fault, readonly [string, string]>> = {
   drop: ["lost message", "lost messages"],
   duplicate: ["duplicated message", "duplicated messages"],
   crash: ["crash", "crashes"],
@@ -107,10 +134,15 @@ const WORDS: Readonly<Record<keyof Faults, readonly [string, string]>> = {
   suspect: ["false suspicion", "false suspicions"],
   partition: ["partition", "partitions"],
   oneWay: ["one-way partition", "one-way partitions"],
+  pause: ["pause", "pauses"],
+  clockJump: ["clock jump", "clock jumps"],
+  clockDrift: ["drifting clock", "drifting clocks"],
+  slowDisk: ["slow disk call", "slow disk calls"],
+  diskError: ["disk error", "disk errors"],
 };
 
-const faultsText = (faults: Faults): readonly string[] => {
-  const clauses = (Object.keys(WORDS) as (keyof Faults)[]).flatMap((fault) =>
+const faultsText = (faults: Budgets): readonly string[] => {
+  const clauses = (Object.keys(WORDS) as Fault[]).flatMap((fault) =>
     amountsOf(faults[fault]).map(([most, of]) => {
       const [one, many] = WORDS[fault];
       const number = most === Infinity ? "any number of" : `at most ${most}`;
@@ -124,11 +156,12 @@ const faultsText = (faults: Faults): readonly string[] => {
  * Returns the non-zero limits of a fault budget, each with the message or role that it applies to
  * (null: any).
  */
-const amountsOf = (budget: Faults[keyof Faults]): readonly (readonly [number, string | null])[] => {
+const amountsOf = (budget: Budget): readonly (readonly [number, string | null])[] => {
   if (budget === undefined) return [];
+  if (budget === null) return [[Infinity, null]];
   if (typeof budget === "number") return budget === 0 ? [] : [[budget, null]];
   if ("times" in budget) return amountsOf(budget.times);
   return Object.entries(budget).flatMap(([of, most = 0]) =>
-    most === 0 ? [] : [[most, of] as const],
+    most === 0 ? [] : [[most ?? Infinity, of] as const],
   );
 };

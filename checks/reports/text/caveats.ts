@@ -3,6 +3,7 @@
  * ran on a sample only.
  */
 import type { CheckReport } from "../../results/report.ts";
+import type { WorldReport } from "../../results/world-report.ts";
 import { listed } from "./listed.ts";
 import { sanitize } from "./terminal.ts";
 
@@ -33,6 +34,16 @@ export const warnOfAssumptions = (report: CheckReport): void => {
   const { model, scenario, verdict, assumptions } = report;
   if (assumptions === undefined) return;
   process.stderr.write(`${sanitize(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
+};
+
+/** Prints the assumptions and warnings of a world, if any, to standard error. */
+export const warnOfWorld = (report: WorldReport): void => {
+  const { world, verdict, assumptions, warnings } = report;
+  const lines = [
+    ...(assumptions.length === 0 ? [] : [verdict + assumingText(report)]),
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
+  for (const line of lines) process.stderr.write(`${sanitize(`${world}: ${line}`)}\n`);
 };
 
 const REDUCED = {

@@ -39,7 +39,8 @@ export const comment = (sentence: string): readonly string[] =>
     .split("\n")
     .map((line, at) => (at === 0 ? line : `// ${line}`));
 
-const inline = (value: unknown): string => {
+/** Renders a value as a TypeScript expression on one line. */
+export const inline = (value: unknown): string => {
   if (typeof value === "string") return quoted(value);
   if (typeof value !== "object" || value === null) return String(value);
   if (isList(value)) return `[${value.map(inline).join(", ")}]`;

@@ -4,6 +4,7 @@
  */
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { counted } from "../../base/counted.ts";
+import type { WorldOptions } from "../../results/world-report.ts";
 import { comment, literal, quoted } from "./literal.ts";
 
 /** Input for a generated regression test: the counterexample to replay, and its origin. */
@@ -35,6 +36,43 @@ export const testFileText = (pinned: Pinned): string => {
     `it(${quoted(`${property} is not violated by ${these}`)}, () => {`,
     "  const { outcome, property, story } = replay(model, trace);",
     '  expect(outcome, `${property} is violated\\n${story}\\n`).not.toBe("violates");',
+    "});",
+    "",
+  ].join("\n");
+};
+
+/** Input for the regression test of a world. */
+export interface PinnedSchedule extends Pick<Pinned, "module" | "command"> {
+  readonly world: string;
+  /** The name under which the module exports the world. */
+  readonly exported: string;
+  readonly property: string;
+  /** The replay token, and the bounds under which it was found. */
+  readonly options: WorldOptions;
+}
+
+export const worldTestFileText = (pinned: PinnedSchedule): string => {
+  const { world, module, exported, property, options, command } = pinned;
+  const name = /^[A-Za-z_$][\w$]*$/.test(exported) ? exported : quoted(exported);
+  const binding = exported === "default" ? "world" : `{ ${name} as world }`;
+  const start = "const options: WorldOptions = ";
+  return [
+    ...[
+      `"${property}" of ${world} is violated by this schedule.`,
+      `Found by: ${command}`,
+      "The test fails for as long as the schedule violates it. It passes once the property " +
+        "holds, or the schedule cannot happen any more, which makes its replay vacuous.",
+    ].flatMap(comment),
+    'import { simulate, type WorldOptions } from "strategos/sim";',
+    'import "strategos/vitest";',
+    'import { expect, it } from "vitest";',
+    `import ${binding} from ${quoted(module)};`,
+    "",
+    `${start}${literal({ ...options, properties: [property] }, 0, start.length)};`,
+    "",
+    `it(${quoted(`${property} is not violated by this schedule`)}, async () => {`,
+    "  const { verdict } = await simulate(world, options);",
+    '  if (verdict !== "vacuous") await expect(world).toHold(options);',
     "});",
     "",
   ].join("\n");

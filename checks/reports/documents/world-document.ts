@@ -1,0 +1,54 @@
+/** Schema of the JSON document of `simulate` for a world. */
+import { Schema as S } from "@effect/schema";
+import { STATUSES } from "../../results/report.ts";
+import { schemaField, Verdict } from "./documents.ts";
+import { count, Counterexample, JsonValue, Text } from "./trace-document.ts";
+
+const Texts = S.Array(S.String);
+const described = <A, I>(schema: S.Schema<A, I>, description: string) =>
+  schema.annotations({ description });
+
+export const WorldDocument = S.Struct({
+  ...schemaField,
+  module: S.optional(described(S.String, "The file of the world.")),
+  version: S.Literal(1),
+  world: S.String,
+  verdict: S.Literal(...Verdict.literals, "nothing-found"),
+  property: Text,
+  properties: S.Array(S.Struct({ name: S.String, kind: S.String, status: S.Literal(...STATUSES) })),
+  hosts: Texts,
+  bounds: S.Struct({
+    faults: described(S.Record({ key: S.String, value: JsonValue }), "Budgets; null is unlimited."),
+    duration: described(S.NullOr(S.NonNegative), "In virtual ms; null for the default."),
+    settle: S.NonNegative,
+    delays: S.Array(S.NonNegative),
+    outages: S.Array(S.NonNegative),
+    drift: S.NonNegative,
+  }),
+  search: S.Struct({
+    seed: count,
+    runs: count,
+    random: count,
+    complete: described(S.NullOr(count), "All schedules with up to this many deviations were run."),
+    singles: count,
+    replayed: described(Text, "The token that was replayed in place of a search."),
+  }),
+  coverage: S.Struct({
+    steps: count,
+    simulatedSeconds: S.NonNegative,
+    faults: S.Array(S.Struct({ fault: S.String, times: count })),
+    witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
+  }),
+  seconds: S.NonNegative,
+  stopped: S.NullOr(S.Literal("time", "interrupt", "history")),
+  vacuity: Texts,
+  warnings: Texts,
+  assumptions: described(Texts, 'What was not explored; each completes "assuming that".'),
+  schedule: described(
+    S.NullOr(S.Struct({ token: S.String, deviations: Texts, before: count })),
+    "The replay token of the violation, its deviations, and their number before shrinking.",
+  ),
+  reason: described(Text, "What violates the property: an error, or a conflict of calls."),
+  counterexample: S.NullOr(Counterexample),
+  problem: S.NullOr(S.Struct({ message: S.String, source: Text, host: Text, token: Text })),
+});
