@@ -1,4 +1,4 @@
-/** `strategos init`: creates a starter model and its test in the user's project. */
+/** `strategos init`: creates a starter model or world, and its test, in the user's project. */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, posix, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
@@ -9,29 +9,33 @@ import { attempt } from "../output/attempt.ts";
 import { quoted } from "../../base/command-line.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { isInstalled, projectHere, withScripts, type Project } from "../project/project.ts";
-import { templatesFor, type Template } from "../project/templates.ts";
+import { MODEL_STARTER, templatesFor, WORLD_STARTER, type Template } from "../project/templates.ts";
 import { createFile, replaceFile } from "../output/atomic-files.ts";
 
 export interface InitFlags {
+  readonly sim?: true;
   readonly ts?: true;
   readonly js?: true;
   readonly json?: true;
 }
 
-export const runInit = (name: string, flags: InitFlags): ExitStatus => {
+export const runInit = (given: string | undefined, flags: InitFlags): ExitStatus => {
+  const starter = flags.sim ? WORLD_STARTER : MODEL_STARTER;
+  const name = given ?? starter.name;
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
     throw new UsageError(`NAME: expected a word in kebab-case, actual ${quote(name)}`);
   if (flags.ts && flags.js) throw new UsageError("--ts and --js are mutually exclusive");
   const project = projectHere();
   const language = flags.ts || (!flags.js && project.hasTypes) ? "ts" : "js";
-  const templates = templatesFor(name, project.isModule ? language : `m${language}`);
+  const templates = templatesFor(starter, name, project.isModule ? language : `m${language}`);
   const taken = templates.find(({ file }) => existsSync(file));
   if (taken !== undefined)
     throw new UsageError(`${taken.file} exists, and is not overwritten; nothing was written`);
-  const [model = ""] = templates.map(({ file }) => file);
-  const path = posix.join(...project.folder.split(sep), model);
-  const command = `strategos check ${quoted(path)}`;
-  const scripts = "check" in project.scripts ? {} : { check: command };
+  const [first = ""] = templates.map(({ file }) => file);
+  const path = posix.join(...project.folder.split(sep), first);
+  const script = starter.command;
+  const command = `strategos ${script} ${quoted(path)}`;
+  const scripts = script in project.scripts ? {} : { [script]: command };
   write(templates, project, scripts);
   const files = templates.map(({ file }) => file);
   const missing = ["strategos", "vitest"].filter((dependency) => !isInstalled(dependency));
@@ -39,7 +43,7 @@ export const runInit = (name: string, flags: InitFlags): ExitStatus => {
   process.stdout.write(
     flags.json
       ? jsonText({ version: 1, files, scripts })
-      : initText({ files, scripts, command, missing, isModule, manifest, folder }),
+      : initText({ files, scripts, script, command, missing, isModule, manifest, folder }),
   );
   return 0;
 };

@@ -5,7 +5,9 @@ interface Initialised {
   readonly files: readonly string[];
   /** Scripts that were added to package.json. */
   readonly scripts: Readonly<Record<string, string>>;
-  /** Command for the `check` script, even if package.json already defines a different one. */
+  /** The subcommand that runs the first file, which is also the name of the script. */
+  readonly script: "check" | "simulate";
+  /** Command for that script, even if package.json already defines a different one. */
   readonly command: string;
   /** Required packages that are not installed yet. */
   readonly missing: readonly string[];
@@ -17,7 +19,7 @@ interface Initialised {
 }
 
 export const initText = (initialised: Initialised): string => {
-  const { files, scripts, command, missing, isModule, manifest, folder } = initialised;
+  const { files, scripts, script, command, missing, isModule, manifest, folder } = initialised;
   const added = Object.entries(scripts).map(
     ([name, line]) => `added to ${manifest}: the script ${name}, which runs ${line}`,
   );
@@ -27,7 +29,7 @@ export const initText = (initialised: Initialised): string => {
       : [
           wrapped(
             "",
-            `${manifest} already has a check script, which was kept; the command is ${command}`,
+            `${manifest} already has a ${script} script, which was kept; the command is ${command}`,
           ),
         ];
   const ending = isModule
@@ -43,7 +45,10 @@ export const initText = (initialised: Initialised): string => {
       ...added,
       ...kept,
     ],
-    ["next:", ...install, `  npx strategos check ${files[0]}`, "  npx vitest run"],
+    ["next:", ...install, `  npx strategos ${script} ${files[0]}`, "  npx vitest run"],
+    ...(script === "simulate"
+      ? [[wrapped("", `Both find a race. A comment in ${files[1]} says how to fix it.`)]]
+      : []),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
