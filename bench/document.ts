@@ -8,6 +8,7 @@ import type { Reads } from "./reads.ts";
 import type { Result } from "./result.ts";
 import type { SimulationTimings } from "./simulate.ts";
 import type { Start } from "./start.ts";
+import type { WorldTiming } from "./worlds.ts";
 
 /** A measurement, with the name of the benchmark on which it was taken. */
 type Named<Measured> = Measured & { readonly name: string };
@@ -35,6 +36,8 @@ export interface Document {
   readonly starts: readonly Start[];
   /** The bugs that guided simulation finds, and its speed; null if skipped. */
   readonly simulation: SimulationTimings | null;
+  /** The speed and the heap of the simulator; empty if skipped. */
+  readonly worlds: readonly WorldTiming[];
   readonly aims: readonly Aim[];
   /** Notes on benchmarks that could not run on this machine. */
   readonly notMeasured: readonly string[];
@@ -44,7 +47,7 @@ export const documentOf = (
   measured: Pick<
     Document,
     | ("baseline" | "read" | "results" | "phases" | "edges" | "promises")
-    | ("histories" | "starts" | "simulation" | "notMeasured")
+    | ("histories" | "starts" | "simulation" | "worlds" | "notMeasured")
   >,
   node: string,
 ): Document => ({ version: 3, node, ...measured, aims: aimsOf(measured.results) });
@@ -126,5 +129,16 @@ export const historyText = (timing: HistoryTiming): string => {
   return (
     `${object}: ${calls.toLocaleString("en")} operations of ${clients} clients are checked in ` +
     `${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB`
+  );
+};
+
+export const worldText = (timing: WorldTiming): string => {
+  const { name, runs, steps, simulatedSeconds, seconds, heap } = timing;
+  const rate = (count: number): string => Math.round(count / seconds).toLocaleString("en");
+  const [early, late] = heap.map((bytes) => (bytes / 2 ** 20).toFixed(1));
+  return (
+    `${name}: ${rate(runs)} runs, ${rate(steps)} steps and ${rate(simulatedSeconds)} simulated ` +
+    `seconds in a CPU second; the heap goes from ${early} to ${late} MiB in ` +
+    `${runs.toLocaleString("en")} runs`
   );
 };

@@ -15,6 +15,7 @@
  *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
+ *     npm run bench -- --only worlds  speed and heap of the simulator
  *
  * Compare only numbers from one run. Cases are interleaved and repeated, so that other load on the
  * machine affects them equally. The exit status depends on state counts, never on speed.
@@ -34,6 +35,7 @@ import {
   livenessText,
   readText,
   rowOf,
+  worldText,
   type Document,
 } from "./document.ts";
 import { LARGE, MIDDLE, TINY } from "./cases.ts";
@@ -45,6 +47,7 @@ import { casesFor, measureRepeatedly, type CaseOptions, type Options } from "./r
 import { measureSimulation, simulationTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
+import type { WorldTiming } from "./worlds.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const CACHE = `${ROOT}node_modules/.cache/strategos-bench`;
@@ -119,6 +122,7 @@ const measureOthers = async (options: Options) => ({
   promises: await livenessOf(options),
   histories: await historiesOf(options),
   simulation: await measureSimulation(options, COMPILED),
+  worlds: await worldsOf(options),
 });
 const NO_OTHERS = {
   starts: [],
@@ -127,6 +131,7 @@ const NO_OTHERS = {
   promises: [],
   histories: [],
   simulation: null,
+  worlds: [],
 };
 
 const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
@@ -149,6 +154,12 @@ const livenessOf = async ({ quick, smoke, only }: Options): Promise<readonly Liv
   )) as readonly LivenessTiming[];
 };
 
+const worldsOf = async ({ quick, smoke, only }: Options): Promise<readonly WorldTiming[]> => {
+  if (quick || !"worlds".includes(only.toLowerCase())) return [];
+  const args = smoke ? ["--smoke"] : [];
+  return (await runJsonScript(`${COMPILED}/worlds.js`, args)) as readonly WorldTiming[];
+};
+
 const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryTiming[]> =>
   "histories".includes(only.toLowerCase())
     ? measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000)
@@ -164,6 +175,7 @@ const textOf = ({
   histories,
   starts,
   simulation,
+  worlds,
   aims,
   notMeasured,
 }: Document): string =>
@@ -177,6 +189,7 @@ const textOf = ({
     ...(edges === null ? [] : [edgesText(edges)]),
     ...promises.map(livenessText),
     ...histories.map(historyText),
+    ...worlds.map(worldText),
     ...(results.length === 0 ? [] : aims.map(aimText)),
   ].join("\n");
 

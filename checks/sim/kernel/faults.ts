@@ -170,11 +170,11 @@ export class Faults {
     if (listed !== undefined) return listed.map((side) => side.join("+"));
     const hosts = [...this.#run.machines.values()].filter(({ main }) => main !== null);
     const largest = hosts.length > MAX_HOSTS_FOR_ALL_SIDES ? 1 : hosts.length / 2;
-    let sides = [[host]];
+    const sides = [[host]];
     for (const { name } of hosts) {
       if (name === host || !this.budgets.covers(fault, name)) continue;
       const open = sides.filter((side) => side.length + 1 <= largest);
-      sides = [...sides, ...open.map((side) => [...side, name])];
+      for (const side of open) sides.push([...side, name]);
     }
     return sides.map((side) => side.join("+"));
   }

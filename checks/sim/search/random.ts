@@ -3,7 +3,7 @@
  * at random places (the idea of PCT) and delays at a rate, each run with its own rate and its own
  * part of the menus (swarm testing).
  */
-import { fmix32, Random } from "../../base/random.ts";
+import { fmix32, type Random } from "../../base/random.ts";
 import type { Menu, SiteKind, Strategy } from "../kernel/choices.ts";
 
 /** The number of choices of each kind in the calm run. */

@@ -22,13 +22,14 @@ export class History {
   ): Promise<Awaited<T>> {
     if (!this.isDeclared)
       life.refuse('w.record needs a property, such as w.linearizable("name", { object: "store" })');
-    if (typeof call.do !== "string" || typeof perform !== "function")
-      life.refuse('w.record: expected a client, a call such as { do: "read" }, and a function');
+    const texts = [client, call.do, key ?? ""];
+    if (texts.some((text) => typeof text !== "string") || typeof perform !== "function")
+      life.refuse('w.record: expected arguments like "client", { do: "get", key: "x" }, () => ...');
     const { operations } = this;
     const index = operations.length;
     const invoked = {
-      client: String(client),
-      key: key === undefined ? null : String(key),
+      client,
+      key: key ?? null,
       call: jsonOf(call) as Operation["call"],
       start: this.#position++,
       line: index + 1,

@@ -128,7 +128,7 @@ export class Stage {
       sleep: (ms) => sleep(life, ms),
       remote: <T extends object>(name: string, target: T) =>
         remoteView(life, this.#remoteLife(life, name, target), target, name) as Remote<T>,
-      note: (text) => {
+      note: (text: unknown) => {
         life.run.mixData(String(text));
         life.note(String(text));
       },

@@ -1,0 +1,89 @@
+/**
+ * Measures the simulator: `worlds.js` prints JSON; `--smoke` takes few runs. Each world is searched
+ * as a user would, with its audits and checks of determinism.
+ */
+import type * as Files from "node:fs/promises";
+import type * as Http from "node:http";
+import { simulate, world, type World } from "../checks/sim.ts";
+import { cpuSeconds } from "./usage.ts";
+
+export interface WorldTiming {
+  readonly name: string;
+  readonly runs: number;
+  readonly steps: number;
+  readonly simulatedSeconds: number;
+  readonly seconds: number;
+  /** The live heap after the first tenth of the runs and after the last run, in bytes. */
+  readonly heap: readonly [number, number];
+}
+
+const timers = world(
+  (w) => {
+    for (const name of ["a", "b", "c"]) w.host(name, () => void setInterval(() => {}, 100));
+  },
+  { name: "timers", duration: 10_000, faults: { pause: 1 } },
+);
+
+const remote = world(
+  (w) => {
+    const rows = new Map<string, number>();
+    for (const name of ["a", "b", "c"])
+      w.host(name, async (host) => {
+        const db = host.remote("db", rows);
+        for (let round = 0; round < 3; round++) await db.set(name, ((await db.get(name)) ?? 0) + 1);
+      });
+  },
+  { name: "remote calls", faults: { crash: 1, partition: 1 } },
+);
+
+const disk = world(
+  (w) =>
+    w.host("a", async (host) => {
+      const files = await host.import<typeof Files>("node:fs/promises");
+      for (const text of ["1", "2"]) {
+        await files.writeFile("/next", text, { flush: true });
+        await files.rename("/next", "/current");
+      }
+    }),
+  { name: "disk", faults: { powerLoss: 1 } },
+);
+
+const http = world(
+  (w) => {
+    w.host("server", async (host) => {
+      const { createServer } = await host.import<typeof Http>("node:http");
+      createServer((_, response) => response.end("ok")).listen(80);
+    });
+    w.host("client", { start: 50 }, async () => {
+      for (const path of ["a", "b"])
+        await fetch(`http://server/${path}`).then(
+          (response) => response.text(),
+          () => null,
+        );
+    });
+  },
+  { name: "HTTP", faults: { crash: 1 } },
+);
+
+const liveHeap = (): number => {
+  globalThis.gc?.();
+  return process.memoryUsage().heapUsed;
+};
+
+const measure = async (subject: World, runs: number): Promise<WorldTiming> => {
+  const heap: [number, number] = [0, 0];
+  const onRuns = (done: number): void => {
+    if (done === runs / 10) heap[0] = liveHeap();
+    if (done === runs) heap[1] = liveHeap();
+  };
+  const began = cpuSeconds();
+  const { verdict, coverage, search } = await simulate(subject, { runs, onRuns });
+  if (search.runs !== runs) throw new Error(`${subject.name} ends early, as ${verdict}`);
+  const { steps, simulatedSeconds } = coverage;
+  return { name: subject.name, runs, steps, simulatedSeconds, seconds: cpuSeconds() - began, heap };
+};
+
+const timings: WorldTiming[] = [];
+for (const subject of [timers, remote, disk, http])
+  timings.push(await measure(subject, process.argv.includes("--smoke") ? 20 : 10_000));
+console.log(JSON.stringify(timings));
