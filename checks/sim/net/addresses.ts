@@ -1,0 +1,40 @@
+/** The names and IP addresses of hosts. No name ever reaches a real resolver. */
+import { isIP } from "node:net";
+import { unknownName } from "../../base/names.ts";
+import { deepStack } from "../kernel/log.ts";
+import type { Life, Machine, Run } from "../kernel/run.ts";
+
+export const LOOPBACK = "127.0.0.1";
+
+/** The IPv4 address of a host: 10.0.0.1 for the first one of its world. */
+export const addressOf = ({ id }: Machine): string => `10.0.${id >> 8}.${id & 255}`;
+
+export const isLoopback = (address: string): boolean =>
+  address.startsWith("127.") || address === "::1";
+
+export const isWildcard = (address: string): boolean => address === "::" || address === "0.0.0.0";
+
+/** The address of a name, or of an address; null if it is unknown. */
+export const resolve = (run: Run, name: string): string | null => {
+  const key = name.toLowerCase().replace(/\.$/, "");
+  if (key === "localhost") return LOOPBACK;
+  const machine = run.machines.get(key);
+  if (machine !== undefined) return addressOf(machine);
+  return isIP(name) === 0 ? null : name;
+};
+
+/** The machine that an address denotes on the machine `from`. */
+export const machineAt = (from: Machine, address: string): Machine | null => {
+  if (isLoopback(address) || isWildcard(address)) return from;
+  for (const machine of from.run.machines.values())
+    if (addressOf(machine) === address) return machine;
+  return null;
+};
+
+/** A connection to an unknown host is usually a typo, with which a check would pass trivially. */
+export const warnOfUnknown = ({ run, machine }: Life, host: string): void => {
+  const hosts = [...run.machines.values()].filter(({ main }) => main !== null);
+  const names = hosts.map(({ name }) => name);
+  const warning = `${machine.name} cannot connect: ${unknownName("host", host, names)}`;
+  if (!run.warnings.has(warning)) run.warnings.set(warning, deepStack());
+};

@@ -1,0 +1,278 @@
+/**
+ * One end of a TCP connection, as the operating system keeps it. It is also the `_handle` of a
+ * socket, so its public members have the names that `node:net` uses.
+ */
+import { AsyncResource } from "node:async_hooks";
+import type { Site } from "../kernel/choices.ts";
+import type { Link } from "../kernel/link.ts";
+import { type Death, type Life, type SimEvent, TICK } from "../kernel/run.ts";
+import { type Address, type Code, NO_PORT, streamError } from "./errors.ts";
+import { describeBytes } from "./labels.ts";
+
+/** The bytes that the buffers of both ends hold together. A write beyond them stalls. */
+const WINDOW = 1 << 20;
+/** The most that Node reads at once. */
+const MAX_CHUNK = 1 << 16;
+
+/** A cut after the first byte splits a length prefix, and one before the last splits a body. */
+const SPLITS = [["first", "last"]];
+const MERGES = [["previous"]];
+
+/** What an endpoint needs of its socket. */
+export interface Reader {
+  /** Takes a chunk, or null at the end of the stream. Returns false if it has enough for now. */
+  readonly read: (chunk: Buffer | null) => boolean;
+  readonly fail: (error: Error) => void;
+}
+
+type Done = (error?: Error) => void;
+
+interface Segment {
+  bytes: Buffer;
+}
+
+/** The open endpoints of a life. The operating system closes them when the life ends. */
+const endpointsOf = (life: Life): Set<Endpoint> => {
+  const endpoints = new Set<Endpoint>();
+  life.onDeath.add((death) => {
+    for (const endpoint of endpoints) endpoint.abandon(death);
+  });
+  return endpoints;
+};
+
+export const describeAddress = (at: Address | null, out: object): number => {
+  if (at === null || at.port === NO_PORT) return 0;
+  const { address, port } = at;
+  Object.assign(out, { address, family: address.includes(":") ? "IPv6" : "IPv4", port });
+  return 0;
+};
+
+/** As an `AsyncResource`, an endpoint keeps the user's `AsyncLocalStorage` context. */
+export class Endpoint extends AsyncResource {
+  reading = false;
+  bytesRead = 0;
+  bytesWritten = 0;
+  /** Whether `close` sends RST. */
+  resetsOnClose = false;
+  isOpen = true;
+  local: Address | null = null;
+  remote: Address | null = null;
+  reader: Reader | null = null;
+  peer: Endpoint | null = null;
+  /** Carries this end's segments. */
+  link: Link | null = null;
+  readonly life: Life;
+  /** Received, and not yet read. */
+  readonly #inbox: Buffer[] = [];
+  /** The latest segment that was sent, while it is in flight. */
+  #latest: Segment | null = null;
+  /** Bytes that were sent, and that the peer has not read. */
+  #outstanding = 0;
+  /** The part of a write that does not fit into the window. */
+  #stalled: { readonly rest: Buffer; readonly done: Done } | null = null;
+  #isUpdatingWindow = false;
+  #hasSentFin = false;
+  #fin: "none" | "received" | "read" = "none";
+  /** Why the connection is broken. The next read or write reports it. */
+  #error: Code | null = null;
+  #splitSite: Site | null = null;
+  #timeout: SimEvent | null = null;
+
+  constructor(life: Life) {
+    super("SimSocket", { requireManualDestroy: true });
+    this.life = life;
+    if (life.isAlive) life.extension(endpointsOf).add(this);
+    else this.isOpen = false;
+  }
+
+  getsockname(out: object): number {
+    return describeAddress(this.local, out);
+  }
+
+  getpeername(out: object): number {
+    return describeAddress(this.remote, out);
+  }
+
+  readStart(): number {
+    this.reading = true;
+    if (this.#inbox.length > 0 || this.#fin === "received" || this.#error !== null)
+      this.soon("socket reads on", () => this.#flush());
+    return 0;
+  }
+
+  readStop(): number {
+    this.reading = false;
+    return 0;
+  }
+
+  /** Takes ownership of the bytes. */
+  write(bytes: Buffer, done: Done): void {
+    this.bytesWritten += bytes.length;
+    this.#write(bytes, done);
+  }
+
+  shutdown(): void {
+    if (this.#hasSentFin || this.#error !== null || !this.isOpen) return;
+    this.#hasSentFin = true;
+    this.#signal("FIN", (peer) => {
+      peer.#fin = "received";
+      peer.#flush();
+    });
+  }
+
+  close(onClosed: () => void): void {
+    const stalled = this.#stalled;
+    this.#close(this.resetsOnClose);
+    this.soon("socket closes", () => {
+      stalled?.done();
+      onClosed();
+    });
+  }
+
+  /** Closes the endpoint of a process that has died. */
+  abandon(death: Death): void {
+    const { life, peer } = this;
+    if (death === "power-loss") {
+      this.link?.clear();
+      this.#error = "ECONNRESET";
+    }
+    // Data in flight may have arrived just before the end, and unread data turns FIN into RST.
+    const mayReset = this.#error === null && peer !== null && peer.#latest !== null;
+    const site = `close ${life.machine.name}`;
+    this.#close(mayReset && life.run.outcome(site, ["FIN", "RST"]) === "RST");
+  }
+
+  /** Calls back in a later turn of the event loop. */
+  soon(label: string, callback: () => void): void {
+    const run = (): void => this.runInAsyncScope(callback);
+    this.life.schedule(TICK, { kind: "immediate", label: () => label, run });
+  }
+
+  /** Gives up on the peer after some ms, unless the timeout is cancelled or replaced. */
+  timeOutAfter(delay: number, run: () => void): void {
+    this.cancelTimeout();
+    this.#timeout = this.life.schedule(delay, { kind: "timer", label: () => "TCP times out", run });
+  }
+
+  cancelTimeout(): void {
+    if (this.#timeout !== null) this.#timeout.isCancelled = true;
+    this.#timeout = null;
+  }
+
+  /** Resets the connection of an end that is closed, or forgotten after a power loss. */
+  reset(): void {
+    const { peer } = this;
+    if (peer === null || peer.#error !== null) return;
+    this.#signal("RST", () => peer.#break(peer.#fin === "none" ? "ECONNRESET" : "EPIPE"));
+  }
+
+  #close(resets: boolean): void {
+    if (!this.isOpen) return;
+    if (this.#error === null && (resets || this.#inbox.length > 0)) this.reset();
+    else this.shutdown();
+    this.isOpen = false;
+    this.#stalled = null;
+    this.cancelTimeout();
+    this.life.extension(endpointsOf).delete(this);
+  }
+
+  /** Sends a segment without data, unless the peer is closed and would ignore it. */
+  #signal(label: string, handle: (peer: Endpoint) => void): void {
+    const { peer } = this;
+    if (peer?.isOpen !== true) return;
+    const deliver = (): void => {
+      if (peer.isOpen && peer.#error === null) peer.runInAsyncScope(handle, null, peer);
+    };
+    this.link!.send({ label: () => label, deliver });
+  }
+
+  #write(bytes: Buffer, done: Done): void {
+    if (!this.isOpen) return;
+    if (this.#error !== null) return done(streamError("write", this.#error));
+    const room = WINDOW - this.#outstanding;
+    if (room > 0 && bytes.length > 0)
+      this.#transmit(bytes.length > room ? bytes.subarray(0, room) : bytes);
+    if (bytes.length > room) this.#stalled = { rest: bytes.subarray(room), done };
+    else done();
+  }
+
+  /** TCP has no message boundaries: a write may join the previous one, or arrive in two parts. */
+  #transmit(bytes: Buffer): void {
+    const { run } = this.life;
+    this.#outstanding += bytes.length;
+    run.mixData(bytes);
+    if (this.#latest !== null && run.choices.choose(this.#site("merge", MERGES)) !== null) {
+      this.#latest.bytes = Buffer.concat([this.#latest.bytes, bytes]);
+      return;
+    }
+    const split =
+      bytes.length > 1
+        ? run.choices.choose((this.#splitSite ??= this.#site("split", SPLITS)))
+        : null;
+    if (split === null) return this.#send(bytes, describeBytes);
+    const at = split === "first" ? 1 : bytes.length - 1;
+    const [head, tail] = at === 1 ? ["first byte", "rest"] : ["all but the last byte", "last byte"];
+    const whole = run.log === null ? "" : describeBytes(bytes);
+    this.#send(bytes.subarray(0, at), () => `${whole} (${head})`);
+    this.#send(bytes.subarray(at), () => `${whole} (${tail})`);
+  }
+
+  #site(word: string, menu: readonly string[][]): Site {
+    const { from, to } = this.link!;
+    return from.run.choices.site(`${word} ${from.name}>${to.name}`, "timing", () => menu);
+  }
+
+  #send(bytes: Buffer, describe: (bytes: Buffer) => string): void {
+    const segment = (this.#latest = { bytes });
+    const deliver = (): void => {
+      if (this.#latest === segment) this.#latest = null;
+      this.peer!.#receive(segment.bytes);
+    };
+    this.link!.send({ label: () => describe(segment.bytes), deliver });
+  }
+
+  #receive(bytes: Buffer): void {
+    if (!this.isOpen || this.#error !== null) return this.reset();
+    for (let at = 0; at < bytes.length; at += MAX_CHUNK)
+      this.#inbox.push(bytes.length > MAX_CHUNK ? bytes.subarray(at, at + MAX_CHUNK) : bytes);
+    this.runInAsyncScope(this.#flush, this);
+  }
+
+  /** Passes to the socket what has arrived, for as long as it reads. */
+  #flush(): void {
+    const reader = this.reader!;
+    while (this.isOpen && this.reading && this.#inbox.length > 0) {
+      const chunk = this.#inbox.shift()!;
+      this.bytesRead += chunk.length;
+      this.#acknowledge(chunk.length);
+      if (!reader.read(chunk)) this.reading = false;
+    }
+    if (!this.isOpen || !this.reading || this.#fin === "read") return;
+    if (this.#fin === "received") {
+      this.#fin = "read";
+      reader.read(null);
+    } else if (this.#error !== null) reader.fail(streamError("read", this.#error));
+  }
+
+  /** Acknowledgements are not events. Only a writer that has stalled is told of free space. */
+  #acknowledge(length: number): void {
+    const peer = this.peer!;
+    peer.#outstanding -= length;
+    if (peer.#stalled === null || peer.#isUpdatingWindow || peer.#outstanding > WINDOW / 2) return;
+    peer.#isUpdatingWindow = true;
+    this.#signal("window update", () => peer.#resume());
+  }
+
+  #resume(): void {
+    const stalled = this.#stalled;
+    this.#stalled = null;
+    this.#isUpdatingWindow = false;
+    if (stalled !== null) this.#write(stalled.rest, stalled.done);
+  }
+
+  #break(code: Code): void {
+    this.#error = code;
+    this.#flush();
+    this.#resume();
+  }
+}

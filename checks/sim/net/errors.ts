@@ -1,0 +1,49 @@
+/** Errors with the messages and fields that Node gives them on Linux. */
+
+/** Numbers and texts differ among systems, so they are not read from the real one. */
+const SYSTEM = {
+  ENOENT: [-2, "no such file or directory"],
+  EPIPE: [-32, "broken pipe"],
+  EADDRINUSE: [-98, "address already in use"],
+  EADDRNOTAVAIL: [-99, "address not available"],
+  ECONNRESET: [-104, "connection reset by peer"],
+  ETIMEDOUT: [-110, "connection timed out"],
+  ECONNREFUSED: [-111, "connection refused"],
+  EHOSTUNREACH: [-113, "host is unreachable"],
+  ENOTFOUND: [-3008, "unknown node or service"],
+} as const;
+
+export type Code = keyof typeof SYSTEM;
+
+/** An IP address and a port, or the path of a Unix socket and `NO_PORT`. */
+export interface Address {
+  readonly address: string;
+  readonly port: number;
+}
+
+export const NO_PORT = -1;
+
+const systemError = (message: string, syscall: string, code: Code, more?: object): Error =>
+  Object.assign(new Error(message), { errno: SYSTEM[code][0], code, syscall }, more);
+
+const shown = ({ address, port }: Address): string => (port > 0 ? `${address}:${port}` : address);
+
+export const streamError = (syscall: "read" | "write", code: Code): Error =>
+  systemError(`${syscall} ${code}`, syscall, code);
+
+export const connectError = (code: Code, to: Address): Error => {
+  const fields = to.port > 0 ? to : { address: to.address };
+  return systemError(`connect ${code} ${shown(to)}`, "connect", code, fields);
+};
+
+export const listenError = (code: Code, at: Address): Error => {
+  const fields = at.port === 0 ? { address: at.address } : at;
+  return systemError(`listen ${code}: ${SYSTEM[code][1]} ${shown(at)}`, "listen", code, fields);
+};
+
+export const notFound = (hostname: string): Error =>
+  systemError(`getaddrinfo ENOTFOUND ${hostname}`, "getaddrinfo", "ENOTFOUND", { hostname });
+
+/** One of Node's own errors, such as `ERR_SOCKET_CLOSED`. */
+export const nodeError = (code: string, message: string, Type: ErrorConstructor = Error): Error =>
+  Object.assign(new Type(message), { code });

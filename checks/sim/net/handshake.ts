@@ -1,0 +1,143 @@
+/** Ports, listeners, and the opening of connections: one message in each direction. */
+import { AsyncResource } from "node:async_hooks";
+import { Link } from "../kernel/link.ts";
+import type { Life, Machine } from "../kernel/run.ts";
+import { addressOf, isLoopback, isWildcard, LOOPBACK, machineAt } from "./addresses.ts";
+import { warnOfUnknown } from "./addresses.ts";
+import { describeAddress, Endpoint } from "./endpoint.ts";
+import { type Address, type Code, NO_PORT } from "./errors.ts";
+
+/** The first of Linux's ephemeral ports, and their number. */
+const EPHEMERAL = { first: 32_768, count: 28_232 };
+/** Linux gives up on a connection after six retransmissions of its SYN, in ms. */
+const SYN_TIMEOUT = 127_000;
+
+class Ports {
+  readonly listeners = new Set<Listener>();
+  #taken: number;
+
+  /** A restarted process does not get the ports that its predecessor had. */
+  constructor({ number }: Life) {
+    this.#taken = number * 1000;
+  }
+
+  ephemeral(): number {
+    const port = EPHEMERAL.first + (this.#taken++ % EPHEMERAL.count);
+    for (const { at } of this.listeners) if (at.port === port) return this.ephemeral();
+    return port;
+  }
+}
+
+const portsOf = (life: Life): Ports => new Ports(life);
+
+/** The `_handle` of a server, so its methods have the names that `node:net` uses. */
+export class Listener extends AsyncResource {
+  readonly at: Address;
+  readonly accept: (endpoint: Endpoint) => void;
+  /** A Unix socket has none. */
+  readonly getsockname: ((out: object) => number) | undefined;
+  readonly #ports: Ports;
+
+  constructor(ports: Ports, at: Address, accept: Listener["accept"]) {
+    super("SimServer", { requireManualDestroy: true });
+    this.at = at;
+    this.accept = accept;
+    this.getsockname = at.port === NO_PORT ? undefined : (out) => describeAddress(at, out);
+    this.#ports = ports;
+    ports.listeners.add(this);
+  }
+
+  close(): void {
+    this.#ports.listeners.delete(this);
+  }
+
+  /** Has no effect: a host never exits because it is idle. */
+  ref(): void {}
+
+  unref(): void {}
+}
+
+const covers = (bound: string, address: string): boolean =>
+  bound === address || bound === "::" || (bound === "0.0.0.0" && !address.includes(":"));
+
+const listenersOf = (life: Life | null, port: number): Listener[] =>
+  [...(life?.extension(portsOf).listeners ?? [])].filter(({ at }) => at.port === port);
+
+const listenerAt = (life: Life | null, { address, port }: Address): Listener | undefined => {
+  const listeners = listenersOf(life, port);
+  const exact = listeners.find(({ at }) => covers(at.address, address));
+  // `localhost` stands for both loopback addresses, of which Node tries one after the other.
+  return exact ?? listeners.find(({ at }) => address === LOOPBACK && at.address === "::1");
+};
+
+/** The machine that listens at a path. Hosts that share a disk share its Unix sockets. */
+const machineWith = (from: Machine, path: Address): Machine | null =>
+  [...from.run.machines.values()].find(
+    (one) =>
+      (one === from || (from.disk !== null && one.disk === from.disk)) &&
+      listenerAt(one.life, path) !== undefined,
+  ) ?? null;
+
+export const listen = (life: Life, at: Address, accept: Listener["accept"]): Listener | Code => {
+  const { address, port } = at;
+  const ports = life.extension(portsOf);
+  const overlaps = ({ at: other }: Listener): boolean =>
+    covers(other.address, address) || covers(address, other.address);
+  if (port === NO_PORT) {
+    if (machineWith(life.machine, at) !== null) return "EADDRINUSE";
+  } else if (machineAt(life.machine, address) !== life.machine) return "EADDRNOTAVAIL";
+  else if (listenersOf(life, port).some(overlaps)) return "EADDRINUSE";
+  return new Listener(ports, port === 0 ? { address, port: ports.ephemeral() } : at, accept);
+};
+
+/** Connects an endpoint. Calls back in a later step, unless the endpoint is closed by then. */
+export const connect = (client: Endpoint, to: Address, done: (code: Code | null) => void): void => {
+  const { life } = client;
+  const { machine } = life;
+  const isPath = to.port === NO_PORT;
+  const address = isWildcard(to.address) ? LOOPBACK : to.address.replace(/^::ffff:/, "");
+  const target = isPath ? machineWith(machine, to) : machineAt(machine, address);
+  const answer = (code: Code | null): void => {
+    if (client.isOpen) client.runInAsyncScope(done, null, code);
+  };
+  if (target === null) {
+    if (!isPath) warnOfUnknown(life, to.address);
+    return client.soon(`cannot reach ${address}`, () => answer(isPath ? "ENOENT" : "EHOSTUNREACH"));
+  }
+  const medium = isPath ? "ipc" : "net";
+  const link = (client.link = new Link(machine, target, medium));
+  const source = isLoopback(address) ? address : addressOf(machine);
+  client.remote = { address, port: to.port };
+  client.local = isPath ? to : { address: source, port: life.extension(portsOf).ephemeral() };
+  client.timeOutAfter(SYN_TIMEOUT, () => answer("ETIMEDOUT"));
+  const deliver = (receiver: Life | null): void => {
+    // A client that has given up never completes the handshake.
+    if (!client.isOpen) return;
+    const listener = listenerAt(receiver, client.remote!);
+    const back = new Link(target, machine, medium);
+    if (listener === undefined)
+      return back.send({
+        label: () => "connection refused",
+        deliver: () => answer("ECONNREFUSED"),
+      });
+    listener.runInAsyncScope(accept, null, listener, new Endpoint(receiver!), back);
+  };
+  const accept = (listener: Listener, server: Endpoint, back: Link): void => {
+    const seen = (at: Address): Address =>
+      listener.at.address === "::" && !at.address.includes(":")
+        ? { address: `::ffff:${at.address}`, port: at.port }
+        : at;
+    server.local = seen(client.remote!);
+    server.remote = seen(client.local!);
+    server.link = back;
+    server.peer = client;
+    client.peer = server;
+    const establish = (): void => {
+      client.cancelTimeout();
+      answer(null);
+    };
+    back.send({ label: () => "connected", deliver: establish });
+    listener.accept(server);
+  };
+  link.send({ label: () => `connect ${isPath ? address : `:${to.port}`}`, deliver });
+};

@@ -1,0 +1,85 @@
+/** Describes the bytes of a write in a few words, for traces. */
+import { isUtf8 } from "node:buffer";
+import { counted } from "../../base/counted.ts";
+
+const MAX_LENGTH = 100;
+/** Only this many bytes are parsed. */
+const MAX_BYTES = 4096;
+
+export const shortened = (text: string): string =>
+  text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH - 3)}...` : text;
+
+export const describeBytes = (bytes: Buffer): string => {
+  const text = bytes.toString("latin1", 0, MAX_BYTES);
+  const described = http(text) ?? redis(text) ?? printable(bytes) ?? webSocket(bytes);
+  return described === null ? counted(bytes.length, "byte") : shortened(described);
+};
+
+const printable = (bytes: Buffer): string | null => {
+  const text = isUtf8(bytes) ? bytes.toString().trim() : "";
+  return text === "" || /[^\P{Cc}\t\r\n]/u.test(text) ? null : text.replaceAll(/\r?\n/g, "\\n");
+};
+
+const http = (text: string): string | null => {
+  if (text === "0\r\n\r\n") return "end of body";
+  const head = /^(?:([A-Z-]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}.*))\r\n/.exec(text);
+  if (head !== null) return head[1] ?? head[2]!.trim();
+  const [, size, chunk] = /^([\da-f]+)\r\n(.*?)\r\n(?:0\r\n\r\n)?$/s.exec(text) ?? [];
+  const isChunk = chunk !== undefined && chunk.length === Number.parseInt(size!, 16);
+  return isChunk ? printable(Buffer.from(chunk, "latin1")) : null;
+};
+
+/** Commands and replies in RESP, as `redis-cli` would take and show them. */
+const redis = (text: string): string | null => {
+  const header = /([*$:+-])(.*)\r\n/y;
+  const read = (isNested: boolean): string | null => {
+    const [, type, line = ""] = header.exec(text) ?? [];
+    if (type === undefined) return null;
+    if (type !== "*" && type !== "$") return line;
+    if (!/^(?:-1|\d{1,9})$/.test(line)) return null;
+    if (line === "-1") return "(nil)";
+    if (type === "$") {
+      const start = header.lastIndex;
+      header.lastIndex += Number(line) + 2;
+      return word(Buffer.from(text.slice(start, header.lastIndex - 2), "latin1"));
+    }
+    const items: string[] = [];
+    while (items.length < Number(line) && header.lastIndex < text.length) {
+      const item = read(true);
+      if (item === null) return null;
+      items.push(item);
+    }
+    return isNested || items.length === 0 ? `[${items.join(" ")}]` : items.join(" ");
+  };
+  const values: string[] = [];
+  while (header.lastIndex < text.length) {
+    const value = read(false);
+    if (value === null) break;
+    values.push(value);
+  }
+  return values.length === 0 ? null : values.join("; ");
+};
+
+/** A long argument, such as a script, must leave room for the keys after it. */
+const word = (bytes: Buffer): string => {
+  if (bytes.length === 0) return '""';
+  const text = printable(bytes)?.replaceAll(/(?:\s|\\n)+/g, " ");
+  if (text === undefined) return `(${counted(bytes.length, "byte")})`;
+  const short = text.length > 32 ? `${text.slice(0, 20)}...` : text;
+  return short.includes(" ") ? `"${short}"` : short;
+};
+
+const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: "close", 9: "ping", 10: "pong" };
+
+/** One complete, short WebSocket frame. */
+const webSocket = (bytes: Buffer): string | null => {
+  const [first = 0, second = 0] = bytes;
+  const isLong = (second & 127) === 126 && bytes.length > 4;
+  const start = (isLong ? 4 : 2) + (second > 127 ? 4 : 0);
+  const length = isLong ? bytes.readUInt16BE(2) : second & 127;
+  if (first >> 4 !== 8 || start + length !== bytes.length) return null;
+  const control = CONTROL_FRAMES[first & 15];
+  if (control !== undefined) return `WebSocket ${control}`;
+  const mask = second > 127 ? bytes.subarray(start - 4, start) : Buffer.alloc(4);
+  return printable(Buffer.from(bytes.subarray(start).map((byte, at) => byte ^ mask[at % 4]!)));
+};

@@ -1,0 +1,58 @@
+/** `node:net` for one life. */
+import net from "node:net";
+import type { Life } from "../kernel/run.ts";
+import { normalize, type Place } from "./arguments.ts";
+import { LIFE, startListening } from "./server.ts";
+import { type Socket, socketClassOf, type SocketOptions } from "./socket.ts";
+import { subclass } from "./subclass.ts";
+
+class SharedServer extends net.Server {
+  declare [LIFE]: Life;
+
+  /** An HTTP server is an instance too, although it inherits from Node's own class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    const Class = Object.getPrototypeOf(this) === SharedServer ? net.Server : this;
+    return Function.prototype[Symbol.hasInstance].call(Class, value);
+  }
+
+  override listen(...args: unknown[]): this {
+    startListening(this, args);
+    return this;
+  }
+}
+
+export const openSocket = (life: Life, ...args: unknown[]): Socket => {
+  const [options] = normalize<Place & SocketOptions & { timeout?: number }>(args);
+  const socket = new (life.extension(socketClassOf))(options);
+  if (options.timeout) socket.setTimeout(options.timeout);
+  return socket.connect(...args);
+};
+
+export const netModule = (life: Life): object => {
+  const Socket = life.extension(socketClassOf);
+  const Server = subclass("Server", SharedServer, (server, ...args: unknown[]) => {
+    server[LIFE] = life;
+    Reflect.apply(net.Server, server, args);
+  });
+  const connect = (...args: unknown[]): Socket => openSocket(life, ...args);
+  // A host has one address, so these settings have no effect.
+  let autoSelectsFamily = true;
+  let attemptTimeout = 250;
+  return {
+    Socket,
+    Stream: Socket,
+    Server,
+    connect,
+    createConnection: connect,
+    createServer: (...args: unknown[]) => new Server(...args),
+    isIP: net.isIP,
+    isIPv4: net.isIPv4,
+    isIPv6: net.isIPv6,
+    BlockList: net.BlockList,
+    SocketAddress: net.SocketAddress,
+    getDefaultAutoSelectFamily: () => autoSelectsFamily,
+    setDefaultAutoSelectFamily: (value: boolean) => void (autoSelectsFamily = value),
+    getDefaultAutoSelectFamilyAttemptTimeout: () => attemptTimeout,
+    setDefaultAutoSelectFamilyAttemptTimeout: (value: number) => void (attemptTimeout = value),
+  };
+};

@@ -1,0 +1,94 @@
+/** Node's own `Server` on a simulated listener. Only `listen` is replaced. */
+import { addAbortListener } from "node:events";
+import type net from "node:net";
+import type { Life } from "../kernel/run.ts";
+import { resolve } from "./addresses.ts";
+import { normalize, type Place, portOf } from "./arguments.ts";
+import type { Endpoint } from "./endpoint.ts";
+import { type Address, listenError, NO_PORT, nodeError, notFound } from "./errors.ts";
+import { listen, type Listener } from "./handshake.ts";
+import { socketClassOf } from "./socket.ts";
+
+export const LIFE = Symbol("the life of this server");
+
+/** The fields that Node's own methods use. */
+interface Server extends net.Server {
+  [LIFE]: Life;
+  _handle: Listener | null;
+  _connections: number;
+  _pipeName?: string;
+  /** Changes with each `listen` and `close`. */
+  _listeningId: number;
+  readonly allowHalfOpen: boolean;
+  readonly pauseOnConnect: boolean;
+  readonly highWaterMark: number;
+}
+
+type ListenOptions = Place & { readonly signal?: AbortSignal; readonly fd?: number };
+
+/** Implements `listen` for the servers of `node:net` and `node:http`. */
+export const startListening = (target: net.Server, args: readonly unknown[]): void => {
+  const server = target as Server;
+  const life = server[LIFE];
+  const [options, callback] = normalize<ListenOptions>(args);
+  const { host, path, port, signal } = options;
+  if (server._handle !== null) {
+    const message = "Listen method has been called more than once without closing.";
+    throw nodeError("ERR_SERVER_ALREADY_LISTEN", message);
+  }
+  if (options.fd !== undefined || "_handle" in options || "handle" in options)
+    life.refuse("listening on a file descriptor or a handle is not simulated");
+  if (callback !== null) server.once("listening", callback);
+  if (signal !== undefined) addAbortListener(signal, () => server.close());
+  const id = ++server._listeningId;
+  if (!("port" in options)) {
+    if (path) return bind(server, { address: (server._pipeName = path), port: NO_PORT });
+    const message = `The argument 'options' must have the property "port" or "path".`;
+    throw nodeError("ERR_INVALID_ARG_VALUE", message, TypeError);
+  }
+  const number = portOf(port ?? 0);
+  if (!host) return bind(server, { address: "::", port: number });
+  process.nextTick(() => {
+    if (server._listeningId !== id) return;
+    const address = resolve(life.run, host);
+    if (address === null) server.emit("error", notFound(host));
+    else bind(server, { address, port: number });
+  });
+};
+
+const bind = (server: Server, at: Address): void => {
+  const listener = listen(server[LIFE], at, (endpoint) => accept(server, endpoint));
+  if (typeof listener === "string")
+    return process.nextTick(() => server.emit("error", listenError(listener, at)));
+  server._handle = listener;
+  process.nextTick(() => server.listening && server.emit("listening"));
+};
+
+const accept = (server: Server, handle: Endpoint): void => {
+  if (server._connections >= (server.maxConnections ?? Infinity)) return drop(server, handle);
+  const Socket = handle.life.extension(socketClassOf);
+  const socket = new Socket({
+    handle,
+    allowHalfOpen: server.allowHalfOpen,
+    pauseOnCreate: server.pauseOnConnect,
+    readableHighWaterMark: server.highWaterMark,
+    writableHighWaterMark: server.highWaterMark,
+  });
+  server._connections++;
+  server.emit("connection", Object.assign(socket, { server, _server: server }));
+};
+
+const drop = (server: Server, handle: Endpoint): void => {
+  const [local, remote]: Partial<net.AddressInfo>[] = [{}, {}];
+  handle.getsockname(local!);
+  handle.getpeername(remote!);
+  server.emit("drop", {
+    localAddress: local!.address,
+    localPort: local!.port,
+    localFamily: local!.family,
+    remoteAddress: remote!.address,
+    remotePort: remote!.port,
+    remoteFamily: remote!.family,
+  });
+  handle.close(() => {});
+};

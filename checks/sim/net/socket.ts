@@ -1,0 +1,216 @@
+/**
+ * Node's own `Socket` on a simulated endpoint. Only the methods that would reach libuv or a real
+ * timer are replaced, so streams, getters and half-open connections behave as in Node.
+ */
+import type { LookupAddress } from "node:dns";
+import net from "node:net";
+import type { Life, SimEvent } from "../kernel/run.ts";
+import { resolve, warnOfUnknown } from "./addresses.ts";
+import { normalize, type Place, portOf } from "./arguments.ts";
+import { Endpoint, type Reader } from "./endpoint.ts";
+import { type Address, connectError, NO_PORT, nodeError, notFound } from "./errors.ts";
+import { connect } from "./handshake.ts";
+import { subclass } from "./subclass.ts";
+
+export type SocketOptions = net.SocketConstructorOpts & {
+  readonly onread?: unknown;
+  readonly handle?: Endpoint;
+  readonly pauseOnCreate?: boolean;
+  readonly readableHighWaterMark?: number;
+  readonly writableHighWaterMark?: number;
+};
+
+type ConnectOptions = Place & Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints">;
+type Done = (error?: Error | null) => void;
+
+interface Chunk {
+  readonly chunk: string | Uint8Array;
+  readonly encoding: BufferEncoding;
+}
+
+const STATE = Symbol("simulated socket");
+
+/** Passes what an endpoint reads to its socket, and keeps the socket's idle timer. */
+class State implements Reader {
+  readonly life: Life;
+  readonly #socket: Socket;
+  #timer: SimEvent | null = null;
+
+  constructor(life: Life, socket: Socket) {
+    this.life = life;
+    this.#socket = socket;
+  }
+
+  read(chunk: Buffer | null): boolean {
+    const socket = this.#socket;
+    this.touch();
+    const wantsMore = socket.push(chunk);
+    if (chunk === null) socket.read(0);
+    return wantsMore;
+  }
+
+  fail(error: Error): void {
+    this.#socket.destroy(error);
+  }
+
+  /** Restarts the idle timer. */
+  touch(): void {
+    const socket = this.#socket;
+    const { timeout, destroyed } = socket;
+    if (this.#timer !== null) this.#timer.isCancelled = true;
+    if (!timeout || destroyed) return;
+    const { life } = this;
+    const emit = (): void => void socket.emit("timeout");
+    this.#timer = life.schedule(timeout / life.machine.clockRate, {
+      kind: "timer",
+      label: () => `socket is idle for ${timeout} ms`,
+      run: () => (socket._handle === null ? emit() : socket._handle.runInAsyncScope(emit)),
+    });
+  }
+}
+
+/** The sender may reuse its buffer, and the receiver may change what it reads. */
+const copyOf = ({ chunk, encoding }: Chunk): Buffer =>
+  typeof chunk === "string" ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
+
+export class Socket extends net.Socket {
+  declare [STATE]: State;
+  declare connecting: boolean;
+  declare timeout: number;
+  declare _handle: Endpoint | null;
+  declare _undestroy: () => void;
+
+  override connect(...args: unknown[]): this {
+    const [options, callback] = normalize<ConnectOptions>(Array.isArray(args[0]) ? args[0] : args);
+    const { path, port } = options;
+    if (callback !== null) this.once("connect", callback);
+    if (port === undefined && !path) {
+      const message = 'The "options" or "port" or "path" argument must be specified';
+      throw nodeError("ERR_MISSING_ARGS", message, TypeError);
+    }
+    const number = path ? NO_PORT : portOf(port);
+    if (this._handle !== null)
+      this[STATE].life.refuse("connect on a socket that is already open is not simulated");
+    const endpoint = attach(this);
+    if (path) open(this, endpoint, { address: path, port: number });
+    else lookUp(this, endpoint, options, number);
+    return this;
+  }
+
+  override setTimeout(timeout: number, callback?: () => void): this {
+    if (this.destroyed) return this;
+    // Node validates the arguments before it starts a timer, and starts none for 0.
+    if (typeof timeout !== "number" || !(timeout > 0 && timeout < Infinity))
+      super.setTimeout(timeout, callback);
+    else if (callback !== undefined) this.once("timeout", callback);
+    this.timeout = timeout;
+    if (timeout > 0) this[STATE].life.run.timers.add(Math.ceil(timeout));
+    this[STATE].touch();
+    return this;
+  }
+
+  override resetAndDestroy(): this {
+    if (this._handle === null) return super.resetAndDestroy();
+    if (this.connecting) return this.once("connect", () => this.resetAndDestroy());
+    this._handle.resetsOnClose = true;
+    return this.destroy();
+  }
+
+  /** Node's `_write` and `_writev` both call this. */
+  _writeGeneric(isList: boolean, data: unknown, encoding: BufferEncoding, done: Done): void {
+    if (this.connecting) return Reflect.apply(WRITE, this, [isList, data, encoding, done]);
+    Object.assign(this, NOTHING_PENDING);
+    if (this._handle === null) return done(nodeError("ERR_SOCKET_CLOSED", "Socket is closed"));
+    this[STATE].touch();
+    const bytes = isList
+      ? Buffer.concat((data as Chunk[]).map(copyOf))
+      : copyOf({ chunk: data as Chunk["chunk"], encoding });
+    this._handle.write(bytes, done);
+  }
+
+  override _final(done: Done): void {
+    if (this.connecting) return void this.once("connect", () => this._final(done));
+    this._handle?.shutdown();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    this[STATE].touch();
+    super._destroy(error, done);
+  }
+}
+
+/** While a socket connects, Node's own method only keeps the write for later. */
+const WRITE: () => void = Reflect.get(net.Socket.prototype, "_writeGeneric");
+const NOTHING_PENDING = { _pendingData: null, _pendingEncoding: "" };
+
+/** Gives a socket a new endpoint. A socket that was closed can connect again. */
+const attach = (socket: Socket): Endpoint => {
+  const state = socket[STATE];
+  const endpoint = new Endpoint(state.life);
+  endpoint.reader = state;
+  if (socket.destroyed) {
+    Reflect.deleteProperty(socket, "write");
+    Object.assign(socket, { _peername: null, _sockname: null, timeout: undefined });
+    socket._undestroy();
+  }
+  socket._handle = endpoint;
+  socket.connecting = true;
+  state.touch();
+  return endpoint;
+};
+
+const lookUp = (
+  socket: Socket,
+  endpoint: Endpoint,
+  options: ConnectOptions,
+  port: number,
+): void => {
+  const { life } = endpoint;
+  const { lookup, family, hints = 0 } = options;
+  const host = options.host || "localhost";
+  const isName = net.isIP(host) === 0;
+  const proceed = (error: Error | null, found?: string | LookupAddress[]): void => {
+    if (!endpoint.isOpen) return;
+    const address = Array.isArray(found) ? found[0]?.address : found;
+    if (isName) socket.emit("lookup", error, address, address && net.isIP(address), host);
+    if (error || address === undefined) socket.destroy(error ?? notFound(host));
+    else if (endpoint.isOpen) open(socket, endpoint, { address, port });
+  };
+  if (isName && lookup) return lookup(host, { family, hints, all: true }, proceed);
+  const address = resolve(life.run, host);
+  if (address !== null) return process.nextTick(proceed, null, address);
+  warnOfUnknown(life, host);
+  endpoint.soon(`cannot resolve ${host}`, () => proceed(notFound(host)));
+};
+
+const open = (socket: Socket, endpoint: Endpoint, to: Address): void => {
+  const attempt = [to.address, to.port, net.isIP(to.address)];
+  if (to.port !== NO_PORT) socket.emit("connectionAttempt", ...attempt);
+  if (!endpoint.isOpen) return;
+  connect(endpoint, to, (code) => {
+    socket.connecting = false;
+    if (code !== null) {
+      const error = connectError(code, to);
+      if (to.port !== NO_PORT) socket.emit("connectionAttemptFailed", ...attempt, error);
+      return void socket.destroy(error);
+    }
+    socket[STATE].touch();
+    socket.emit("connect");
+    socket.emit("ready");
+    if (!socket.isPaused()) socket.read(0);
+  });
+};
+
+// Node's `_destroy` reads this getter, which opens a real stream on first use.
+void process.stderr;
+
+export const socketClassOf = (life: Life): new (options?: SocketOptions) => Socket =>
+  subclass("Socket", Socket, (socket, options?: SocketOptions) => {
+    if (typeof options === "number" || options?.fd !== undefined)
+      life.refuse("a socket on a file descriptor is not simulated");
+    if (options?.onread) life.refuse("the option onread of a socket is not simulated");
+    const state = (socket[STATE] = new State(life, socket));
+    if (options?.handle) options.handle.reader = state;
+    Reflect.apply(net.Socket, socket, [options]);
+  });
