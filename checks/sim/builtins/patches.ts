@@ -2,7 +2,7 @@
 import type { Patches } from "../kernel/patch.ts";
 import { patchClocks } from "./clock.ts";
 import { patchRandomness } from "./random.ts";
-import { patchTimers } from "./timers.ts";
+import { patchTimers } from "./timer-patches.ts";
 
 export const patchGlobals = (patches: Patches): void => {
   patchTimers(patches);

@@ -1,18 +1,21 @@
 /** Timers and immediates in virtual time. */
 import { AsyncResource } from "node:async_hooks";
-import type { Patches } from "../kernel/patch.ts";
 import { type Life, type SimEvent, type Task, TICK } from "../kernel/run.ts";
 
-type Callback = (...args: unknown[]) => void;
+export type Callback = (...args: unknown[]) => void;
 
 /** Node rounds a delay down, and uses 1 ms for one that is out of range. */
-const durationOf = (delay: unknown): number => {
-  const ms = Number(delay);
+export const durationOf = (delay: unknown): number => {
+  const ms = (delay as number) * 1;
   return ms >= 1 && ms < 2 ** 31 ? Math.trunc(ms) : 1;
 };
 
 /** The timers of a life that were converted to numbers. */
-const numbered = (): Map<number, Timer> => new Map();
+const numbered = (): Map<string, Timer> => new Map();
+
+/** The timer that was converted to this number. */
+export const timerOf = (life: Life, id: number | string): Timer | undefined =>
+  life.extension(numbered).get(String(id));
 
 /** As an `AsyncResource`, a timer keeps the user's `AsyncLocalStorage` context. */
 export class Timer extends AsyncResource implements Task {
@@ -23,6 +26,7 @@ export class Timer extends AsyncResource implements Task {
   /** In ms on the host's clock; null for an immediate. */
   readonly #duration: number | null;
   readonly #repeats: boolean;
+  /** Null once the timer has fired or was cleared. */
   #event: SimEvent | null = null;
   #isCleared = false;
   #hasRef = true;
@@ -46,20 +50,42 @@ export class Timer extends AsyncResource implements Task {
     this.refresh();
   }
 
+  /** Libraries read this and the next two fields of Node's timers. */
+  get _destroyed(): boolean {
+    return this.#event === null;
+  }
+
+  get _idleTimeout(): number {
+    return this.#isCleared ? -1 : (this.#duration ?? -1);
+  }
+
+  get _onTimeout(): Callback | null {
+    return this.#isCleared ? null : this.#callback;
+  }
+
+  /** Node's own `clearTimeout`, which its modules hold on to, clears a timer by this assignment. */
+  set _onTimeout(_: null) {
+    this.close();
+  }
+
   label(): string {
     if (this.#duration === null) return "immediate";
     return `${this.#repeats ? "interval" : "timer"} of ${this.#duration} ms`;
   }
 
   run(): void {
-    if (this.#repeats) this.refresh();
-    this.runInAsyncScope(this.#callback, this, ...this.#args);
+    if (!this.#repeats) this.#event = null;
+    try {
+      this.runInAsyncScope(this.#callback, this, ...this.#args);
+    } finally {
+      if (this.#repeats) this.refresh();
+    }
   }
 
   refresh(): this {
     if (this.#event !== null) this.#event.isCancelled = true;
     const delay = this.#duration === null ? TICK : this.#duration / this.#life.machine.clockRate;
-    if (!this.#isCleared) this.#event = this.#life.schedule(delay, this);
+    this.#event = this.#isCleared ? null : this.#life.schedule(delay, this);
     return this;
   }
 
@@ -80,33 +106,19 @@ export class Timer extends AsyncResource implements Task {
   }
 
   hasRef(): boolean {
-    return this.#hasRef;
+    return this.#hasRef && (this.#duration !== null || this.#event !== null);
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   [Symbol.toPrimitive](): number {
     const timers = this.#life.extension(numbered);
-    if (this.#number === 0) timers.set((this.#number = timers.size + 1), this);
+    if (this.#number === 0) timers.set(String((this.#number = timers.size + 1)), this);
     return this.#number;
   }
 }
 
 export const sleep = (life: Life, delay: unknown): Promise<void> =>
   new Promise((resolve) => void new Timer(life, () => resolve(), [], durationOf(delay)));
-
-export const patchTimers = (patches: Patches): void => {
-  const start =
-    (repeats: boolean) =>
-    (life: Life, callback: Callback, delay: unknown, ...args: unknown[]): Timer =>
-      new Timer(life, callback, args, durationOf(delay), repeats);
-  patches.method(globalThis, "setTimeout", start(false));
-  patches.method(globalThis, "setInterval", start(true));
-  patches.method(
-    globalThis,
-    "setImmediate",
-    (life, callback: Callback, ...args: unknown[]) => new Timer(life, callback, args, null),
-  );
-  for (const name of ["clearTimeout", "clearInterval", "clearImmediate"])
-    patches.method(globalThis, name, (life, timer: unknown) => {
-      (timer instanceof Timer ? timer : life.extension(numbered).get(Number(timer)))?.close();
-    });
-};
