@@ -4,6 +4,7 @@ import { installGuards } from "./guards/guards.ts";
 import { trackPromises } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
+import { patchGlobalScope } from "./modules/globals.ts";
 import { patchNetwork } from "./net/patches.ts";
 
 const patches = new Patches();
@@ -23,6 +24,7 @@ const install = (): void => {
   installGuards(patches);
   patchGlobals(patches);
   patchNetwork(patches);
+  patchGlobalScope(patches);
   patches.add(trackPromises());
   patches.add(catchErrors());
 };

@@ -1,0 +1,17 @@
+/** The parts of Babel's API that our plugins use. jiti ships Babel without its types. */
+
+/** A node of the syntax tree, or the collection of their builders and tests. */
+// oxlint-disable-next-line no-explicit-any
+export type Node = Record<string, any>;
+
+export interface Path {
+  readonly node: Node;
+  readonly traverse: (visitor: Record<string, (path: Path) => void>) => void;
+  readonly replaceWith: (node: Node) => void;
+  readonly getFunctionParent: () => Path | null;
+}
+
+/** Babel calls a plugin once for each identity, so state for one file needs a new function. */
+export type Plugin = (api: { readonly types: Node }) => {
+  readonly visitor: { readonly Program: Partial<Record<"enter" | "exit", (path: Path) => void>> };
+};

@@ -1,0 +1,135 @@
+/** The table of Node's built-in modules: each is pure, simulated, or refuses when it is called. */
+import { EventEmitter } from "node:events";
+import { createRequire } from "node:module";
+import { fsModule } from "../disk/fs-module.ts";
+import { within } from "../kernel/context.ts";
+import type { Life } from "../kernel/run.ts";
+import { NETWORK_MODULES } from "../net/modules.ts";
+import { type Loader, moduleBuiltin } from "./module-builtin.ts";
+import { osModule } from "./os.ts";
+import { processOf } from "./process.ts";
+import { refusing, refusingModule, StandIns } from "./stand-ins.ts";
+
+type Create = (life: Life, loader: Loader) => object;
+
+const words = (text: string): string[] => text.trim().split(/\s+/);
+
+/** Shared with the real process: they only compute, or are patched in place during a search. */
+const PURE = words(`
+  _stream_duplex _stream_passthrough _stream_readable _stream_transform _stream_writable assert
+  assert/strict async_hooks buffer console constants crypto diagnostics_channel events path
+  path/posix path/win32 perf_hooks punycode querystring readline readline/promises stream
+  stream/consumers stream/promises stream/web string_decoder sys url util util/types zlib
+`);
+
+/** All their functions refuse, unless there is a facade. */
+const REFUSED = words(`
+  _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _tls_common
+  _tls_wrap child_process dgram dns dns/promises http http2 net timers timers/promises tls
+`);
+
+/** By their exports. The real ones are never loaded: that has effects, or fails in some Nodes. */
+const UNLOADED: Readonly<Record<string, string>> = {
+  domain: "Domain create createDomain",
+  inspector: "Session close open url waitForDebugger",
+  "inspector/promises": "Session close open url waitForDebugger",
+  "node:sea": "getAsset isSea",
+  "node:sqlite": "DatabaseSync StatementSync backup",
+  "node:test": "after afterEach before beforeEach describe it mock run suite test",
+  repl: "REPLServer start",
+  trace_events: "createTracing getEnabledCategories",
+  wasi: "WASI",
+};
+
+const requireReal = createRequire(import.meta.url);
+const reals = new Map<string, object>();
+
+const real = (name: string): object => {
+  let module = reals.get(name);
+  if (module === undefined)
+    reals.set(name, (module = within(null, () => requireReal(`node:${name}`) as object)));
+  return module;
+};
+
+/** Takes some exports from the real module, as far as this version of Node has them. */
+const keep = (name: string, keys: string): object =>
+  Object.fromEntries(words(keys).map((key) => [key, Reflect.get(real(name), key)]));
+
+/** Many clients create an agent for HTTPS at the start, even if they only ever use HTTP. */
+const httpsModule: Create = (_, loader) => {
+  const http = loader.builtin("http") as { readonly Agent: new (options?: object) => object };
+  function Agent(this: object | undefined, options?: object): object {
+    if (this === undefined) return Reflect.construct(Agent, [options]);
+    return Object.assign(this, { options: { ...options }, defaultPort: 443, protocol: "https:" });
+  }
+  const refuse = refusing("node:https.Agent");
+  Agent.prototype = Object.create(http.Agent.prototype, {
+    addRequest: { value: refuse, writable: true },
+    createConnection: { value: refuse, writable: true },
+    destroy: { value: () => {}, writable: true },
+  });
+  return { Agent, globalAgent: Agent.call(undefined) };
+};
+
+const FACADES: Readonly<Record<string, Create>> = {
+  cluster: () => Object.assign(new EventEmitter(), CLUSTER),
+  fs: (life, loader) => fsModule(life, loader.isInPackage),
+  "fs/promises": (life, loader) => fsModule(life, loader.isInPackage).promises,
+  https: httpsModule,
+  module: (_, loader) => moduleBuiltin(loader),
+  os: osModule,
+  tty: () => ({ isatty: () => false }),
+  v8: () => keep("v8", "DefaultDeserializer DefaultSerializer deserialize serialize"),
+  // A new context has the real clock and real randomness.
+  vm: () => keep("vm", "isContext"),
+  worker_threads: () => ({
+    ...MAIN_THREAD,
+    ...keep("worker_threads", "markAsUncloneable markAsUntransferable"),
+    BroadcastChannel,
+    MessageChannel,
+    MessagePort: Reflect.get(globalThis, "MessagePort"),
+  }),
+  ...NETWORK_MODULES,
+};
+
+/** A host is a main thread of a primary process, wherever the search runs. */
+const MAIN_THREAD = { isMainThread: true, parentPort: null, threadId: 0, workerData: null };
+const CLUSTER = { isMaster: true, isPrimary: true, isWorker: false, worker: undefined };
+
+const NAMES = new Map<string, string>(
+  ["process", ...PURE, ...REFUSED, ...Object.keys(UNLOADED), ...Object.keys(FACADES)].flatMap(
+    (name) => [
+      [name, name],
+      [`node:${name}`, name],
+    ],
+  ),
+);
+
+/** The key of a built-in in the table; null for any other specifier. */
+export const builtinName = (specifier: string): string | null => NAMES.get(specifier) ?? null;
+
+const standIns = new Map<string, StandIns>();
+
+const complete = (name: string, facade: object): object => {
+  let found = standIns.get(name);
+  if (found === undefined) {
+    found = within(null, () => new StandIns(`node:${name}`, real(name)));
+    standIns.set(name, found);
+  }
+  return found.complete(facade);
+};
+
+export const createBuiltin = (name: string, life: Life, loader: Loader): unknown => {
+  if (name === "process") return processOf(life);
+  const exports = UNLOADED[name];
+  if (exports !== undefined)
+    return refusingModule(`node:${name.replace("node:", "")}`, words(exports));
+  const create = FACADES[name];
+  if (create === undefined && PURE.includes(name)) return real(name);
+  const facade = create?.(life, loader) ?? {};
+  if (name === "fs" || name === "dns") {
+    const promises = loader.builtin(`${name}/promises`);
+    if (!("promises" in facade)) Object.assign(facade, { promises });
+  }
+  return complete(name, facade);
+};

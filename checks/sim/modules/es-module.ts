@@ -1,0 +1,107 @@
+/** Links and evaluates ES modules in the order of the language specification. */
+import { createNamespace, expose, type Namespace, reexport } from "./namespace.ts";
+
+/** What an `import` refers to. */
+export interface Importable {
+  readonly namespace: Namespace;
+  /** Evaluates the module once. Returns a promise while it waits for a top-level `await`. */
+  readonly evaluate: () => Promise<void> | null;
+}
+
+/** CommonJS, JSON or a built-in, as an import sees it. */
+export class SyntheticModule implements Importable {
+  readonly namespace = createNamespace();
+  readonly #require: () => unknown;
+  readonly #isHybrid: boolean;
+  #isExposed = false;
+
+  constructor(require: () => unknown, isHybrid: boolean) {
+    this.#require = require;
+    this.#isHybrid = isHybrid;
+  }
+
+  evaluate(): null {
+    if (!this.#isExposed) expose(this.namespace, this.#require(), this.#isHybrid);
+    this.#isExposed = true;
+    return null;
+  }
+}
+
+export class EsModule implements Importable {
+  readonly namespace = createNamespace();
+  /** TypeScript's `export =` and a hybrid file's `module.exports =` replace these exports. */
+  readonly module: { exports: unknown } = { exports: this.namespace };
+  readonly #dependencies: Importable[] = [];
+  readonly #stars: Importable[] = [];
+  #steps: Iterator<unknown> | AsyncIterator<unknown> | null = null;
+  #hasAwait = false;
+  #hasStarted = false;
+  #pending: Promise<void> | null = null;
+  #failure: { readonly error: unknown } | null = null;
+
+  /** Notes an import, during `link`. */
+  depend(other: Importable, isStar: boolean): Namespace {
+    this.#dependencies.push(other);
+    if (isStar) this.#stars.push(other);
+    return other.namespace;
+  }
+
+  /**
+   * Runs the first phase of a generator of `esmPlugin`. An asynchronous generator would turn an
+   * exception into a rejection, so a failed import must call `fail` instead of throwing.
+   */
+  link(steps: Iterator<unknown> | AsyncIterator<unknown>, hasAwait: boolean): void {
+    this.#steps = steps;
+    this.#hasAwait = hasAwait;
+    void steps.next();
+    for (const { namespace } of this.#stars) reexport(this.namespace, namespace);
+  }
+
+  /** Makes all evaluations throw. The first error counts. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Throws if the module has failed. */
+  check(): void {
+    if (this.#failure !== null) throw this.#failure.error;
+  }
+
+  evaluate(): Promise<void> | null {
+    this.check();
+    if (this.#hasStarted) return this.#pending;
+    this.#hasStarted = true;
+    try {
+      const waits = this.#evaluateDependencies();
+      if (waits.length > 0 || this.#hasAwait) return (this.#pending = this.#finishAfter(waits));
+      void this.#steps?.next();
+      this.#exposeAssignment();
+      return null;
+    } catch (error) {
+      this.fail(error);
+      throw error;
+    }
+  }
+
+  #evaluateDependencies(): readonly Promise<void>[] {
+    const waits: Promise<void>[] = [];
+    for (const dependency of this.#dependencies) {
+      const wait = dependency.evaluate();
+      if (wait !== null) waits.push(wait);
+      // The names of CommonJS, and of a module in a cycle, were not known while linking.
+      if (this.#stars.includes(dependency)) reexport(this.namespace, dependency.namespace);
+    }
+    return waits;
+  }
+
+  async #finishAfter(waits: readonly Promise<void>[]): Promise<void> {
+    if (waits.length > 0) await Promise.all(waits);
+    await this.#steps?.next();
+    this.#exposeAssignment();
+    this.#pending = null;
+  }
+
+  #exposeAssignment(): void {
+    if (this.module.exports !== this.namespace) expose(this.namespace, this.module.exports, true);
+  }
+}

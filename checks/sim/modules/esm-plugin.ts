@@ -1,0 +1,64 @@
+/**
+ * Turns the output of jiti's module transform into the body of a generator. Up to its `yield` the
+ * generator links the module: it defines the exports, and fetches the namespaces of the imports with
+ * `jitiImport`. Then it evaluates the module. Cycles need these two phases.
+ */
+import type { Node, Path, Plugin } from "./babel.ts";
+
+/** What the loader must know about a module besides its code. */
+export interface Summary {
+  hasAwait: boolean;
+  /** The specifiers of `export * from`. The loader copies their names, which may come late. */
+  readonly stars: string[];
+}
+
+/** Fills in the summary. The code that it emits uses `$module.import` and `$module.meta`. */
+export const esmPlugin =
+  (summary: Summary): Plugin =>
+  ({ types: t }) => ({
+    visitor: {
+      Program: {
+        enter: (program) => rewrite(t, program, summary),
+        exit: (program) => split(t, program.node),
+      },
+    },
+  });
+
+const rewrite = (t: Node, program: Path, summary: Summary): void => {
+  const own = (path: Path, name: string): void =>
+    void path.replaceWith(t.memberExpression(t.identifier("$module"), t.identifier(name)));
+  const noteAwait = (path: Path, awaits: boolean): void => {
+    if (awaits && path.getFunctionParent() === null) summary.hasAwait = true;
+  };
+  program.traverse({
+    AwaitExpression: (path) => noteAwait(path, true),
+    ForOfStatement: (path) => noteAwait(path, path.node.await),
+    VariableDeclaration: (path) => noteAwait(path, path.node.kind === "await using"),
+    Import: (path) => own(path, "import"),
+    MetaProperty: (path) => {
+      if (path.node.meta.name === "import") own(path, "meta");
+    },
+    ExportAllDeclaration: (path) => {
+      if (path.node.exportKind === "type") return;
+      summary.stars.push(path.node.source.value);
+      path.replaceWith(t.importDeclaration([], path.node.source));
+    },
+  });
+};
+
+/** Babel gives this priority to the statements that stand for imports and exports. */
+const HOISTED = 3;
+
+const split = (t: Node, program: Node): void => {
+  const header: Node[] = program.body.filter((one: Node) => one["_blockHoist"] >= HOISTED);
+  const body: Node[] = program.body.filter((one: Node) => !header.includes(one));
+  for (const statement of header) {
+    const declarator = statement.declarations?.[0];
+    if (t.isAwaitExpression(declarator?.init)) declarator.init = declarator.init.argument;
+    if (t.isAwaitExpression(statement.expression))
+      statement.expression = statement.expression.argument;
+    // Printed at its own line, a late import would push the code above it down.
+    t.traverseFast(statement, (node: Node) => void (node.loc = null));
+  }
+  program.body = [...header, t.expressionStatement(t.yieldExpression()), ...body];
+};

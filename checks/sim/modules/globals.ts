@@ -1,0 +1,139 @@
+/**
+ * The global object of a life. Its modules get a proxy as `globalThis`, which keeps their writes.
+ * Bare identifiers still go to the real global object, so each name that some life has written
+ * becomes an accessor there, which answers for whoever runs. A `with` block would slow down all code.
+ */
+import { runInNewContext } from "node:vm";
+import { currentLife } from "../kernel/context.ts";
+import type { Patches } from "../kernel/patch.ts";
+import type { Life } from "../kernel/run.ts";
+import { PLATFORM, processOf } from "./process.ts";
+
+/** The globals that Node 20 adds to the language. Hosts do not see those of later versions. */
+const NODE_GLOBALS = `
+  AbortController AbortSignal Blob BroadcastChannel Buffer ByteLengthQueuingStrategy
+  CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
+  DecompressionStream Event EventTarget File FormData Headers MessageChannel MessageEvent
+  MessagePort Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
+  PerformanceObserverEntryList PerformanceResourceTiming ReadableByteStreamController
+  ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest
+  ReadableStreamDefaultController ReadableStreamDefaultReader Request Response SubtleCrypto
+  TextDecoder TextDecoderStream TextEncoder TextEncoderStream TransformStream
+  TransformStreamDefaultController URL URLSearchParams WritableStream
+  WritableStreamDefaultController WritableStreamDefaultWriter atob btoa clearImmediate
+  clearInterval clearTimeout crypto fetch global performance process queueMicrotask setImmediate
+  setInterval setTimeout structuredClone
+`
+  .trim()
+  .split(/\s+/);
+
+/** What a life sees of the real global object. Symbols lead to Node's own, real, `fetch` agent. */
+const VISIBLE: ReadonlySet<PropertyKey> = new Set([
+  ...NODE_GLOBALS,
+  ...runInNewContext("Object.getOwnPropertyNames(globalThis)"),
+]);
+
+type Globals = Record<PropertyKey, unknown>;
+
+const writtenBy = (): Globals => ({});
+
+/** Makes a bare identifier answer for the life that runs; null outside of a search. */
+let publish: ((name: string) => void) | null = null;
+
+const hostLife = (): Life | null => {
+  const life = currentLife();
+  return life?.machine.main === null ? null : life;
+};
+
+/** Gives the code of hosts, in modules or in the world's file, their own globals and `process`. */
+export const patchGlobalScope = (patches: Patches): void => {
+  const published = new Set<string>(["globalThis", "global", "process"]);
+  publish = (name) => {
+    if (published.has(name)) return;
+    published.add(name);
+    divert(patches, name, (life, outer) => {
+      const written = life.extension(writtenBy);
+      if (Object.hasOwn(written, name)) return written[name];
+      return VISIBLE.has(name) ? outer() : undefined;
+    });
+  };
+  patches.add(() => void (publish = null));
+  for (const name of Object.getOwnPropertyNames(globalThis)) if (isOfLaterNode(name)) publish(name);
+  // `path.resolve` asks the real `process`.
+  const cwd = process.cwd.bind(process);
+  patches.set(process, "cwd", () => (hostLife() === null ? cwd() : PLATFORM.cwd));
+  divert(patches, "process", processOf);
+};
+
+/** Node's own globals are accessors or not enumerable, unlike `expect` and others of test runners. */
+const isOfLaterNode = (name: string): boolean => {
+  const { get, enumerable } = Object.getOwnPropertyDescriptor(globalThis, name)!;
+  return !VISIBLE.has(name) && /^[a-z]/i.test(name) && (get !== undefined || enumerable !== true);
+};
+
+/** Replaces a global by an accessor, which behaves as before outside of hosts. */
+const divert = (
+  patches: Patches,
+  name: string,
+  read: (life: Life, outer: () => unknown) => unknown,
+): void => {
+  const real = Object.getOwnPropertyDescriptor(globalThis, name);
+  if (real?.configurable === false) return;
+  let outer = (): unknown => {
+    if (real?.get === undefined) return real?.value;
+    const value: unknown = real.get.call(globalThis);
+    // Node's lazy globals replace themselves by their value when they are read.
+    Object.defineProperty(globalThis, name, accessor);
+    outer = () => value;
+    return value;
+  };
+  const accessor = {
+    get: (): unknown => {
+      const life = hostLife();
+      return life === null ? outer() : read(life, outer);
+    },
+    set: (value: unknown): void => {
+      const life = hostLife();
+      if (life === null) outer = () => value;
+      else life.extension(writtenBy)[name] = value;
+    },
+    enumerable: real?.enumerable ?? false,
+    configurable: true,
+  };
+  patches.set(globalThis, name, undefined);
+  Object.defineProperty(globalThis, name, accessor);
+};
+
+const HANDLER: ProxyHandler<Globals> = {
+  get: (own, key, receiver) =>
+    VISIBLE.has(key) && !Object.hasOwn(own, key)
+      ? Reflect.get(globalThis, key)
+      : Reflect.get(own, key, receiver),
+  has: (own, key) => key in own || VISIBLE.has(key),
+  ownKeys: (own) => [...new Set([...VISIBLE, ...Reflect.ownKeys(own)])] as (string | symbol)[],
+  getOwnPropertyDescriptor: (own, key) => {
+    if (Object.hasOwn(own, key) || !VISIBLE.has(key))
+      return Reflect.getOwnPropertyDescriptor(own, key);
+    return { value: Reflect.get(globalThis, key), writable: true, configurable: true };
+  },
+  set: (own, key, value) => {
+    if (typeof key === "string") publish?.(key);
+    return Reflect.set(own, key, value);
+  },
+  defineProperty: (own, key, descriptor) => {
+    if (typeof key === "string") publish?.(key);
+    const kept = VISIBLE.has(key) && !Object.hasOwn(own, key);
+    if (kept) own[key] = Reflect.get(globalThis, key);
+    return Reflect.defineProperty(own, key, descriptor);
+  },
+  deleteProperty: (own, key) =>
+    VISIBLE.has(key) ? HANDLER.set!(own, key, undefined, own) : Reflect.deleteProperty(own, key),
+};
+
+export const createGlobal = (life: Life): object => {
+  const own = life.extension(writtenBy);
+  const global = new Proxy(own, HANDLER);
+  const process = processOf(life);
+  Object.assign(own, { global, globalThis: global, process, [Symbol.toStringTag]: "global" });
+  return global;
+};

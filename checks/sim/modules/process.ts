@@ -1,0 +1,194 @@
+/** `process` for one life. Nothing in it depends on the real machine or on the version of Node. */
+import { EventEmitter } from "node:events";
+import { Readable, Writable } from "node:stream";
+import { kill, Killed } from "../kernel/lifecycle.ts";
+import type { Life } from "../kernel/run.ts";
+import { reportsLoadError } from "./load-error.ts";
+import { refusingModule } from "./stand-ins.ts";
+
+/** The oldest version that this package supports, so that packages use nothing newer. */
+const VERSIONS = { node: "20.19.0", v8: "11.3.244.8", uv: "1.46.0", modules: "115", napi: "9" };
+const MIB = 2 ** 20;
+const MEMORY = { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB };
+
+export const PLATFORM = { platform: "linux", arch: "x64", uid: 1000, cwd: "/" } as const;
+
+const REFUSED = refusingModule("process", [
+  "_linkedBinding",
+  "abort",
+  "binding",
+  "chdir",
+  "dlopen",
+  "getActiveResourcesInfo",
+  "loadEnvFile",
+  "resourceUsage",
+  "setUncaughtExceptionCaptureCallback",
+  "setegid",
+  "seteuid",
+  "setgid",
+  "setgroups",
+  "setuid",
+]);
+
+// oxlint-disable-next-line unbound-method
+const { nextTick } = process;
+
+/** Differs among all lives of a run, so a restarted host does not take an old lock for its own. */
+const pidOf = ({ number, machine }: Life): number => 1000 * (number + 1) + machine.id;
+
+const uid = (): number => PLATFORM.uid;
+
+/** Its functions are own properties and ignore `this`, since modules import and wrap them. */
+class HostProcess extends EventEmitter {
+  arch = PLATFORM.arch;
+  argv = ["/usr/bin/node", "/main.js"];
+  argv0 = "node";
+  config = { variables: {} };
+  env: Record<string, string | undefined>;
+  execArgv = [];
+  execPath = "/usr/bin/node";
+  exitCode: number | string | undefined = undefined;
+  features = { inspector: false, ipv6: true, tls: true };
+  pid: number;
+  platform = PLATFORM.platform;
+  ppid = 1;
+  release = { name: "node" };
+  title = "node";
+  version = `v${VERSIONS.node}`;
+  versions = { ...VERSIONS };
+
+  cpuUsage = () => ({ user: 0, system: 0 });
+  cwd = () => PLATFORM.cwd;
+  getegid = uid;
+  geteuid = uid;
+  getgid = uid;
+  getuid = uid;
+  hasUncaughtExceptionCaptureCallback = () => false;
+  memoryUsage = Object.assign(() => ({ ...MEMORY, external: 0, arrayBuffers: 0 }), {
+    rss: () => MEMORY.rss,
+  });
+  nextTick = nextTick;
+  setSourceMapsEnabled = () => {};
+  umask = () => 0o022;
+  uptime = () => this.#life.machine.monotonic() / 1000;
+
+  hrtime = Object.assign(
+    ([seconds, nanoseconds]: readonly [number, number] = [0, 0]) => {
+      const elapsed = this.#nanoseconds() - seconds * 1e9 - nanoseconds;
+      const whole = Math.floor(elapsed / 1e9);
+      return [whole, elapsed - whole * 1e9];
+    },
+    { bigint: () => BigInt(this.#nanoseconds()) },
+  );
+
+  exit = (code = this.exitCode): never => {
+    this.exitCode = code;
+    if (!this.#isExiting) {
+      this.#isExiting = true;
+      this.emit("exit", Number(code ?? 0));
+    }
+    return this.reallyExit(this.exitCode);
+  };
+
+  reallyExit = (code: number | string = 0): never => {
+    const { machine, isAlive } = this.#life;
+    if (isAlive) {
+      if (Number(code) === 0) machine.hasFinished = true;
+      kill(machine, "exit", `exits with code ${code}`);
+    }
+    throw new Killed(`${machine.name} has exited`);
+  };
+
+  /** Hosts that share a disk are processes of one machine, so they see each other. */
+  kill = (pid: number, signal: number | string = "SIGTERM"): true => {
+    const { machine, run } = this.#life;
+    const exists = [...run.machines.values()].some(
+      ({ life, disk }) =>
+        life !== null &&
+        pidOf(life) === Number(pid) &&
+        (life.machine === machine || (disk !== null && disk === machine.disk)),
+    );
+    if (!exists && pid > 0)
+      throw Object.assign(new Error("kill ESRCH"), { errno: -3, code: "ESRCH", syscall: "kill" });
+    return signal === 0 || this.#life.refuse(`process.kill with ${signal} is not simulated`);
+  };
+
+  emitWarning = (warning: string | Error, type?: unknown, code?: unknown): void => {
+    const options: Record<string, unknown> =
+      typeof type === "object" ? { ...type } : { type, code };
+    const error = typeof warning === "string" ? new Error(warning) : warning;
+    if (typeof warning === "string") {
+      error.name = typeof options["type"] === "string" ? options["type"] : "Warning";
+      for (const key of ["code", "detail"])
+        if (typeof options[key] === "string") Reflect.set(error, key, options[key]);
+    }
+    this.#life.note(`${error.name}: ${error.message}`);
+    nextTick(() => this.emit("warning", error));
+  };
+
+  readonly #life: Life;
+  #isExiting = false;
+  #streams: Partial<Record<"stdin" | "stdout" | "stderr", object>> = {};
+
+  constructor(life: Life) {
+    super();
+    this.#life = life;
+    this.env = { ...life.machine.env };
+    this.pid = pidOf(life);
+    Object.assign(this, REFUSED);
+    life.catches = (error, isRejection) => this.#catches(error, isRejection);
+  }
+
+  get [Symbol.toStringTag](): string {
+    return "process";
+  }
+
+  /** It never ends and never has data, like the terminal of a server. */
+  get stdin(): object {
+    return (this.#streams.stdin ??= Object.assign(new Readable({ read: () => {} }), { fd: 0 }));
+  }
+
+  get stdout(): object {
+    return (this.#streams.stdout ??= output(this.#life, 1));
+  }
+
+  get stderr(): object {
+    return (this.#streams.stderr ??= output(this.#life, 2));
+  }
+
+  #nanoseconds(): number {
+    return Math.round(this.#life.machine.monotonic() * 1e6);
+  }
+
+  #catches(error: unknown, isRejection: boolean): boolean {
+    if (reportsLoadError(this.#life, error)) return true;
+    if (isRejection && this.listenerCount("unhandledRejection") > 0) {
+      const promise = Promise.reject(error);
+      promise.catch(() => {});
+      return this.emit("unhandledRejection", error, promise);
+    }
+    const origin = isRejection ? "unhandledRejection" : "uncaughtException";
+    this.emit("uncaughtExceptionMonitor", error, origin);
+    return this.emit("uncaughtException", error, origin);
+  }
+}
+
+const output = (life: Life, fd: number): Writable => {
+  const write = (chunk: Buffer, _: unknown, done: () => void): void => {
+    if (life.run.log !== null) life.note(chunk.toString().trimEnd());
+    done();
+  };
+  return Object.assign(new Writable({ write }), { fd });
+};
+
+/** The streams are getters of the class, but also named exports. */
+const STREAMS = Object.fromEntries(
+  ["stdin", "stdout", "stderr"].map((name) => [
+    name,
+    { ...Object.getOwnPropertyDescriptor(HostProcess.prototype, name), enumerable: true },
+  ]),
+);
+
+const create = (life: Life): object => Object.defineProperties(new HostProcess(life), STREAMS);
+
+export const processOf = (life: Life): object => life.extension(create);

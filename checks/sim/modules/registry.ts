@@ -1,0 +1,237 @@
+/** The modules of one life. `require` and `import` share them, so each is evaluated at most once. */
+import { dirname, join, sep } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { shownPath } from "../../base/host/paths.ts";
+import type { Life } from "../kernel/run.ts";
+import { builtinName, createBuiltin } from "./builtins.ts";
+import { EsModule, type Importable, SyntheticModule } from "./es-module.ts";
+import { createGlobal } from "./globals.ts";
+import { loadError, Unloadable } from "./load-error.ts";
+import type { Loader } from "./module-builtin.ts";
+import type { Namespace } from "./namespace.ts";
+import { processOf } from "./process.ts";
+import type { Condition } from "./resolve.ts";
+import { type Compiled, Source } from "./source.ts";
+
+/** A file, or the name of a built-in without `node:`. */
+type Target = Source | string;
+
+type CompiledModule = Extract<Compiled, { format: "module" }>;
+
+interface CommonJsModule {
+  readonly id: string;
+  readonly filename: string;
+  readonly path: string;
+  readonly paths: string[];
+  readonly parent: object | null;
+  readonly children: object[];
+  readonly require: (specifier: string) => unknown;
+  exports: unknown;
+  loaded: boolean;
+}
+
+/** The parent of imported CommonJS. A module without one may take itself for the main program. */
+const importer = (): object => ({ id: ".", filename: null, children: [], paths: [] });
+
+export class Registry implements Loader {
+  /** By file. It is `require.cache`, so a module that a host deletes from it is evaluated again. */
+  readonly cache: Record<string, CommonJsModule> = Object.create(null);
+  readonly #life: Life;
+  readonly #process: object;
+  readonly #global: object;
+  readonly #builtins = new Map<string, unknown>();
+  readonly #imported = new Map<Target, Importable>();
+  /** What hybrid files import, where it differs; see `expose`. */
+  readonly #importedByHybrids = new Map<Target, Importable>();
+  /** The folders of the packages that modules were loaded from. */
+  readonly #roots = new Set<string>();
+
+  constructor(life: Life) {
+    this.#life = life;
+    this.#process = processOf(life);
+    this.#global = createGlobal(life);
+    Object.assign(this.#process, {
+      getBuiltinModule: (specifier: string): unknown => {
+        const name = builtinName(specifier);
+        return name === null ? undefined : this.builtin(name);
+      },
+    });
+  }
+
+  /** Whether a real, absolute path lies in the package of a module that this life has loaded. */
+  readonly isInPackage = (path: string): boolean => {
+    for (let folder = path; dirname(folder) !== folder; folder = dirname(folder))
+      if (this.#roots.has(folder)) return true;
+    return false;
+  };
+
+  /** Implements `import()`. */
+  async import(specifier: string, from: Source, isHybrid = false): Promise<Namespace> {
+    const target = this.#resolve(specifier, from, "import");
+    // The importing module must finish first.
+    await Promise.resolve();
+    const module = this.#link(target, isHybrid);
+    await module.evaluate();
+    return module.namespace;
+  }
+
+  builtin(name: string): unknown {
+    if (!this.#builtins.has(name)) this.#builtins.set(name, createBuiltin(name, this.#life, this));
+    return this.#builtins.get(name);
+  }
+
+  createRequire(path: string | URL): (specifier: string) => unknown {
+    const file = String(path).startsWith("file:") ? fileURLToPath(path) : String(path);
+    return this.#requireFor(Source.of(file.endsWith(sep) ? join(file, "index.js") : file));
+  }
+
+  #requireFor(from: Source): (specifier: string) => unknown {
+    const require = (specifier: string): unknown =>
+      this.#require(this.#resolve(specifier, from, "require"), from);
+    require.resolve = (specifier: string, options?: { readonly paths?: string[] }): string => {
+      const bases = options?.paths?.map((folder) => Source.of(join(folder, "index.js"))) ?? [];
+      const base = bases.find((one) => one.resolve(specifier, "require") instanceof Source);
+      const target = this.#resolve(specifier, base ?? bases[0] ?? from, "require");
+      return typeof target === "string" ? specifier : target.file;
+    };
+    require.cache = this.cache;
+    require.extensions = {};
+    return require;
+  }
+
+  #resolve(specifier: string, from: Source, condition: Condition): Target {
+    const target = builtinName(specifier) ?? from.resolve(specifier, condition);
+    if (target instanceof Unloadable) throw loadError(this.#life, target);
+    return target;
+  }
+
+  #compile(source: Source): Compiled {
+    const { compiled } = source;
+    if (compiled instanceof Unloadable) throw loadError(this.#life, compiled);
+    this.#roots.add(source.root);
+    return compiled;
+  }
+
+  #require(target: Target, from: Source | null): unknown {
+    if (typeof target === "string") return this.builtin(target);
+    const { file, folder } = target;
+    const cached = this.cache[file];
+    if (cached !== undefined) return cached.exports;
+    const compiled = this.#compile(target);
+    if (compiled.format === "module") return this.#requireModule(target);
+    const require = this.#requireFor(target);
+    const module: CommonJsModule = {
+      id: file,
+      filename: file,
+      path: folder,
+      paths: [],
+      parent: (from && this.cache[from.file]) ?? this.#life.extension(importer),
+      children: [],
+      require,
+      exports: compiled.format === "json" ? JSON.parse(compiled.text) : {},
+      loaded: false,
+    };
+    this.cache[file] = module;
+    try {
+      if (compiled.format === "commonjs") {
+        const load = (specifier: unknown) => this.import(String(specifier), target);
+        const run = compiled.factory(this.#process, this.#global, this.#global, load);
+        run.call(module.exports, module.exports, require, module, file, folder);
+      }
+      module.loaded = true;
+    } finally {
+      if (!module.loaded) delete this.cache[file];
+    }
+    return module.exports;
+  }
+
+  #requireModule(source: Source): unknown {
+    const module = this.#link(source, false) as EsModule;
+    if (module.evaluate() !== null) {
+      const problem = `${shownPath(source.file)} has a top-level await, so require cannot load it`;
+      throw loadError(this.#life, new Unloadable(problem, "ERR_REQUIRE_ASYNC_MODULE"));
+    }
+    const { namespace } = module;
+    return "module.exports" in namespace ? namespace["module.exports"] : module.module.exports;
+  }
+
+  #link(target: Target, isHybrid: boolean): Importable {
+    const compiled = typeof target === "string" ? null : this.#compile(target);
+    const isDifferent = isHybrid && compiled?.format === "commonjs";
+    const imported = isDifferent ? this.#importedByHybrids : this.#imported;
+    let module = imported.get(target);
+    if (module === undefined && compiled?.format === "module")
+      module = this.#instantiate(target as Source, compiled);
+    module ??= new SyntheticModule(() => this.#require(target, null), isDifferent);
+    imported.set(target, module);
+    if (module instanceof EsModule) module.check();
+    return module;
+  }
+
+  #instantiate(source: Source, { factory, hasAwait, stars, isHybrid }: CompiledModule): EsModule {
+    const module = new EsModule();
+    this.#imported.set(source, module);
+    const depend = (specifier: string): Namespace => {
+      try {
+        const target = builtinName(specifier) ?? source.resolve(specifier, "import");
+        if (target instanceof Unloadable)
+          throw loadError(this.#life, target, source.placeOf(specifier));
+        return module.depend(this.#link(target, isHybrid), stars.includes(specifier));
+      } catch (error) {
+        module.fail(error);
+        return module.namespace;
+      }
+    };
+    const { file, folder } = source;
+    const run = factory(this.#process, this.#global, this.#global);
+    const context = new ModuleContext(this, source, isHybrid);
+    const steps = isHybrid
+      ? run(
+          depend,
+          context,
+          module.namespace,
+          this.#requireFor(source),
+          module.module,
+          file,
+          folder,
+        )
+      : run(depend, context, module.namespace);
+    module.link(steps, hasAwait);
+    return module;
+  }
+
+  /** Implements `import.meta.resolve`. */
+  urlOf(specifier: string, from: Source): string {
+    if (/^\.{0,2}\//.test(specifier)) return new URL(specifier, pathToFileURL(from.file)).href;
+    const target = this.#resolve(specifier, from, "import");
+    return typeof target === "string" ? `node:${target}` : pathToFileURL(target.file).href;
+  }
+}
+
+/** Stands for the keyword `import` in an ES module. */
+class ModuleContext {
+  readonly #registry: Registry;
+  readonly #source: Source;
+  readonly #isHybrid: boolean;
+  #meta: object | undefined;
+
+  constructor(registry: Registry, source: Source, isHybrid: boolean) {
+    this.#registry = registry;
+    this.#source = source;
+    this.#isHybrid = isHybrid;
+  }
+
+  get meta(): object {
+    const { file, folder } = this.#source;
+    return (this.#meta ??= {
+      dirname: folder,
+      filename: file,
+      resolve: (specifier: string) => this.#registry.urlOf(specifier, this.#source),
+      url: pathToFileURL(file).href,
+    });
+  }
+
+  import(specifier: unknown): Promise<Namespace> {
+    return this.#registry.import(String(specifier), this.#source, this.#isHybrid);
+  }
+}

@@ -1,0 +1,66 @@
+/** Resolves specifiers to real files as Node does, and as TypeScript does where Node finds none. */
+import { realpathSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, isAbsolute, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { createJiti, type Jiti } from "jiti";
+import { shownPath } from "../../base/host/paths.ts";
+import { Unloadable } from "./load-error.ts";
+import { isInstalled } from "./packages.ts";
+
+/** Selects among the conditional exports of a package. */
+export type Condition = "import" | "require";
+
+const RELATIVE = /^\.\.?(?:[\\/]|$)/;
+const NOT_FOUND = { import: "ERR_MODULE_NOT_FOUND", require: "MODULE_NOT_FOUND" };
+
+/** By folder. Each knows the `paths` of the nearest `tsconfig.json`. */
+const resolvers = new Map<string, Jiti>();
+
+/** @param from the importing file, which need not exist. */
+export const resolveFile = (
+  specifier: string,
+  from: string,
+  condition: Condition,
+): string | Unloadable => {
+  try {
+    return realpathSync.native(find(specifier, from, condition));
+  } catch (error) {
+    const { code = "", message } = error as NodeJS.ErrnoException;
+    const what = `'${specifier}' from ${shownPath(from)}`;
+    return /NOT_FOUND|ENOENT/.test(code)
+      ? new Unloadable(`Cannot find module ${what}`, NOT_FOUND[condition])
+      : new Unloadable(`Cannot resolve ${what}: ${message.split("\n")[0]}`, code);
+  }
+};
+
+const find = (specifier: string, from: string, condition: Condition): string => {
+  if (specifier.startsWith("file:")) specifier = fileURLToPath(specifier);
+  const isPath = RELATIVE.test(specifier) || isAbsolute(specifier);
+  if (isPath) {
+    const file = isAbsolute(specifier) ? specifier : join(from, "..", specifier);
+    if (statSync(file, { throwIfNoEntry: false })?.isFile() === true) return file;
+  }
+  if (condition === "import") return fileURLToPath(resolverOf(from).esmResolve(specifier));
+  try {
+    return createRequire(from).resolve(specifier);
+  } catch (error) {
+    if (isInstalled(from) || (error as NodeJS.ErrnoException).code !== NOT_FOUND.require)
+      throw error;
+    return resolverOf(from).resolve(specifier);
+  }
+};
+
+const resolverOf = (from: string): Jiti => {
+  const folder = dirname(from);
+  let resolver = resolvers.get(folder);
+  if (resolver !== undefined) return resolver;
+  try {
+    resolver = createJiti(from, { fsCache: false, tsconfigPaths: !isInstalled(from) && folder });
+  } catch {
+    // Few imports need the aliases of a broken tsconfig.json, and those then fail by name.
+    resolver = createJiti(from, { fsCache: false, tsconfigPaths: false });
+  }
+  resolvers.set(folder, resolver);
+  return resolver;
+};

@@ -1,0 +1,149 @@
+/** Real files as compiled code. Each is read, compiled and resolved from only once per process. */
+import { dirname, extname } from "node:path";
+import { compileFunction } from "node:vm";
+import { shownPath } from "../../base/host/paths.ts";
+import { within } from "../kernel/context.ts";
+import { heartbeat } from "../kernel/driver.ts";
+import { IMPORT, redirectImports } from "./dynamic-import.ts";
+import { ADDON, type Place, Unloadable } from "./load-error.ts";
+import { packageOf, readText } from "./packages.ts";
+import { type Condition, resolveFile } from "./resolve.ts";
+import { syntaxError, transform, TYPESCRIPT } from "./transform.ts";
+
+/** Takes the values of `SCOPE`, and returns the function that runs the module. */
+type Factory = (...scope: unknown[]) => Function;
+
+export type Compiled =
+  | { readonly format: "json"; readonly text: string }
+  | { readonly format: "commonjs"; readonly factory: Factory }
+  | {
+      readonly format: "module";
+      readonly factory: Factory;
+      readonly hasAwait: boolean;
+      readonly stars: readonly string[];
+      /** Whether TypeScript may emit the file as CommonJS, so that it may rely on its ways. */
+      readonly isHybrid: boolean;
+    };
+
+/** In an outer function, since a module may declare these names itself. */
+const SCOPE = ["process", "global", "globalThis", IMPORT];
+const COMMONJS = "exports, require, module, __filename, __dirname";
+const MODULE = `jitiImport, $module, ${COMMONJS}`;
+const SCRIPT = /^(?:\.[cm]?[jt]s|\.[jt]sx|)$/;
+
+const sources = new Map<string, Source>();
+
+export class Source {
+  readonly file: string;
+  readonly folder: string;
+  readonly #resolved: Record<Condition, Map<string, Source | Unloadable>> = {
+    import: new Map(),
+    require: new Map(),
+  };
+  #compiled: Compiled | Unloadable | undefined;
+  #root: string | undefined;
+
+  private constructor(file: string) {
+    this.file = file;
+    this.folder = dirname(file);
+  }
+
+  static of(file: string): Source {
+    let source = sources.get(file);
+    if (source === undefined) sources.set(file, (source = new Source(file)));
+    return source;
+  }
+
+  get compiled(): Compiled | Unloadable {
+    return (this.#compiled ??= outside(() => compile(this.file)));
+  }
+
+  /** The folder of the package. Read it only after `compiled`, which finds faults in manifests. */
+  get root(): string {
+    return (this.#root ??= outside(() => packageOf(this.file).root));
+  }
+
+  resolve(specifier: string, condition: Condition): Source | Unloadable {
+    let target = this.#resolved[condition].get(specifier);
+    if (target !== undefined) return target;
+    const found = outside(() => resolveFile(specifier, this.file, condition));
+    target = typeof found === "string" ? Source.of(found) : found;
+    this.#resolved[condition].set(specifier, target);
+    return target;
+  }
+
+  /** Where the file imports a module. Static imports run no code, so no stack trace shows it. */
+  placeOf(specifier: string): Place {
+    const lines = outside(() => readText(this.file)).split("\n");
+    const index = lines.findIndex((line) => line.split(/["']/).includes(specifier));
+    return { file: this.file, line: Math.max(index, 0) + 1 };
+  }
+}
+
+/** Works on the real disk. That may take long, but it is no endless loop of a host. */
+const outside = <T>(work: () => T): T => {
+  const beat = Atomics.exchange(heartbeat, 0, 0);
+  try {
+    return within(null, work);
+  } finally {
+    heartbeat[0] = beat;
+  }
+};
+
+const compile = (file: string): Compiled | Unloadable => {
+  const extension = extname(file);
+  if (extension === ".node")
+    return new Unloadable(`native add-ons are not simulated: ${shownPath(file)}`, ADDON);
+  try {
+    const [text, { type }] = [readText(file), packageOf(file)];
+    if (extension === ".json") return compileJson(file, text);
+    const isModule = /\.m[jt]s$/.test(file) || (type === "module" && !/\.c[jt]s$/.test(file));
+    if (TYPESCRIPT.test(file)) return compileModule(file, text, !isModule);
+    if (isModule && SCRIPT.test(extension)) return compileModule(file, text, false);
+    const script = compileCommonJs(file, text);
+    // As Node does, take a file without a declared format for an ES module if it is no script.
+    const isAmbiguous = extension === ".js" && type === undefined;
+    return script instanceof Unloadable && isAmbiguous ? compileModule(file, text, false) : script;
+  } catch (error) {
+    const { message, code = null } = error as NodeJS.ErrnoException;
+    return new Unloadable(`Cannot load ${shownPath(file)}: ${message}`, code);
+  }
+};
+
+const compileJson = (file: string, text: string): Compiled | Unloadable => {
+  try {
+    JSON.parse(text);
+    return { format: "json", text };
+  } catch (error) {
+    const { message } = error as Error;
+    const position = Number(/position (\d+)/.exec(message)?.[1] ?? 0);
+    return syntaxError(file, text.slice(0, position).split("\n").length, message.split("\n")[0]!);
+  }
+};
+
+const compileCommonJs = (file: string, text: string): Compiled | Unloadable => {
+  const body = redirectImports(text.replace(/^#!.*/, ""));
+  const factory = compileFactory(file, `function (${COMMONJS})`, body);
+  return factory instanceof Unloadable ? factory : { format: "commonjs", factory };
+};
+
+const compileModule = (file: string, text: string, isHybrid: boolean): Compiled | Unloadable => {
+  const transformed = transform(file, text);
+  if (transformed instanceof Unloadable) return transformed;
+  const { code, hasAwait, stars } = transformed;
+  const factory = compileFactory(file, `${hasAwait ? "async " : ""}function* (${MODULE})`, code);
+  if (factory instanceof Unloadable) return factory;
+  return { format: "module", factory, hasAwait, stars, isHybrid };
+};
+
+/** The parentheses make V8 compile the function at once, instead of parsing it twice. */
+const compileFactory = (file: string, head: string, body: string): Factory | Unloadable => {
+  try {
+    const options = { filename: file, lineOffset: -1 };
+    return compileFunction(`return (${head} {\n${body}\n})`, SCOPE, options) as Factory;
+  } catch (error) {
+    const { stack = "", message } = error as Error;
+    const line = Number(/^.*:(\d+)\n/.exec(stack)?.[1] ?? 1);
+    return syntaxError(file, Math.min(line, body.trimEnd().split("\n").length), message);
+  }
+};

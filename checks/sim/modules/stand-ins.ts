@@ -1,0 +1,73 @@
+/**
+ * Stand-ins for what is not simulated. A package may import, inspect, wrap or extend them; only a
+ * call is refused.
+ */
+import { currentLife, within } from "../kernel/context.ts";
+import { Refusal } from "../kernel/run.ts";
+
+/** A function or a class that refuses. */
+export const refusing = (name: string): (() => never) => {
+  const standIn = function (): never {
+    const message = `${name} is not simulated`;
+    currentLife()?.refuse(message);
+    throw new Refusal(message);
+  };
+  return Object.defineProperty(standIn, "name", { value: name.slice(name.lastIndexOf(".") + 1) });
+};
+
+/** A module of which every export refuses, for built-ins that have effects as soon as they load. */
+export const refusingModule = (name: string, exports: readonly string[]): object =>
+  Object.fromEntries(exports.map((key) => [key, refusing(`${name}.${key}`)]));
+
+/** Deep enough for `os.constants.signals.SIGINT`, and it ends cycles. */
+const MAX_DEPTH = 3;
+
+/** Copies constants, and replaces the functions among them. */
+const standInFor = (name: string, real: unknown, depth: number): unknown => {
+  if (typeof real === "function") return refusing(name);
+  if (typeof real !== "object" || real === null) return real;
+  if (Array.isArray(real)) return real;
+  const keys = depth < MAX_DEPTH ? Object.keys(real) : [];
+  return Object.fromEntries(
+    keys.map((key) => [key, standInFor(`${name}.${key}`, Reflect.get(real, key), depth + 1)]),
+  );
+};
+
+/** The stand-ins for the exports of a real module. They are shared by all lives. */
+export class StandIns {
+  readonly #values: [string, unknown][] = [];
+  readonly #getters: [string, PropertyDescriptor][] = [];
+
+  constructor(name: string, real: object) {
+    for (const [key, { get, value }] of Object.entries(Object.getOwnPropertyDescriptors(real))) {
+      if (!Object.prototype.propertyIsEnumerable.call(real, key)) continue;
+      if (get === undefined) this.#values.push([key, standInFor(`${name}.${key}`, value, 0)]);
+      else
+        this.#getters.push([
+          key,
+          lazily(key, () => standInFor(`${name}.${key}`, get.call(real), 0)),
+        ]);
+    }
+  }
+
+  /** Adds the exports that a facade lacks. */
+  complete(facade: object): object {
+    for (const [key, value] of this.#values) if (!(key in facade)) Reflect.set(facade, key, value);
+    for (const [key, getter] of this.#getters)
+      if (!(key in facade)) Reflect.defineProperty(facade, key, getter);
+    return facade;
+  }
+}
+
+/** Real getters load more of Node, or warn that they are deprecated. */
+const lazily = (key: string, create: () => unknown): PropertyDescriptor => {
+  let value: unknown;
+  return {
+    get: () => (value ??= within(null, create)),
+    set(this: object, other: unknown) {
+      Object.defineProperty(this, key, { value: other, writable: true });
+    },
+    enumerable: true,
+    configurable: true,
+  };
+};

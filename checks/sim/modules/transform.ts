@@ -1,0 +1,74 @@
+/** Transforms ES modules and TypeScript with jiti's Babel, and keeps their line numbers. */
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { threadId } from "node:worker_threads";
+import { createJiti, type Jiti } from "jiti";
+import { cacheFolder, shownPath } from "../../base/host/paths.ts";
+import { esmPlugin, type Summary } from "./esm-plugin.ts";
+import { Unloadable } from "./load-error.ts";
+
+export interface Transformed extends Summary {
+  /** The body of a generator; see `esmPlugin`. */
+  readonly code: string;
+}
+
+export const TYPESCRIPT = /\.[cm]?tsx?$/;
+
+const FOLDER = join(cacheFolder, "sim");
+/** Raise the number when a plugin changes what it emits. */
+const VERSION = `1 ${createRequire(import.meta.url)("jiti/package.json").version}`;
+const FAILURE = "exports.__JITI_ERROR__ = ";
+
+let jiti: Jiti | undefined;
+
+/** Babel takes seconds for a large package, so results are kept on disk: one entry for each file. */
+export const transform = (file: string, text: string): Transformed | Unloadable => {
+  const [entry, key] = [join(FOLDER, `${hash(file)}.json`), hash(`${VERSION} ${text}`)];
+  try {
+    const cached = JSON.parse(readFileSync(entry, "utf8"));
+    if (cached.key === key) return cached;
+  } catch {}
+  const result = runBabel(file, text);
+  if (!(result instanceof Unloadable)) store(entry, JSON.stringify({ key, ...result }));
+  return result;
+};
+
+const hash = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 32);
+
+/** Other threads and processes may read the entry meanwhile. A full disk only costs time. */
+const store = (entry: string, text: string): void => {
+  const draft = `${entry}.${process.pid}.${threadId}`;
+  try {
+    mkdirSync(FOLDER, { recursive: true });
+    writeFileSync(draft, text);
+    renameSync(draft, entry);
+  } catch {}
+};
+
+const runBabel = (file: string, text: string): Transformed | Unloadable => {
+  jiti ??= createJiti(import.meta.url, {
+    fsCache: false,
+    interopDefault: false,
+    sourceMaps: false,
+  });
+  const summary: Summary = { hasAwait: false, stars: [] };
+  const code = jiti.transform({
+    source: text.replace(/^#!.*/, ""),
+    filename: file,
+    ts: TYPESCRIPT.test(file),
+    async: true,
+    babel: { plugins: [esmPlugin(summary)], comments: false },
+  });
+  if (!code.startsWith(FAILURE)) return { ...summary, code };
+  const { line, message } = JSON.parse(code.slice(FAILURE.length));
+  return syntaxError(
+    file,
+    Math.max(line, 1),
+    message.replace(/(?: \(\d+:\d+\):?)?\s*(?:\n.*)?$/s, ""),
+  );
+};
+
+export const syntaxError = (file: string, line: number, message: string): Unloadable =>
+  new Unloadable(`${shownPath(file)} has a syntax error: ${message}`, null, { file, line });
