@@ -1,6 +1,7 @@
 /** The table of Node's built-in modules: each is pure, simulated, or refuses when it is called. */
 import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
+import { TIME_MODULES } from "../builtins/modules.ts";
 import { fsModule } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";
@@ -25,7 +26,7 @@ const PURE = words(`
 /** All their functions refuse, unless there is a facade. */
 const REFUSED = words(`
   _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _tls_common
-  _tls_wrap child_process dgram dns dns/promises http http2 net timers timers/promises tls
+  _tls_wrap child_process dgram dns dns/promises http http2 tls
 `);
 
 /** By their exports. The real ones are never loaded: that has effects, or fails in some Nodes. */
@@ -68,7 +69,7 @@ const httpsModule: Create = (_, loader) => {
     createConnection: { value: refuse, writable: true },
     destroy: { value: () => {}, writable: true },
   });
-  return { Agent, globalAgent: Agent.call(undefined) };
+  return { Agent, globalAgent: Reflect.construct(Agent, []) };
 };
 
 const FACADES: Readonly<Record<string, Create>> = {
@@ -89,6 +90,7 @@ const FACADES: Readonly<Record<string, Create>> = {
     MessageChannel,
     MessagePort: Reflect.get(globalThis, "MessagePort"),
   }),
+  ...TIME_MODULES,
   ...NETWORK_MODULES,
 };
 

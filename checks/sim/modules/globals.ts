@@ -67,8 +67,8 @@ export const patchGlobalScope = (patches: Patches): void => {
 
 /** Node's own globals are accessors or not enumerable, unlike `expect` and others of test runners. */
 const isOfLaterNode = (name: string): boolean => {
-  const { get, enumerable } = Object.getOwnPropertyDescriptor(globalThis, name)!;
-  return !VISIBLE.has(name) && /^[a-z]/i.test(name) && (get !== undefined || enumerable !== true);
+  const real = Object.getOwnPropertyDescriptor(globalThis, name)!;
+  return !VISIBLE.has(name) && /^[a-z]/i.test(name) && ("get" in real || !real.enumerable);
 };
 
 /** Replaces a global by an accessor, which behaves as before outside of hosts. */

@@ -61,6 +61,6 @@ const MAX_CAUSES = 8;
 
 const wraps = (outer: unknown, inner: Error): boolean => {
   for (let depth = 0; outer instanceof Error && depth < MAX_CAUSES; depth++, outer = outer.cause)
-    if (outer === inner || String(outer.message).includes(inner.message)) return true;
+    if (outer === inner || String(outer).includes(inner.message)) return true;
   return false;
 };

@@ -100,7 +100,7 @@ class HostProcess extends EventEmitter {
   };
 
   /** Hosts that share a disk are processes of one machine, so they see each other. */
-  kill = (pid: number, signal: number | string = "SIGTERM"): true => {
+  kill = (pid: number | string, signal: number | string = "SIGTERM"): true => {
     const { machine, run } = this.#life;
     const exists = [...run.machines.values()].some(
       ({ life, disk }) =>
@@ -108,7 +108,7 @@ class HostProcess extends EventEmitter {
         pidOf(life) === Number(pid) &&
         (life.machine === machine || (disk !== null && disk === machine.disk)),
     );
-    if (!exists && pid > 0)
+    if (!exists && Number(pid) > 0)
       throw Object.assign(new Error("kill ESRCH"), { errno: -3, code: "ESRCH", syscall: "kill" });
     return signal === 0 || this.#life.refuse(`process.kill with ${signal} is not simulated`);
   };

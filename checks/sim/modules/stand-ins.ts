@@ -39,14 +39,11 @@ export class StandIns {
   readonly #getters: [string, PropertyDescriptor][] = [];
 
   constructor(name: string, real: object) {
-    for (const [key, { get, value }] of Object.entries(Object.getOwnPropertyDescriptors(real))) {
-      if (!Object.prototype.propertyIsEnumerable.call(real, key)) continue;
-      if (get === undefined) this.#values.push([key, standInFor(`${name}.${key}`, value, 0)]);
-      else
-        this.#getters.push([
-          key,
-          lazily(key, () => standInFor(`${name}.${key}`, get.call(real), 0)),
-        ]);
+    for (const key of Object.keys(real)) {
+      const create = (): unknown => standInFor(`${name}.${key}`, Reflect.get(real, key), 0);
+      if ("get" in Object.getOwnPropertyDescriptor(real, key)!)
+        this.#getters.push([key, lazily(key, create)]);
+      else this.#values.push([key, create()]);
     }
   }
 
