@@ -4,14 +4,16 @@
 // oxlint-disable-next-line no-explicit-any
 export type Node = Record<string, any>;
 
+type Visit = (path: Path) => void;
+
 export interface Path {
   readonly node: Node;
-  readonly traverse: (visitor: Record<string, (path: Path) => void>) => void;
+  readonly traverse: (visitor: Record<string, Visit | { readonly exit: Visit }>) => void;
   readonly replaceWith: (node: Node) => void;
   readonly getFunctionParent: () => Path | null;
 }
 
 /** Babel calls a plugin once for each identity, so state for one file needs a new function. */
 export type Plugin = (api: { readonly types: Node }) => {
-  readonly visitor: { readonly Program: Partial<Record<"enter" | "exit", (path: Path) => void>> };
+  readonly visitor: { readonly Program: Partial<Record<"enter" | "exit", Visit>> };
 };

@@ -25,8 +25,9 @@ export const esmPlugin =
   });
 
 const rewrite = (t: Node, program: Path, summary: Summary): void => {
-  const own = (path: Path, name: string): void =>
+  const own = (path: Path, name: string): void => {
     path.replaceWith(t.memberExpression(t.identifier("$module"), t.identifier(name)));
+  };
   const noteAwait = (path: Path, awaits: boolean): void => {
     if (awaits && path.getFunctionParent() === null) summary.hasAwait = true;
   };

@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "../../base/host/paths.ts";
 import type { Life } from "../kernel/run.ts";
 import { builtinName, createBuiltin } from "./builtins.ts";
+import { decorate } from "./class-plugin.ts";
 import { EsModule, type Importable, SyntheticModule } from "./es-module.ts";
 import { createGlobal } from "./globals.ts";
 import { loadError, Unloadable } from "./load-error.ts";
@@ -208,8 +209,9 @@ export class Registry implements Loader {
   }
 }
 
-/** Stands for the keyword `import` in an ES module. */
+/** The `$module` of transformed code. It stands for the keyword `import`. */
 class ModuleContext {
+  readonly decorate = decorate;
   readonly #registry: Registry;
   readonly #source: Source;
   readonly #isHybrid: boolean;

@@ -2,10 +2,12 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { threadId } from "node:worker_threads";
+import { getTsconfig } from "get-tsconfig";
 import { createJiti, type Jiti } from "jiti";
 import { cacheFolder, shownPath } from "../../base/host/paths.ts";
+import { type ClassOptions, classPlugin } from "./class-plugin.ts";
 import { esmPlugin, type Summary } from "./esm-plugin.ts";
 import { Unloadable } from "./load-error.ts";
 
@@ -18,19 +20,21 @@ export const TYPESCRIPT = /\.[cm]?tsx?$/;
 
 const FOLDER = join(cacheFolder, "sim");
 /** Raise the number when a plugin changes what it emits. */
-const VERSION = `1 ${createRequire(import.meta.url)("jiti/package.json").version}`;
+const VERSION = `2 ${createRequire(import.meta.url)("jiti/package.json").version}`;
 const FAILURE = "exports.__JITI_ERROR__ = ";
 
 let jiti: Jiti | undefined;
 
 /** Babel takes seconds for a large package, so results are kept on disk: one entry for each file. */
 export const transform = (file: string, text: string): Transformed | Unloadable => {
-  const [entry, key] = [join(FOLDER, `${hash(file)}.json`), hash(`${VERSION} ${text}`)];
+  const options = TYPESCRIPT.test(file) ? classOptionsOf(file) : null;
+  const entry = join(FOLDER, `${hash(file)}.json`);
+  const key = hash(`${VERSION} ${JSON.stringify(options)} ${text}`);
   try {
     const cached = JSON.parse(readFileSync(entry, "utf8"));
     if (cached.key === key) return cached;
   } catch {}
-  const result = runBabel(file, text);
+  const result = runBabel(file, text, options);
   if (!(result instanceof Unloadable)) store(entry, JSON.stringify({ key, ...result }));
   return result;
 };
@@ -47,7 +51,26 @@ const store = (entry: string, text: string): void => {
   } catch {}
 };
 
-const runBabel = (file: string, text: string): Transformed | Unloadable => {
+const tsconfigs = new Map<string, unknown>();
+
+/** Without a readable `tsconfig.json`, classes follow the language standard. */
+const classOptionsOf = (file: string): ClassOptions => {
+  try {
+    const found = getTsconfig(dirname(file), "tsconfig.json", tsconfigs);
+    const { experimentalDecorators = false, useDefineForClassFields = found === null } =
+      found?.config.compilerOptions ?? {};
+    return { experimentalDecorators, useDefineForClassFields };
+  } catch {
+    return { experimentalDecorators: false, useDefineForClassFields: true };
+  }
+};
+
+/** @param options null for JavaScript. */
+const runBabel = (
+  file: string,
+  text: string,
+  options: ClassOptions | null,
+): Transformed | Unloadable => {
   jiti ??= createJiti(import.meta.url, {
     fsCache: false,
     interopDefault: false,
@@ -57,9 +80,12 @@ const runBabel = (file: string, text: string): Transformed | Unloadable => {
   const code = jiti.transform({
     source: text.replace(/^#!.*/, ""),
     filename: file,
-    ts: TYPESCRIPT.test(file),
+    ts: options !== null,
     async: true,
-    babel: { plugins: [esmPlugin(summary)], comments: false },
+    babel: {
+      plugins: [...(options === null ? [] : [classPlugin(options)]), esmPlugin(summary)],
+      comments: false,
+    },
   });
   if (!code.startsWith(FAILURE)) return { ...summary, code };
   const { line, message } = JSON.parse(code.slice(FAILURE.length));

@@ -1,0 +1,92 @@
+/**
+ * Gives classes the semantics that `tsconfig.json` selects, where jiti's Babel has others or fails:
+ * decorated fields, and fields that are assigned after the parameter properties.
+ */
+import type { Node, Path, Plugin } from "./babel.ts";
+
+export interface ClassOptions {
+  readonly experimentalDecorators: boolean;
+  readonly useDefineForClassFields: boolean;
+}
+
+/** The code that it emits uses `$module.decorate`. */
+export const classPlugin =
+  (options: ClassOptions): Plugin =>
+  ({ types: t }) => ({
+    visitor: {
+      Program: {
+        enter: (program) =>
+          program.traverse({
+            Decorator: (path) => checkDecorator(t, path, options),
+            ClassBody: {
+              exit: ({ node }) => {
+                node.body.push(...node.body.flatMap((member: Node) => decoration(t, member)));
+                if (!options.useDefineForClassFields) assignFields(t, node);
+              },
+            },
+          }),
+      },
+    },
+  });
+
+const checkDecorator = (t: Node, { node }: Path, options: ClassOptions): void => {
+  if (!options.experimentalDecorators) {
+    const message = "a decorator needs experimentalDecorators in tsconfig.json";
+    throw Object.assign(new Error(`${message}; standard decorators are not supported`), {
+      loc: node.loc.start,
+    });
+  }
+  // Babel moves decorators above their class, whose lines they would push down.
+  t.traverseFast(node, (part: Node) => void (part.loc = null));
+};
+
+/** Moves the decorators of a field into a static block. */
+const decoration = (t: Node, field: Node): Node[] => {
+  if (!t.isClassProperty(field) || !(field.decorators?.length > 0)) return [];
+  const decorators = t.arrayExpression(field.decorators.map((one: Node) => one.expression));
+  const self = t.thisExpression();
+  const target = field.static ? self : t.memberExpression(self, t.identifier("prototype"));
+  const isName = t.isIdentifier(field.key) && !field.computed;
+  const key = isName ? t.stringLiteral(field.key.name) : t.cloneNode(field.key);
+  const decorate = t.memberExpression(t.identifier("$module"), t.identifier("decorate"));
+  field.decorators = null;
+  const call = t.callExpression(decorate, [decorators, target, key]);
+  return [t.staticBlock([t.expressionStatement(call)])];
+};
+
+/** Implements TypeScript's `__decorate` for a field. */
+export const decorate = (decorators: readonly Function[], target: object, key: string): void => {
+  let descriptor: PropertyDescriptor | undefined;
+  for (const decorator of decorators.toReversed())
+    descriptor = decorator?.(target, key, descriptor) || descriptor;
+  if (descriptor !== undefined) Object.defineProperty(target, key, descriptor);
+};
+
+/**
+ * Replaces the definition of each field by an assignment, which stays on its line. If the
+ * constructor has parameter properties, it calls the assignments as private methods after those.
+ */
+const assignFields = (t: Node, body: Node): void => {
+  const constructor = body.body.find((one: Node) => t.isClassMethod(one, { kind: "constructor" }));
+  const isDeferred = constructor?.params.some((one: Node) => t.isTSParameterProperty(one));
+  const calls: Node[] = [];
+  const own = (key: Node, computed = false): Node =>
+    t.memberExpression(t.thisExpression(), t.cloneNode(key), computed);
+  body.body = body.body.flatMap((field: Node, index: number) => {
+    const isPrivate = t.isClassPrivateProperty(field);
+    if (!isPrivate && !t.isClassProperty(field)) return [field];
+    if (!field.value) return isPrivate ? [field] : [];
+    if (field.static || (isPrivate && !isDeferred)) return [field];
+    const name = t.privateName(t.identifier(`$field${index}`));
+    const target = own(field.key, field.computed || t.isLiteral(field.key));
+    const assignment = t.assignmentExpression("=", target, field.value);
+    if (!isDeferred) return [t.classPrivateProperty(name, assignment)];
+    calls.push(t.expressionStatement(t.callExpression(own(name), [])));
+    const block = t.blockStatement([t.expressionStatement(assignment)]);
+    const method = t.classPrivateMethod("method", name, [], block);
+    return isPrivate ? [t.classPrivateProperty(field.key), method] : [method];
+  });
+  const statements: Node[] = constructor?.body.body ?? [];
+  const afterSuper = statements.findIndex((one) => t.isSuper(one.expression?.callee)) + 1;
+  statements.splice(afterSuper, 0, ...calls);
+};
