@@ -12,6 +12,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const entries = [
   "checks/cli/main",
   "checks/cli/jobs/worker",
+  "checks/cli/jobs/world-worker",
   "checks/cli/watchdog-thread",
   "checks/index",
   "checks/sim",

@@ -1,6 +1,4 @@
 /** `strategos replay FILE`: runs a recorded counterexample through the current model. */
-import { existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import { replayTrace } from "../../semantics/traces/replay.ts";
@@ -12,7 +10,9 @@ import type { ExitStatus } from "../exit-status.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
-import { readTrace, type TraceFile } from "../input/trace-file.ts";
+import { readJson } from "../input/json-file.ts";
+import { recordedModule } from "../input/recorded-module.ts";
+import { isOfWorld, traceIn, type TraceFile } from "../input/trace-file.ts";
 import { checkFolder, writeCheck } from "../output/trace-files.ts";
 import { parametersText } from "../../reports/text/bounds-text.ts";
 
@@ -23,7 +23,9 @@ export interface ReplayFlags extends OutFlags {
 
 export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
   assertForceHasOut(flags);
-  const trace = readTrace(file);
+  const read = readJson(file);
+  if (isOfWorld(read)) return (await import("./replay-world.ts")).runReplayWorld(read, flags);
+  const trace = traceIn(read);
   const loaded = await modelFor(file, trace, flags.model);
   const { model } = loaded;
   const sameModel = modelDigest(model) === trace.digest;
@@ -71,23 +73,13 @@ const writtenAgain = (
 
 const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<Loaded> => {
   if (name !== undefined) return loadModel(name);
-  const recorded = trace.module === undefined ? trace.model : moduleOf(file, trace.module);
+  const recorded =
+    trace.module === undefined ? trace.model : recordedModule(file, trace.module, "model");
   try {
     return await loadModel(recorded);
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
   }
-};
-
-/**
- * Resolves the model's path relative to the trace file or, for a trace that was redirected
- * elsewhere, to the current folder.
- * @throws UsageError
- */
-const moduleOf = (file: string, module: string): string => {
-  const found = [resolve(dirname(file), module), resolve(module)].find((path) => existsSync(path));
-  if (found !== undefined) return found;
-  throw new UsageError(`${file}: cannot find its model ${module}; name it with --model`);
 };
 
 /**

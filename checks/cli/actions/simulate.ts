@@ -22,7 +22,7 @@ import { problemLine } from "../../reports/text/problem-text.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { onInterrupt } from "../explore.ts";
-import { loadModel, type Loaded } from "../input/load-model.ts";
+import type { Loaded } from "../input/load-model.ts";
 import { randomGiven } from "../input/random-flags.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
@@ -42,11 +42,15 @@ export interface SimulateFlags extends ParameterFlags, OutFlags {
   readonly json?: true;
 }
 
-export const runSimulate = async (name: string, flags: SimulateFlags): Promise<ExitStatus> => {
+export const runSimulate = async (
+  name: string,
+  loaded: Loaded,
+  flags: SimulateFlags,
+): Promise<ExitStatus> => {
   assertForceHasOut(flags);
   const { out, force } = flags;
   const destination = out === undefined ? null : checkFolder(out, !!force);
-  const { loaded, report } = await discardingOnError(destination, () => searched(name, flags));
+  const report = await discardingOnError(destination, () => searched(loaded, flags));
   const found = commandLine("simulate", name, ...choicesOf(flags, report));
   const again = (trace: Counterexample): readonly string[] =>
     pathLines(name, [trace], choiceWords(flags));
@@ -81,20 +85,19 @@ export const runSimulate = async (name: string, flags: SimulateFlags): Promise<E
   return statusOf(report, expected);
 };
 
-/** Loads the model and runs the random schedules, without writing any file. */
-const searched = async (name: string, flags: SimulateFlags) => {
+/** Runs the random schedules, without writing any file. */
+const searched = async (loaded: Loaded, flags: SimulateFlags): Promise<SimulateReport> => {
   const random = randomGiven(flags);
   const guided = flags.guided ?? Object.keys(random).length === 0;
   if (!guided && flags.jobs !== undefined)
     throw new UsageError("--jobs: only guided schedules run in parallel; add --guided");
-  const loaded = await loadModel(name);
   const { scenario, bug, property: properties, timeout, maxMemory } = flags;
   const parameters = await parametersOf(loaded.model, flags);
   const given = { scenario, bug, properties, parameters, timeout, maxMemory, guided, ...random };
   const options = Object.fromEntries(
     Object.entries(given).filter(([, value]) => value !== undefined),
   );
-  return { loaded, report: await simulated(loaded, options, flags.jobs) };
+  return simulated(loaded, options, flags.jobs);
 };
 
 const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {

@@ -15,6 +15,8 @@ Instead of a file, --path takes the indices that a report prints: first the init
 action's position among the enabled actions. Scenario, bug and parameters then come from the model
 and the options, not from a file.
 
+The trace of a world is replayed by its token, with the recorded faults and properties.
+
 Exit status: 0 if the trace still violates its property; 1 if it does not, or the model has changed
 and no longer allows it; 2 if it is not a trace of the model. With --path: 0 if the path ends in a
 violation or a witness, otherwise 1.
@@ -34,7 +36,7 @@ export const addReplay = (program: Command, done: (status: number) => void): voi
     )
     .option(
       "--model <MODEL>",
-      "replay on this model instead of the recorded one",
+      "replay on this model or world instead of the recorded one",
       once("--model", asTyped),
     )
     .option(

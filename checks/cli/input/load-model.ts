@@ -20,7 +20,7 @@ export interface Loaded {
 }
 
 export const loadModel = async (name: string): Promise<Loaded> => {
-  if (isPath(name)) return { model: await modelAt(name), module: relative("", resolve(name)) };
+  if (isPath(name)) return modelAt(name);
   const model = await modelNamed(name);
   if (model === null) {
     const famous = (await import("../famous-bugs.ts")).famousBugAsModelText(name);
@@ -41,25 +41,40 @@ export const fileOf = (name: string): string | null =>
 export const isModule = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 export const isPath = (name: string): boolean => /[\\/]/.test(name) || isModule(name);
 
-const modelAt = async (path: string): Promise<Model> => {
-  const [exported, { isModel }, { validateParts }] = await Promise.all([
-    defaultExportAt(path),
-    import("../../model/validate.ts"),
-    import("../../model/parts.ts"),
-  ]);
-  if (!isModel(exported))
-    throw new UsageError(
-      `${path} exports no model: its default export must be the result of model({ ... })`,
-    );
-  validateParts(exported);
-  return exported;
+const modelAt = async (path: string): Promise<Loaded> => {
+  // The validators load while the module does.
+  const [exports] = await Promise.all([exportsAt(path), validators()]);
+  const loaded = await modelIn(exports, path);
+  if (loaded !== null) return loaded;
+  const { worldsIn } = await import("./exported-worlds.ts");
+  throw new UsageError(
+    worldsIn(exports).size > 0
+      ? `${path} exports a world, not a model; try: ${commandLine("simulate", path)}`
+      : `${path} exports no model: its default export must be the result of model({ ... })`,
+  );
 };
 
+const validators = () =>
+  Promise.all([import("../../model/validate.ts"), import("../../model/parts.ts")]);
+
+/** The model among the exports of a module; null if the default export is none. */
+export const modelIn = async (exports: unknown, path: string): Promise<Loaded | null> => {
+  const [model, [{ isModel }, { validateParts }]] = [defaultOf(exports), await validators()];
+  if (!isModel(model)) return null;
+  validateParts(model);
+  return { model, module: relative("", resolve(path)) };
+};
+
+const defaultOf = (exports: unknown): unknown => Object(exports).default ?? exports;
+
+export const defaultExportAt = async (path: string): Promise<unknown> =>
+  defaultOf(await exportsAt(path));
+
 /**
- * Imports a user's module, and returns its default export.
+ * Imports a user's module, and returns its exports.
  * @throws UsageError with file, line and column if it cannot be loaded.
  */
-export const defaultExportAt = async (path: string): Promise<unknown> => {
+export const exportsAt = async (path: string): Promise<unknown> => {
   const file = resolve(path);
   if (!existsSync(file)) throw new UsageError(`${path}: no such file`);
   if (!statSync(file).isFile()) throw new UsageError(`${path}: not a file`);
@@ -67,9 +82,9 @@ export const defaultExportAt = async (path: string): Promise<unknown> => {
     throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
   // Standard output is reserved for the report, so redirect modules' logging to standard error.
   console.log = console.info = console.debug = console.error;
-  const { importDefault } = await import("./module-loader.ts");
+  const { importModule } = await import("./module-loader.ts");
   try {
-    return await importDefault(file);
+    return await importModule(file);
   } catch (error) {
     throw new UsageError(await loadFailure(error, path));
   }

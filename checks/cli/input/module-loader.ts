@@ -4,12 +4,12 @@ import { createJiti, type Jiti, type JitiOptions } from "jiti";
 import { cacheFolder } from "../../base/host/paths.ts";
 import { provided } from "./provided.ts";
 
-export const importDefault = async (file: string): Promise<unknown> => {
+export const importModule = async (file: string): Promise<unknown> => {
   let options: JitiOptions = { ...provided(), fsCache: cacheFolder, interopDefault: false };
   let jiti = createJiti(import.meta.url, options);
   for (;;) {
     try {
-      return await jiti.import(file, { default: true });
+      return await jiti.import(file);
     } catch (error) {
       const others = retryOptions(options, error, file);
       if (others === null) throw error;

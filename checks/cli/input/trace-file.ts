@@ -1,5 +1,6 @@
 /** Reads saved traces from files, with one-line error messages. */
 import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
 import type { Violation } from "../../semantics/traces/recorded.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { CheckDocument, PathDocument, WitnessDocument } from "../../reports/documents/documents.ts";
@@ -16,8 +17,12 @@ export interface TraceFile extends Violation {
   readonly published: Published;
 }
 
-export const readTrace = (file: string): TraceFile => {
-  const read = readJson(file);
+/** Whether a document is the report of a world, and not of a model. */
+export const isOfWorld = ({ value }: JsonFile): boolean => isRecord(value) && "world" in value;
+
+export const traceIn = (read: JsonFile): TraceFile => {
+  const { file } = read;
+  if (isOfWorld(read)) throw new UsageError(`${file}: a trace of a world, not of a model`);
   refuseOthers(file, read.value);
   const { found, end, published } = violationIn(read);
   const { counterexample, property } = found;
@@ -63,7 +68,7 @@ export const readTraceToContinue = (file: string): TraceToContinue => {
   const read = readJson(file);
   const { value } = read;
   if (typeof value !== "object" || value === null || !("witness" in value)) {
-    const trace = readTrace(file);
+    const trace = traceIn(read);
     return { ...trace, violated: trace.property };
   }
   const { witness, ...rest } = decodedAs(WitnessDocument, read);

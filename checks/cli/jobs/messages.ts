@@ -2,6 +2,9 @@
 import type { CheckOptions, UnboundedChannel, Progress } from "../../results/report.ts";
 import type { Searched, SearchOptions } from "../../analyses/simulate/guided/searcher.ts";
 import type { CheckOutcome } from "../../analyses/suite/runner.ts";
+import type { Job } from "../../sim/search/searcher.ts";
+import type { Settings } from "../../sim/search/settings.ts";
+import type { Tally } from "../../sim/search/tally.ts";
 
 export interface CheckRequest {
   readonly kind: "check";
@@ -26,16 +29,25 @@ export interface SearchRequest {
 /** A message to a worker: a check or search to run, or an interrupt from the user. */
 export type ToWorker = CheckRequest | SearchRequest | { readonly kind: "interrupt" };
 
+/** A message to the worker of a world: first the settings of the search, then its jobs. */
+export type ToWorldWorker =
+  | { readonly kind: "prepare"; readonly settings: Settings }
+  | { readonly kind: "job"; readonly job: Job };
+
+/** Maps the display paths in a result to the source files that they stand for. */
+type ShownFiles = readonly (readonly [path: string, file: string])[];
+
 /** A message from a worker that has become idle: it has started, or finished a request. */
 export type Reply =
   | { readonly kind: "ready" }
   | { readonly kind: "searched"; readonly searched: Searched; readonly digest: string }
+  | { readonly kind: "prepared"; readonly fingerprint: string }
+  | { readonly kind: "tallied"; readonly tally: Tally; readonly files: ShownFiles }
   | {
       readonly kind: "answer";
       /** Null if the check exceeded this worker's share of the memory. */
       readonly outcome: CheckOutcome | null;
-      /** Maps the display paths in the report to the source files that they stand for. */
-      readonly files: readonly (readonly [path: string, file: string])[];
+      readonly files: ShownFiles;
     };
 
 export type FromWorker =

@@ -173,7 +173,7 @@ class Pool {
   #startWorkers(): void {
     const left = this.#checks.slice(this.#next, this.#next + this.#conditions.jobs - 1);
     for (const { model } of left) {
-      const worker = startWorker(this.#conditions.names.get(model)!);
+      const worker = startWorker("worker", this.#conditions.names.get(model)!);
       this.#workers.add(worker);
       void worker.started.then(({ kind }) => {
         if (kind === "ready") this.#working.push(this.#keepBusy(worker));

@@ -5,7 +5,14 @@ import { realpathSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import type { CheckOptions } from "../../results/report.ts";
 import { cacheFolder, moduleFile } from "../../base/host/paths.ts";
-import type { FromWorker, CheckRequest, Reply, SearchRequest, ToWorker } from "./messages.ts";
+import type {
+  FromWorker,
+  CheckRequest,
+  Reply,
+  SearchRequest,
+  ToWorker,
+  ToWorldWorker,
+} from "./messages.ts";
 
 /** The worker exited before replying; `signal` is null unless it was killed. */
 interface Ended {
@@ -17,8 +24,8 @@ export interface Worker {
   /** Resolves once the worker is ready for a check, or has exited. */
   readonly started: Promise<Reply | Ended>;
   readonly run: (
-    request: CheckRequest | SearchRequest,
-    listener: Pick<CheckOptions, "onProgress" | "onPile">,
+    request: CheckRequest | SearchRequest | ToWorldWorker,
+    listener?: Pick<CheckOptions, "onProgress" | "onPile">,
   ) => Promise<Reply | Ended>;
   /** Makes the worker stop its check and reply with the partial result. */
   readonly interrupt: () => void;
@@ -40,9 +47,9 @@ const isProgram = (): boolean => {
   }
 };
 
-/** @param model the name or path of a model, which the worker preloads. */
-export const startWorker = (model: string): Worker => {
-  const child = fork(moduleFile("checks/cli/jobs/worker"), [model], {
+/** @param args name the model or world that the worker preloads. */
+export const startWorker = (entry: "worker" | "world-worker", ...args: string[]): Worker => {
+  const child = fork(moduleFile(`checks/cli/jobs/${entry}`), args, {
     execArgv: process.execArgv.filter((word) => !word.startsWith("--inspect")),
     env: { NODE_COMPILE_CACHE: cacheFolder, ...process.env },
     // Structured cloning preserves sets, maps and Infinity, unlike JSON.
@@ -58,18 +65,21 @@ export const startWorker = (model: string): Worker => {
   // Ignore errors such as sending to a worker that just exited; `ended` reports the exit.
   child.on("error", () => {});
   let listener: Pick<CheckOptions, "onProgress" | "onPile"> = {};
-  let take: (reply: Reply) => void = () => {};
+  let take: (reply: Reply | Ended) => void = () => {};
   child.on("message", (message: FromWorker) => {
     if (message.kind === "progress") listener.onProgress?.(message.progress);
     else if (message.kind === "pile") listener.onPile?.(message.pile);
     else take(message);
   });
-  const reply = (): Promise<Reply | Ended> =>
-    Promise.race([ended, new Promise<Reply>((resolve) => (take = resolve))]);
-  const send = (message: ToWorker): void => void child.send(message, () => {});
+  // Racing each reply against `ended` would retain all replies until the worker exits.
+  let exit: Ended | null = null;
+  void ended.then((how) => take((exit = how)));
+  const reply = async (): Promise<Reply | Ended> =>
+    exit ?? new Promise((resolve) => (take = resolve));
+  const send = (message: ToWorker | ToWorldWorker): void => void child.send(message, () => {});
   return {
     started: reply(),
-    run: (request, watching) => {
+    run: (request, watching = {}) => {
       listener = watching;
       send(request);
       return reply();

@@ -1,5 +1,4 @@
 /** Entry point of a worker process, which runs the checks or searches that its parent sends. */
-import { Worker } from "node:worker_threads";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { UnboundedChannel, Progress } from "../../results/report.ts";
 import { shownFiles } from "../../base/host/paths.ts";
@@ -8,38 +7,14 @@ import { modelDigest, selectionOf } from "../../analyses/check/identity.ts";
 import type { Searcher } from "../../analyses/simulate/guided/searcher.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { loadModel } from "../input/load-model.ts";
-import type { FromWorker, CheckRequest, SearchRequest, ToWorker } from "./messages.ts";
+import type { CheckRequest, SearchRequest, ToWorker } from "./messages.ts";
+import { attachToParent, quietly, send } from "./worker-process.ts";
 
-/**
- * Kills this worker when the parent exits and so closes the pipe. It runs in a separate thread, to
- * work even if a rule loops forever.
- */
-const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
-  .on("close", () => process.kill(process.pid, "SIGKILL"))
-  .resume();`;
-new Worker(UNTIL_PARENT_ENDS, { eval: true, execArgv: [] }).unref();
-
-// Ignore SIGINT: the terminal sends Ctrl-C to all processes, and the parent forwards it over IPC.
-process.on("SIGINT", () => {});
-// Exit silently: the parent reruns the failed check and reports the error itself.
-process.on("uncaughtException", () => process.exit(1));
-
-const send = (message: FromWorker): void => void process.send?.(message);
-
-/**
- * Loads a model and suppresses what it logs while loading, which the parent has already printed.
- */
-const loadedQuietly = async (name: string): Promise<Model> => {
-  const { error } = console;
-  console.error = () => {};
-  const { model } = await loadModel(name);
-  console.log = console.info = console.debug = console.error = error;
-  return model;
-};
+attachToParent();
 
 const models = new Map<string, Promise<Model>>();
 const modelNamed = (name: string): Promise<Model> => {
-  const model = models.get(name) ?? loadedQuietly(name);
+  const model = models.get(name) ?? quietly(async () => (await loadModel(name)).model);
   models.set(name, model);
   return model;
 };

@@ -1,5 +1,5 @@
 /** Writes the files of `--out` for one trace: JSON, an HTML page, export formats, and a test. */
-import { relative, sep } from "node:path";
+import { relative } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { recordedOf, type Violation } from "../../semantics/traces/recorded.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
@@ -16,6 +16,7 @@ import type { WitnessReport } from "../../results/witness-report.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import type { Loaded } from "../input/load-model.ts";
 import { published } from "./published.ts";
+import { specifierOf } from "./specifier.ts";
 import { traceFolder, type SavedTrace, type TraceFolder } from "./trace-folder.ts";
 
 /** One output file of a trace: its name, and the function that renders it. */
@@ -184,13 +185,3 @@ const instanceIn = (
     ...(bug !== null && { bug }),
     parameters: parametersFromJson(model, parameters),
   });
-
-/**
- * The import specifier of a module for a file in `folder`. TypeScript modules get the extension of
- * their compiled file, which compilers accept under any settings.
- */
-const specifierOf = (folder: string, module: string): string => {
-  const compiled = module.replace(/\.([cm]?)tsx?$/, ".$1js");
-  const path = relative(folder, compiled).split(sep).join("/");
-  return path.startsWith("../") ? path : `./${path}`;
-};

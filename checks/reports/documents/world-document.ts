@@ -11,6 +11,7 @@ const described = <A, I>(schema: S.Schema<A, I>, description: string) =>
 export const WorldDocument = S.Struct({
   ...schemaField,
   module: S.optional(described(S.String, "The file of the world.")),
+  exported: S.optional(described(S.String, "The name under which that file exports it.")),
   version: S.Literal(1),
   world: S.String,
   verdict: S.Literal(...Verdict.literals, "nothing-found"),

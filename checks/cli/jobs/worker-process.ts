@@ -1,0 +1,31 @@
+/** What all worker processes have in common. */
+import { Worker } from "node:worker_threads";
+import type { FromWorker } from "./messages.ts";
+
+/**
+ * Kills this worker when the parent exits and so closes the pipe. It runs in a separate thread, to
+ * work even if the user's code loops forever.
+ */
+const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
+  .on("close", () => process.kill(process.pid, "SIGKILL"))
+  .resume();`;
+
+/** Leaves the end of this process, Ctrl-C and the reporting of errors to the parent. */
+export const attachToParent = (): void => {
+  new Worker(UNTIL_PARENT_ENDS, { eval: true, execArgv: [] }).unref();
+  // Ignore SIGINT: the terminal sends Ctrl-C to all processes, and the parent forwards it over IPC.
+  process.on("SIGINT", () => {});
+  // Exit silently: the parent reruns the failed request and reports the error itself.
+  process.on("uncaughtException", () => process.exit(1));
+};
+
+export const send = (message: FromWorker): void => void process.send?.(message);
+
+/** Suppresses what a module logs while it loads, which the parent has already printed. */
+export const quietly = async <T>(load: () => Promise<T>): Promise<T> => {
+  const { error } = console;
+  console.error = () => {};
+  const loaded = await load();
+  console.log = console.info = console.debug = console.error = error;
+  return loaded;
+};

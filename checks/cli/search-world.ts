@@ -1,0 +1,32 @@
+/** Searches a world on all cores with a progress line, and lets Ctrl-C stop it. */
+import { counted } from "../base/counted.ts";
+import { progressLine } from "../reports/terminal/progress.ts";
+import { secondsText } from "../reports/text/numbers.ts";
+import type { WorldOptions, WorldReport } from "../results/world-report.ts";
+import { simulateWith } from "../sim/search/simulate.ts";
+import { onInterrupt } from "./explore.ts";
+import type { LoadedWorld } from "./input/load-world.ts";
+import { worldRunnerFor } from "./jobs/world-pool.ts";
+
+/** @param jobs the number of processes; by default, the number of cores. */
+export const searchWorld = async (
+  loaded: LoadedWorld,
+  options: WorldOptions,
+  jobs?: number,
+): Promise<WorldReport> => {
+  const { world } = loaded;
+  const { signal, stopListening } = onInterrupt();
+  const { showText, clear } = progressLine(world.name);
+  // The count drops when this process gives up a job that a worker has finished first.
+  let most = 0;
+  const onRuns = (done: number, seconds: number): void => {
+    most = Math.max(most, done);
+    showText?.(`${counted(most, "run")}, ${secondsText(seconds)}`, seconds);
+  };
+  try {
+    return await simulateWith(worldRunnerFor(jobs, loaded), world, { ...options, signal, onRuns });
+  } finally {
+    clear();
+    stopListening();
+  }
+};
