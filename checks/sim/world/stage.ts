@@ -1,20 +1,16 @@
-/** Instantiates a world for one run: implements the `w` and the `host` that its functions receive. */
+/** Instantiates a world for one run: implements the `w` that its function receives. */
 import { unknownName } from "../../base/names.ts";
-import { sleep } from "../builtins/timers.ts";
 import { createDisk } from "../disk/disk.ts";
 import { currentLife } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Life, Machine, type Run } from "../kernel/run.ts";
-import { importInto } from "../modules/loader.ts";
 import { History } from "./history.ts";
+import { assertHostName, hostOf } from "./host.ts";
 import { Properties, type Property } from "./properties.ts";
-import { remoteView } from "./remote.ts";
-import type { Host, HostMain, HostOptions, Remote, World, WorldBuilder } from "./world.ts";
+import type { Host, HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 
 /** The machine on which the setup and the properties run. No host can have this name. */
 const OBSERVER = "the world";
-/** Host names are also DNS names, and parts of replay tokens. */
-const NAME = /^[a-z\d][\w.-]*$/i;
 const HOST_OPTIONS = ["disk", "start", "env"];
 
 /** One instance of a world, for one run. */
@@ -88,7 +84,7 @@ export class Stage {
   #host(name: string, options: HostOptions | undefined, main: HostMain | undefined): void {
     const { observer } = this;
     this.#assertSetup("host");
-    this.#assertName(name);
+    assertHostName(observer, name);
     if (this.#run.machines.has(name.toLowerCase())) observer.refuse(`two hosts are named ${name}`);
     if (typeof main !== "function")
       return observer.refuse(`w.host("${name}"): the last argument must be a function`);
@@ -111,42 +107,11 @@ export class Stage {
     boot(machine, start + jitter);
   }
 
-  #assertName(name: string): void {
-    if (typeof name === "string" && NAME.test(name) && name.toLowerCase() !== "localhost") return;
-    const expected = "letters, digits, dots and dashes, other than localhost";
-    this.observer.refuse(`${JSON.stringify(name)} is no name for a host: expected ${expected}`);
-  }
-
   #hostOf(life: Life): Host {
-    return {
-      name: life.machine.name,
-      life: life.number,
-      get isAlive() {
-        return life.isAlive;
-      },
-      import: <T>(specifier: string) => importInto(life, specifier, this.#world.file) as Promise<T>,
-      sleep: (ms) => sleep(life, ms),
-      remote: <T extends object>(name: string, target: T) =>
-        remoteView(life, this.#remoteLife(life, name, target), target, name) as Remote<T>,
-      note: (text: unknown) => {
-        life.run.mixData(String(text));
-        life.note(String(text));
-      },
-      onCrash: (listener) => void life.onDeath.add(() => this.#notify(listener)),
-    };
+    return hostOf(life, this.#world.file, (listener) => this.#notify(listener));
   }
 
   #notify(listener: () => void): void {
     this.properties.evaluate({ name: "onCrash", kind: "always", holds: () => (listener(), true) });
-  }
-
-  #remoteLife(caller: Life, name: string, target: unknown): Life {
-    this.#assertName(name);
-    if (typeof target !== "object" || target === null)
-      caller.refuse(`host.remote("${name}"): the second argument must be an object`);
-    const machine = this.#run.machines.get(name.toLowerCase());
-    if (machine === undefined) return new Life(new Machine(this.#run, { name, main: null }));
-    if (machine.main === null && machine.life !== null) return machine.life;
-    return caller.refuse(`host.remote("${name}"): a host has this name; choose another one`);
   }
 }
