@@ -36,6 +36,8 @@ class Network {
   readonly blocked: Link[] = [];
   /** Links whose first message waits for another one to the same machine. */
   readonly racing = new Set<Link>();
+  /** Called when a partition starts or heals. */
+  readonly watchers: (() => void)[] = [];
   readonly menu: Menu;
 
   constructor({ delays }: Run) {
@@ -51,11 +53,17 @@ const networkOf = (run: Run): Network => new Network(run);
 export const partition = (run: Run, cut: Cut): (() => void) => {
   const network = run.extension(networkOf);
   network.cuts.add(cut);
+  for (const watcher of network.watchers) watcher();
   return () => {
     network.cuts.delete(cut);
     for (const link of network.blocked.splice(0)) link.release();
+    for (const watcher of network.watchers) watcher();
   };
 };
+
+/** Calls a function whenever a partition starts or heals. */
+export const watchPartitions = (run: Run, watcher: () => void): void =>
+  void run.extension(networkOf).watchers.push(watcher);
 
 /** One direction of a connection. */
 export class Link implements Gate {
@@ -101,10 +109,16 @@ export class Link implements Gate {
     if (this.#event !== null) this.#event.isCancelled = true;
   }
 
+  /** Whether a partition blocks this link now. */
+  get isCut(): boolean {
+    const { cuts } = this.#network;
+    return cuts.size > 0 && !this.#isLocal && [...cuts].some((cut) => cut(this.from, this.to));
+  }
+
   admits(): boolean {
-    const { cuts, blocked, racing } = this.#network;
+    const { blocked, racing } = this.#network;
     racing.delete(this);
-    if (cuts.size > 0 && !this.#isLocal && [...cuts].some((cut) => cut(this.from, this.to))) {
+    if (this.isCut) {
       blocked.push(this);
       return false;
     }

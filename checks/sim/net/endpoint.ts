@@ -4,7 +4,7 @@
  */
 import { AsyncResource } from "node:async_hooks";
 import type { Site } from "../kernel/choices.ts";
-import type { Link } from "../kernel/link.ts";
+import { type Link, watchPartitions } from "../kernel/link.ts";
 import { type Death, type Life, type SimEvent, TICK } from "../kernel/run.ts";
 import { type Address, type Code, NO_PORT, streamError } from "./errors.ts";
 import { describeBytes } from "./labels.ts";
@@ -14,12 +14,19 @@ const WINDOW = 1 << 20;
 /** The most that Node reads at once. */
 const MAX_CHUNK = 1 << 16;
 
+/** Linux retransmits unacknowledged data for this many ms. */
+const RETRANSMISSION_TIMEOUT = 924_600;
+/** Node asks for ten keep-alive probes, one a second. */
+const PROBING = 10_000;
+
 /** A cut after the first byte splits a length prefix, and one before the last splits a body. */
 const SPLITS = [["first", "last"]];
 const MERGES = [["previous"]];
 
 /** What an endpoint needs of its socket. */
 export interface Reader {
+  /** The ms of silence before the first keep-alive probe; 0 without keep-alive. */
+  readonly keepAlive: number;
   /** Takes a chunk, or null at the end of the stream. Returns false if it has enough for now. */
   readonly read: (chunk: Buffer | null) => boolean;
   readonly fail: (error: Error) => void;
@@ -36,6 +43,9 @@ const endpointsOf = (life: Life): Set<Endpoint> => {
   const endpoints = new Set<Endpoint>();
   life.onDeath.add((death) => {
     for (const endpoint of endpoints) endpoint.abandon(death);
+  });
+  watchPartitions(life.run, () => {
+    for (const endpoint of endpoints) endpoint.watch();
   });
   return endpoints;
 };
@@ -55,6 +65,7 @@ export class Endpoint extends AsyncResource {
   /** Whether `close` sends RST. */
   resetsOnClose = false;
   isOpen = true;
+  isEstablished = false;
   local: Address | null = null;
   remote: Address | null = null;
   reader: Reader | null = null;
@@ -76,7 +87,11 @@ export class Endpoint extends AsyncResource {
   /** Why the connection is broken. The next read or write reports it. */
   #error: Code | null = null;
   #splitSite: Site | null = null;
-  #timeout: SimEvent | null = null;
+  #timer: SimEvent | null = null;
+  /** How this end would notice that its peer is silent; null while the peer answers. */
+  #detection: "retransmission" | "lost probes" | "probe" | null = null;
+  /** Whether this end has forgotten the connection without telling its peer. */
+  #isLost = false;
 
   constructor(life: Life) {
     super("SimSocket", { requireManualDestroy: true });
@@ -118,6 +133,7 @@ export class Endpoint extends AsyncResource {
       peer.#fin = "received";
       peer.#flush();
     });
+    this.watch(true);
   }
 
   close(onClosed: () => void): void {
@@ -133,8 +149,8 @@ export class Endpoint extends AsyncResource {
   abandon(death: Death): void {
     const { life, peer } = this;
     if (death === "power-loss") {
-      this.link?.clear();
       this.#error = "ECONNRESET";
+      this.#forget();
     }
     // Data in flight may have arrived just before the end, and unread data turns FIN into RST.
     const mayReset = this.#error === null && peer !== null && peer.#latest !== null;
@@ -148,19 +164,59 @@ export class Endpoint extends AsyncResource {
     this.life.schedule(TICK, { kind: "immediate", label: () => label, run });
   }
 
-  /** Gives up on the peer after some ms, unless the timeout is cancelled or replaced. */
-  timeOutAfter(delay: number, run: () => void): void {
-    this.cancelTimeout();
-    this.#timeout = this.life.schedule(delay, { kind: "timer", label: () => "TCP times out", run });
+  /** Starts the connection's one timer, in place of an earlier one. */
+  setTimer(delay: number, label: string, run: () => void): void {
+    this.clearTimer();
+    this.#timer = this.life.schedule(delay, { kind: "timer", label: () => label, run });
   }
 
-  cancelTimeout(): void {
-    if (this.#timeout !== null) this.#timeout.isCancelled = true;
-    this.#timeout = null;
+  clearTimer(): void {
+    if (this.#timer !== null) this.#timer.isCancelled = true;
+    this.#timer = null;
   }
 
-  /** Resets the connection of an end that is closed, or forgotten after a power loss. */
-  reset(): void {
+  /**
+   * Starts or stops the timeout for a silent peer. Probes and acknowledgements that succeed change
+   * nothing, so they are not events.
+   */
+  watch(hasSent = false): void {
+    const { peer, link } = this;
+    if (peer === null || !this.isEstablished || !this.isOpen || this.#error !== null) return;
+    const isCut = link!.isCut || peer.link!.isCut;
+    const before = this.#detection;
+    if (!isCut && !peer.#isLost) this.#detection = null;
+    else if (hasSent || this.#latest !== null || this.#stalled !== null)
+      this.#detection = "retransmission";
+    else if (before !== "retransmission" && this.reader!.keepAlive > 0)
+      this.#detection = isCut ? "lost probes" : "probe";
+    if (this.#detection !== before) this.#detect();
+    if (peer.#isLost && this.#stalled !== null) this.#signal("window probe", () => {});
+  }
+
+  #detect(): void {
+    const { keepAlive } = this.reader!;
+    const giveUpAfter = (delay: number): void =>
+      this.setTimer(delay, "TCP times out", () => {
+        this.#forget();
+        this.runInAsyncScope(this.#break, this, "ETIMEDOUT");
+      });
+    if (this.#detection === null) this.clearTimer();
+    else if (this.#detection === "retransmission") giveUpAfter(RETRANSMISSION_TIMEOUT);
+    else if (this.#detection === "lost probes") giveUpAfter(keepAlive + PROBING);
+    else
+      this.setTimer(keepAlive, "TCP keep-alive is due", () => {
+        this.#signal("keep-alive probe", () => {});
+        giveUpAfter(PROBING);
+      });
+  }
+
+  #forget(): void {
+    this.#isLost = true;
+    this.link?.clear();
+    this.peer?.watch();
+  }
+
+  #reset(): void {
     const { peer } = this;
     if (peer === null || peer.#error !== null) return;
     this.#signal("RST", () => peer.#break(peer.#fin === "none" ? "ECONNRESET" : "EPIPE"));
@@ -168,20 +224,21 @@ export class Endpoint extends AsyncResource {
 
   #close(resets: boolean): void {
     if (!this.isOpen) return;
-    if (this.#error === null && (resets || this.#inbox.length > 0)) this.reset();
+    if (this.#error === null && (resets || this.#inbox.length > 0)) this.#reset();
     else this.shutdown();
     this.isOpen = false;
     this.#stalled = null;
-    this.cancelTimeout();
+    this.clearTimer();
     this.life.extension(endpointsOf).delete(this);
   }
 
   /** Sends a segment without data, unless the peer is closed and would ignore it. */
   #signal(label: string, handle: (peer: Endpoint) => void): void {
     const { peer } = this;
-    if (peer?.isOpen !== true) return;
+    if (peer === null || !(peer.isOpen || peer.#isLost)) return;
     const deliver = (): void => {
-      if (peer.isOpen && peer.#error === null) peer.runInAsyncScope(handle, null, peer);
+      if (peer.#isLost) peer.#reset();
+      else if (peer.isOpen && peer.#error === null) peer.runInAsyncScope(handle, null, peer);
     };
     this.link!.send({ label: () => label, deliver });
   }
@@ -193,7 +250,8 @@ export class Endpoint extends AsyncResource {
     if (room > 0 && bytes.length > 0)
       this.#transmit(bytes.length > room ? bytes.subarray(0, room) : bytes);
     if (bytes.length > room) this.#stalled = { rest: bytes.subarray(room), done };
-    else done();
+    this.watch(bytes.length > 0);
+    if (this.#stalled === null) done();
   }
 
   /** TCP has no message boundaries: a write may join the previous one, or arrive in two parts. */
@@ -232,7 +290,7 @@ export class Endpoint extends AsyncResource {
   }
 
   #receive(bytes: Buffer): void {
-    if (!this.isOpen || this.#error !== null) return this.reset();
+    if (!this.isOpen || this.#error !== null) return this.#reset();
     for (let at = 0; at < bytes.length; at += MAX_CHUNK)
       this.#inbox.push(bytes.length > MAX_CHUNK ? bytes.subarray(at, at + MAX_CHUNK) : bytes);
     this.runInAsyncScope(this.#flush, this);
@@ -272,6 +330,7 @@ export class Endpoint extends AsyncResource {
 
   #break(code: Code): void {
     this.#error = code;
+    this.clearTimer();
     this.#flush();
     this.#resume();
   }

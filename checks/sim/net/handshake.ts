@@ -109,7 +109,7 @@ export const connect = (client: Endpoint, to: Address, done: (code: Code | null)
   const source = isLoopback(address) ? address : addressOf(machine);
   client.remote = { address, port: to.port };
   client.local = isPath ? to : { address: source, port: life.extension(portsOf).ephemeral() };
-  client.timeOutAfter(SYN_TIMEOUT, () => answer("ETIMEDOUT"));
+  client.setTimer(SYN_TIMEOUT, "TCP times out", () => answer("ETIMEDOUT"));
   const deliver = (receiver: Life | null): void => {
     // A client that has given up never completes the handshake.
     if (!client.isOpen) return;
@@ -131,13 +131,17 @@ export const connect = (client: Endpoint, to: Address, done: (code: Code | null)
     server.remote = seen(client.local!);
     server.link = back;
     server.peer = client;
+    server.isEstablished = true;
     client.peer = server;
     const establish = (): void => {
-      client.cancelTimeout();
+      client.clearTimer();
+      client.isEstablished = true;
       answer(null);
+      client.watch();
     };
     back.send({ label: () => "connected", deliver: establish });
     listener.accept(server);
+    server.watch();
   };
   link.send({ label: () => `connect ${isPath ? address : `:${to.port}`}`, deliver });
 };

@@ -2,18 +2,12 @@
 import net from "node:net";
 import type { Life } from "../kernel/run.ts";
 import { normalize, type Place } from "./arguments.ts";
-import { LIFE, startListening } from "./server.ts";
+import { startListening } from "./server.ts";
 import { type Socket, socketClassOf, type SocketOptions } from "./socket.ts";
-import { subclass } from "./subclass.ts";
+import { LIFE, subclass } from "./subclass.ts";
 
 class SharedServer extends net.Server {
   declare [LIFE]: Life;
-
-  /** An HTTP server is an instance too, although it inherits from Node's own class. */
-  static override [Symbol.hasInstance](value: unknown): boolean {
-    const Class = Object.getPrototypeOf(this) === SharedServer ? net.Server : this;
-    return Function.prototype[Symbol.hasInstance].call(Class, value);
-  }
 
   override listen(...args: unknown[]): this {
     startListening(this, args);
@@ -30,7 +24,7 @@ export const openSocket = (life: Life, ...args: unknown[]): Socket => {
 
 export const netModule = (life: Life): object => {
   const Socket = life.extension(socketClassOf);
-  const Server = subclass("Server", SharedServer, (server, ...args: unknown[]) => {
+  const Server = subclass(net.Server, SharedServer, (server, ...args: unknown[]) => {
     server[LIFE] = life;
     Reflect.apply(net.Server, server, args);
   });

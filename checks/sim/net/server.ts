@@ -8,8 +8,7 @@ import type { Endpoint } from "./endpoint.ts";
 import { type Address, listenError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { listen, type Listener } from "./handshake.ts";
 import { socketClassOf } from "./socket.ts";
-
-export const LIFE = Symbol("the life of this server");
+import { LIFE } from "./subclass.ts";
 
 /** The fields that Node's own methods use. */
 interface Server extends net.Server {
@@ -22,6 +21,9 @@ interface Server extends net.Server {
   readonly allowHalfOpen: boolean;
   readonly pauseOnConnect: boolean;
   readonly highWaterMark: number;
+  readonly keepAlive: boolean;
+  /** In seconds. */
+  readonly keepAliveInitialDelay: number;
 }
 
 type ListenOptions = Place & { readonly signal?: AbortSignal; readonly fd?: number };
@@ -70,6 +72,8 @@ const accept = (server: Server, handle: Endpoint): void => {
   const socket = new Socket({
     handle,
     allowHalfOpen: server.allowHalfOpen,
+    keepAlive: server.keepAlive,
+    keepAliveInitialDelay: server.keepAliveInitialDelay * 1000,
     pauseOnCreate: server.pauseOnConnect,
     readableHighWaterMark: server.highWaterMark,
     writableHighWaterMark: server.highWaterMark,

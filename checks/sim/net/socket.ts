@@ -15,6 +15,8 @@ import { subclass } from "./subclass.ts";
 export type SocketOptions = net.SocketConstructorOpts & {
   readonly onread?: unknown;
   readonly handle?: Endpoint;
+  readonly keepAlive?: boolean;
+  readonly keepAliveInitialDelay?: number;
   readonly pauseOnCreate?: boolean;
   readonly readableHighWaterMark?: number;
   readonly writableHighWaterMark?: number;
@@ -28,10 +30,14 @@ interface Chunk {
   readonly encoding: BufferEncoding;
 }
 
+/** Linux's default silence before keep-alive probes, in ms. */
+const KEEP_ALIVE = 7_200_000;
+
 const STATE = Symbol("simulated socket");
 
 /** Passes what an endpoint reads to its socket, and keeps the socket's idle timer. */
 class State implements Reader {
+  keepAlive = 0;
   readonly life: Life;
   readonly #socket: Socket;
   #timer: SimEvent | null = null;
@@ -106,6 +112,14 @@ export class Socket extends net.Socket {
     this.timeout = timeout;
     if (timeout > 0) this[STATE].life.run.timers.add(Math.ceil(timeout));
     this[STATE].touch();
+    return this;
+  }
+
+  override setKeepAlive(isEnabled = false, delay = 0): this {
+    const state = this[STATE];
+    const given = Math.max(0, Math.floor(delay / 1000) * 1000);
+    state.keepAlive = isEnabled ? given || state.keepAlive || KEEP_ALIVE : 0;
+    this._handle?.watch();
     return this;
   }
 
@@ -206,11 +220,12 @@ const open = (socket: Socket, endpoint: Endpoint, to: Address): void => {
 void process.stderr;
 
 export const socketClassOf = (life: Life): new (options?: SocketOptions) => Socket =>
-  subclass("Socket", Socket, (socket, options?: SocketOptions) => {
+  subclass(net.Socket, Socket, (socket, options?: SocketOptions) => {
     if (typeof options === "number" || options?.fd !== undefined)
       life.refuse("a socket on a file descriptor is not simulated");
     if (options?.onread) life.refuse("the option onread of a socket is not simulated");
     const state = (socket[STATE] = new State(life, socket));
     if (options?.handle) options.handle.reader = state;
     Reflect.apply(net.Socket, socket, [options]);
+    if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);
   });

@@ -1,0 +1,90 @@
+/** `BroadcastChannel` among hosts, as if they were threads or tabs on one machine. */
+import { AsyncResource } from "node:async_hooks";
+import { inspect } from "node:util";
+import { currentLife } from "../kernel/context.ts";
+import { Link } from "../kernel/link.ts";
+import type { Life, Machine } from "../kernel/run.ts";
+import { nodeError } from "./errors.ts";
+import { shortened } from "./labels.ts";
+
+type Handler = ((event: MessageEvent) => void) | null;
+
+const openChannels = (): Set<BroadcastChannel> => new Set();
+/** One link to each host keeps the messages of a sender in order. */
+const linksOf = (): Map<Machine, Link> => new Map();
+
+const describe = (message: unknown): string =>
+  typeof message === "string"
+    ? message
+    : inspect(message, { depth: 3, breakLength: Infinity, compact: true });
+
+export class BroadcastChannel extends EventTarget {
+  onmessageerror: Handler = null;
+  readonly #life = currentLife()!;
+  readonly #scope = new AsyncResource("SimChannel", { requireManualDestroy: true });
+  readonly #open = this.#life.run.extension(openChannels);
+  readonly #name: string;
+  /** Undefined until it is first set, which gives it its place among the listeners. */
+  #onmessage: Handler | undefined;
+
+  constructor(...args: [name: unknown]) {
+    super();
+    if (args.length < 1)
+      throw nodeError("ERR_MISSING_ARGS", 'The "name" argument must be specified', TypeError);
+    this.#name = String(args[0]);
+    this.#open.add(this);
+  }
+
+  get name(): string {
+    return this.#name;
+  }
+
+  get onmessage(): Handler {
+    return this.#onmessage ?? null;
+  }
+
+  set onmessage(handler: Handler) {
+    if (this.#onmessage === undefined)
+      this.addEventListener("message", (event) => this.#onmessage?.(event as MessageEvent));
+    this.#onmessage = typeof handler === "function" ? handler : null;
+  }
+
+  postMessage(message: unknown): void {
+    if (!this.#open.has(this))
+      throw new DOMException("BroadcastChannel is closed.", "InvalidStateError");
+    const sent = structuredClone(message);
+    if (!this.#life.isAlive) return;
+    this.#life.run.mixData(typeof sent === "object" ? this.#name : String(sent));
+    for (const other of this.#open)
+      if (other !== this && other.#name === this.#name && other.#life.isAlive)
+        this.#linkTo(other.#life).send({
+          label: () => shortened(`${this.#name}: ${describe(sent)}`),
+          deliver: () => other.#receive(sent),
+        });
+  }
+
+  close(): void {
+    this.#open.delete(this);
+  }
+
+  /** Has no effect: a host never exits because it is idle. */
+  ref(): this {
+    return this;
+  }
+
+  unref(): this {
+    return this;
+  }
+
+  #linkTo({ machine }: Life): Link {
+    const links = this.#life.extension(linksOf);
+    if (!links.has(machine)) links.set(machine, new Link(this.#life.machine, machine, "ipc"));
+    return links.get(machine)!;
+  }
+
+  #receive(sent: unknown): void {
+    if (!this.#life.isAlive || !this.#open.has(this)) return;
+    const event = new MessageEvent("message", { data: structuredClone(sent) });
+    this.#scope.runInAsyncScope(() => this.dispatchEvent(event));
+  }
+}

@@ -1,0 +1,119 @@
+/** `node:dns` for one life. It knows the hosts of the world, each with one IPv4 address. */
+import { AsyncResource } from "node:async_hooks";
+import { isIP } from "node:net";
+import { promisify } from "node:util";
+import { type Life, TICK } from "../kernel/run.ts";
+import { LOOPBACK, machineAt, resolve } from "./addresses.ts";
+import { nodeError, notFound } from "./errors.ts";
+
+interface Options {
+  readonly all?: boolean;
+  readonly ttl?: boolean;
+  readonly family?: number | string;
+}
+
+/** Returns the answer, or the error. */
+type Query = (life: Life, name: string, options?: unknown) => unknown;
+type Callback = (error: unknown, ...results: unknown[]) => void;
+
+const lookup: Query = ({ run }, name, options) => {
+  const { all, family }: Options =
+    typeof options === "number" ? { family: options } : (options ?? {});
+  const found = resolve(run, name);
+  const needsV6 = (family === 6 || family === "IPv6") && isIP(name) === 0;
+  if (found === null || (needsV6 && found !== LOOPBACK)) return notFound(name);
+  const address = needsV6 ? "::1" : found;
+  const answer = { address, family: isIP(address) };
+  return all ? [answer] : answer;
+};
+
+const queryError = (syscall: string, code: string, hostname: string): Error =>
+  Object.assign(new Error(`${syscall} ${code} ${hostname}`), { code, syscall, hostname });
+
+/** The kinds of records. Hosts have only the first. */
+const RECORDS = ["4", "6", "Caa", "Cname", "Mx", "Naptr", "Ns", "Ptr", "Soa", "Srv", "Txt"];
+const TYPES = ["A", "Aaaa", ...RECORDS.slice(2)];
+
+const records =
+  (type: string): Query =>
+  ({ run }, name, options) => {
+    const address = isIP(name) === 0 ? resolve(run, name) : null;
+    if (address === null) return queryError(`query${type}`, "ENOTFOUND", name);
+    if (type !== "A") return queryError(`query${type}`, "ENODATA", name);
+    return [(options as Options | undefined)?.ttl ? { address, ttl: 0 } : address];
+  };
+
+const QUERIES: Readonly<Record<string, Query>> = {
+  ...Object.fromEntries(RECORDS.map((kind, at) => [`resolve${kind}`, records(TYPES[at]!)])),
+  resolve: (life, name, given = "A") => {
+    const type = TYPES.find((one) => one.toUpperCase() === given);
+    if (type === undefined)
+      return life.refuse(`DNS records of type ${String(given)} are not simulated`);
+    return records(type)(life, name);
+  },
+  reverse: ({ machine }, address) => {
+    const name = machineAt(machine, address)?.name;
+    return name === undefined ? queryError("getHostByAddr", "ENOTFOUND", address) : [name];
+  },
+};
+
+const ask = (life: Life, query: Query, name: string, options: unknown, done: Callback): void => {
+  if (typeof name !== "string" || typeof done !== "function") {
+    const message = "A query needs a name of type string, and a callback of type function";
+    throw nodeError("ERR_INVALID_ARG_TYPE", message, TypeError);
+  }
+  const answer = query(life, name, options);
+  const run = AsyncResource.bind(
+    () => (answer instanceof Error ? done(answer) : done(null, answer)),
+    "SimQuery",
+  );
+  life.schedule(TICK, { kind: "immediate", label: () => `DNS answers for ${name}`, run });
+};
+
+const withPromise = (life: Life, query: Query) => (name: string, options?: unknown) =>
+  new Promise((fulfil, reject) =>
+    ask(life, query, name, options, (error, answer) => (error ? reject(error) : fulfil(answer))),
+  );
+
+const withCallback = (life: Life, query: Query) => {
+  const method = (name: string, ...rest: unknown[]): void => {
+    const done = rest.pop() as Callback;
+    // A single address comes as two arguments.
+    const spread: Callback = (error, answer) =>
+      error
+        ? done(error)
+        : done(null, ...(Array.isArray(answer) ? [answer] : Object.values(answer!)));
+    ask(life, query, name, rest[0], typeof done === "function" ? spread : done);
+  };
+  return Object.assign(method, { [promisify.custom]: withPromise(life, query) });
+};
+
+const moduleOf = (life: Life, wrap: (life: Life, query: Query) => unknown): object => {
+  let servers: readonly string[] = [];
+  let order = "verbatim";
+  const methods = {
+    ...Object.fromEntries(Object.entries(QUERIES).map(([key, query]) => [key, wrap(life, query)])),
+    getServers: () => [...servers],
+    setServers: (given: readonly string[]) => void (servers = [...given]),
+  };
+  class Resolver {
+    setLocalAddress(): void {}
+  }
+  Object.assign(Resolver.prototype, methods);
+  return {
+    ...methods,
+    Resolver,
+    lookup: wrap(life, lookup),
+    getDefaultResultOrder: () => order,
+    setDefaultResultOrder: (given: string) => void (order = given),
+  };
+};
+
+const createPromises = (life: Life): object => moduleOf(life, withPromise);
+
+export const dnsPromisesModule = (life: Life): object => life.extension(createPromises);
+
+export const dnsModule = (life: Life): object => ({
+  ...moduleOf(life, withCallback),
+  promises: dnsPromisesModule(life),
+});

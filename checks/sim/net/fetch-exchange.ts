@@ -1,0 +1,211 @@
+/** One request of `fetch` and its response, with the timeouts and errors of undici. */
+import http from "node:http";
+import { Readable } from "node:stream";
+import zlib from "node:zlib";
+import type { Life, SimEvent } from "../kernel/run.ts";
+import type { Outgoing } from "./fetch-request.ts";
+import { openSocket } from "./net-module.ts";
+import type { Socket } from "./socket.ts";
+
+/** undici's defaults, in ms. */
+const TIMEOUTS = { Connect: 10_000, Headers: 300_000, Body: 300_000 };
+const IDLE = 4000;
+const KEEP_ALIVE = 60_000;
+/** The bytes of a body that are read before anybody asks for them. */
+const READ_AHEAD = 65_536;
+
+const DEFAULT_HEADERS = {
+  accept: "*/*",
+  "accept-language": "*",
+  "sec-fetch-mode": "cors",
+  "user-agent": "node",
+  "accept-encoding": "gzip, deflate",
+};
+
+const DECODERS = new Map<string | undefined, (bytes: Buffer) => Buffer>([
+  ["gzip", (bytes) => zlib.gunzipSync(bytes)],
+  [
+    "deflate",
+    (bytes) => (bytes[0]! % 16 === 8 ? zlib.inflateSync(bytes) : zlib.inflateRawSync(bytes)),
+  ],
+  ["br", (bytes) => zlib.brotliDecompressSync(bytes)],
+]);
+
+/** The connections of `fetch`, which shares none with `node:http`. */
+class Pool extends http.Agent {
+  readonly #life: Life;
+
+  constructor(life: Life) {
+    super({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE });
+    this.#life = life;
+  }
+
+  override createConnection(options: object): Socket {
+    return openSocket(this.#life, options);
+  }
+
+  /** Closes an idle connection before the server would. */
+  override keepSocketAlive(
+    socket: Socket & { _httpMessage: { res: http.IncomingMessage } },
+  ): boolean {
+    const hint = /timeout=(\d+)/.exec(String(socket._httpMessage.res.headers["keep-alive"]));
+    const idle = hint === null ? IDLE : Number(hint[1]) * 1000 - 2000;
+    if (idle > 0) socket.setTimeout(idle);
+    return idle > 0;
+  }
+
+  override reuseSocket(socket: Socket, request: http.ClientRequest): void {
+    super.reuseSocket(socket.setTimeout(0), request);
+  }
+}
+
+const poolOf = (life: Life): Pool => new Pool(life);
+
+const undiciError = (name: string, code: string, message: string): Error =>
+  Object.assign(new Error(message), { name, code });
+
+/** Node's client reports an early FIN as a reset without a system call. */
+const causeOf = (error: NodeJS.ErrnoException): Error =>
+  error.code === "ECONNRESET" && error.syscall === undefined
+    ? undiciError("SocketError", "UND_ERR_SOCKET", "other side closed")
+    : error;
+
+export const fetchFailed = (cause: unknown): TypeError => new TypeError("fetch failed", { cause });
+
+export class Exchange {
+  /** Settles when the headers of the response have arrived. */
+  readonly response: Promise<http.IncomingMessage>;
+  readonly #life: Life;
+  readonly #signal: AbortSignal | null;
+  readonly #request: http.ClientRequest;
+  #timer: SimEvent | null = null;
+  #message: http.IncomingMessage | null = null;
+  /** Rejects the response, and later its body. */
+  #reject: (error: unknown) => void = () => {};
+
+  constructor(life: Life, { url, method, headers, body, signal }: Outgoing) {
+    const fields = { ...Object.fromEntries(headers), host: url.host };
+    const request = http.request({
+      agent: life.extension(poolOf),
+      host: url.hostname.replace(/^\[(.*)]$/, "$1"),
+      port: url.port || 80,
+      path: url.pathname + url.search,
+      method,
+      headers: { connection: "keep-alive", ...DEFAULT_HEADERS, ...fields },
+    });
+    this.#life = life;
+    this.#signal = signal;
+    this.#request = request;
+    this.response = new Promise((resolve, reject) => {
+      this.#reject = reject;
+      request.on("response", (message) => {
+        this.#message = message;
+        resolve(message);
+      });
+    });
+    request.on("error", (error) => this.#fail(error));
+    request.on("socket", (socket) => {
+      this.#expect(socket.connecting ? "Connect" : "Headers");
+      if (socket.connecting) socket.once("connect", () => this.#expect("Headers"));
+    });
+    signal?.addEventListener("abort", this.#onAbort);
+    this.#send(body);
+  }
+
+  /** Drops the body of the response, and keeps its connection. */
+  discard(): void {
+    this.#finish();
+    this.#message!.resume();
+  }
+
+  /** The body of the response. It must be taken in the step in which the headers arrived. */
+  stream(): ReadableStream<Uint8Array> {
+    const message = this.#message!;
+    const start = (controller: ReadableByteStreamController): void => {
+      this.#reject = (error) => controller.error(error);
+      this.#read(message, controller);
+    };
+    const pull = (): void => {
+      if (!message.isPaused()) return;
+      if (!message.complete) this.#expect("Body");
+      message.resume();
+    };
+    const cancel = (): void => this.#abort(undefined);
+    return new ReadableStream(
+      { type: "bytes", start, pull, cancel },
+      { highWaterMark: READ_AHEAD },
+    );
+  }
+
+  #send(body: Outgoing["body"]): void {
+    const request = this.#request;
+    if (body === null) return void request.end();
+    if (Buffer.isBuffer(body))
+      return void request.setHeader("content-length", body.length).end(body);
+    if (!request.hasHeader("content-length")) request.setHeader("transfer-encoding", "chunked");
+    Readable.from(body)
+      .on("error", (error) => this.#fail(error))
+      .pipe(request);
+  }
+
+  #read(message: http.IncomingMessage, controller: ReadableByteStreamController): void {
+    const decode = DECODERS.get(message.headers["content-encoding"]);
+    const encoded: Buffer[] = [];
+    // A byte stream takes over the memory of a chunk, which may be shared.
+    const enqueue = (bytes: Buffer): void => {
+      if (bytes.length > 0) controller.enqueue(new Uint8Array(bytes));
+    };
+    if (!message.complete) this.#expect("Body");
+    message.on("error", (error) => this.#fail(error));
+    message.on("data", (chunk: Buffer) => {
+      if (decode === undefined) enqueue(chunk);
+      else encoded.push(chunk);
+      const isFull = controller.desiredSize! <= 0;
+      if (isFull) message.pause();
+      this.#expect(isFull || message.complete ? null : "Body");
+    });
+    message.on("end", () => {
+      try {
+        if (encoded.length > 0) enqueue(decode!(Buffer.concat(encoded)));
+      } catch (error) {
+        return this.#fail(error as Error);
+      }
+      this.#finish();
+      controller.close();
+      controller.byobRequest?.respond(0);
+    });
+  }
+
+  /** Starts the timeout for the next thing to arrive. */
+  #expect(what: keyof typeof TIMEOUTS | null): void {
+    if (this.#timer !== null) this.#timer.isCancelled = true;
+    if (what === null || this.#request.destroyed) return;
+    const code = `UND_ERR_${what.toUpperCase()}_TIMEOUT`;
+    this.#timer = this.#life.schedule(TIMEOUTS[what], {
+      kind: "timer",
+      label: () => `fetch times out after ${TIMEOUTS[what]} ms`,
+      run: () => this.#fail(undiciError(`${what}TimeoutError`, code, `${what} Timeout Error`)),
+    });
+  }
+
+  readonly #onAbort = (): void => this.#abort(this.#signal!.reason);
+
+  #fail(error: Error): void {
+    const cause = causeOf(error);
+    this.#abort(
+      this.#message === null ? fetchFailed(cause) : new TypeError("terminated", { cause }),
+    );
+  }
+
+  #abort(reason: unknown): void {
+    this.#reject(reason);
+    this.#finish();
+    this.#message?.removeAllListeners("data").removeAllListeners("end");
+    this.#request.destroy();
+  }
+
+  #finish(): void {
+    this.#expect(null);
+    this.#signal?.removeEventListener("abort", this.#onAbort);
+  }
+}

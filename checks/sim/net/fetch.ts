@@ -1,0 +1,92 @@
+/** The global `fetch` of a host, on Node's HTTP client and simulated sockets. */
+import type { IncomingMessage } from "node:http";
+import type { Life } from "../kernel/run.ts";
+import { Exchange, fetchFailed } from "./fetch-exchange.ts";
+import { type Outgoing, outgoingOf } from "./fetch-request.ts";
+
+const MAX_REDIRECTS = 20;
+const REDIRECTS = new Set([301, 302, 303, 307, 308]);
+const WITHOUT_BODY = new Set([204, 205, 304]);
+const BODY_HEADERS = ["encoding", "language", "length", "location", "type"].map(
+  (name) => `content-${name}`,
+);
+const CREDENTIALS = ["authorization", "proxy-authorization", "cookie"];
+
+export const fetchIn = async (
+  life: Life,
+  input: string | URL | Request,
+  init?: RequestInit,
+): Promise<Response> => {
+  // Before the first `await`, the stack still shows the caller's place.
+  assertSimulated(life, input instanceof Request ? input.url : String(input));
+  if (init?.dispatcher) life.refuse("the option dispatcher of fetch is not simulated");
+  const prepared = outgoingOf(life, input, init);
+  let outgoing = prepared instanceof Promise ? await prepared : prepared;
+  for (let redirects = 0; ; redirects++) {
+    outgoing.signal?.throwIfAborted();
+    if (outgoing.url.protocol !== "http:") throw fetchFailed(new Error("unknown scheme"));
+    const exchange = new Exchange(life, outgoing);
+    const message = await exchange.response;
+    const { location } = message.headers;
+    const isRedirect = REDIRECTS.has(message.statusCode!) && outgoing.redirect !== "manual";
+    if (!isRedirect || location === undefined)
+      return responseOf(exchange, message, outgoing, redirects > 0);
+    exchange.discard();
+    if (outgoing.redirect === "error") throw fetchFailed(new Error("unexpected redirect"));
+    if (redirects === MAX_REDIRECTS) throw fetchFailed(new Error("redirect count exceeded"));
+    outgoing = redirected(outgoing, message.statusCode!, location);
+    assertSimulated(life, outgoing.url.href);
+  }
+};
+
+const assertSimulated = (life: Life, url: string): void => {
+  if (/^\s*https:/i.test(url))
+    life.refuse(
+      `TLS is not simulated, so fetch cannot reach ${url}: use http:// and a host's name`,
+    );
+  if (/^\s*(?:data|blob):/i.test(url))
+    life.refuse("fetch of data: and blob: URLs is not simulated");
+};
+
+const redirected = (outgoing: Outgoing, status: number, location: string): Outgoing => {
+  const { method, body } = outgoing;
+  if (!URL.canParse(location, outgoing.url.href)) throw fetchFailed(new TypeError("Invalid URL"));
+  if (status !== 303 && body !== null && !Buffer.isBuffer(body))
+    throw fetchFailed(new Error("a streamed body cannot be sent again"));
+  const url = new URL(location, outgoing.url);
+  const headers = new Headers(outgoing.headers);
+  if (url.origin !== outgoing.url.origin) for (const name of CREDENTIALS) headers.delete(name);
+  const becomesGet = status === 303 ? method !== "HEAD" : status < 303 && method === "POST";
+  if (!becomesGet) return { ...outgoing, url, headers };
+  for (const name of BODY_HEADERS) headers.delete(name);
+  return { ...outgoing, url, headers, method: "GET", body: null };
+};
+
+const responseOf = (
+  exchange: Exchange,
+  { statusCode, statusMessage = "", rawHeaders }: IncomingMessage,
+  { url, method }: Outgoing,
+  isRedirected: boolean,
+): Response => {
+  const status = statusCode!;
+  const hasBody = method !== "HEAD" && !WITHOUT_BODY.has(status);
+  if (!hasBody) exchange.discard();
+  // The constructor takes no status above 599, although a server can send one.
+  const init = { status: Math.min(status, 599), statusText: statusMessage };
+  const response = new Response(hasBody ? exchange.stream() : null, init);
+  for (let at = 0; at < rawHeaders.length; at += 2)
+    response.headers.append(rawHeaders[at]!, rawHeaders[at + 1]!);
+  const fields: PropertyDescriptorMap = {
+    url: { value: url.href.replace(/#.*/, "") },
+    redirected: { value: isRedirected },
+    type: { value: "basic" },
+    status: { value: status },
+    clone: {
+      writable: true,
+      value(this: Response) {
+        return Object.defineProperties(Response.prototype.clone.call(this), fields);
+      },
+    },
+  };
+  return Object.defineProperties(response, fields);
+};
