@@ -54,7 +54,7 @@ export class BroadcastChannel extends EventTarget {
       throw new DOMException("BroadcastChannel is closed.", "InvalidStateError");
     const sent = structuredClone(message);
     if (!this.#life.isAlive) return;
-    this.#life.run.mixData(typeof sent === "object" ? this.#name : String(sent));
+    this.#life.run.mixData(typeof sent === "object" ? this.#name : describe(sent));
     for (const other of this.#open)
       if (other !== this && other.#name === this.#name && other.#life.isAlive)
         this.#linkTo(other.#life).send({

@@ -100,6 +100,10 @@ export class Endpoint extends AsyncResource {
     else this.isOpen = false;
   }
 
+  getAsyncId(): number {
+    return this.asyncId();
+  }
+
   getsockname(out: object): number {
     return describeAddress(this.local, out);
   }
@@ -198,7 +202,7 @@ export class Endpoint extends AsyncResource {
     const giveUpAfter = (delay: number): void =>
       this.setTimer(delay, "TCP times out", () => {
         this.#forget();
-        this.runInAsyncScope(this.#break, this, "ETIMEDOUT");
+        this.runInAsyncScope(() => this.#break("ETIMEDOUT"));
       });
     if (this.#detection === null) this.clearTimer();
     else if (this.#detection === "retransmission") giveUpAfter(RETRANSMISSION_TIMEOUT);
@@ -293,7 +297,7 @@ export class Endpoint extends AsyncResource {
     if (!this.isOpen || this.#error !== null) return this.#reset();
     for (let at = 0; at < bytes.length; at += MAX_CHUNK)
       this.#inbox.push(bytes.length > MAX_CHUNK ? bytes.subarray(at, at + MAX_CHUNK) : bytes);
-    this.runInAsyncScope(this.#flush, this);
+    this.runInAsyncScope(() => this.#flush());
   }
 
   /** Passes to the socket what has arrived, for as long as it reads. */

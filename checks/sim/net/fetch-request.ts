@@ -52,7 +52,7 @@ export const outgoingOf = (
 /** A `Request` does not tell whether its body is a stream. One that ends in this step is not. */
 const gather = async (life: Life, reader: Reader): Promise<Outgoing["body"]> => {
   const chunks: Uint8Array[] = [];
-  let giveUp = (_: null): void => {};
+  let giveUp: (nothing: null) => void;
   const later = new Promise<null>((resolve) => (giveUp = resolve));
   const label = (): string => "fetch streams its body";
   const event = life.schedule(TICK, { kind: "immediate", label, run: () => giveUp(null) });
