@@ -4,6 +4,9 @@
  */
 import type { Node, Path, Plugin } from "./babel.ts";
 
+/** Cached results depend on the text of this file. */
+export const CLASS_PLUGIN_URL = import.meta.url;
+
 export interface ClassOptions {
   readonly experimentalDecorators: boolean;
   readonly useDefineForClassFields: boolean;

@@ -5,6 +5,9 @@
  */
 import type { Node, Path, Plugin } from "./babel.ts";
 
+/** Cached results depend on the text of this file. */
+export const ESM_PLUGIN_URL = import.meta.url;
+
 /** What the loader must know about a module besides its code. */
 export interface Summary {
   hasAwait: boolean;
@@ -12,7 +15,7 @@ export interface Summary {
   readonly stars: string[];
 }
 
-/** Fills in the summary. The code that it emits uses `$module.import` and `$module.meta`. */
+/** Fills in the summary. The code that it emits reaches the loader through `$module`. */
 export const esmPlugin =
   (summary: Summary): Plugin =>
   ({ types: t }) => ({
@@ -38,6 +41,10 @@ const rewrite = (t: Node, program: Path, summary: Summary): void => {
     Import: (path) => own(path, "import"),
     MetaProperty: (path) => {
       if (path.node.meta.name === "import") own(path, "meta");
+    },
+    Identifier: (path) => {
+      // jiti has already put this name in the place of `import.meta.resolve`.
+      if (path.node.name === "jitiESMResolve") own(path, "resolve");
     },
     ExportAllDeclaration: (path) => {
       if (path.node.exportKind === "type") return;

@@ -39,6 +39,7 @@ export const loadError = (life: Life, { problem, code, place }: Unloadable, at =
       [`\n    at ${at.file}:${at.line}:1`, next].join(""),
     );
   life.extension(thrownIn).push(error);
+  if (code === ADDON) life.run.assumptions.add("the code works alike without its native add-ons");
   return error;
 };
 

@@ -228,9 +228,13 @@ class ModuleContext {
     return (this.#meta ??= {
       dirname: folder,
       filename: file,
-      resolve: (specifier: string) => this.#registry.urlOf(specifier, this.#source),
+      resolve: this.resolve.bind(this),
       url: pathToFileURL(file).href,
     });
+  }
+
+  resolve(specifier: string): string {
+    return this.#registry.urlOf(specifier, this.#source);
   }
 
   import(specifier: unknown): Promise<Namespace> {

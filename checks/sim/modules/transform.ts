@@ -7,8 +7,8 @@ import { threadId } from "node:worker_threads";
 import { getTsconfig } from "get-tsconfig";
 import { createJiti, type Jiti } from "jiti";
 import { cacheFolder, shownPath } from "../../base/host/paths.ts";
-import { type ClassOptions, classPlugin } from "./class-plugin.ts";
-import { esmPlugin, type Summary } from "./esm-plugin.ts";
+import { CLASS_PLUGIN_URL, type ClassOptions, classPlugin } from "./class-plugin.ts";
+import { ESM_PLUGIN_URL, esmPlugin, type Summary } from "./esm-plugin.ts";
 import { Unloadable } from "./load-error.ts";
 
 export interface Transformed extends Summary {
@@ -19,17 +19,16 @@ export interface Transformed extends Summary {
 export const TYPESCRIPT = /\.[cm]?tsx?$/;
 
 const FOLDER = join(cacheFolder, "sim");
-/** Raise the number when a plugin changes what it emits. */
-const VERSION = `2 ${createRequire(import.meta.url)("jiti/package.json").version}`;
 const FAILURE = "exports.__JITI_ERROR__ = ";
 
 let jiti: Jiti | undefined;
+let version: string | undefined;
 
 /** Babel takes seconds for a large package, so results are kept on disk: one entry for each file. */
 export const transform = (file: string, text: string): Transformed | Unloadable => {
   const options = TYPESCRIPT.test(file) ? classOptionsOf(file) : null;
   const entry = join(FOLDER, `${hash(file)}.json`);
-  const key = hash(`${VERSION} ${JSON.stringify(options)} ${text}`);
+  const key = hash(`${(version ??= versionOfTransform())} ${JSON.stringify(options)} ${text}`);
   try {
     const cached = JSON.parse(readFileSync(entry, "utf8"));
     if (cached.key === key) return cached;
@@ -37,6 +36,12 @@ export const transform = (file: string, text: string): Transformed | Unloadable 
   const result = runBabel(file, text, options);
   if (!(result instanceof Unloadable)) store(entry, JSON.stringify({ key, ...result }));
   return result;
+};
+
+const versionOfTransform = (): string => {
+  const urls = new Set([import.meta.url, CLASS_PLUGIN_URL, ESM_PLUGIN_URL]);
+  const texts = [...urls].map((url) => readFileSync(new URL(url), "utf8"));
+  return hash([createRequire(import.meta.url)("jiti/package.json").version, ...texts].join());
 };
 
 const hash = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 32);

@@ -1,0 +1,60 @@
+import { builtinModules, createRequire } from "node:module";
+import { expect, test } from "vitest";
+import { calmReport, inHost } from "../../support/worlds.ts";
+import { entryOf, evaluated } from "./project.ts";
+
+const require = createRequire(import.meta.url);
+const PUBLIC = builtinModules.filter((name) => !name.startsWith("_") && name !== "sys");
+
+test("every built-in of this Node can be imported, and all its exports read", async () => {
+  const sizes = await inHost((host) =>
+    Promise.all(PUBLIC.map(async (name) => Object.values(await host.import(name)).length)),
+  );
+  expect(Math.min(...sizes)).toBeGreaterThan(1);
+});
+
+test.for(["child_process", "cluster", "https", "module", "os", "tls", "v8", "worker_threads"])(
+  "node:%s has all the exports of the real module",
+  async (name) => {
+    const keys = await inHost(async (host) => Object.keys((await host.import(name)).default));
+    expect(keys).toEqual(expect.arrayContaining(Object.keys(require(name))));
+  },
+);
+
+test("what is not simulated can be extended, wrapped and inspected", async () => {
+  const result = await evaluated(`[
+    class Secure extends require("tls").TLSSocket {}.name,
+    typeof require("util").promisify(require("child_process").exec),
+    ({}) instanceof require("worker_threads").Worker,
+    new (class extends require("https").Agent {})({ keepAlive: true }).options.keepAlive,
+    require("http2").constants.HTTP2_HEADER_PATH,
+    require("os").constants.signals.SIGKILL,
+    require("worker_threads").isMainThread && require("cluster").isPrimary,
+    process.getBuiltinModule("node:os") === require("os"),
+  ]`);
+  expect(result).toEqual(["Secure", "function", false, true, ":path", 9, true, true]);
+});
+
+test.for([
+  [`require("child_process").execSync("true")`, "node:child_process.execSync"],
+  [`new (class extends require("tls").TLSSocket {})()`, "node:tls.TLSSocket"],
+  [`require("https").createServer()`, "node:https.createServer"],
+  [`require("dgram").createSocket("udp4")`, "node:dgram.createSocket"],
+  [`new (require("worker_threads").Worker)("", { eval: true })`, "node:worker_threads.Worker"],
+  [`require("vm").runInNewContext("Date.now()")`, "node:vm.runInNewContext"],
+  [`new (require("node:sqlite").DatabaseSync)(":memory:")`, "node:sqlite.DatabaseSync"],
+  [`process.chdir("/")`, "process.chdir"],
+] as const)("%s is refused, even if the host catches it", async ([code, name]) => {
+  const entry = entryOf({ "main.cjs": `\ntry { ${code}; } catch {}` });
+  const { problem } = await calmReport((host) => host.import(entry));
+  expect(problem?.message).toBe(`${name} is not simulated`);
+  expect(problem?.source).toMatch(/main\.cjs:2$/);
+});
+
+test("what a life assigns to a simulated built-in ends with it", async () => {
+  const code = `[require("os").hostname(), (require("os").hostname = () => "other")()]`;
+  expect([await evaluated(code), await evaluated(code)]).toEqual([
+    ["a", "other"],
+    ["a", "other"],
+  ]);
+});
