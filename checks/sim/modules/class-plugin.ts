@@ -8,6 +8,7 @@ import type { Node, Path, Plugin } from "./babel.ts";
 export const CLASS_PLUGIN_URL = import.meta.url;
 
 export interface ClassOptions {
+  readonly emitDecoratorMetadata: boolean;
   readonly experimentalDecorators: boolean;
   readonly useDefineForClassFields: boolean;
 }
@@ -20,7 +21,7 @@ export const classPlugin =
       Program: {
         enter: (program) =>
           program.traverse({
-            Decorator: (path) => checkDecorator(t, path, options),
+            Decorator: (path) => adjustDecorator(t, path, options),
             ClassBody: {
               exit: ({ node }) => {
                 node.body.push(...node.body.flatMap((member: Node) => decoration(t, member)));
@@ -32,12 +33,18 @@ export const classPlugin =
     },
   });
 
-const checkDecorator = (t: Node, { node }: Path, options: ClassOptions): void => {
-  if (!options.experimentalDecorators) {
+const adjustDecorator = (t: Node, { node }: Path, options: ClassOptions): void => {
+  if (!options.experimentalDecorators && node.loc) {
     const message = "a decorator needs experimentalDecorators in tsconfig.json";
     throw Object.assign(new Error(`${message}; standard decorators are not supported`), {
       loc: node.loc.start,
     });
+  }
+  // jiti always adds `Reflect.metadata?.(...) || ((t) => t)`, whose result replaces the descriptor.
+  const { expression } = node;
+  if (!node.loc && t.isLogicalExpression(expression)) {
+    expression.right = t.arrowFunctionExpression([], t.blockStatement([]));
+    if (!options.emitDecoratorMetadata) node.expression = expression.right;
   }
   // Babel moves decorators above their class, whose lines they would push down.
   t.traverseFast(node, (part: Node) => void (part.loc = null));

@@ -68,10 +68,9 @@ export class Registry implements Loader {
 
   /** Implements `import()`. */
   async import(specifier: string, from: Source, isHybrid = false): Promise<Namespace> {
-    const target = this.#resolve(specifier, from, "import");
-    // The importing module must finish first.
+    const module = this.#link(this.#resolve(specifier, from, "import"), isHybrid);
+    // The importing module must finish first, and asynchronous generators take a tick to pause.
     await Promise.resolve();
-    const module = this.#link(target, isHybrid);
     await module.evaluate();
     return module.namespace;
   }

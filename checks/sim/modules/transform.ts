@@ -60,14 +60,16 @@ const tsconfigs = new Map<string, unknown>();
 
 /** Without a readable `tsconfig.json`, classes follow the language standard. */
 const classOptionsOf = (file: string): ClassOptions => {
+  let options: Partial<ClassOptions> = { useDefineForClassFields: true };
   try {
     const found = getTsconfig(dirname(file), "tsconfig.json", tsconfigs);
-    const { experimentalDecorators = false, useDefineForClassFields = found === null } =
-      found?.config.compilerOptions ?? {};
-    return { experimentalDecorators, useDefineForClassFields };
-  } catch {
-    return { experimentalDecorators: false, useDefineForClassFields: true };
-  }
+    if (found !== null) options = found.config.compilerOptions ?? {};
+  } catch {}
+  return {
+    emitDecoratorMetadata: options.emitDecoratorMetadata ?? false,
+    experimentalDecorators: options.experimentalDecorators ?? false,
+    useDefineForClassFields: options.useDefineForClassFields ?? false,
+  };
 };
 
 /** @param options null for JavaScript. */

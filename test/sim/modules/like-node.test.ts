@@ -145,7 +145,7 @@ const PROJECTS: Readonly<Record<string, Files>> = {
 };
 
 const SCRIPT = `const results = [];
-  for (const file of process.argv.slice(1)) results.push(await (await import(file)).default);
+  for (const file of process.argv.slice(2)) results.push(await (await import(file)).default);
   console.log(JSON.stringify(results));`;
 
 let entries: string[] = [];
@@ -153,9 +153,9 @@ let expected: unknown[] = [];
 
 beforeAll(async () => {
   entries = Object.values(PROJECTS).map(entryOf);
-  const { stdout, stderr } = await runNode(["--input-type=module", "-e", SCRIPT, ...entries]);
-  if (stdout === "") throw new Error(stderr);
-  expected = JSON.parse(stdout);
+  const { out, err } = await runNode([entryOf({ "main.mjs": SCRIPT }), ...entries]);
+  if (out === "") throw new Error(err);
+  expected = JSON.parse(out);
 });
 
 test.for(Object.keys(PROJECTS).map((claim, index) => [claim, index] as const))(

@@ -57,7 +57,16 @@ test("global symbols, and globals that Node 20 lacks, are hidden", async () => {
     const seen = await evaluated(`[globalThis[Symbol.for("a real agent")], typeof laterApi,
       "laterApi" in globalThis, typeof navigator, typeof localStorage,
       global === globalThis.global, globalThis.URL === URL, global.process === process]`);
-    expect(seen).toEqual([undefined, "undefined", false, "undefined", "undefined", true, true, true]);
+    expect(seen).toEqual([
+      undefined,
+      "undefined",
+      false,
+      "undefined",
+      "undefined",
+      true,
+      true,
+      true,
+    ]);
     expect(Reflect.get(globalThis, "laterApi")).toBe(1);
   } finally {
     for (const key of [symbol, "laterApi"]) Reflect.deleteProperty(globalThis, key);

@@ -101,6 +101,22 @@ test("experimental decorators apply to classes, methods, parameters and fields",
   expect(result).toEqual([[...seen, "object m number", "object m object"], { doubled: 8 }]);
 });
 
+test("a method decorator can wrap its method, and metadata describes it", async () => {
+  const result = await resultOf({
+    "main.ts": `const twice = (_: object, key: string, method: any) => {
+        const { value } = method;
+        method.value = (n: number) => 2 * value(n);
+      };
+      class A { @twice next(n: number) { return n + 1; } }
+      const types: string[] = [];
+      Object.assign(Reflect, { metadata: (key: string, type: any) => void types.push(type[0]?.name) });
+      try { class B { @twice m(a: A) {} } } finally { delete (Reflect as any).metadata; }
+      export default [new A().next(1), types.filter(Boolean)];`,
+    ...tsconfig({ experimentalDecorators: true, emitDecoratorMetadata: true }),
+  });
+  expect(result).toEqual([4, ["A"]]);
+});
+
 test("stack traces show the lines of the TypeScript file", async () => {
   const result = await resultOf({
     "main.ts": `interface Unused {
