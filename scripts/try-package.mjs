@@ -2,7 +2,15 @@
 // this repository, and runs a user's first steps. Fails if the package exceeds the size limits
 // below. With `--pack-only` it stops after packing, and so needs no registry.
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -107,6 +115,7 @@ function tryAs(tarball, language) {
   run(project, "npx", "--no-install", "vitest", "run");
   tryTraces(project, `models/lock.${language}`);
   tryShipped(project, language);
+  tryWorld(project, language);
   if (language === "ts") run(project, "npx", "--no-install", "tsc", "--noEmit");
 }
 
@@ -152,6 +161,29 @@ function tryShipped(project, language) {
   const strategos = (...args) => run(project, "npx", "--no-install", "strategos", ...args);
   strategos("check", `shipped.${language}`, ...scenario);
   expectIn(strategos("conform", `shipped.${language}`, "--impl", adapter, ...scenario), /conforms/);
+}
+
+/**
+ * Finds the race of the starter world, replays and pins it, and fixes it as its comment says.
+ *
+ * @param {string} project
+ * @param {"ts" | "js"} language
+ */
+function tryWorld(project, language) {
+  /** @type {(status: number, ...args: string[]) => string} */
+  const npx = (status, ...args) => runExpecting(status, project, "npx", ["--no-install", ...args]);
+  const [world, service] = [`sim/shop.world.${language}`, join(project, `sim/shop.${language}`)];
+  npx(0, "strategos", "init", "--sim");
+  const found = npx(1, "strategos", "simulate", world, "--out", "test/shop-race");
+  const token = expectIn(found, /--replay '(.*)'$/m);
+  expectIn(npx(1, "strategos", "simulate", world, "--replay", token), /violated: never oversold/);
+  expectIn(npx(0, "strategos", "replay", "test/shop-race/trace.json"), /^still violates/m);
+  expectIn(npx(1, "vitest", "run", "test/shop"), /Tests +2 failed/);
+  const text = readFileSync(service, "utf8");
+  const fix = expectIn(text, /body by: (.*)/);
+  writeFileSync(service, text.replace(/const count = [^]*return true;/, fix));
+  expectIn(npx(0, "strategos", "simulate", world), /^holds within these bounds/m);
+  npx(0, "vitest", "run", `test/shop.test.${language}`);
 }
 
 /** @param {string} tarball */

@@ -1,9 +1,16 @@
 /** Tests the start-up optimisations that exist only in the built program, not in the sources. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { runNode } from "../support/processes.ts";
+import { main, root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
+
+/** The source files in a built file. The bundler starts each with a comment that names it. */
+const sourcesIn = (file: string): readonly string[] =>
+  readFileSync(file, "utf8").match(/(?<=^\/\/ )\S+\.[cm]?[jt]s$/gm) ?? [];
+
+const SIMULATOR = /checks\/sim\/|@jsonjoy\.com|fengari|get-tsconfig/;
 
 describe("the built program", () => {
   it("lists the catalogue from a cached file that matches the models", async () => {
@@ -54,11 +61,43 @@ describe("the built program", () => {
     expect(status).toBe(2);
   });
 
+  /** The files of the simulator, and of its libraries, that a run of Node loads from `dist`. */
+  const simulatorIn = async (...args: readonly string[]): Promise<readonly string[]> => {
+    const env = { ...process.env, NODE_DEBUG: "esm" };
+    const { status, err } = await runNode(args, { cwd: root, env });
+    expect(status).toBe(0);
+    const loaded = new Set(err.match(/(?<=file:\/\/)\S+\/dist\/\S+\.js\b/g));
+    const sources = [...loaded].flatMap(sourcesIn).filter((source) => SIMULATOR.test(source));
+    // These two only define and recognise a world.
+    return sources.filter((source) => !/^checks\/sim\/world\/(?:world|caller)\.ts$/.test(source));
+  };
+  const importing = (name: string) => ["--input-type=module", "--eval", `import "${name}";`];
+
+  it.each([
+    ["--help", [main, "--help"]],
+    ["check", [main, "check", "templates/models/lock.ts"]],
+    ["simulate with a model", [main, "simulate", "templates/models/lock.ts", "--runs", "1"]],
+    ["strategos", importing("strategos")],
+    ["strategos/vitest", importing("strategos/vitest")],
+  ])("loads none of the simulator for %s", async (_, args) => {
+    expect(await simulatorIn(...args)).toEqual([]);
+  });
+
+  it("loads the simulator for strategos/sim", async () => {
+    expect(await simulatorIn(...importing("strategos/sim"))).toContain("checks/sim/kernel/run.ts");
+  });
+
   it("includes the licence of every bundled library", () => {
     const licences = readFileSync(join(root, "dist/LICENSES.txt"), "utf8");
     const names = [...licences.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name]) => name!);
-    expect(new Set(names)).toEqual(
-      new Set(["commander", "effect", "fast-check", "fastest-levenshtein", "ts-pattern"]),
-    );
+    const chunks = join(root, "dist/chunks");
+    const bundled = readdirSync(chunks)
+      .filter((name) => name.endsWith(".js"))
+      .flatMap((name) => sourcesIn(join(chunks, name)))
+      .flatMap((source) => /(?<=.*node_modules\/)(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
+    expect(bundled).toContain("commander");
+    // Minified and inlined code does not name its sources.
+    const unnamed = ["effect", "fast-check", "fastest-levenshtein"];
+    expect(new Set(names)).toEqual(new Set([...bundled, ...unnamed]));
   });
 });

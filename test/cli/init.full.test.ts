@@ -97,6 +97,35 @@ describe("a project after init", () => {
   });
 });
 
+describe("a project after init --sim", () => {
+  const cases = [
+    { manifest: '{ "type": "module" }', types: true, ending: "ts" },
+    { manifest: "{}", types: false, ending: "mjs" },
+  ];
+
+  it.concurrent.for(cases)(
+    "has a race, which the fix in its comment removes: $ending",
+    async ({ manifest, types, ending }, { expect }) => {
+      const made = project(manifest);
+      if (types) made.write("tsconfig.json", strict.replace("models", "sim"));
+      const [world, service] = [`sim/store.world.${ending}`, `sim/store.${ending}`];
+      const { out } = await strategos(["init", "--sim", "store"], { cwd: made.folder });
+      expect(out).toContain(`\nnext:\n  npx strategos simulate ${world}\n  npx vitest run\n`);
+      const simulate = `npx strategos simulate ${world}`;
+      // The project has no types but those of strategos and vitest, and checks those too.
+      const more = types ? ["npx tsc -p ."] : [];
+      const [found, ...compiled] = await made.run([simulate, ...more]);
+      expect(found?.text).toMatch(/^violated: never oversold$/m);
+      expect(found?.text).toContain(`${service}:`);
+      expect(compiled).toEqual(more.map(() => ({ text: "", status: 0 })));
+      const [, fix = ""] = /body by: (.*)/.exec(made.read(service)) ?? [];
+      made.write(service, made.read(service).replace(/const count = [^]*return true;/, fix));
+      const [tested] = await made.run(["npx vitest run"]);
+      expect(tested?.text).toMatch(/Tests +1 passed \(1\)/);
+    },
+  );
+});
+
 describe("a subfolder of a project", () => {
   it("gets the files, and the nearest package.json gets the script", async () => {
     const made = project('{ "type": "module" }', ["tsconfig.json"]);

@@ -106,7 +106,7 @@ describe.concurrent("simulate --jobs with a world", () => {
     ["SIGKILL", null],
   ] as const)("leaves no worker after %s", async ([signal, status], { expect }) => {
     const { cwd, has } = haystack("{}", "for (;;) block(1000);");
-    const args = [main, ...SIMULATE, "--runs", "10000000", "--jobs", "2"];
+    const args = [main, ...SIMULATE, "--runs", "1000000", "--jobs", "2"];
     const child = start(process.execPath, args, { cwd });
     const result = ended(child);
     await vi.waitUntil(() => has("worker"), { timeout: TEST_TIMEOUT_MS });

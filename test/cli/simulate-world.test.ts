@@ -126,7 +126,7 @@ describe("misuse with a world", () => {
     [["--property", "lost"], 'unknown property "lost"'],
     [["--replay", "x"], "--replay: a token starts with its seed"],
     [["--replay", "1", "--seed", "2"], "--seed: a replay runs one schedule"],
-    [["--runs", "1000000000"], "--runs: expected a whole number up to 100000000"],
+    [["--runs", "1000000000"], "--runs: expected a whole number up to 10000000,"],
   ])("refuses %j, and leaves no folder", async (flags, message) => {
     const { cwd, simulate } = project(RACY);
     const { status, out, err } = await simulate(...flags, "--out", "trace");

@@ -33,7 +33,7 @@ export interface WorldFlags extends OutFlags {
 /** Ten times the default of a test, since the command line has all cores and a progress line. */
 const RUNS = 10_000;
 /** The plan of a search lists all its jobs, and must fit in memory. */
-const MAX_RUNS = 100_000_000;
+const MAX_RUNS = 10_000_000;
 
 const STATUSES: Readonly<Record<WorldReport["verdict"], ExitStatus>> = {
   "holds-within-bounds": 0,
