@@ -1,5 +1,6 @@
 /** The public option and report types of the simulator. Scripts rely on these fields. */
-import type { Counterexample, Problem, PropertyReport, Verdict } from "./report.ts";
+import type { Problem, PropertyReport, Verdict } from "./report.ts";
+import type { WorldTrace } from "./world-trace.ts";
 
 export const WORLD_FAULTS = [
   "crash",
@@ -167,7 +168,7 @@ export interface WorldReport {
   } | null;
   /** What violates the property, if more can be said: an error's message, a conflict of calls. */
   readonly reason: string | null;
-  readonly counterexample: Counterexample | null;
+  readonly counterexample: WorldTrace | null;
   /** Why the world cannot be simulated, if the verdict is `invalid-model`. */
   readonly problem: WorldProblem | null;
 }

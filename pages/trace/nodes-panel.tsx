@@ -4,6 +4,8 @@
  */
 import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
+import { isRecord } from "../../checks/base/records.ts";
+import { isWorldTrace } from "../../checks/results/world-trace.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 import type { Situation } from "./situations.ts";
@@ -15,10 +17,25 @@ interface Props {
 
 export const NodesPanel = ({ view, situation }: Props) => {
   const { traitors } = view.trace;
-  const { states, down, changed, inFlight } = situation;
+  const { states, down, changed, inFlight, observed } = situation;
+  const isWorld = isWorldTrace(view.trace);
+  const variables = isRecord(observed) ? Object.entries(observed) : [];
   return (
     <section class="panel nodes" aria-label="nodes">
-      <h2>Nodes</h2>
+      {variables.length === 0 ? null : (
+        <>
+          <h2>Observed by the property</h2>
+          <ul class="states">
+            {variables.map(([name, value]) => (
+              <li key={name}>
+                <b>{name}</b>
+                <code class="state">{print(value)}</code>
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+      <h2>{isWorld ? "Hosts" : "Nodes"}</h2>
       <ul class="states">
         {Object.entries(states).map(([node, state]) => (
           <li key={node} class={changed.has(node) ? "changed" : undefined}>
@@ -26,7 +43,7 @@ export const NodesPanel = ({ view, situation }: Props) => {
             {down.has(node) ? <em> down</em> : null}
             {traitors.includes(node) ? (
               <em class="lie"> traitor</em>
-            ) : (
+            ) : isWorld ? null : (
               <code class="state">{print(state)}</code>
             )}
           </li>

@@ -3,6 +3,7 @@ import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
 import { changedBy, downBy } from "../../checks/semantics/explanation/step-effects.ts";
 import type { Json } from "../../checks/results/trace.ts";
+import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
 
 export interface Situation {
   readonly states: Readonly<Record<string, Json>>;
@@ -10,17 +11,22 @@ export interface Situation {
   /** The nodes that took part in the last step. */
   readonly changed: ReadonlySet<string>;
   readonly inFlight: readonly Flight[];
+  /** In a world, the variables of the violated property; otherwise null. */
+  readonly observed: Json;
 }
 
 export const situationsOf = ({ trace, flights }: TraceView): readonly Situation[] => {
   let states = trace.initial;
   let down: ReadonlySet<string> = new Set(trace.down);
+  let observed = isWorldTrace(trace) ? (trace.observed?.initial ?? null) : null;
   const after = (number: number): Situation => {
     const step = trace.steps[number - 1];
     const changes = step === undefined ? [] : changedBy(step);
     states = { ...states, ...Object.fromEntries(changes.map(({ node, state }) => [node, state])) };
     down = step === undefined ? down : downBy(step, down);
+    if (step !== undefined && isWorldStep(step)) observed = step.observed ?? observed;
     return {
+      observed,
       states,
       down,
       changed: new Set(changes.map(({ node }) => node)),

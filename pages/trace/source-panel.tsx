@@ -1,5 +1,6 @@
 /** Shows the source of the rules that fire in a step and, at the last step, of the property. */
 import type { Excerpts, TraceView } from "../../checks/reports/page/document.ts";
+import { isWorldTrace } from "../../checks/results/world-trace.ts";
 import { Source } from "../parts/source.tsx";
 
 interface Props {
@@ -13,9 +14,10 @@ export const SourcePanel = ({ view, step, excerpts }: Props) => {
   const places = steps[step - 1]?.places ?? [];
   const property = step === trace.steps.length ? (trace.why?.source ?? null) : null;
   if (places.length === 0 && property === null) return null;
+  const rules = places.length === 1 ? "Rule" : "Rules";
   return (
     <section class="panel sources" tabIndex={0} aria-label="source">
-      {places.length === 0 ? null : <h2>{places.length === 1 ? "Rule" : "Rules"}</h2>}
+      {places.length === 0 ? null : <h2>{isWorldTrace(trace) ? "Source" : rules}</h2>}
       {places.map((place) => (
         <Source
           key={place}

@@ -3,7 +3,7 @@
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { memo } from "preact/compat";
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { StepView, TraceView } from "../../checks/reports/page/document.ts";
 import { ArrowLabel, ArrowMark } from "./diagram/arrow-mark.tsx";
 import { DiagramPicture } from "./diagram/diagram.tsx";
 import { xOf, type Row } from "./diagram/places.ts";
@@ -105,7 +105,7 @@ const Sentences = ({ view, diagram, step, go }: Props) => (
         height={height}
         isPast={isPast}
         isNow={number === step}
-        text={view.steps[number - 1]?.sentence ?? null}
+        step={view.steps[number - 1]!}
         go={go}
       />
     ))}
@@ -118,14 +118,13 @@ interface SentenceProps extends Pick<Props, "go"> {
   readonly height: number;
   readonly isPast: boolean;
   readonly isNow: boolean;
-  /** Description of the step; null if it has no effect. */
-  readonly text: string | null;
+  readonly step: StepView;
 }
 
 /**
  * One step's description. Only the current one is in the tab order; arrow keys reach the others.
  */
-const Sentence = memo(({ number, top, height, isPast, isNow, text, go }: SentenceProps) => (
+const Sentence = memo(({ number, top, height, isPast, isNow, step, go }: SentenceProps) => (
   <li class={isPast ? undefined : "aside"} style={{ top: `${top}px`, height: `${height}px` }}>
     <button
       type="button"
@@ -133,7 +132,11 @@ const Sentence = memo(({ number, top, height, isPast, isNow, text, go }: Sentenc
       aria-current={isNow ? "step" : undefined}
       onClick={() => go(number)}
     >
-      <b>{number}</b> <span>{text ?? "…"}</span>
+      <b>{number}</b> {step.time === undefined ? null : <time>{`${step.time} `}</time>}
+      <span>{step.sentence ?? "…"}</span>
+      {step.time === undefined || step.details.length === 0 ? null : (
+        <small>{step.details.join("; ")}</small>
+      )}
     </button>
   </li>
 ));

@@ -2,7 +2,7 @@
  * Describes the selected step of a trace: its state changes, and any forged Byzantine messages that
  * the node receives.
  */
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { StepView, TraceView } from "../../checks/reports/page/document.ts";
 import type { ComponentChildren } from "preact";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 
@@ -18,14 +18,18 @@ interface Props {
 export const StepPanel = ({ view, step, children }: Props) => {
   const { trace, steps } = view;
   const taken = trace.steps[step - 1];
-  const { sentence, details } = steps[step - 1] ?? {
+  const { sentence, details, time }: Omit<StepView, "places"> = steps[step - 1] ?? {
     sentence: "Nothing has happened yet.",
     details: [],
   };
   const isBeside = step > 0 && trace.why?.past.includes(step) === false;
   return (
     <section class="panel step" aria-label="this step">
-      <h2>{step === 0 ? "Before the first step" : `Step ${step}`}</h2>
+      <h2>
+        {step === 0
+          ? "Before the first step"
+          : `Step ${step}${time === undefined ? "" : `, at ${time}`}`}
+      </h2>
       <p>{sentence ?? IDLE}</p>
       {details.map((detail, at) => (
         <p key={at}>{detail}</p>

@@ -1,6 +1,7 @@
 /** The summary of a trace: its outcome, the reason, and details on demand. */
 import type { TraceView } from "../../checks/reports/page/document.ts";
 import { print } from "../../checks/model/schema/print.ts";
+import { TimeAxis } from "../histories/time-axis.tsx";
 
 export const Story = ({ view }: { readonly view: TraceView }) => {
   const { propertyDoc, end, isBad, why, trace, faults, lies, heard, commands } = view;
@@ -15,6 +16,12 @@ export const Story = ({ view }: { readonly view: TraceView }) => {
         </p>
       )}
       <Seen view={view} />
+      {view.conflict === undefined ? null : (
+        <div class="claim">
+          {view.conflict.sentence}
+          <TimeAxis axis={view.conflict.axis} name="the conflicting calls" />
+        </div>
+      )}
       <details>
         <summary>Details</summary>
         <Sentences title="faults" sentences={faults} />

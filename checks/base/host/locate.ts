@@ -45,6 +45,30 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
   }
 };
 
+/**
+ * The source location of a stack frame, through the source map of its very script: a test runner and
+ * the simulator may each have compiled the same file. Null if the script is unknown.
+ */
+export const locateFrame = (frame: NodeJS.CallSite): string | null => {
+  const hash = frame.getScriptHash();
+  if (!HASHED.has(hash)) {
+    const session = new Session();
+    try {
+      session.connect();
+      loadScripts(session);
+    } catch {
+      // As in `locate`.
+    } finally {
+      session.disconnect();
+    }
+    if (!HASHED.has(hash)) HASHED.set(hash, null);
+  }
+  const script = HASHED.get(hash);
+  if (!script?.sourceMap) return null;
+  const [line, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
+  return formatLocation(script, { lineNumber: line - 1, columnNumber: column - 1 });
+};
+
 interface Script {
   /** The script's file URL, against which its source map is resolved. */
   readonly url: string;
@@ -58,6 +82,8 @@ interface Script {
  * than most checks, so the cache is refreshed only on a miss.
  */
 const SCRIPTS = new Map<string, Script | null>();
+/** The same by the hash of their text, which is all that a stack frame tells of its script. */
+const HASHED = new Map<string, Script | null>();
 
 /** Fills `SCRIPTS`. V8 reports every loaded script while `Debugger.enable` runs. */
 const loadScripts = (session: Session): void => {
@@ -66,6 +92,7 @@ const loadScripts = (session: Session): void => {
     const url = params.url.startsWith("/") ? pathToFileURL(params.url).href : params.url;
     const script = url.startsWith("file:") ? { url, sourceMap: params.sourceMapURL } : null;
     if (!SCRIPTS.has(params.scriptId)) SCRIPTS.set(params.scriptId, script);
+    if (!HASHED.has(params.hash)) HASHED.set(params.hash, script);
   });
   session.post("Debugger.enable");
 };
@@ -109,7 +136,7 @@ type Original = (line: number, column: number) => { url: string; line: number } 
 
 const formatLocation = (
   script: Script,
-  { lineNumber, columnNumber = 0 }: Debugger.Location,
+  { lineNumber, columnNumber = 0 }: Omit<Debugger.Location, "scriptId">,
 ): string => {
   if (script.original === undefined) script.original = originalOf(script);
   const written = script.original?.(lineNumber, columnNumber);

@@ -3,24 +3,37 @@ import { fileURLToPath } from "node:url";
 import { packageRoot, shownPath } from "./paths.ts";
 
 /** The innermost line of user code, as `desk.ts:14`; null if there is none. */
-export const throwLocation = ({ name, message, stack }: Error): string | null => {
-  if (typeof stack !== "string") return null;
+export const throwLocation = (error: Error): string | null => {
+  const frame = framesIn(error).find(({ file }) => isUserCode(file));
+  return frame === undefined ? null : `${shownPath(frame.file)}:${frame.line}`;
+};
+
+/** Column numbers are omitted, since they refer to the compiled code. */
+export interface Frame {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** Parses the text of a stack trace, innermost frame first. */
+export const framesIn = ({ name, message, stack }: Error): readonly Frame[] => {
+  if (typeof stack !== "string") return [];
   // Skip the error message: a multi-line message could contain text that looks like a stack frame.
   const heading = [`${name}: ${message}`, message].find((text) => stack.startsWith(text)) ?? "";
-  const frames = stack.slice(heading.length);
-  // Column numbers are omitted, since they refer to the compiled code.
-  for (const [, found = "", line = ""] of frames.matchAll(FRAME)) {
-    const file = found.replace(/^.*?(?=file:)/, "").replace(/^async /, "");
-    const local = file.startsWith("file:") ? fileURLToPath(file.replace(/\?.*$/, "")) : file;
-    if (isUserCode(local)) return `${shownPath(local)}:${line}`;
-  }
-  return null;
+  return [...stack.slice(heading.length).matchAll(FRAME)].map(([, found = "", line]) => ({
+    file: pathOf(found.replace(/^.*?(?=file:)/, "").replace(/^async /, "")),
+    line: Number(line),
+  }));
 };
+
+/** The path of a script that V8 names by its path or its URL. */
+export const pathOf = (name: string): string =>
+  name.startsWith("file:") ? fileURLToPath(name.replace(/\?.*$/, "")) : name;
 
 const FRAME = /^ *at (?:.*\()?([^()\n]+?):(\d+):\d+\)?$/gm;
 
 /** Whether a file is user code. Models and tests of this repository count as such. */
-const isUserCode = (file: string): boolean =>
-  file.startsWith("/") &&
-  !file.includes("/node_modules/") &&
-  !["dist", "checks"].some((folder) => file.startsWith(`${packageRoot}/${folder}/`));
+export const isUserCode = (file: string): boolean =>
+  file.startsWith("/") && !file.includes("/node_modules/") && !isOurs(file);
+
+export const isOurs = (file: string): boolean =>
+  ["dist", "checks"].some((folder) => file.startsWith(`${packageRoot}/${folder}/`));

@@ -1,12 +1,57 @@
 /** Schema of the JSON document of `simulate` for a world. */
 import { Schema as S } from "@effect/schema";
 import { STATUSES } from "../../results/report.ts";
+import { WORLD_EVENTS } from "../../results/world-trace.ts";
 import { schemaField, Verdict } from "./documents.ts";
-import { count, Counterexample, JsonValue, Text } from "./trace-document.ts";
+import { count, Counterexample, JsonValue, Step, Text } from "./trace-document.ts";
 
 const Texts = S.Array(S.String);
 const described = <A, I>(schema: S.Schema<A, I>, description: string) =>
   schema.annotations({ description });
+
+const WorldStep = S.Struct({
+  ...Step.fields,
+  event: described(S.Literal(...WORLD_EVENTS), "What happens; `action` is the nearest in a model."),
+  time: described(S.NonNegative, "Virtual time, in ms."),
+  text: S.String,
+  notes: Texts,
+  deviations: described(Texts, "The deviations that take effect in this step, other than faults."),
+  cause: described(S.NullOr(count), "The step that has scheduled or sent this event, from 1."),
+  observed: S.optionalWith(JsonValue, { exact: true }).annotations({
+    description: "The variables of the violated property after this step, if they have changed.",
+  }),
+  skipped: S.optionalWith(count, { exact: true }).annotations({
+    description: "In a run of over 2,000 steps, the number that is left out before this one.",
+  }),
+}).annotations({ identifier: "WorldStep" });
+
+const Call = S.Struct({
+  client: S.String,
+  key: Text,
+  call: JsonValue,
+  answer: JsonValue,
+  start: count,
+  end: S.NullOr(count),
+});
+
+const WorldTrace = S.Struct({
+  ...Counterexample.omit("chosen", "down", "apart", "without", "arrays", "loop", "trap").fields,
+  steps: S.Array(WorldStep),
+  pendingSince: described(S.Array(count), "For each pending message, the step that has sent it."),
+  observed: described(
+    S.NullOr(
+      S.Struct({
+        initial: JsonValue,
+        arrays: S.Record({ key: S.String, value: S.Literal("list", "map") }),
+      }),
+    ),
+    "The variables that the violated property reads, before the first step.",
+  ),
+  conflict: described(
+    S.NullOr(S.Struct({ guarantee: S.String, isFewest: S.Boolean, calls: S.Array(Call) })),
+    "The calls of a history that cannot be ordered.",
+  ),
+}).annotations({ identifier: "WorldTrace" });
 
 export const WorldDocument = S.Struct({
   ...schemaField,
@@ -50,6 +95,6 @@ export const WorldDocument = S.Struct({
     "The replay token of the violation, its deviations, and their number before shrinking.",
   ),
   reason: described(Text, "What violates the property: an error, or a conflict of calls."),
-  counterexample: S.NullOr(Counterexample),
+  counterexample: S.NullOr(WorldTrace),
   problem: S.NullOr(S.Struct({ message: S.String, source: Text, host: Text, token: Text })),
 });

@@ -94,7 +94,11 @@ export const drawingText = (report: HistoryReport): string =>
     : `${conflictText(report)}:`;
 
 /** Describes the ordering requirement that a set of conflicting calls cannot meet. */
-export const conflictText = ({ guarantee, conflict, isFewest }: HistoryReport): string => {
+export const conflictText = ({
+  guarantee,
+  conflict,
+  isFewest,
+}: Pick<HistoryReport, "guarantee" | "conflict" | "isFewest">): string => {
   const calls = conflict ?? [];
   const keys = new Set(calls.map(({ key }) => key));
   const [key = null] = keys;

@@ -243,9 +243,13 @@ export interface TraceView {
   readonly heard: readonly string[];
   /** Command lines that reproduce the trace. */
   readonly commands: readonly string[];
+  /** For a world whose history violates its guarantee, the calls that cannot be ordered. */
+  readonly conflict?: NonNullable<HistoryView["conflict"]>;
 }
 
 export interface StepView {
+  /** In a world, the virtual time: `12 ms`. */
+  readonly time?: string;
   /** Description of the step; null if the node does nothing in this synchronous round. */
   readonly sentence: string | null;
   /**

@@ -11,16 +11,33 @@ const MAX_LINES = 40;
 const MAX_COMMENT = 6;
 
 /** Returns source excerpts by location, such as `lock.ts:21`. Unreadable files are skipped. */
-export const excerptsOf = (places: Iterable<string>): Excerpts => {
+export const excerptsOf = (places: Iterable<string>, select = excerptFrom): Excerpts => {
   const texts = new Map<string, readonly string[] | null>();
   const excerpts = [...new Set(places)].flatMap((place) => {
     const { path, line } = placeOf(place);
     if (!texts.has(path)) texts.set(path, linesOf(path));
-    const excerpt = excerptFrom(texts.get(path) ?? [], line);
+    const excerpt = select(texts.get(path) ?? [], line);
     return excerpt === null ? [] : [[sanitize(place), excerpt] as const];
   });
   return Object.fromEntries(excerpts);
 };
+
+/** The number of lines above and below a call. */
+const AROUND = 4;
+/** Longer lines, as in a minified package, are cut. */
+const MAX_WIDTH = 200;
+
+/** Like `excerptsOf`, but with the lines around each place, which is a call and not a whole rule. */
+export const surroundingsOf = (places: Iterable<string>): Excerpts =>
+  excerptsOf(places, (lines, line) => {
+    if (lines[line - 1] === undefined) return null;
+    const start = Math.max(1, line - AROUND);
+    const shown = lines.slice(start - 1, line + AROUND);
+    return {
+      line: start,
+      text: dedented(shown.map((text) => text.slice(0, MAX_WIDTH).replaceAll("\t", "  "))),
+    };
+  });
 
 /**
  * Returns the comment above a property in its model, or null.
@@ -70,13 +87,14 @@ export const excerptFrom = (lines: readonly string[], line: number): Excerpt | n
     end++;
   }
   const start = startAbove(lines, line);
-  const shown = lines.slice(start - 1, end);
-  const margin = Math.min(
-    ...shown.filter((text) => text.trim() !== "").map((text) => indentOf(text)),
-  );
-  const text = shown.map((shownLine) => sanitize(shownLine.slice(margin))).join("\n");
+  const text = dedented(lines.slice(start - 1, end));
   const isCut = isOpen && end - line === MAX_LINES && end < lines.length;
   return { line: start, text: `${text.trimEnd()}${isCut ? "\n…" : ""}` };
+};
+
+const dedented = (lines: readonly string[]): string => {
+  const margin = Math.min(...lines.filter((text) => text.trim() !== "").map(indentOf));
+  return lines.map((text) => sanitize(text.slice(margin))).join("\n");
 };
 
 const CLOSES = /^\s*[)\]}]/;

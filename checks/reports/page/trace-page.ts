@@ -68,10 +68,10 @@ const boundsTexts = (
  * Returns source excerpts of all rules that fire in the traces, and of the properties that the
  * traces violate or satisfy.
  */
-export const excerptsIn = (traces: readonly TraceView[]): Excerpts =>
-  excerptsOf(
-    traces.flatMap(({ steps, trace }) => [
-      ...steps.flatMap(({ places }) => places),
-      ...[trace.why?.source ?? null].filter((place) => place !== null),
-    ]),
-  );
+export const excerptsIn = (traces: readonly TraceView[]): Excerpts => excerptsOf(placesIn(traces));
+
+export const placesIn = (traces: readonly TraceView[]): readonly string[] =>
+  traces.flatMap(({ steps, trace }) => [
+    ...steps.flatMap(({ places }) => places),
+    ...[trace.why?.source ?? null].filter((place) => place !== null),
+  ]);

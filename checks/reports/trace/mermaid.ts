@@ -4,12 +4,14 @@
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
+import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";
 import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { changesText, sideEffectsOf, partnersText } from "./phrases.ts";
 import { chosenTexts } from "./steps-text.ts";
+import { observedChanges, skippedText, timeText } from "./world-steps.ts";
 import { sanitize, breakable } from "../text/terminal.ts";
 
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
@@ -85,13 +87,43 @@ interface StepLines {
 }
 
 /** Renders the steps of a trace, skipping those with nothing to draw. */
-const stepsOf = ({ steps }: Counterexample, chart: Chart): readonly StepLines[] =>
-  steps.flatMap((step, at) => {
+const stepsOf = (trace: Counterexample, chart: Chart): readonly StepLines[] => {
+  const changes = isWorldTrace(trace) ? observedChanges(trace) : [];
+  return trace.steps.flatMap((step, at) => {
+    if (isWorldStep(step))
+      return [{ round: null, lines: eventOf(step, at + 1, changes[at] ?? null, chart) }];
     const lines = step.action === "turn" ? turnOf(step, chart) : actionOf(step, at + 1, chart);
     for (const { node, state } of [step, ...step.partners])
       if (node !== null) chart.before[node] = state;
     return lines.length === 0 ? [] : [{ round: step.round, lines }];
   });
+};
+
+/** Renders a step of a world. */
+const eventOf = (
+  step: WorldStep,
+  number: number,
+  changes: string | null,
+  chart: Chart,
+): readonly string[] => {
+  const { node, from, message, text, deviations, notes, skipped } = step;
+  const cut = (line: string): string =>
+    line.length <= MAX_TEXT ? line : `${line.slice(0, MAX_TEXT - 1)}…`;
+  const says = (what: string): string => `${number}. ${timeText(step)}: ${cut(what)}`;
+  const details = [...deviations, ...notes, ...(changes === null ? [] : [breakable(changes)])].map(
+    cut,
+  );
+  const here = node === null ? chart.all : chart.id(node);
+  return [
+    ...(skipped === undefined ? [] : [over(chart.all, skippedText(skipped))]),
+    ...(from === null
+      ? [over(here, says(text), ...details)]
+      : [
+          `${chart.id(from)}->>${here}: ${escapeMermaid(says(message?.tag ?? ""))}`,
+          ...(details.length === 0 ? [] : [over(here, ...details)]),
+        ]),
+  ];
+};
 
 /** Joins the lines of all steps, with a Mermaid `loop` box around the cycle of a lasso. */
 const loopedFrom = (loop: number, steps: readonly StepLines[], all: string): readonly string[] => {

@@ -1,5 +1,7 @@
 /** Renders the files of a world's counterexample: a diagram, a regression test and a page. */
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
+import { htmlOf } from "../page/html.ts";
+import { pageOfWorld } from "../page/world-page.ts";
 import { replayOptions } from "../text/replay-options.ts";
 import { mermaidText } from "./mermaid.ts";
 import { worldTestFileText } from "./test-file.ts";
@@ -24,16 +26,15 @@ export const worldFiles = (
   { module, exported = "default", commands, options }: WorldFilesOptions,
 ): readonly { readonly name: string; readonly text: string }[] => {
   const { world, property, schedule, counterexample } = report;
-  if (property === null || schedule === null) return [];
+  if (property === null || schedule === null || counterexample === null) return [];
   const pinned = { world, module, exported, property, command: commands[0] ?? "" };
   const texts = {
-    "trace.mmd":
-      counterexample === null ? "" : mermaidText(counterexample, world, `violates ${property}`),
+    "trace.mmd": mermaidText(counterexample, world, `violates ${property}`),
     "trace.test.ts": worldTestFileText({
       ...pinned,
       options: replayOptions(options, schedule.token),
     }),
-    "trace.html": "",
+    "trace.html": htmlOf(pageOfWorld(report, counterexample, commands)),
   };
   return WORLD_FILE_NAMES.map((name) => ({ name, text: texts[name] }));
 };

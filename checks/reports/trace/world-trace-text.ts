@@ -1,13 +1,74 @@
-/** Renders the counterexample of a world for a terminal. */
-import type { WorldReport } from "../../results/world-report.ts";
-import { paint, sanitize, wrapped } from "../text/terminal.ts";
+/** Renders the counterexample of a world for a terminal: deviations, swimlanes and outcome. */
+import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
+import type { WorldStep, WorldTrace } from "../../results/world-trace.ts";
+import { timeAxisText } from "../histories/time-axis-text.ts";
+import { sanitizeReport } from "../text/sanitize-report.ts";
+import { paint, sanitize, widthMax, wrapped } from "../text/terminal.ts";
+import { shownSteps } from "./elision.ts";
+import { placesOf } from "./phrases.ts";
+import { type StepDescription, swimlane } from "./swimlane/swimlane.ts";
+import { outcomeText } from "./why-text.ts";
+import { conflictView, observedChanges, sizeText, skippedText, timeText } from "./world-steps.ts";
 
-export const worldTraceText = ({ schedule, property, reason }: WorldReport): readonly string[] =>
-  schedule === null
-    ? []
-    : [
-        paint("bad", sanitize(`violates ${property}`)),
-        ...[...schedule.deviations, ...(reason === null ? [] : [reason])].map((text) =>
-          wrapped("  ", sanitize(text)),
-        ),
-      ];
+const MAX_NOTES = 6;
+
+export const worldTraceText = (
+  report: WorldReport,
+  width: number = widthMax,
+): readonly string[] => {
+  const { counterexample, schedule, property, reason } = report;
+  if (counterexample === null || schedule === null) return [];
+  const trace = sanitizeReport(counterexample);
+  const below = (text: string): string => wrapped("  ", sanitize(text), 4, width);
+  const end = paint("bad", `violates "${sanitize(property ?? "")}"`);
+  // The reason of an uncaught error has its place already.
+  const why = property === NO_UNCAUGHT_ERROR ? null : trace.why;
+  const conflict = counterexample.conflict && conflictView(counterexample.conflict);
+  return [
+    paint("strong", `counterexample: ${sizeText(trace, schedule.deviations.length)}`),
+    ...schedule.deviations.map(below),
+    "",
+    ...lanesOf(trace, width),
+    "",
+    ...(why === null ? [end] : outcomeText(why, end, width)),
+    ...(conflict === null
+      ? [reason].filter((text) => text !== null).map(below)
+      : [
+          below(conflict.sentence),
+          ...timeAxisText(conflict.axis, width - 4).map((line) => `    ${line}`),
+        ]),
+  ];
+};
+
+const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
+  const { steps } = trace;
+  const [shown, changes] = [shownSteps(trace), observedChanges(trace)];
+  const descriptions = new Map(
+    [...shown].map((at) => [steps[at] as unknown, describe(steps[at]!, changes[at] ?? null)]),
+  );
+  return swimlane(trace, (step) => descriptions.get(step) ?? null, width, {
+    timeOf: (number) => timeText(steps[number - 1]!),
+    gapBetween: (earlier, later) => {
+      const skipped = steps
+        .slice(earlier, later)
+        .reduce((sum, step) => sum + (step.skipped ?? 0), 0);
+      const count = later - earlier - 1 + skipped;
+      return count === 0 ? null : `… ${skippedText(count)}`;
+    },
+  });
+};
+
+const describe = (step: WorldStep, changes: string | null): StepDescription => {
+  const { text, notes, deviations } = step;
+  const more = notes.length - MAX_NOTES;
+  return {
+    sentence: text,
+    details: [],
+    remarks: [
+      ...deviations.map((deviation) => `${paint("doubtful", "deviation:")} ${deviation}`),
+      ...(more > 1 ? [...notes.slice(0, 2), `… ${more} more`, ...notes.slice(2 + more)] : notes),
+      ...(changes === null ? [] : [changes]),
+    ],
+    places: placesOf([step]),
+  };
+};

@@ -98,7 +98,7 @@ export class Link implements Gate {
     const isRacing = value === RACE;
     const delay = isRacing ? Math.max(LATENCY, ...run.delays) : Number(value ?? LATENCY);
     if (value !== null) run.disturb(delay);
-    const origin = run.log?.origin() ?? null;
+    const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
     if (this.#queue.push({ packet, due: run.now + delay, isRacing, origin }) === 1) this.#next();
   }
 

@@ -22,6 +22,16 @@ export interface Origin {
   readonly cause: number;
   /** Holds the stack trace. Read it only after the run: that may load source maps. */
   readonly stack: Error;
+  /** The deviation that was chosen last before the event was scheduled, such as its delay. */
+  readonly deviation: Deviation | null;
+}
+
+/** A message, whether or not it has arrived. */
+export interface Sending {
+  readonly from: string;
+  readonly to: string;
+  readonly label: () => string;
+  readonly origin: Origin;
 }
 
 export interface Entry {
@@ -62,8 +72,19 @@ export class Log {
   /** Called when the world has reached the state after the latest entry, or its initial state. */
   onState: () => void = () => {};
 
+  readonly sendings: Sending[] = [];
+  #latest: Deviation | null = null;
+
   origin(): Origin {
-    return { cause: this.entries.length - 1, stack: deepStack() };
+    const deviation = this.#latest;
+    this.#latest = null;
+    return { cause: this.entries.length - 1, stack: deepStack(), deviation };
+  }
+
+  send(from: string, to: string, label: () => string): Origin {
+    const origin = this.origin();
+    this.sendings.push({ from, to, label, origin });
+    return origin;
   }
 
   add(entry: Pick<Entry, "time" | "kind" | "host" | "label"> & Partial<Entry>): void {
@@ -76,5 +97,6 @@ export class Log {
 
   deviate(deviation: Deviation): void {
     (this.entries.at(-1) ?? this).deviations.push(deviation);
+    this.#latest = deviation;
   }
 }

@@ -21,6 +21,8 @@ export interface Subject {
   readonly world: World;
   readonly settings: Settings;
   readonly menus: Menus;
+  /** The property whose violation a traced run is to explain. */
+  readonly explained?: string;
 }
 
 /** `audited` also watches for real resources; `traced` also records all that a trace needs. */
@@ -37,7 +39,7 @@ export interface Played {
 
 /** @param strategyOf is given the run before its first choice. */
 export const play = async (
-  { world, settings, menus }: Subject,
+  { world, settings, menus, explained }: Subject,
   seed: number,
   strategyOf: (run: () => Run) => Strategy,
   scrutiny: Scrutiny = "plain",
@@ -48,7 +50,7 @@ export const play = async (
   faults.budgets = new Budgets(settings.faults);
   faults.menus = { outages: menus.outages, drift: settings.drift };
   const stage = new Stage(world, run, settings.properties);
-  const recording = log === null ? null : startRecording(stage, log);
+  const recording = log === null ? null : startRecording(stage, log, explained);
   let scheduler: Scheduler | null = null;
   let endAudit = async (): Promise<void> => {};
   try {

@@ -69,8 +69,8 @@ export const reportOf = (searched: Searched, seconds: number): WorldReport => {
       deviations: violation.traced.run.choices.taken.map(deviationText),
       before: violation.found.deviations.length,
     },
-    reason: traced && reasonOf(traced.run, traced.property, traced.history),
-    counterexample: traced && counterexampleOf(traced.recording!, traced.property!),
+    reason: traced && reasonOf(traced.recording!, traced.property!, traced.history),
+    counterexample: traced && counterexampleOf(traced.recording!, traced.property!, traced.history),
     problem: found?.kind === "problem" ? found.problem : null,
   };
 };

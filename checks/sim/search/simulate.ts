@@ -126,7 +126,7 @@ const explain = async (searched: Searched, isStopped: () => boolean): Promise<Se
   }
   if (found?.kind !== "violation") return searched;
   const least = await shrink(subject, found.schedule, found.property, isStopped);
-  const traced = await replay(subject, least, "traced");
+  const traced = await replay({ ...subject, explained: found.property }, least, "traced");
   if (traced.run.problem !== null) tally.found = findingOf(traced);
   else if (traced.property !== found.property || !(await recurs(subject, least, traced)))
     tally.found = await nondeterminismIn(subject, least, traced);

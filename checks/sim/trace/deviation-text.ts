@@ -1,5 +1,79 @@
 /** Describes a deviation in words. */
+import { grouped } from "../../base/counted.ts";
 import type { Deviation } from "../kernel/choices.ts";
+import { RACE } from "../kernel/link.ts";
 
-export const deviationText = ({ site, index, value }: Deviation): string =>
-  `${site} #${index}: ${value}`;
+export const deviationText = (deviation: Deviation): string => {
+  const { site, index, value } = deviation;
+  const [word, rest] = partsOf(deviation);
+  const [host = "", peer] = rest.split(">");
+  const nth = (noun: string): string => `${host}'s ${ordinal(index)} ${noun}`;
+  switch (word) {
+    case "start":
+      return `${host} starts ${ms(Number(value) - 1)} late`;
+    case "timer":
+      return `${nth("timer")} fires ${ms(value)} late`;
+    case "net":
+    case "ipc":
+      return value === RACE
+        ? `${nth(`message to ${peer}`)} is delayed until another one for ${peer} arrives`
+        : `${nth(`message to ${peer}`)} takes ${ms(value)}`;
+    case "disk":
+      return `${nth("disk call")} takes ${ms(value)}`;
+    case "split":
+      return `a write of ${host} to ${peer} arrives in two parts`;
+    case "merge":
+      return `two writes of ${host} to ${peer} arrive as one`;
+    case "close":
+      return `a connection of ${host} ends with ${value}`;
+    case "before":
+    case "after":
+    case "io":
+      return faultText(host, value.split(" ")) ?? `${site} #${index}: ${value}`;
+    default:
+      return `${site} #${index}: ${value}`;
+  }
+};
+
+/** The first word of a deviation's site, and the rest, which names its hosts. */
+export const partsOf = ({ site }: Deviation): readonly [word: string, rest: string] => {
+  const [word = "", ...rest] = site.split(" ");
+  return [word, rest.join(" ")];
+};
+
+const faultText = (
+  host: string,
+  [fault = "", amount = "", ...words]: readonly string[],
+): string | null => {
+  const side = words.at(-1)?.replaceAll("+", ", ");
+  switch (fault) {
+    case "crash":
+      return `${host} crashes`;
+    case "powerLoss":
+      return `${host} loses power${words[0] === "data" ? ", and its disk keeps new names but not their data" : ""}`;
+    case "pause":
+      return `${host} pauses for ${ms(amount)}`;
+    case "partition":
+      return `a partition cuts off ${side} for ${ms(amount)}`;
+    case "oneWay":
+      return `messages ${words[0]} ${side} are blocked for ${ms(amount)}`;
+    case "clockJump":
+      return `${host}'s clock jumps ${Number(amount) > 0 ? "forward" : "back"} by ${ms(Math.abs(Number(amount)))}`;
+    case "clockDrift":
+      return `${host}'s clock runs at ${amount} times the true speed`;
+    case "slowDisk":
+      return `a disk call of ${host} stalls for ${ms(amount)}`;
+    case "diskError":
+      return `a disk call of ${host} fails with ${amount}`;
+    default:
+      return null;
+  }
+};
+
+const ms = (amount: string | number): string =>
+  `${Number.isInteger(Number(amount)) ? grouped(Number(amount)) : amount} ms`;
+
+const ordinal = (number: number): string => {
+  const isTeen = Math.floor(number / 10) % 10 === 1;
+  return grouped(number) + ((isTeen ? undefined : ["th", "st", "nd", "rd"][number % 10]) ?? "th");
+};

@@ -1,5 +1,60 @@
 /** Finds the source line of an event or a problem. */
-import { throwLocation } from "../../base/host/host.ts";
+import { locateFrame } from "../../base/host/locate.ts";
+import { shownFiles, shownPath } from "../../base/host/paths.ts";
+import { type Frame, framesIn, isOurs, isUserCode, pathOf } from "../../base/host/stack.ts";
 
-/** The place of a stack trace, as `shop.ts:14`; null if it is unknown. */
-export const placeOf = (stack: Error | null): string | null => stack && throwLocation(stack);
+/** It wraps every call of `fs` for many packages, so its lines say nothing. */
+const WRAPPER = "/node_modules/graceful-fs/";
+
+const places = new WeakMap<Error, string | null>();
+
+/**
+ * The place of a stack trace: the innermost line of the user's code, as `shop.ts:14`, or else that
+ * of a package, as `steno/lib/index.js:84`. Null if it has neither.
+ */
+export const placeOf = (stack: Error | null): string | null => {
+  if (stack === null) return null;
+  if (!places.has(stack)) places.set(stack, placeAmong(framesOf(stack)));
+  return places.get(stack) ?? null;
+};
+
+/** @property site is absent if the stack trace is known only as text. */
+type Sited = Frame & { readonly site?: NodeJS.CallSite };
+
+const placeAmong = (frames: readonly Sited[]): string | null => {
+  const own = frames.find(({ file }) => isUserCode(file));
+  if (own) return (own.site && locateFrame(own.site)) ?? `${shownPath(own.file)}:${own.line}`;
+  const packaged = frames.filter(({ file }) => file.includes("/node_modules/") && !isOurs(file));
+  const frame = packaged.find(({ file }) => !file.includes(WRAPPER)) ?? packaged[0];
+  if (frame === undefined) return null;
+  const path = frame.file.replace(/^.*\/node_modules\//, "");
+  shownFiles.set(path, frame.file);
+  return `${path}:${frame.line}`;
+};
+
+/** V8 formats a stack trace when it is first read, which is the only chance to get its call sites. */
+const framesOf = (error: Error): readonly Sited[] => {
+  // oxlint-disable-next-line unbound-method
+  const { prepareStackTrace } = Error;
+  let sites: readonly NodeJS.CallSite[] = [];
+  Error.prepareStackTrace = (_, given) => {
+    sites = given;
+    // oxlint-disable-next-line no-base-to-string
+    return [String(error), ...given].join("\n    at ");
+  };
+  try {
+    const parsed = framesIn(error);
+    return sites.length === 0 ? parsed : sites.map(frameOf);
+  } catch {
+    // An error of the user may have getters that throw.
+    return [];
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+  }
+};
+
+const frameOf = (site: NodeJS.CallSite): Sited => ({
+  file: pathOf(site.getFileName() ?? ""),
+  line: site.getLineNumber() ?? 0,
+  site,
+});

@@ -1,10 +1,69 @@
 /** Says what violates a property, where its name alone does not. */
-import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
+import { inspect, types } from "node:util";
+import { counted, grouped } from "../../base/counted.ts";
+import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
 import type { Run } from "../kernel/run.ts";
+import { placeOf } from "./places.ts";
+import type { Recording } from "./recording.ts";
+
+const MAX_TEXT = 500;
+const MAX_CALLS = 8;
 
 export const reasonOf = (
-  { uncaught }: Run,
-  _property: string | null,
-  _history: CheckHistoryResult | null,
-): string | null =>
-  uncaught === null ? null : `${uncaught.host} throws ${String(uncaught.error)}`;
+  { stage }: Recording,
+  property: string,
+  history: CheckHistoryResult | null,
+): string | null => {
+  const { run } = stage.observer;
+  if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) {
+    const place = placeOfUncaught(run);
+    const where = place === null ? "" : ` (${place})`;
+    return `${run.uncaught.host} throws ${errorText(run.uncaught.error)}${where}`;
+  }
+  if (history?.conflict) return conflictText(history.conflict);
+  const { kind } = stage.properties.selected.find(({ name }) => name === property) ?? {};
+  if (kind !== "eventually") return null;
+  const waiting = stage.hosts.filter(({ life, hasFinished }) => life !== null && !hasFinished);
+  const down = stage.hosts.filter(({ life }) => life === null);
+  return [
+    waitText(run),
+    ...(waiting.length === 0
+      ? []
+      : [`not finished: ${waiting.map(({ name }) => name).join(", ")}`]),
+    ...(down.length === 0 ? [] : [`down: ${down.map(({ name }) => name).join(", ")}`]),
+  ].join("; ");
+};
+
+export const placeOfUncaught = ({ uncaught }: Run): string | null =>
+  types.isNativeError(uncaught?.error) ? placeOf(uncaught.error) : null;
+
+/** A library often wraps the error that explains the failure, as in `fetch failed`. */
+const errorText = (error: unknown): string => {
+  const cause = types.isNativeError(error) ? error.cause : undefined;
+  return thrownText(error) + (cause === undefined ? "" : `, caused by ${thrownText(cause)}`);
+};
+
+const thrownText = (thrown: unknown): string => {
+  const text = types.isNativeError(thrown)
+    ? Error.prototype.toString.call(thrown)
+    : inspect(thrown, { breakLength: Infinity, customInspect: false });
+  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+};
+
+const conflictText = (conflict: readonly Operation[]): string => {
+  const calls = conflict.slice(-MAX_CALLS).map(({ client, key, call, answer, end }) => {
+    const response = end === null ? "has no response" : `returns ${JSON.stringify(answer)}`;
+    return `${client}'s ${JSON.stringify({ key: key ?? undefined, ...call })} ${response}`;
+  });
+  const all = [...(conflict.length > MAX_CALLS ? ["…"] : []), ...calls].join("; ");
+  return `${counted(conflict.length, "call")} cannot be ordered: ${all}`;
+};
+
+const waitText = ({ now, calmAt, queue }: Run): string => {
+  const ms = (time: number): string => `${grouped(Math.floor(time))} ms`;
+  const next = queue.peek();
+  if (next === undefined) return `it is still false at ${ms(now)}, when nothing more can happen`;
+  const calm = calmAt > 0 ? `, although all faults and delays were over at ${ms(calmAt)}` : "";
+  return `it is still false at ${ms(next.due)}${calm}; the option \`settle\` allows more time`;
+};

@@ -14,6 +14,11 @@ export class History {
   readonly operations: Operation[] = [];
   #position = 0;
 
+  /** The number of invocations and responses so far. */
+  get length(): number {
+    return this.#position;
+  }
+
   async record<T>(
     life: Life,
     client: string,

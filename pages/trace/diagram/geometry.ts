@@ -1,8 +1,10 @@
 /** Layout of the space-time diagram in pixels: nodes side by side, time downwards. */
 import type { TraceView } from "../../../checks/reports/page/document.ts";
 import type { Step } from "../../../checks/results/trace.ts";
+import { isWorldTrace } from "../../../checks/results/world-trace.ts";
 import { LOOP_HEADING } from "../../../checks/reports/text/loop-heading.ts";
 import { arrowsOf, type Arrow } from "./arrows.ts";
+import { signOf } from "./label.ts";
 import type { Places, Row } from "./places.ts";
 import { spansOf, type Span } from "./spans.ts";
 
@@ -22,6 +24,8 @@ const LANE = { min: 36, max: 150, letter: 8, between: 18 } as const;
  * lanes.
  */
 const WIDE = 620;
+/** The width that the lanes of a world take together, if their names need less. */
+const ROOMY = 420;
 const ROW = {
   first: 24,
   idle: 18,
@@ -42,7 +46,9 @@ export const diagramOf = (view: TraceView): Diagram => {
   const names = nodes.map((node) => (traitors.includes(node) ? `${node} traitor` : node));
   const longest = Math.max(0, ...names.map(({ length }) => length));
   const widest = Math.max(0, ...nodes.map(({ length }) => length));
-  const named = Math.max(72, Math.min(LANE.max, widest * LANE.letter + LANE.between));
+  // The messages of a world have longer labels than those of a model.
+  const least = isWorldTrace(view.trace) ? Math.min(LANE.max, Math.floor(ROOMY / nodes.length)) : 0;
+  const named = Math.max(72, least, Math.min(LANE.max, widest * LANE.letter + LANE.between));
   const isTilted = named * nodes.length > WIDE;
   const gap = isTilted ? Math.max(LANE.min, Math.min(named, WIDE / nodes.length)) : named;
   const lanes = nodes.map((node, at) => ({
@@ -77,8 +83,8 @@ const SIGN = { letter: 6.5, mark: 16 } as const;
 
 /** Returns the margin right of the last lane that its timer and request labels need. */
 const signsBeside = ({ trace: { steps } }: TraceView, last: string | undefined): number => {
-  const signs = steps.flatMap(({ node, action, message }) =>
-    node === last && action !== "deliver" ? [(message?.tag ?? action).length] : [],
+  const signs = steps.flatMap((step) =>
+    step.node === last && step.action !== "deliver" ? [(signOf(step) ?? step.action).length] : [],
   );
   return signs.length === 0 ? 0 : SIGN.mark + SIGN.letter * Math.max(...signs);
 };

@@ -1,6 +1,8 @@
-/** Short labels for the message arrows of a space-time diagram. */
+/** Short labels for the message arrows and the marks of a space-time diagram. */
 import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
 import { isRecord } from "../../../checks/base/records.ts";
+import type { Step } from "../../../checks/results/trace.ts";
+import { isWorldStep } from "../../../checks/results/world-trace.ts";
 import { print } from "../../../checks/model/schema/print.ts";
 
 const MAX_LENGTH = 26;
@@ -12,4 +14,11 @@ export const labelOf = ({ tag, payload, fate }: Flight): string => {
   const single = fields.filter((value) => value === null || typeof value !== "object");
   const text = [tag, ...single.map(print)].join(" ");
   return text.length <= MAX_LENGTH ? text : `${text.slice(0, MAX_LENGTH - 1)}…`;
+};
+
+/** The word beside the mark of a step. In a world it is the kind of event, or the disk call. */
+export const signOf = (step: Step): string | undefined => {
+  if (!isWorldStep(step)) return step.message?.tag;
+  if (step.event === "disk") return /^\w*/.exec(step.message?.tag ?? "")![0];
+  return step.event === "timer" || step.event === "immediate" ? "" : step.event;
 };

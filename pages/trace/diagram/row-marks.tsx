@@ -1,5 +1,7 @@
 /** Draws the mark of a step on the lanes of its nodes, with a label for faults. */
 import type { Step } from "../../../checks/results/trace.ts";
+import { isWorldStep } from "../../../checks/results/world-trace.ts";
+import { signOf } from "./label.ts";
 import { xOf, type Places, type Row } from "./places.ts";
 
 export const RowMarks = ({ row, places }: { readonly row: Row; readonly places: Places }) => {
@@ -23,18 +25,23 @@ interface Props {
 
 const Mark = ({ step, y, places, isIdle }: Props & Pick<Row, "isIdle">) => {
   const x = xOf(step.node, places);
+  const word = signOf(step);
   switch (step.action) {
     case "deliver":
     case "turn":
       return <circle class="acts" cx={x} cy={y} r={isIdle ? 2.5 : 5} />;
     case "timer":
-      return <Sign x={x} y={y} glyph="clock" word={step.message?.tag} />;
+      return <Sign x={x} y={y} glyph="clock" word={word} />;
     case "request":
-      return <Sign x={x} y={y} glyph="square" word={step.message?.tag} />;
+      return <Sign x={x} y={y} glyph="square" word={word} />;
     case "suspect":
+      if (isWorldStep(step))
+        return (
+          <Fault x={x} y={y} glyph={step.event === "pause" ? "bars" : "question"} word={word} />
+        );
       return <Fault x={x} y={y} glyph="question" word={`false ${step.message?.tag ?? ""}`} />;
     case "crash":
-      return <Fault x={x} y={y} glyph="cross" word="crash" />;
+      return <Fault x={x} y={y} glyph="cross" word={word ?? "crash"} />;
     case "power-loss":
       return <Fault x={x} y={y} glyph="bolt" word="power loss" />;
     case "restart":
@@ -81,6 +88,7 @@ const GLYPHS = {
   bolt: "M 1 -5 l -4 6 h 5 l -3 5",
   triangle: "M -4 3 h 8 l -4 -7 z",
   question: "M -2.5 -2 c 0 -4 5 -4 5 -0.5 c 0 2 -2.5 1.5 -2.5 4 m 0 2 v 0.5",
+  bars: "M -2 -3.5 v 7 m 4 0 v -7",
   plus: "M -4 0 h 8 m -4 -4 v 8",
 } as const;
 

@@ -21,8 +21,14 @@ const USUAL_GAP = 4;
 /** Indentation of a step description that is printed below the lanes. */
 const BELOW = 6;
 
-export const lanesFor = (nodes: readonly string[], steps: number, width: number): Lanes => {
-  const start = 2 + String(steps).length + 1;
+/** @param margin further columns between the step number and the lanes. */
+export const lanesFor = (
+  nodes: readonly string[],
+  steps: number,
+  width: number,
+  margin = 0,
+): Lanes => {
+  const start = 2 + String(steps).length + 1 + margin;
   const textWidthAt = (gap: number): number => width - start - widthOf(nodes, gap);
   const longest = Math.max(0, ...nodes.map(({ length }) => length));
   const wide = GAPS.findLast((gap) => gap >= USUAL_GAP && gap > longest);

@@ -1,6 +1,7 @@
 /** Draws one step as a row of a swimlane diagram. */
 import { match } from "ts-pattern";
 import type { Read, Step } from "../../../results/report.ts";
+import { isWorldStep } from "../../../results/world-trace.ts";
 import { paint } from "../../text/terminal.ts";
 import { columnOf, widthOf, type Lanes } from "./lanes.ts";
 
@@ -17,6 +18,7 @@ const MARKS = {
   powerLoss: "↯",
   restart: "▲",
   errs: "?",
+  pause: "‖",
   lost: "×",
   copied: "+",
   joint: "■",
@@ -58,7 +60,9 @@ export const drawStep = (step: Step, lanes: Lanes, down: ReadonlySet<string>): s
     .with("drop", () => carry("lost"))
     .with("duplicate", () => carry("copied"))
     .with("timer", "request", () => put(picture, here, MARKS.acts))
-    .with("suspect", () => put(picture, here, MARKS.errs))
+    .with("suspect", () =>
+      put(picture, here, isWorldStep(step) && step.event === "pause" ? MARKS.pause : MARKS.errs),
+    )
     .with("crash", () => put(picture, here, MARKS.crash))
     .with("power-loss", () => put(picture, here, MARKS.powerLoss))
     .with("restart", () => put(picture, here, MARKS.restart))

@@ -11,6 +11,7 @@ import {
   plain,
   nonBreaking,
   breakable,
+  type Style,
   widthMax,
   wrapped,
 } from "../../text/terminal.ts";
@@ -23,6 +24,8 @@ export interface StepDescription {
   readonly sentence: string;
   readonly details: readonly string[];
   readonly places: readonly string[];
+  /** Lines below the source locations. */
+  readonly remarks?: readonly string[];
 }
 
 /** Describes a step. Returns null if nothing happens in it; the step is then left out. */
@@ -41,6 +44,13 @@ type Drawn = Pick<
   "initial" | "down" | "apart" | "arrays" | "steps" | "traitors" | "why" | "loop"
 >;
 
+/** What the trace of a world adds to a diagram. Steps are numbered from 1. */
+export interface Timeline {
+  readonly timeOf: (step: number) => string;
+  /** The line for what is left out between two rows; null if nothing is. */
+  readonly gapBetween: (earlier: number, later: number) => string | null;
+}
+
 interface Row {
   readonly number: number;
   readonly step: Step;
@@ -53,16 +63,20 @@ export const swimlane = (
   trace: Drawn,
   describe: StepDescriber,
   width: number = widthMax,
+  timeline?: Timeline,
 ): readonly string[] => {
   const rows = rowsOf(trace, describe);
   if (rows.length === 0) return [];
   const all = nodesOf(trace.initial, rows);
   const active = new Set([...activeIn(rows), ...(trace.apart ?? [])]);
   const idle = all.filter((node) => !active.has(node));
+  const times = rows.map(({ number }) => (timeline ? `  ${timeline.timeOf(number)}` : ""));
+  const margin = times.at(-1)!.length;
   const lanes = lanesFor(
     all.filter((node) => active.has(node)),
     trace.steps.length,
     width,
+    margin,
   );
   const past = trace.why === null ? null : new Set(trace.why.past);
   const isBeside = rows.some(({ number }) => past !== null && !past.has(number));
@@ -78,17 +92,20 @@ export const swimlane = (
   return [
     ...headingOf(lanes, trace.traitors, width),
     ...initialPartitionRow(trace, lanes),
-    ...rows.flatMap((row) => {
+    ...rows.flatMap((row, at) => {
+      const gap = timeline?.gapBetween(rows[at - 1]?.number ?? 0, row.number) ?? null;
       const isNew = row.step.round !== round;
       round = row.step.round;
       const heading = [
+        ...(gap === null ? [] : [headingAbove(row, gap, lanes, "faint")]),
         ...(isNew && round !== null ? [headingAbove(row, `round ${round}`, lanes)] : []),
         ...(row.number === (trace.loop ?? -1) + 1 ? [headingAbove(row, LOOP_HEADING, lanes)] : []),
       ];
-      return [...heading, ...linesOf(row, lanes, past === null || past.has(row.number))];
+      const isPast = past === null || past.has(row.number);
+      return [...heading, ...linesOf(row, lanes, isPast, times[at]!.padStart(margin))];
     }),
     ...(idle.length === 0 ? [] : [others]),
-    ...(rows.length < trace.steps.length ? [idleTurns] : []),
+    ...(rows.length < trace.steps.length && !timeline ? [idleTurns] : []),
     ...(isBeside ? [aside] : []),
   ];
 };
@@ -141,20 +158,28 @@ const nodesOf = (initial: Drawn["initial"], rows: readonly Row[]): readonly stri
   ...new Set([...Object.keys(initial), ...activeIn(rows)]),
 ];
 
-const headingAbove = ({ before }: Row, text: string, lanes: Lanes): string => {
-  const title = paint("strong", text);
+const headingAbove = (
+  { before }: Row,
+  text: string,
+  lanes: Lanes,
+  style: Style = "strong",
+): string => {
+  const title = paint(style, text);
   return lanes.isBelow
     ? `  ${title}`
     : `${" ".repeat(lanes.start)}${drawLanes(lanes, before)}${title}`;
 };
 
-const linesOf = (row: Row, lanes: Lanes, isPast: boolean): readonly string[] => {
+const linesOf = (row: Row, lanes: Lanes, isPast: boolean, time: string): readonly string[] => {
   const { number, step, description, before, after } = row;
   const { start, isBelow } = lanes;
-  const label = `${isPast ? " " : "~"}${number}`.padStart(start - 1);
+  const label = `${isPast ? " " : "~"}${number}${time}`.padStart(start - 1);
   const picture = `${label} ${drawStep(step, lanes, before)}`;
   const later = `${" ".repeat(start)}${drawLanes(lanes, after)}`;
-  const texts = descriptionLines(description, lanes.textWidth);
+  const texts = [
+    ...descriptionLines(description, lanes.textWidth),
+    ...detailLines(description.remarks ?? [], lanes.textWidth),
+  ];
   const lines = isBelow
     ? [picture, ...texts.map((line) => `      ${line}`)]
     : texts.map((line, at) => (at === 0 ? picture : later) + line);
@@ -163,16 +188,16 @@ const linesOf = (row: Row, lanes: Lanes, isPast: boolean): readonly string[] => 
 
 const DETAIL = "  ";
 
+const detailLines = (details: readonly string[], textWidth: number): readonly string[] =>
+  details.flatMap((detail) =>
+    folded(detail, 2, textWidth - DETAIL.length).map((line) => DETAIL + line),
+  );
+
 const descriptionLines = (
   { sentence, details, places }: StepDescription,
   textWidth: number,
 ): readonly string[] => {
-  const lines = [
-    ...folded(sentence, 2, textWidth),
-    ...details.flatMap((detail) =>
-      folded(detail, 2, textWidth - DETAIL.length).map((line) => DETAIL + line),
-    ),
-  ];
+  const lines = [...folded(sentence, 2, textWidth), ...detailLines(details, textWidth)];
   const shown = places.map(nonBreaking).join(", ");
   const last = lines.at(-1) ?? "";
   if (shown === "") return lines;

@@ -1,0 +1,117 @@
+/** Copies the user's values as bounded JSON. It runs no getter, proxy trap or other user code. */
+import { types } from "node:util";
+import type { ArrayKinds, Json } from "../../results/trace.ts";
+
+const MAX_DEPTH = 5;
+/** The number of values in a snapshot, and of items in one collection. */
+const MAX_VALUES = 400;
+const MAX_ITEMS = 50;
+const MAX_TEXT = 200;
+const CUT = "…";
+
+/** The identifiers in the source text of a function. */
+export const wordsIn = (code: object): readonly string[] =>
+  Function.prototype.toString.call(code).match(/[A-Za-z_$][\w$]*/g) ?? [];
+
+export class Snapshot {
+  /** Which arrays are lists; the others are sets. */
+  readonly arrays: Record<string, ArrayKinds[string]>;
+  readonly #words: ReadonlySet<string>;
+  #left = MAX_VALUES;
+
+  /** @param words select the fields of class instances, most of which are internal. */
+  constructor(words: ReadonlySet<string>, arrays: Record<string, ArrayKinds[string]>) {
+    this.#words = words;
+    this.arrays = arrays;
+  }
+
+  /**
+   * Returns undefined for a value without data, such as a function.
+   * @param path of the value, as in `ArrayKinds`.
+   */
+  of(value: unknown, path: string, depth = 0): Json | undefined {
+    this.#left--;
+    if (typeof value === "function" || types.isProxy(value)) return undefined;
+    if (typeof value !== "object" || value === null) return primitive(value);
+    if (depth >= MAX_DEPTH || this.#left < 0) return CUT;
+    if (types.isDate(value)) return new Date(Date.prototype.getTime.call(value)).toJSON();
+    if (Buffer.isBuffer(value)) return primitive(value.toString("utf8", 0, MAX_TEXT + 1));
+    if (types.isSet(value)) return this.#items([...Set.prototype.values.call(value)], path, depth);
+    if (types.isMap(value)) {
+      const entries = [...Map.prototype.entries.call(value)];
+      return this.#fields(
+        entries.map(([key, item]) => [this.#key(key, depth), item]),
+        path,
+        depth,
+      );
+    }
+    if (Array.isArray(value)) {
+      this.arrays[path] = "list";
+      const own = (at: number): unknown => Object.getOwnPropertyDescriptor(value, at)?.value;
+      // A log grows at its end, which a cut would hide.
+      const start = Math.max(0, value.length - MAX_ITEMS);
+      const items = Array.from({ length: value.length - start }, (_, at) => own(start + at));
+      const last = this.#items(items, path, depth);
+      return start === 0 ? last : { length: value.length, last };
+    }
+    const fields = this.#fields(this.#entriesOf(value), path, depth);
+    const isEmpty = isPlain(value) && Object.keys(value).length === 0;
+    return isEmpty || Object.keys(fields).length > 0 ? fields : undefined;
+  }
+
+  #items(items: readonly unknown[], path: string, depth: number): readonly Json[] {
+    const some = items
+      .slice(0, MAX_ITEMS)
+      .map((one) => this.of(one, `${path}.*`, depth + 1) ?? CUT);
+    return items.length > MAX_ITEMS ? [...some, `${CUT} ${items.length - MAX_ITEMS} more`] : some;
+  }
+
+  #fields(entries: readonly Field[], path: string, depth: number): Record<string, Json> {
+    const some = entries.slice(0, MAX_ITEMS).flatMap(([name, item]) => {
+      const copy = this.of(item, `${path}.${name}`, depth + 1);
+      return copy === undefined ? [] : [[name, copy] as const];
+    });
+    const more = entries.length - MAX_ITEMS;
+    return Object.fromEntries(more > 0 ? [...some, [CUT, `${more} more`]] : some);
+  }
+
+  #key(key: unknown, depth: number): string {
+    const copy = this.of(key, "", depth + 1) ?? CUT;
+    return typeof copy === "string" ? copy : JSON.stringify(copy);
+  }
+
+  #entriesOf(value: object): readonly Field[] {
+    const all = Object.entries(Object.getOwnPropertyDescriptors(value));
+    const words = isPlain(value) ? null : this.#wordsFor(value);
+    const isShown = (name: string): boolean =>
+      words === null || words.has(name) || (name === "message" && types.isNativeError(value));
+    return all.flatMap(([name, field]) =>
+      "value" in field && isShown(name) ? [[name, field.value]] : [],
+    );
+  }
+
+  /** Adds the words of the methods and getters that are named, since those read further fields. */
+  #wordsFor(value: object): ReadonlySet<string> {
+    const prototype: object = Object.getPrototypeOf(value);
+    if (types.isProxy(prototype)) return this.#words;
+    const more = [...this.#words].flatMap((word) => {
+      const member: { get?: unknown; value?: unknown } =
+        Object.getOwnPropertyDescriptor(prototype, word) ?? {};
+      const code = member.get ?? member.value;
+      return typeof code === "function" && word !== "constructor" ? wordsIn(code) : [];
+    });
+    return new Set([...this.#words, ...more]);
+  }
+}
+
+type Field = readonly [name: string, value: unknown];
+
+const isPlain = (value: object): boolean =>
+  [null, Object.prototype].includes(Object.getPrototypeOf(value));
+
+const primitive = (value: unknown): Json => {
+  if (value === undefined || value === null) return null;
+  if (typeof value === "boolean" || Number.isFinite(value)) return value as boolean | number;
+  const text = (value as string | number | bigint | symbol).toString();
+  return text.length > MAX_TEXT ? text.slice(0, MAX_TEXT) + CUT : text;
+};

@@ -1,0 +1,97 @@
+/** Converts a group of entries of the log to a step of a trace. */
+import type { ActionKind, Message } from "../../results/trace.ts";
+import type { WorldEvent, WorldStep } from "../../results/world-trace.ts";
+import type { Entry, Sending } from "../kernel/log.ts";
+import { placeOf } from "./places.ts";
+
+const MAX_TEXT = 300;
+const MAX_NOTES = 50;
+
+/** The nearest action of a model. A model expresses a pause or a wrong clock as a false suspicion. */
+const ACTIONS: Readonly<Record<WorldEvent, ActionKind>> = {
+  start: "request",
+  timer: "timer",
+  immediate: "request",
+  message: "deliver",
+  disk: "request",
+  crash: "crash",
+  exit: "crash",
+  "power-loss": "power-loss",
+  pause: "suspect",
+  resume: "request",
+  partition: "partition",
+  "one-way": "one-way",
+  heal: "heal",
+  clock: "suspect",
+};
+
+/** The fields of a step that do not depend on other steps. */
+export const stepOf = (
+  entries: readonly Entry[],
+  group: readonly number[],
+): Omit<WorldStep, "sends" | "cause" | "deviations"> => {
+  const first = entries[group[0]!]!;
+  const { kind, host, from, time, side, label } = first;
+  const notes = group.flatMap((at) => entries[at]!.notes);
+  const more = notes.length - MAX_NOTES;
+  return {
+    action: kind === "start" && label === "restarts" ? "restart" : ACTIONS[kind],
+    event: kind,
+    time,
+    text: shortened(textOf(first)),
+    node: host,
+    from,
+    message: first.origin === null ? null : { tag: shortened(label), payload: {} },
+    rule: null,
+    section: null,
+    source: sourceOf(entries, first),
+    lie: false,
+    round: null,
+    reads: [],
+    state: null,
+    unsent: null,
+    side,
+    partners: [],
+    notes: [...notes.slice(0, MAX_NOTES).map(shortened), ...(more > 0 ? [`… ${more} more`] : [])],
+  };
+};
+
+export const messageOf = ({ from, to, label }: Sending): Message => ({
+  from,
+  to,
+  tag: shortened(label()),
+  payload: {},
+});
+
+const shortened = (text: string): string =>
+  text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+
+const textOf = ({ kind, host, from, label, origin }: Entry): string => {
+  if (kind === "message") return `${from} → ${host}: ${label}`;
+  if (kind === "immediate" && label === "immediate") return `${host} continues`;
+  return kind === "start" || origin === null
+    ? `${host ?? "the network"} ${label}`
+    : `${host}: ${label}`;
+};
+
+/**
+ * Some events are scheduled by no code of the host. A response then has the place of its request, and
+ * a restart or an interval that of its first occurrence.
+ */
+const sourceOf = (entries: readonly Entry[], entry: Entry): string | null => {
+  const { kind, host, label, origin } = entry;
+  const placeOfEntry = (one: Entry | undefined): string | null =>
+    placeOf(one?.origin?.stack ?? null);
+  const own = placeOfEntry(entry);
+  if (own !== null) return own;
+  if (kind === "start")
+    return placeOfEntry(entries.find((one) => one.host === host && one.kind === kind));
+  let cause = entries[origin?.cause ?? -1];
+  if (kind !== "timer")
+    return cause?.kind === kind && (kind === "disk" || cause.from === host)
+      ? placeOfEntry(cause)
+      : null;
+  let first: Entry | undefined;
+  for (; cause?.label === label; cause = entries[cause.origin?.cause ?? -1]) first = cause;
+  return placeOfEntry(first);
+};
