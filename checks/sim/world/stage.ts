@@ -1,6 +1,7 @@
 /** Instantiates a world for one run: implements the `w` that its function receives. */
 import { unknownName } from "../../base/names.ts";
-import { createDisk } from "../disk/disk.ts";
+import { createDisk } from "../disk/contents.ts";
+import { Volume } from "../disk/volume.ts";
 import { currentLife } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Life, Machine, type Run } from "../kernel/run.ts";
@@ -56,7 +57,7 @@ export class Stage {
       },
       host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
         typeof first === "function" ? this.#host(name, {}, first) : this.#host(name, first, second),
-      disk: (contents = {}) => createDisk(run, contents),
+      disk: (contents = {}) => createDisk(currentLife() ?? this.observer, contents),
       always: declare("always"),
       sometimes: declare("sometimes"),
       eventually: declare("eventually"),
@@ -94,8 +95,8 @@ export class Stage {
     const { disk, env, start = 0 } = options ?? {};
     if (!(Number.isFinite(start) && start >= 0))
       observer.refuse(`start of the host ${name}: expected a time in ms, actual ${String(start)}`);
-    if (disk !== undefined && typeof disk?.losePower !== "function")
-      observer.refuse(`disk of the host ${name}: expected the result of w.disk()`);
+    if (disk !== undefined && !(disk instanceof Volume))
+      return observer.refuse(`disk of the host ${name}: expected the result of w.disk()`);
     const machine = new Machine(this.#run, {
       name,
       disk,

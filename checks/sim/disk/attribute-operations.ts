@@ -1,0 +1,89 @@
+/** The functions of `node:fs` that read and set the attributes of a file. */
+import { validateInteger } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
+import { fdOf, modeOf, type Options, pathOf, timeOf } from "./arguments.ts";
+import { call, type Steps } from "./call.ts";
+import { Directory } from "./directory.ts";
+import { fail } from "./errno.ts";
+import { type Inode, S_IFMT } from "./inode.ts";
+import { type Stats, statsOf } from "./stats.ts";
+import type { System, Target } from "./system.ts";
+
+/** The prefix of a name tells its target: `f` a descriptor, `l` a symbolic link itself. */
+type Prefix = "" | "f" | "l";
+
+const targetOf = (prefix: Prefix, value: unknown): Target =>
+  prefix === "f" ? fdOf(value) : pathOf(value);
+
+const statting = (prefix: Prefix) =>
+  function* (system: System, file: unknown, options?: unknown): Steps<Stats> {
+    const target = targetOf(prefix, file);
+    const isBigInt = (options as Options | null | undefined)?.["bigint"] === true;
+    const perform = (): Stats => statsOf(system.inodeOf(target, prefix !== "l"), isBigInt);
+    return yield* call({ name: `${prefix}stat`, target, effect: "reads", perform });
+  };
+
+export const [stat, fstat, lstat] = [statting(""), statting("f"), statting("l")];
+
+const X_OK = 1;
+
+export function* access(system: System, file: unknown, mode?: unknown): Steps {
+  const path = pathOf(file);
+  validateInteger(mode ?? 0, "mode", 0, 7);
+  const perform = (): void => {
+    const inode = system.inodeOf(path);
+    const isExecutable = inode instanceof Directory || (inode.mode & 0o111) !== 0;
+    if (Number(mode) & X_OK && !isExecutable) fail("EACCES");
+  };
+  yield* call({ name: "access", target: path, effect: "reads", perform });
+}
+
+export function* exists(system: System, file: unknown): Steps<boolean> {
+  try {
+    yield* access(system, file);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** @param setterOf checks the arguments after the target. */
+const setting = (
+  prefix: Prefix,
+  name: string,
+  setterOf: (first: unknown, second: unknown) => (inode: Inode) => void,
+) =>
+  function* (system: System, file: unknown, first: unknown, second?: unknown): Steps {
+    const [target, set] = [targetOf(prefix, file), setterOf(first, second)];
+    const perform = (): void => set(system.change(target, prefix !== "l"));
+    yield* call({ name: prefix + name, target, effect: "changes", perform });
+  };
+
+const settingMode = (prefix: Prefix) =>
+  setting(prefix, "chmod", (given) => {
+    const mode = modeOf(given);
+    return (inode) => void (inode.mode = (inode.mode & S_IFMT) | (mode & 0o7777));
+  });
+
+/** An id of -1, or its unsigned form, leaves the owner or the group unchanged. */
+const UNCHANGED = 2 ** 32 - 1;
+
+const settingOwner = (prefix: Prefix) =>
+  setting(prefix, "chown", (user, group) => {
+    validateInteger(user, "uid", -1, UNCHANGED);
+    validateInteger(group, "gid", -1, UNCHANGED);
+    const [uid, gid] = [Number(user) >>> 0, Number(group) >>> 0];
+    return (inode) => {
+      if (uid !== UNCHANGED) inode.uid = uid;
+      if (gid !== UNCHANGED) inode.gid = gid;
+    };
+  });
+
+const settingTimes = (prefix: Prefix) =>
+  setting(prefix, "utime", (accessed, modified) => {
+    const times = { atime: timeOf(accessed), mtime: timeOf(modified) };
+    return (inode) => void Object.assign(inode, times);
+  });
+
+export const [chmod, fchmod] = [settingMode(""), settingMode("f")];
+export const [chown, fchown, lchown] = [settingOwner(""), settingOwner("f"), settingOwner("l")];
+export const [utimes, futimes, lutimes] = [settingTimes(""), settingTimes("f"), settingTimes("l")];

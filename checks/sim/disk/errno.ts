@@ -1,0 +1,41 @@
+/** The failure of a system call, before the caller's names and paths make it an error of Node's. */
+
+export type Code =
+  | "EACCES"
+  | "EBADF"
+  | "EBUSY"
+  | "EEXIST"
+  | "EINVAL"
+  | "EIO"
+  | "EISDIR"
+  | "ELOOP"
+  | "ENAMETOOLONG"
+  | "ENOENT"
+  | "ENOSPC"
+  | "ENOTDIR"
+  | "ENOTEMPTY"
+  | "EPERM";
+
+/** Not an `Error`: failing calls are routine, and a stack trace costs more than the call. */
+export class Errno {
+  readonly code: Code;
+
+  constructor(code: Code) {
+    this.code = code;
+  }
+}
+
+export function fail(code: Code): never {
+  // oxlint-disable-next-line only-throw-error
+  throw new Errno(code);
+}
+
+/** The result of a function; null if it fails with an `Errno`. */
+export const orNull = <T>(attempt: () => T): T | null => {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof Errno) return null;
+    throw error;
+  }
+};

@@ -1,0 +1,158 @@
+/** The `FileHandle` of `node:fs/promises`. */
+import { EventEmitter } from "node:events";
+import { createInterface, type Interface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import { getHandleReadArgs, getHandleWriteArgs } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
+import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
+import type { Operation, Steps } from "./call.ts";
+import { appendIterable, close, fdatasync, fsync, ftruncate, read } from "./file-operations.ts";
+import { readFile, readv, write, writeIterable, writev } from "./file-operations.ts";
+import type { Done, Runner } from "./runner.ts";
+import { STREAM_OPTIONS, type Streams } from "./streams.ts";
+
+export class FileHandle extends EventEmitter {
+  readonly #runner: Runner;
+  readonly #streams: Streams;
+  #fd: number;
+  /** The operations in progress, for which `close` waits. */
+  #busy = 0;
+  #onIdle: (() => void) | null = null;
+  #closing: Promise<void> | null = null;
+
+  /** @param streams `node:fs` itself, whose calls the streams of this file make. */
+  constructor(runner: Runner, streams: Streams, fd: number) {
+    super();
+    this.#runner = runner;
+    this.#streams = streams;
+    this.#fd = fd;
+  }
+
+  get fd(): number {
+    return this.#fd;
+  }
+
+  appendFile(data: unknown, options?: unknown): Promise<unknown> {
+    return this.#run("writeFile", appendIterable, data, options);
+  }
+
+  writeFile(data: unknown, options?: unknown): Promise<unknown> {
+    return this.#run("writeFile", writeIterable, data, options);
+  }
+
+  readFile(options?: unknown): Promise<unknown> {
+    return this.#run("readFile", readFile, options);
+  }
+
+  chmod(mode: unknown): Promise<unknown> {
+    return this.#run("fchmod", fchmod, mode);
+  }
+
+  chown(uid: unknown, gid: unknown): Promise<unknown> {
+    return this.#run("fchown", fchown, uid, gid);
+  }
+
+  utimes(atime: unknown, mtime: unknown): Promise<unknown> {
+    return this.#run("futimes", futimes, atime, mtime);
+  }
+
+  stat(options?: unknown): Promise<unknown> {
+    return this.#run("fstat", fstat, options);
+  }
+
+  truncate(length?: unknown): Promise<unknown> {
+    return this.#run("ftruncate", ftruncate, length);
+  }
+
+  sync(): Promise<unknown> {
+    return this.#run("fsync", fsync);
+  }
+
+  datasync(): Promise<unknown> {
+    return this.#run("fdatasync", fdatasync);
+  }
+
+  read(into?: unknown, ...rest: unknown[]): Promise<unknown> {
+    return this.#run("read", function* (system, fd) {
+      const args = getHandleReadArgs(into, ...rest);
+      return bare({ bytesRead: yield* read(system, fd, args), buffer: args.buffer });
+    });
+  }
+
+  write(buffer: unknown, ...rest: unknown[]): Promise<unknown> {
+    return this.#run("write", function* (system, fd) {
+      const args = getHandleWriteArgs(buffer, ...rest);
+      return bare({ bytesWritten: args === null ? 0 : yield* write(system, fd, args), buffer });
+    });
+  }
+
+  readv(buffers: unknown, position?: unknown): Promise<unknown> {
+    return this.#run("readv", function* (system, fd) {
+      return bare({ bytesRead: yield* readv(system, fd, buffers, position), buffers });
+    });
+  }
+
+  writev(buffers: unknown, position?: unknown): Promise<unknown> {
+    return this.#run("writev", function* (system, fd) {
+      return bare({ bytesWritten: yield* writev(system, fd, buffers, position), buffers });
+    });
+  }
+
+  createReadStream(options?: object): Readable {
+    return this.#streams.ReadStream(undefined, { ...options, fd: this });
+  }
+
+  createWriteStream(options?: object): Writable {
+    return this.#streams.WriteStream(undefined, { ...options, fd: this });
+  }
+
+  readLines(options?: object): Interface {
+    return createInterface({ input: this.createReadStream(options), crlfDelay: Infinity });
+  }
+
+  readableWebStream(): never {
+    return this.#runner.system.life.refuse("FileHandle.readableWebStream is not simulated");
+  }
+
+  /** An own property, as in Node, so that it may be passed on without its handle. */
+  readonly close = (): Promise<void> => {
+    if (this.#closing !== null) return this.#fd === -1 ? Promise.resolve() : this.#closing;
+    this.#closing = new Promise((resolve) => {
+      this.#onIdle = () => {
+        resolve(this.#runner.promise(close(this.#runner.system, this.#fd)));
+        this.#fd = -1;
+      };
+    });
+    if (this.#busy === 0) this.#onIdle?.();
+    this.emit("close");
+    return this.#closing;
+  };
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** A stream and its file close each other. */
+  [STREAM_OPTIONS](stream: { close: () => void }): object {
+    const closeFile = (_: number, done: Done): void =>
+      void this.close().then(() => done(null), done);
+    this.once("close", () => stream.close());
+    return { fd: this.#fd, fs: Object.create(this.#streams, { close: { value: closeFile } }) };
+  }
+
+  #run(syscall: string, operation: Operation, ...args: unknown[]): Promise<unknown> {
+    if (this.#fd === -1)
+      return Promise.reject(Object.assign(new Error("file closed"), { code: "EBADF", syscall }));
+    return this.#runner.promise(this.#counted(operation(this.#runner.system, this.#fd, ...args)));
+  }
+
+  *#counted(steps: Steps<unknown>): Steps<unknown> {
+    this.#busy++;
+    try {
+      return yield* steps;
+    } finally {
+      if (--this.#busy === 0) this.#onIdle?.();
+    }
+  }
+}
+
+const bare = (fields: object): object => Object.assign(Object.create(null), fields);

@@ -1,0 +1,208 @@
+/** The functions of `node:fs` that open, read and write files. */
+import { validateBoolean, validateInteger } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
+import {
+  getVectorArgs,
+  type ReadArgs,
+  type WriteArgs,
+} from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
+import { bytesOf, checkAborted, fdOf, modeOf, type Options } from "./arguments.ts";
+import { optionsOf, pathOf, viewOf } from "./arguments.ts";
+import { awaited, call, shownData, type Steps } from "./call.ts";
+import { fail } from "./errno.ts";
+import { flagsOf, O_CREAT, O_TRUNC } from "./flags.ts";
+import type { System } from "./system.ts";
+
+export function* open(system: System, file: unknown, how?: unknown, mode?: unknown): Steps<number> {
+  const [path, flags, permissions] = [pathOf(file), flagsOf(how), modeOf(mode, 0o666)];
+  const changes = flags & O_TRUNC ? "changes" : "reads";
+  return yield* call({
+    name: "open",
+    target: path,
+    effect: flags & O_CREAT ? "creates" : changes,
+    perform: () => system.open(path, flags, permissions),
+    detail: () => `(${typeof how === "string" ? how : wordsOf(flags)})`,
+  });
+}
+
+const wordsOf = (flags: number): string => (flags === 0 ? "r" : `flags 0x${flags.toString(16)}`);
+
+export function* close(system: System, file: unknown): Steps {
+  const fd = fdOf(file);
+  yield* call({ name: "close", target: fd, effect: "closes", perform: () => system.close(fd) });
+}
+
+const syncing = (name: string) =>
+  function* (system: System, file: unknown): Steps {
+    const fd = fdOf(file);
+    yield* call({
+      name,
+      target: fd,
+      effect: "grows",
+      perform: () => system.fsync(fd),
+      performFailing: (code) => (system.failFsync(fd), fail(code)),
+    });
+  };
+
+export const fsync = syncing("fsync");
+export const fdatasync = syncing("fdatasync");
+
+export function* ftruncate(system: System, file: unknown, length: unknown = 0): Steps {
+  validateInteger(length, "len");
+  const [fd, size] = [fdOf(file), Math.max(0, length as number)];
+  const perform = (): void => system.ftruncate(fd, size);
+  yield* call({
+    name: "ftruncate",
+    target: fd,
+    effect: "changes",
+    perform,
+    detail: () => `to ${size}`,
+  });
+}
+
+export function* truncate(system: System, file: unknown, length: unknown = 0): Steps {
+  validateInteger(length, "len");
+  yield* withFile(system, file, "r+", undefined, (fd) => ftruncate(system, fd, length));
+}
+
+/** Fills buffers one after the other, and returns the number of bytes. */
+function* readInto(system: System, fd: number, views: Buffer[], at: number | null): Steps<number> {
+  const length = views.reduce((sum, view) => sum + view.length, 0);
+  const perform = (): Buffer => {
+    const bytes = system.read(fd, length, at);
+    let copied = 0;
+    for (const view of views) copied += bytes.copy(view, 0, copied);
+    return bytes;
+  };
+  return (yield* call({ name: "read", target: fd, effect: "reads", perform, shows: shownData }))
+    .length;
+}
+
+export function* read(system: System, file: unknown, args: ReadArgs): Steps<number> {
+  const [fd, { buffer, offset, length, position }] = [fdOf(file), args];
+  if (length === 0) return 0;
+  return yield* readInto(system, fd, [viewOf(buffer).subarray(offset, offset + length)], position);
+}
+
+export function* readv(
+  system: System,
+  file: unknown,
+  buffers: unknown,
+  at: unknown,
+): Steps<number> {
+  const [fd, position] = [fdOf(file), getVectorArgs(buffers, at)];
+  return yield* readInto(system, fd, (buffers as ArrayBufferView[]).map(viewOf), position);
+}
+
+/** As in Node, the bytes are not copied before the call takes effect. */
+function* writeBytes(system: System, fd: number, bytes: Buffer, at: number | null): Steps<number> {
+  if (fd === 1 || fd === 2) {
+    system.life.run.log?.note(bytes.toString().trimEnd());
+    return bytes.length;
+  }
+  return yield* call({
+    name: "write",
+    target: fd,
+    effect: "grows",
+    perform: () => system.write(fd, bytes, at),
+    performFailing: (code) =>
+      code === "ENOSPC" ? system.writeToFullDisk(fd, bytes, at) : fail(code),
+    detail: () => shownData(bytes) + (at === null ? "" : ` at ${at}`),
+    shows: (written: number) =>
+      written < bytes.length ? `only ${written} of ${bytes.length} bytes` : "",
+  });
+}
+
+export function* write(system: System, file: unknown, args: WriteArgs): Steps<number> {
+  const { buffer, offset, length, position } = args;
+  return yield* writeBytes(system, fdOf(file), buffer.subarray(offset, offset + length), position);
+}
+
+export function* writev(
+  system: System,
+  file: unknown,
+  buffers: unknown,
+  at: unknown,
+): Steps<number> {
+  const [fd, position] = [fdOf(file), getVectorArgs(buffers, at)];
+  const views = (buffers as ArrayBufferView[]).map(viewOf);
+  return views.length === 0 ? 0 : yield* writeBytes(system, fd, Buffer.concat(views), position);
+}
+
+export function* readFile(system: System, file: unknown, given?: unknown): Steps<Buffer | string> {
+  const { encoding, flag, signal } = optionsOf(given);
+  checkAborted(signal);
+  const bytes = yield* withFile(system, file, flag ?? "r", undefined, function* (fd) {
+    checkAborted(signal);
+    const perform = (): Buffer => Buffer.from(system.read(fd, Infinity, null));
+    return yield* call({ name: "read", target: fd, effect: "reads", perform, shows: shownData });
+  });
+  return encoding ? bytes.toString(encoding as BufferEncoding) : bytes;
+}
+
+/** @param takesIterables only the promise forms accept streams and other iterables as data. */
+const writing = (defaultFlag: string, takesIterables: boolean) =>
+  function* (system: System, file: unknown, data: unknown, given?: unknown): Steps {
+    const options = optionsOf(given);
+    const { encoding, flag, mode, signal } = options;
+    const flush = options["flush"] ?? false;
+    validateBoolean(flush, "options.flush");
+    const bytes = takesIterables && isIterable(data) ? null : bytesOf(data, encoding);
+    checkAborted(signal);
+    yield* withFile(system, file, flag || defaultFlag, mode, function* (fd) {
+      if (bytes === null) yield* writeChunks(system, fd, data as Chunks, options);
+      else yield* writeAll(system, fd, bytes, signal);
+      if (flush === true) yield* fsync(system, fd);
+    });
+  };
+
+export const writeFile = writing("w", false);
+export const appendFile = writing("a", false);
+export const writeIterable = writing("w", true);
+export const appendIterable = writing("a", true);
+
+type Chunks = Iterable<unknown> | AsyncIterable<unknown>;
+
+const isIterable = (data: unknown): boolean =>
+  typeof data === "object" &&
+  data !== null &&
+  !ArrayBuffer.isView(data) &&
+  (Symbol.iterator in data || Symbol.asyncIterator in data);
+
+function* writeChunks(system: System, fd: number, data: Chunks, options: Options): Steps {
+  const chunks = (async function* () {
+    yield* data;
+  })();
+  try {
+    for (;;) {
+      const { done, value } = yield* awaited(chunks.next());
+      if (done === true) return;
+      yield* writeAll(system, fd, bytesOf(value, options.encoding), options.signal);
+    }
+  } finally {
+    yield* awaited(chunks.return());
+  }
+}
+
+function* writeAll(system: System, fd: number, bytes: Buffer, signal?: AbortSignal): Steps {
+  for (let written = 0; written < bytes.length;) {
+    checkAborted(signal);
+    written += yield* writeBytes(system, fd, bytes.subarray(written), null);
+  }
+}
+
+/** Opens a path and closes it afterwards. A descriptor stays open. */
+function* withFile<T>(
+  system: System,
+  file: unknown,
+  flags: unknown,
+  mode: unknown,
+  use: (fd: number) => Steps<T>,
+): Steps<T> {
+  if (typeof file === "number") return yield* use(fdOf(file));
+  const fd = yield* open(system, file, flags, mode);
+  try {
+    return yield* use(fd);
+  } finally {
+    yield* close(system, fd);
+  }
+}

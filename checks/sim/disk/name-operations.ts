@@ -1,0 +1,139 @@
+/** The functions of `node:fs` that create, list and remove names. */
+import { posix } from "node:path";
+import { createEisdirError } from "@jsonjoy.com/fs-core";
+import { validateBoolean } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
+import { encoded, type Encoding, modeOf, optionsOf, pathOf } from "./arguments.ts";
+import { lstat } from "./attribute-operations.ts";
+import { call, type Steps, unless } from "./call.ts";
+import type { Directory } from "./directory.ts";
+import { Dirent } from "./stats.ts";
+import type { System } from "./system.ts";
+
+type Name = string | Buffer;
+
+export function* mkdir(system: System, file: unknown, given?: unknown): Steps<string | undefined> {
+  const path = pathOf(file);
+  const options = typeof given === "object" ? optionsOf(given) : { mode: given };
+  const { recursive = false, mode } = options as { recursive?: boolean; mode?: unknown };
+  validateBoolean(recursive, "options.recursive");
+  const permissions = modeOf(mode, 0o777);
+  const perform = (): string | undefined =>
+    recursive ? system.mkdirs(path, permissions) : (system.mkdir(path, permissions), undefined);
+  return yield* call({ name: "mkdir", target: path, effect: "creates", perform });
+}
+
+const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+
+export function* mkdtemp(system: System, given: unknown, options?: unknown): Steps<Name> {
+  const [prefix, { encoding }] = [pathOf(given, "prefix"), optionsOf(options)];
+  const letter = (): string => LETTERS[system.life.random.below(LETTERS.length)]!;
+  const path = prefix + Array.from({ length: 6 }, letter).join("");
+  const perform = (): void => system.mkdir(path, 0o700);
+  yield* call({ name: "mkdtemp", target: path, effect: "creates", perform });
+  return encoded(path, encoding);
+}
+
+const ofTwoPaths = (name: "rename" | "link" | "symlink", first: string, second: string) =>
+  function* (system: System, from: unknown, to: unknown): Steps {
+    const [target, dest] = [pathOf(from, first), pathOf(to, second)];
+    const perform = (): void => system[name](target, dest);
+    yield* call({ name, target, dest, effect: "creates", perform });
+  };
+
+export const rename = ofTwoPaths("rename", "oldPath", "newPath");
+export const link = ofTwoPaths("link", "existingPath", "newPath");
+export const symlink = ofTwoPaths("symlink", "target", "path");
+
+export function* unlink(system: System, file: unknown): Steps {
+  const target = pathOf(file);
+  yield* call({ name: "unlink", target, effect: "changes", perform: () => system.unlink(target) });
+}
+
+export function* rmdir(system: System, file: unknown, options?: unknown): Steps {
+  const target = pathOf(file);
+  const isRecursive = optionsOf(options)["recursive"] === true;
+  if (isRecursive && (yield* lstat(system, target)).isDirectory())
+    return yield* removeTree(system, target);
+  yield* call({ name: "rmdir", target, effect: "changes", perform: () => system.rmdir(target) });
+}
+
+export function* rm(system: System, file: unknown, options?: unknown): Steps {
+  const [path, { force = false, recursive = false }] = [pathOf(file), optionsOf(options)];
+  validateBoolean(force, "options.force");
+  validateBoolean(recursive, "options.recursive");
+  const stats = yield* unless(force ? ["ENOENT"] : [], lstat(system, path));
+  if (stats === null) return;
+  if (stats.isDirectory() && !recursive) throw createEisdirError("rm", path);
+  yield* unless(["ENOENT"], stats.isDirectory() ? removeTree(system, path) : unlink(system, path));
+}
+
+/** Another process may remove the same entries meanwhile. */
+function* removeTree(system: System, path: string): Steps {
+  for (const entry of yield* scan(system, path, "utf8")) {
+    const child = `${path}/${entry.name.toString()}`;
+    yield* unless(["ENOENT"], (entry.isDirectory() ? removeTree : unlink)(system, child));
+  }
+  yield* rmdir(system, path);
+}
+
+export const entriesOf = (directory: Directory, path: string, encoding: Encoding): Dirent[] =>
+  directory
+    .names()
+    .map((name) => new Dirent(encoded(name, encoding), path, directory.entries.get(name)!.mode));
+
+export const shownEntries = (entries: readonly Dirent[]): string =>
+  entries.length > 4
+    ? `${entries.length} names`
+    : `[${entries.map(({ name }) => name.toString()).join(", ")}]`;
+
+export function* scan(system: System, path: string, encoding: Encoding): Steps<Dirent[]> {
+  const perform = (): Dirent[] => entriesOf(system.directoryAt(path), path, encoding);
+  return yield* call({
+    name: "scandir",
+    target: path,
+    effect: "reads",
+    perform,
+    shows: shownEntries,
+  });
+}
+
+/** Appends the entries of all directories below, breadth first. */
+export function* descend(system: System, entries: Dirent[], encoding: Encoding): Steps {
+  for (const entry of entries)
+    if (entry.isDirectory()) entries.push(...(yield* scan(system, pathOfEntry(entry), encoding)));
+}
+
+const pathOfEntry = ({ parentPath, name }: Dirent): string =>
+  posix.join(parentPath, name.toString());
+
+export function* readdir(
+  system: System,
+  file: unknown,
+  options?: unknown,
+): Steps<(Dirent | Name)[]> {
+  const [path, { encoding, recursive, withFileTypes }] = [pathOf(file), optionsOf(options)];
+  const entries = yield* scan(system, path, encoding);
+  if (recursive) yield* descend(system, entries, encoding);
+  if (withFileTypes) return entries;
+  if (!recursive) return entries.map(({ name }) => name);
+  const root = posix.resolve("/", path);
+  return entries.map((entry) => posix.relative(root, posix.resolve("/", pathOfEntry(entry))));
+}
+
+export function* readlink(system: System, file: unknown, options?: unknown): Steps<Name> {
+  const [target, { encoding }] = [pathOf(file), optionsOf(options)];
+  const perform = (): string => system.readlink(target);
+  return encoded(yield* call({ name: "readlink", target, effect: "reads", perform }), encoding);
+}
+
+/** Node's own `realpath` removes `..` before it follows links, and reports its errors as `lstat`. */
+const resolving = (isNative: boolean) =>
+  function* (system: System, file: unknown, options?: unknown): Steps<Name> {
+    const [path, { encoding }] = [pathOf(file), optionsOf(options)];
+    const [name, target] = isNative ? ["realpath", path] : ["lstat", posix.resolve("/", path)];
+    const perform = (): string => system.realpath(target);
+    return encoded(yield* call({ name, target, effect: "reads", perform }), encoding);
+  };
+
+export const realpath = resolving(false);
+export const nativeRealpath = resolving(true);

@@ -1,0 +1,223 @@
+/** Runs the system calls of an operation in virtual time, with faults between them. */
+import { AsyncResource } from "node:async_hooks";
+import { createError } from "@jsonjoy.com/fs-core";
+import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
+import type { Site } from "../kernel/choices.ts";
+import { currentLife } from "../kernel/context.ts";
+import { type DiskFault, faultsOf } from "../kernel/faults.ts";
+import { hold, Killed } from "../kernel/lifecycle.ts";
+import { Refusal, type Task, TICK } from "../kernel/run.ts";
+import { AbortError } from "./arguments.ts";
+import type { Call, Steps } from "./call.ts";
+import { type Code, Errno, fail } from "./errno.ts";
+import type { System } from "./system.ts";
+
+type Result = { readonly error: unknown } | { readonly value: unknown };
+
+export type Done = (error: unknown, value?: unknown) => void;
+
+const NO_INTERLEAVING = "no other host uses the disk between the synchronous calls of one step";
+const SLOW_AFTER_STEP = "a slow synchronous disk call delays only the later steps of its host";
+
+export class Runner {
+  readonly system: System;
+  #site: Site | null = null;
+  /** The latest step with a synchronous call. */
+  #syncStep = -1;
+
+  constructor(system: System) {
+    this.system = system;
+  }
+
+  sync<T>(steps: Steps<T>): T {
+    for (let next = steps.next(); ;) {
+      if (next.done === true) return next.value;
+      if ("then" in next.value) {
+        const error = new TypeError("Expected a boolean from the filter, but got a promise");
+        throw withCode(error, "ERR_INVALID_RETURN_VALUE");
+      }
+      next = resume(steps, this.#performSync(next.value));
+    }
+  }
+
+  /** Throws if the arguments are invalid, and otherwise calls `done` in a later step. */
+  start(steps: Steps<unknown>, done: Done): void {
+    new Request(this, steps, done).start();
+  }
+
+  promise<T>(steps: Steps<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.start(steps, (error, value) => (error === null ? resolve(value as T) : reject(error)));
+    });
+  }
+
+  latency(): number {
+    const { run, machine } = this.system.life;
+    return run.latency((this.#site ??= run.jitterSite(`disk ${machine.name}`)));
+  }
+
+  faultIn({ effect, target }: Call): DiskFault | null {
+    const { run, machine } = this.system.life;
+    const isSpared = effect === "closes" || (effect === "reads" && this.system.isReal(target));
+    return isSpared ? null : faultsOf(run).disk(machine);
+  }
+
+  perform(call: Call, fault: DiskFault | null): Result {
+    const { name, target, dest } = call;
+    try {
+      if (fault === null || "delay" in fault) return { value: call.perform() };
+      const code = this.#needsSpace(call) ? fault.code : "EIO";
+      return { value: (call.performFailing ?? fail)(code) };
+    } catch (error) {
+      if (!(error instanceof Errno)) throw error;
+      this.system.life.run.mixData(error.code);
+      return {
+        error: createError(error.code, name, typeof target === "string" ? target : "", dest),
+      };
+    }
+  }
+
+  /** Must be called before the call is performed, while its descriptor is open. */
+  labelOf({ name, target, dest, detail }: Call): string {
+    const path = this.system.pathOf(target) + (dest === undefined ? "" : ` to ${dest}`);
+    return `${name} ${path}${detail === undefined ? "" : ` ${detail()}`}`;
+  }
+
+  #needsSpace({ effect, target, dest }: Call): boolean {
+    if (effect !== "creates") return effect === "grows";
+    return !this.system.volume.exists(dest ?? String(target));
+  }
+
+  #performSync(call: Call): Result {
+    const { life } = this.system;
+    const { run, machine } = life;
+    const isReadOnly = call.effect === "reads" || call.effect === "closes";
+    // A property may call into a host's objects, and must neither meet faults nor make choices.
+    const isOwn = currentLife() === life;
+    if (!life.isAlive && (isOwn || !isReadOnly)) throw new Killed(`${machine.name} has crashed`);
+    if (!isOwn || (isReadOnly && this.system.isReal(call.target))) return this.perform(call, null);
+    if (!isReadOnly) faultsOf(run).midStep(life);
+    if (call.effect !== "closes") this.#noteAtomicity();
+    const fault = this.faultIn(call);
+    if (fault !== null && "delay" in fault) {
+      run.assumptions.add(SLOW_AFTER_STEP);
+      hold(machine, fault.delay, false);
+    }
+    run.mixData(call.name);
+    if (run.log === null) return this.perform(call, fault);
+    const label = this.labelOf(call);
+    const result = this.perform(call, fault);
+    run.log.note(withResult(label, resultText(call, result)));
+    return result;
+  }
+
+  #noteAtomicity(): void {
+    const { run, machine } = this.system.life;
+    const isRepeated = this.#syncStep === run.steps;
+    this.#syncStep = run.steps;
+    if (!isRepeated || machine.disk === null || run.assumptions.has(NO_INTERLEAVING)) return;
+    for (const other of run.machines.values())
+      if (other !== machine && other.disk === machine.disk) run.assumptions.add(NO_INTERLEAVING);
+  }
+}
+
+/**
+ * An asynchronous operation. Each of its calls takes effect in an event, and one more event answers.
+ * As an `AsyncResource` it keeps the user's `AsyncLocalStorage` context.
+ */
+class Request extends AsyncResource implements Task {
+  readonly kind = "disk";
+  readonly #runner: Runner;
+  readonly #steps: Steps<unknown>;
+  readonly #done: Done;
+  #call: Call | null = null;
+  #fault: DiskFault | null = null;
+  /** In a traced run, the latest call with its result, and the place of the user's call. */
+  #label = "disk call";
+  #stack: Error | null = null;
+
+  constructor(runner: Runner, steps: Steps<unknown>, done: Done) {
+    super("SimDisk", { requireManualDestroy: true });
+    this.#runner = runner;
+    this.#steps = steps;
+    this.#done = done;
+  }
+
+  start(): void {
+    try {
+      this.#proceed(this.#steps.next());
+    } catch (error) {
+      if (!(error instanceof AbortError)) throw error;
+      this.#answer(error);
+    }
+  }
+
+  label(): string {
+    return (this.#label = this.#runner.labelOf(this.#call!));
+  }
+
+  run(): void {
+    const { run } = this.#runner.system.life;
+    const call = this.#call!;
+    try {
+      const result = this.#runner.perform(call, this.#fault);
+      const text = run.log === null ? "" : resultText(call, result);
+      if (text !== "") run.log?.note(text);
+      this.#label = withResult(this.#label, text);
+      this.runInAsyncScope(() => this.#resume(result));
+    } catch (error) {
+      if (!(error instanceof Refusal) || run.problem === null) throw error;
+      // The stack of this event does not reach the user's code.
+      run.problem = { ...run.problem, stack: this.#stack ?? run.problem.stack };
+    }
+  }
+
+  #resume(result: Result): void {
+    let next;
+    try {
+      next = resume(this.#steps, result);
+    } catch (error) {
+      return this.#answer(error);
+    }
+    this.#proceed(next);
+  }
+
+  #proceed({ done, value }: ReturnType<Steps<unknown>["next"]>): void {
+    const runner = this.#runner;
+    if (!runner.system.life.isAlive) return;
+    if (done === true) return this.#answer(null, value);
+    if ("then" in value)
+      return void value.then(
+        (awaited) => this.#resume({ value: awaited }),
+        (error: unknown) => this.#resume({ error }),
+      );
+    const latency = runner.latency();
+    const fault = (this.#fault = runner.faultIn((this.#call = value)));
+    runner.system.life.run.mixData(value.name);
+    this.#schedule(fault !== null && "delay" in fault ? fault.delay : latency, this);
+  }
+
+  #answer(error: unknown, value?: unknown): void {
+    const run = (): void => this.runInAsyncScope(this.#done, null, error, value);
+    // Without a call no time has passed, and a loop of such operations would starve the timers.
+    const delay = this.#call === null ? TICK : 0;
+    this.#schedule(delay, { kind: "immediate", label: () => this.#label, run });
+  }
+
+  #schedule(delay: number, task: Task): void {
+    const event = this.#runner.system.life.schedule(delay, task);
+    if (event.origin !== null)
+      event.origin = { cause: event.origin.cause, stack: (this.#stack ??= event.origin.stack) };
+  }
+}
+
+const resume = <T>(steps: Steps<T>, result: Result): ReturnType<Steps<T>["next"]> =>
+  "error" in result ? steps.throw(result.error) : steps.next(result.value);
+
+const resultText = ({ shows }: Call, result: Result): string =>
+  "error" in result
+    ? (result.error as { code: Code }).code
+    : (shows?.(result.value as never) ?? "");
+
+const withResult = (label: string, result: string): string =>
+  result === "" ? label : `${label}: ${result}`;

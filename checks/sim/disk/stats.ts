@@ -1,0 +1,110 @@
+/** The `Stats` and `Dirent` of `node:fs`. Node's own constructors differ between its versions. */
+import { type Inode, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } from "./inode.ts";
+
+const BLOCK = 4096;
+const TIMES = ["atime", "mtime", "ctime", "birthtime"] as const;
+
+/** Not a private method, since libraries copy these objects with their prototypes. */
+const TYPE = Symbol("the type bits of the mode");
+
+abstract class Typed {
+  abstract [TYPE](): number;
+
+  isFile(): boolean {
+    return this[TYPE]() === S_IFREG;
+  }
+
+  isDirectory(): boolean {
+    return this[TYPE]() === S_IFDIR;
+  }
+
+  isSymbolicLink(): boolean {
+    return this[TYPE]() === S_IFLNK;
+  }
+
+  isBlockDevice(): boolean {
+    return false;
+  }
+
+  isCharacterDevice(): boolean {
+    return false;
+  }
+
+  isFIFO(): boolean {
+    return false;
+  }
+
+  isSocket(): boolean {
+    return false;
+  }
+}
+
+export class Stats extends Typed {
+  dev = 1;
+  mode: number;
+  nlink: number;
+  uid: number;
+  gid: number;
+  rdev = 0;
+  blksize = BLOCK;
+  ino: number;
+  size: number;
+  blocks: number;
+  atimeMs: number;
+  mtimeMs: number;
+  ctimeMs: number;
+  birthtimeMs: number;
+  atime: Date;
+  mtime: Date;
+  ctime: Date;
+  birthtime: Date;
+
+  constructor(inode: Inode) {
+    super();
+    this.mode = inode.mode;
+    this.nlink = inode.nlink;
+    this.uid = inode.uid;
+    this.gid = inode.gid;
+    this.ino = inode.ino;
+    this.size = inode.size;
+    this.blocks = Math.ceil(inode.size / BLOCK) * (BLOCK / 512);
+    this.atime = new Date(Math.round((this.atimeMs = inode.atime)));
+    this.mtime = new Date(Math.round((this.mtimeMs = inode.mtime)));
+    this.ctime = new Date(Math.round((this.ctimeMs = inode.ctime)));
+    this.birthtime = new Date(Math.round((this.birthtimeMs = inode.birthtime)));
+  }
+
+  [TYPE](): number {
+    return Number(this.mode) & S_IFMT;
+  }
+}
+
+/** With `bigint`, all numbers are bigints, and the times are also given in ns. */
+export const statsOf = (inode: Inode, isBigInt: boolean): Stats => {
+  const stats = new Stats(inode);
+  if (!isBigInt) return stats;
+  for (const [key, value] of Object.entries(stats))
+    if (typeof value === "number") Reflect.set(stats, key, BigInt(Math.floor(value)));
+  for (const time of TIMES)
+    Reflect.set(stats, `${time}Ns`, BigInt(Math.round(inode[time] * 1000)) * 1000n);
+  return stats;
+};
+
+export class Dirent extends Typed {
+  name: string | Buffer;
+  parentPath: string;
+  /** The former name of `parentPath`. */
+  path: string;
+  readonly #type: number;
+
+  constructor(name: string | Buffer, parentPath: string, mode: number) {
+    super();
+    this.name = name;
+    this.parentPath = this.path = parentPath;
+    this.#type = mode & S_IFMT;
+  }
+
+  [TYPE](): number {
+    return this.#type;
+  }
+}

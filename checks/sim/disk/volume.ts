@@ -1,0 +1,126 @@
+/** A simulated disk: a tree of inodes, and the resolution of paths as on Linux. */
+import { EPOCH, type Run, type Storage } from "../kernel/run.ts";
+import { Directory, type Edit } from "./directory.ts";
+import type { Disk } from "./disk.ts";
+import { fail, orNull } from "./errno.ts";
+import { File } from "./file.ts";
+import { type Inode, Symlink } from "./inode.ts";
+import { losePower } from "./power-loss.ts";
+
+const MAX_SYMLINKS = 40;
+const MAX_NAME_BYTES = 255;
+
+/** The last component of a path, in the directory that the others lead to. */
+export interface Place {
+  readonly directory: Directory;
+  /** Empty for the root. */
+  readonly name: string;
+  readonly inode: Inode | undefined;
+  /** A final slash says that the path must name a directory. */
+  readonly hasSlash: boolean;
+}
+
+export class Volume implements Disk, Storage {
+  readonly root = new Directory(1, 0o755, EPOCH);
+  readonly #run: Run;
+  readonly #edited = new Set<Directory>();
+  #inodes = 1;
+
+  /** It starts with the directories that `os.tmpdir` and `os.homedir` name. */
+  constructor(run: Run) {
+    this.#run = run;
+    this.root.links = 1;
+    this.install(this.root, "tmp", new Directory(this.nextIno(), 0o1777, EPOCH));
+    const home = this.install(this.root, "home", new Directory(this.nextIno(), 0o755, EPOCH));
+    this.install(home, "node", new Directory(this.nextIno(), 0o755, EPOCH));
+  }
+
+  read(path: string): string | null {
+    return this.#file(path)?.view().toString() ?? null;
+  }
+
+  bytes(path: string): Uint8Array | null {
+    const file = this.#file(path);
+    return file === null ? null : Buffer.from(file.view());
+  }
+
+  exists(path: string): boolean {
+    return orNull(() => this.find(path)) !== null;
+  }
+
+  list(path: string): string[] {
+    const inode = orNull(() => this.find(path));
+    return inode instanceof Directory ? inode.names() : [];
+  }
+
+  losePower(lost: "all" | "data"): void {
+    losePower(this.#run, this.root, this.#edited, lost);
+    // A directory that did not survive is never reached again.
+    this.#edited.clear();
+  }
+
+  nextIno(): number {
+    return ++this.#inodes;
+  }
+
+  edit(edits: readonly Edit[], now: number): void {
+    Directory.edit(edits, now);
+    for (const [directory] of edits) this.#edited.add(directory);
+  }
+
+  /** Adds a durable name to the initial contents. */
+  install<T extends Inode>(directory: Directory, name: string, inode: T): T {
+    Directory.edit([[directory, name, inode]], EPOCH);
+    directory.sync();
+    return inode;
+  }
+
+  /** The inode of a path. Relative paths start at the root, which is every host's working directory. */
+  find(path: string, followsLast = true): Inode {
+    const { inode, hasSlash } = this.locate(path, followsLast || path.endsWith("/"));
+    if (inode === undefined) fail("ENOENT");
+    if (hasSlash && !(inode instanceof Directory)) fail("ENOTDIR");
+    return inode;
+  }
+
+  /** @param followsLast whether a symbolic link in the last component leads on to its target. */
+  locate(path: string, followsLast = false): Place {
+    if (path === "") fail("ENOENT");
+    const ahead = componentsOf(path);
+    let hasSlash = path.endsWith("/");
+    let directory = this.root;
+    for (let links = 0; ;) {
+      const name = ahead.pop() ?? "";
+      const isLast = ahead.length === 0;
+      const inode = entryOf(directory, name);
+      if (inode instanceof Symlink && (followsLast || !isLast)) {
+        if (++links > MAX_SYMLINKS) fail("ELOOP");
+        if (inode.target.startsWith("/")) directory = this.root;
+        hasSlash ||= isLast && inode.target.endsWith("/");
+        ahead.push(...componentsOf(inode.target));
+      } else if (isLast) return { directory, name, inode, hasSlash };
+      else if (inode instanceof Directory) directory = inode;
+      else fail(inode === undefined ? "ENOENT" : "ENOTDIR");
+    }
+  }
+
+  #file(path: string): File | null {
+    const inode = orNull(() => this.find(path));
+    return inode instanceof File ? inode : null;
+  }
+}
+
+/** From the last to the first. */
+const componentsOf = (path: string): string[] =>
+  path
+    .split("/")
+    .filter((name) => name !== "")
+    .toReversed();
+
+const entryOf = (directory: Directory, name: string): Inode | undefined => {
+  if (name === "" || name === ".") return directory;
+  if (name === "..") return directory.parent;
+  const inode = directory.entries.get(name);
+  if (inode === undefined && Buffer.byteLength(name) > MAX_NAME_BYTES) fail("ENAMETOOLONG");
+  return inode;
+};
