@@ -174,8 +174,7 @@ export class System {
   }
 
   mkdir(path: string, mode: number): void {
-    const place = this.#vacancy(path, true);
-    this.#add(place, new Directory(this.volume.nextIno(), mode & 0o1777 & ~UMASK, this.#now()));
+    this.#addDirectory(this.#vacancy(path, true), mode);
   }
 
   /** Returns the first directory that it had to create. */
@@ -185,8 +184,9 @@ export class System {
     );
     let first: string | undefined;
     for (const prefix of [...prefixes, path]) {
-      if (this.volume.locate(prefix).inode !== undefined) continue;
-      this.mkdir(prefix, mode);
+      const place = this.volume.locate(prefix);
+      if (place.inode !== undefined) continue;
+      this.#addDirectory(place, mode);
       first ??= prefix;
     }
     return this.volume.find(path) instanceof Directory ? first : fail("EEXIST");
@@ -228,11 +228,12 @@ export class System {
     if ([from, to].some(({ name }) => /^\.{0,2}$/.test(name))) fail("EBUSY");
     if (moved === undefined) fail("ENOENT");
     const isDirectory = moved instanceof Directory;
+    if (replaced instanceof Directory && replaced.contains(from.directory)) fail("ENOTEMPTY");
     if (!isDirectory && (from.hasSlash || to.hasSlash)) fail("ENOTDIR");
     if (isDirectory && moved.contains(to.directory)) fail("EINVAL");
     if (moved === replaced) return;
     if (replaced instanceof Directory) {
-      if (!isDirectory && !replaced.contains(from.directory)) fail("EISDIR");
+      if (!isDirectory) fail("EISDIR");
       if (replaced.entries.size > 0) fail("ENOTEMPTY");
     } else if (replaced !== undefined && isDirectory) fail("ENOTDIR");
     const removal = [from.directory, from.name, null] as const;
@@ -267,8 +268,9 @@ export class System {
     return inode !== null && orNull(() => this.volume.find(path, false)) === null ? inode : null;
   }
 
-  /** An `ENOENT` for a directory that the host can read would be a false alarm. */
+  /** An `ENOENT` for a path that the host can read would be a false alarm. */
   #placeToChange(path: string, followsLast = false): Place {
+    if (this.isReal(path)) this.#refuseChange(path);
     try {
       return this.volume.locate(path, followsLast);
     } catch (error) {
@@ -289,7 +291,11 @@ export class System {
     return place;
   }
 
-  #add({ directory, name }: Pick<Place, "directory" | "name">, inode: Inode): void {
+  #addDirectory(place: Place, mode: number): void {
+    this.#add(place, new Directory(this.volume.nextIno(), mode & 0o1777 & ~UMASK, this.#now()));
+  }
+
+  #add({ directory, name }: Place, inode: Inode): void {
     this.volume.edit([[directory, name, inode]], this.#now());
   }
 

@@ -69,7 +69,7 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
 
   "paths may be buffers or URLs, and data has any encoding": (fs, root) => {
     fs.writeFileSync(pathToFileURL(`${root}/a b`), "c3a9", "hex");
-    fs.appendFileSync(Buffer.from(`${root}/a b`), new Uint16Array([65]));
+    fs.appendFileSync(Buffer.from(`${root}/a b`), new Uint8Array([0, 65]).subarray(1));
     return [
       fs.readFileSync(`${root}/a b`),
       fs.readFileSync(`${root}/a b`, { encoding: "base64" }),
@@ -211,7 +211,8 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
     return outcomes(
       [
         () => fs.promises.writeFile(`${root}/f`, "x", { signal }),
-        () => promisify(fs.readFile)(`${root}/f`, { signal }),
+        () => promisify(fs.writeFile)(`${root}/f`, "x", { signal }),
+        () => fs.promises.readFile(`${root}/f`, { signal }),
         () => fs.readdirSync(root),
       ],
       ["name", "code", "message"],
