@@ -135,7 +135,10 @@ const Sentence = memo(({ number, top, height, isPast, isNow, step, go }: Sentenc
       <b>{number}</b> {step.time === undefined ? null : <time>{`${step.time} `}</time>}
       <span>{step.sentence ?? "…"}</span>
       {step.time === undefined || step.details.length === 0 ? null : (
-        <small>{step.details.join("; ")}</small>
+        <>
+          <wbr />
+          <small>{step.details.join("; ")}</small>
+        </>
       )}
     </button>
   </li>

@@ -27,3 +27,18 @@ export const shop = (kind: "racy" | "atomic"): World =>
     },
     { name: "shop" },
   );
+
+/** A host that puts a text into its property's name, a note, a message, a variable and a key. */
+export const echoing = (text: string): World =>
+  world(
+    (w) => {
+      const seen = new Map<string, string>();
+      w.host("a", async (host) => {
+        host.note(text);
+        const remote = host.remote("b", { [`.${text}`]: () => text });
+        seen.set(text, await remote[`.${text}`]!());
+      });
+      w.always(text, () => seen.size === 0);
+    },
+    { name: text },
+  );

@@ -9,7 +9,7 @@ const modules = [
 const lines = [
   'import "strategos/vitest";',
   'import { expect, test } from "vitest";',
-  'import { model } from "./model.js";',
+  'import { model, world } from "./model.js";',
   "",
   'test("types", async () => {',
   "  await expect(model).toHold({ maxStates: 9 });",
@@ -18,6 +18,9 @@ const lines = [
   "  await expect(model).toViolate(3);",
   "  await expect(3).toHold();",
   "  await expect(model).toHold({ maxState: 9 });",
+  '  await expect(world).not.toViolate("safe", { runs: 9, faults: { crash: 1 } });',
+  "  await expect(world).toHold({ maxStates: 9 });",
+  '  await expect(world).toReach("binds");',
   "});",
 ];
 
@@ -31,7 +34,8 @@ describe("the types of the matchers, for a user of the package", () => {
       project.write("tsconfig.json", JSON.stringify({ ...tsconfig, include: ["*.ts"] }));
       project.write(
         "model.ts",
-        'import type { Model } from "strategos/model";\nexport declare const model: Model;\n',
+        'import type { Model } from "strategos/model";\nexport declare const model: Model;\n' +
+          'export declare const world: import("strategos/sim").World;\n',
       );
       project.write("a.test.ts", `${lines.join("\n")}\n`);
       const [compiled] = await project.run(["npx tsc -p . --pretty false"]);
@@ -40,6 +44,8 @@ describe("the types of the matchers, for a user of the package", () => {
         "a.test.ts(9",
         "a.test.ts(10",
         "a.test.ts(11",
+        "a.test.ts(13",
+        "a.test.ts(14",
       ]);
       expect(errors[2]).toContain("'maxState' does not exist");
     },

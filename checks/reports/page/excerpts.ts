@@ -23,7 +23,7 @@ export const excerptsOf = (places: Iterable<string>, select = excerptFrom): Exce
 };
 
 /** The number of lines above and below a call. */
-const AROUND = 4;
+const AROUND = 3;
 /** Longer lines, as in a minified package, are cut. */
 const MAX_WIDTH = 200;
 

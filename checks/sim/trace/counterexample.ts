@@ -11,7 +11,7 @@ import {
   type WorldTrace,
 } from "../../results/world-trace.ts";
 import { causalPast } from "./causal-past.ts";
-import { fold, type Group } from "./fold.ts";
+import { fold, type Group, notesOf } from "./fold.ts";
 import { marksOf } from "./marks.ts";
 import { placeOfUncaught } from "./reason.ts";
 import type { Recording } from "./recording.ts";
@@ -43,11 +43,7 @@ export const counterexampleOf = (
   const entries = log.entries.slice(0, end + 1);
   const witnessing = new Set(met.values());
   const isNotable = (at: number): boolean =>
-    isDeviating(at) ||
-    observed.has(at) ||
-    witnessing.has(at) ||
-    entries[at]!.notes.length > 0 ||
-    at === end;
+    isDeviating(at) || observed.has(at) || witnessing.has(at) || notesOf(entries[at]!).length > 0;
 
   const all = fold(entries, isNotable);
   const kept = keptOf(all, isNotable, isDeviating);

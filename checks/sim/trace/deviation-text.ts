@@ -26,6 +26,12 @@ export const deviationText = (deviation: Deviation): string => {
       return `two writes of ${host} to ${peer} arrive as one`;
     case "close":
       return `a connection of ${host} ends with ${value}`;
+    case "unsynced":
+      return `after the power loss, ${decodedPath(rest)} ${FATES[value] ?? `keeps its ${value} unsynced changes`}`;
+    case "write":
+      return `a write of ${host} to its full disk succeeds in part`;
+    case "fsync":
+      return `after a failed fsync of ${host}, the data can still be saved`;
     case "before":
     case "after":
     case "io":
@@ -34,6 +40,17 @@ export const deviationText = (deviation: Deviation): string => {
       return `${site} #${index}: ${value}`;
   }
 };
+
+const FATES: Readonly<Record<string, string>> = {
+  kept: "keeps its unsynced changes",
+  "first 1": "keeps only its first unsynced change",
+  torn: "has a torn write",
+  zeroed: "has its new size without the data",
+  reordered: "lacks a sector but has later ones",
+};
+
+/** A site escapes the characters of a path that tokens use, and may count its choices. */
+const decodedPath = (rest: string): string => decodeURIComponent(rest.replace(/ \(\d+\)$/, ""));
 
 /** The first word of a deviation's site, and the rest, which names its hosts. */
 export const partsOf = ({ site }: Deviation): readonly [word: string, rest: string] => {

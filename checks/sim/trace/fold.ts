@@ -5,9 +5,9 @@ import type { Entry } from "../kernel/log.ts";
 export type Group = readonly [number, ...number[]];
 
 /**
- * An immediate joins the latest step of its host, and the answer to a disk call joins that call.
- * @param isNotable whether an entry shows something. It then joins only the step just before it, so
- * that all that a trace shows is in its true order.
+ * An immediate joins the latest step of its host, or the disk call that it answers.
+ * @param isNotable whether an entry shows something. To keep all that a trace shows in its true
+ * order, such an entry passes no step but other disk calls, and none at all if it has notes.
  */
 export const fold = (
   entries: readonly Entry[],
@@ -17,20 +17,28 @@ export const fold = (
   const groupOf: number[] = [];
   /** For each host, its latest step unless a fault has followed. */
   const latest = new Map<string | null, number>();
+  /** The latest step that a notable entry must not pass. */
+  let barrier = 0;
   for (const [at, entry] of entries.entries()) {
-    const { kind, host, origin } = entry;
-    const cause = isAnswer(entries, entry) ? groupOf[origin!.cause] : undefined;
-    const group = latest.has(host) ? (kind === "immediate" ? latest.get(host) : cause) : undefined;
-    const joins = group !== undefined && (group === groups.length - 1 || !isNotable(at));
+    const { kind, host, origin, notes } = entry;
+    const own = kind === "immediate" ? latest.get(host) : undefined;
+    const group = own !== undefined && isAnswer(entries, entry) ? groupOf[origin!.cause] : own;
+    const isStrict = notes.length > 0 || at === entries.length - 1;
+    const earliest = isStrict ? groups.length - 1 : isNotable(at) ? barrier : 0;
+    const joins = group !== undefined && group >= earliest;
     if (joins) groups[group]!.push(at);
     groupOf.push(joins ? group : groups.push([at]) - 1);
+    if (isNotable(at) || (!joins && kind !== "disk")) barrier = Math.max(barrier, groupOf[at]!);
     if (origin === null) latest.delete(host);
     else if (!joins) latest.set(host, groups.length - 1);
   }
   return groups;
 };
 
-export const isAnswer = (entries: readonly Entry[], { kind, origin, label }: Entry): boolean => {
-  const call = entries[origin?.cause ?? -1];
-  return kind === "disk" && call?.kind === "disk" && label.startsWith(call.label);
-};
+/** Whether an entry is the callback of a disk call. */
+export const isAnswer = (entries: readonly Entry[], { kind, origin }: Entry): boolean =>
+  kind === "immediate" && entries[origin?.cause ?? -1]?.kind === "disk";
+
+/** The notes of a disk call are its result, which belongs to its label. */
+export const notesOf = ({ kind, notes }: Entry): readonly string[] =>
+  kind === "disk" ? [] : notes;

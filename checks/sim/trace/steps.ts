@@ -2,6 +2,7 @@
 import type { ActionKind, Message } from "../../results/trace.ts";
 import type { WorldEvent, WorldStep } from "../../results/world-trace.ts";
 import type { Entry, Sending } from "../kernel/log.ts";
+import { isAnswer, notesOf } from "./fold.ts";
 import { placeOf } from "./places.ts";
 
 const MAX_TEXT = 300;
@@ -32,13 +33,13 @@ export const stepOf = (
 ): Omit<WorldStep, "sends" | "cause" | "deviations"> => {
   const first = entries[group[0]!]!;
   const { kind, host, from, time, side, label } = first;
-  const notes = group.flatMap((at) => entries[at]!.notes);
+  const notes = group.flatMap((at) => notesOf(entries[at]!));
   const more = notes.length - MAX_NOTES;
   return {
     action: kind === "start" && label === "restarts" ? "restart" : ACTIONS[kind],
     event: kind,
     time,
-    text: shortened(textOf(first)),
+    text: shortened(textOf(entries, first)),
     node: host,
     from,
     message: first.origin === null ? null : { tag: shortened(label), payload: {} },
@@ -66,7 +67,10 @@ export const messageOf = ({ from, to, label }: Sending): Message => ({
 const shortened = (text: string): string =>
   text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
 
-const textOf = ({ kind, host, from, label, origin }: Entry): string => {
+const textOf = (entries: readonly Entry[], entry: Entry): string => {
+  const { kind, host, from, label, origin, notes } = entry;
+  if (kind === "disk") return [`${host}: ${label}`, ...notes].join(": ");
+  if (isAnswer(entries, entry)) return `${host} continues after ${label}`;
   if (kind === "message") return `${from} → ${host}: ${label}`;
   if (kind === "immediate" && label === "immediate") return `${host} continues`;
   return kind === "start" || origin === null
@@ -88,9 +92,7 @@ const sourceOf = (entries: readonly Entry[], entry: Entry): string | null => {
     return placeOfEntry(entries.find((one) => one.host === host && one.kind === kind));
   let cause = entries[origin?.cause ?? -1];
   if (kind !== "timer")
-    return cause?.kind === kind && (kind === "disk" || cause.from === host)
-      ? placeOfEntry(cause)
-      : null;
+    return kind === "message" && cause?.from === host ? placeOfEntry(cause) : null;
   let first: Entry | undefined;
   for (; cause?.label === label; cause = entries[cause.origin?.cause ?? -1]) first = cause;
   return placeOfEntry(first);

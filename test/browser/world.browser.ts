@@ -1,0 +1,47 @@
+/** The page of a world's counterexample. */
+import { describe, expect, it } from "vitest";
+import { worldFiles } from "../../checks/reports/trace/world-files.ts";
+import { simulate, type World } from "../../checks/sim.ts";
+import { echoing, shop } from "../support/example-worlds.ts";
+import { usePages } from "./browser.ts";
+import { expectNoInjection, SHORT } from "./injection.ts";
+import { shownBy } from "./shown.ts";
+
+const open = usePages();
+
+const htmlOf = async (world: World, replay: string): Promise<string> => {
+  const files = worldFiles(await simulate(world, { replay }), {
+    module: "",
+    commands: [],
+    options: {},
+  });
+  return files.find(({ name }) => name === "trace.html")!.text;
+};
+
+describe("the page of a world", () => {
+  it("shows each step with its time, message, line and observed values", async () => {
+    const page = await open(await htmlOf(shop("racy"), "1; net ann>db #2=5"));
+    expect(await shownBy(page)).toMatchObject({
+      step: ["Step 10, at 8 ms", "db → bob: db.set returns undefined", "sold: + bob"],
+      words: ["never oversold: fails", "sells: met"],
+      nodes: ["sold[ann, bob]", "ann", "bob", "db"],
+    });
+    for (let back = 0; back < 3; back++) await page.keyboard.press("ArrowLeft");
+    expect(await shownBy(page)).toMatchObject({
+      step: [
+        "Step 7, at 7 ms",
+        "ann → db: db.set(0)",
+        "deviation: ann's 2nd message to db takes 5 ms",
+      ],
+      arrows: expect.arrayContaining(["db.set(0): ann to db"]),
+      nodes: ["sold[]", "ann", "bob", "db"],
+    });
+    expect(await page.locator(".line.meant").textContent()).toContain("await db.set(stock - 1);");
+  });
+
+  it("shows the user's text as text", async () => {
+    const page = await open(await htmlOf(echoing(SHORT.join(" ")), "1"));
+    expect(await page.locator(".sentences").textContent()).toContain(SHORT[0]);
+    await expectNoInjection(page);
+  });
+});

@@ -1,0 +1,120 @@
+import { readFileSync } from "node:fs";
+import { Ajv } from "ajv";
+import { describe, expect, it } from "vitest";
+import { worldText } from "../../checks/reports/terminal/world-text.ts";
+import { jsonText } from "../../checks/reports/text/terminal.ts";
+import { worldFiles } from "../../checks/reports/trace/world-files.ts";
+import { worldTraceText } from "../../checks/reports/trace/world-trace-text.ts";
+import { simulate, world } from "../../checks/sim.ts";
+import { echoing, shop } from "../support/example-worlds.ts";
+
+const withoutPlaces = (lines: readonly string[]): string =>
+  lines.join("\n").replaceAll(/ +\(?test\/\S+:\d+\)?/g, "");
+
+const oversold = await simulate(shop("racy"), { replay: "1; net ann>db #2=5" });
+
+describe("the text of a world's report", () => {
+  it("shows the deviation where it takes effect, and what the property observes", () => {
+    expect(withoutPlaces(worldTraceText(oversold, 120))).toMatchInlineSnapshot(`
+      "counterexample: 10 steps in 8 ms, with 1 deviation
+        ann's 2nd message to db takes 5 ms
+
+                  ann bob db
+         1  0 ms  ●   │   │    ann starts
+         2  1 ms  ○───┼──▶●    ann → db: db.get()
+         3  2 ms  ●◀──┼───○    db → ann: db.get returns 1
+         4  4 ms  │   ●   │    bob starts
+         5  5 ms  │   ○──▶●    bob → db: db.get()
+         6  6 ms  │   ●◀──○    db → bob: db.get returns 1
+         7  7 ms  ○───┼──▶●    ann → db: db.set(0)
+                  │   │   │      deviation: ann's 2nd message to db takes 5 ms
+         8  7 ms  │   ○──▶●    bob → db: db.set(0)
+         9  8 ms  ●◀──┼───○    db → ann: db.set returns undefined
+                  │   │   │      sold: + ann
+        10  8 ms  │   ●◀──○    db → bob: db.set returns undefined
+                  │   │   │      sold: + bob
+
+      violates "never oversold":
+        sold  [ann, bob]"
+    `);
+  });
+
+  it("leaves out heartbeats with their number, but no fault or note", async () => {
+    const beating = world((w) => {
+      w.host("a", async (host) => {
+        for (let beat = 1; beat <= 100; beat++) {
+          await host.sleep(10);
+          if (beat === 60) host.note("halfway");
+        }
+        throw new Error("the end");
+      });
+    });
+    const report = await simulate(beating, {
+      faults: { pause: 1 },
+      replay: "1; before a #31=pause 500",
+    });
+    expect(withoutPlaces(worldTraceText(report, 120))).toMatchInlineSnapshot(`
+      "counterexample: 103 steps in 1,500 ms, with 1 deviation
+        a pauses for 500 ms
+
+                       a
+          1      0 ms  ●    a starts
+                       │    … 27 steps left out
+         29    280 ms  ●    a: timer of 10 ms
+         30    290 ms  ●    a: timer of 10 ms
+         31    300 ms  ‖    a pauses for 500 ms
+         32    800 ms  ●    a resumes, and runs its timers first
+         33    800 ms  ●    a: timer of 10 ms
+                       │    … 28 steps left out
+         62  1,090 ms  ●    a: timer of 10 ms
+         63  1,100 ms  ●    a: timer of 10 ms
+                       │      halfway
+                       │    … 35 steps left out
+         99  1,460 ms  ●    a: timer of 10 ms
+        100  1,470 ms  ●    a: timer of 10 ms
+        101  1,480 ms  ●    a: timer of 10 ms
+        102  1,490 ms  ●    a: timer of 10 ms
+        103  1,500 ms  ●    a: timer of 10 ms
+
+      violates "no uncaught error"
+        a throws Error: the end"
+    `);
+  });
+
+  it("names the bounds of a pass, and how much of them was searched", async () => {
+    const faults = { pause: { ann: 1 }, restart: 0 };
+    const sampled = worldText(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }), {
+      again: [],
+    });
+    expect(sampled).toMatch(/^bounds +hosts ann, bob; at most 1 pause of ann; default duration; /m);
+    expect(sampled).toMatch(
+      /^search +seed 7; the calm run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,
+    );
+    const complete = worldText(await simulate(shop("atomic"), { deviations: 1 }), { again: [] });
+    expect(complete).toContain(
+      "seed 1; all schedules with up to 1 deviation\n\nholds within these bounds",
+    );
+  });
+
+  it("matches the JSON Schema", () => {
+    const schema = JSON.parse(readFileSync("docs/schemas/world.schema.json", "utf8"));
+    const validate = new Ajv({ strict: false }).compile(schema);
+    expect(validate(JSON.parse(jsonText(oversold))) ? null : validate.errors).toBeNull();
+  });
+});
+
+describe("the user's text", () => {
+  it("stays text in the terminal and in every file", async () => {
+    const text = '\u001b[2J\u202e"\n%%{init}\u2028</script>*/';
+    const report = await simulate(echoing(text), { replay: "1" });
+    const files = worldFiles(report, { module: text, commands: [text], options: {} });
+    const [diagram, test, page] = files.map((file) => file.text);
+    const terminal = worldText(report, { again: [text] });
+    for (const output of [terminal, diagram, test]) {
+      expect(output).toContain("2J");
+      expect(output).not.toMatch(/[^\P{C}\n]|\u2028|^%%/mu);
+    }
+    expect(diagram).not.toContain("%%");
+    expect(page?.split("</script>")).toHaveLength(3);
+  });
+});
