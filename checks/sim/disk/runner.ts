@@ -207,7 +207,7 @@ class Request extends AsyncResource implements Task {
   #schedule(delay: number, task: Task): void {
     const event = this.#runner.system.life.schedule(delay, task);
     if (event.origin !== null)
-      event.origin = { cause: event.origin.cause, stack: (this.#stack ??= event.origin.stack) };
+      event.origin = { ...event.origin, stack: (this.#stack ??= event.origin.stack) };
   }
 }
 
