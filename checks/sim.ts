@@ -6,6 +6,7 @@ export type {
   WorldReport,
 } from "./results/world-report.ts";
 export type { Disk, DiskContents } from "./sim/disk/disk.ts";
+export { redis } from "./sim/redis/redis.ts";
 export { simulate } from "./sim/search/simulate.ts";
 export { world } from "./sim/world/world.ts";
 export type {
