@@ -9,9 +9,11 @@ const MAX_ITEMS = 50;
 const MAX_TEXT = 200;
 const CUT = "…";
 
+export const sourceOf = (code: object): string => Function.prototype.toString.call(code);
+
 /** The identifiers in the source text of a function. */
 export const wordsIn = (code: object): readonly string[] =>
-  Function.prototype.toString.call(code).match(/[A-Za-z_$][\w$]*/g) ?? [];
+  sourceOf(code).match(/[A-Za-z_$][\w$]*/g) ?? [];
 
 export class Snapshot {
   /** Which arrays are lists; the others are sets. */
