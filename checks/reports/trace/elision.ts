@@ -51,7 +51,8 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
 const isRecovery = ({ event, action }: WorldStep): boolean =>
   action === "restart" || event === "resume" || event === "heal" || event === "exit";
 
-const isHandshake = ({ event, message }: WorldStep): boolean =>
+/** Whether a step only opens or closes a connection. */
+export const isHandshake = ({ event, message }: WorldStep): boolean =>
   event === "message" && HANDSHAKE.test(message?.tag ?? "");
 
 const shapeOf = ({ text, node, from }: WorldStep): string =>

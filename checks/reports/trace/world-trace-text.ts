@@ -4,7 +4,7 @@ import type { WorldStep, WorldTrace } from "../../results/world-trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { paint, sanitize, widthMax, wrapped } from "../text/terminal.ts";
-import { shownSteps } from "./elision.ts";
+import { isHandshake, shownSteps } from "./elision.ts";
 import { placesOf } from "./phrases.ts";
 import { type StepDescription, swimlane } from "./swimlane/swimlane.ts";
 import { outcomeText } from "./why-text.ts";
@@ -53,7 +53,9 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
         .slice(earlier, later)
         .reduce((sum, step) => sum + (step.skipped ?? 0), 0);
       const count = later - earlier - 1 + skipped;
-      return count === 0 ? null : `… ${skippedText(count)}`;
+      if (count === 0) return null;
+      const isSetup = skipped === 0 && steps.slice(earlier, later - 1).every(isHandshake);
+      return `… ${skippedText(count)}${isSetup ? ": connections open or close" : ""}`;
     },
   });
 };

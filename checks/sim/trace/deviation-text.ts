@@ -27,7 +27,7 @@ export const deviationText = (deviation: Deviation): string => {
     case "close":
       return `a connection of ${host} ends with ${value}`;
     case "unsynced":
-      return `after the power loss, ${decodedPath(rest)} ${FATES[value] ?? `keeps its ${value} unsynced changes`}`;
+      return `after the power loss, ${fileText(rest)} ${FATES[value] ?? `keeps its ${value} unsynced changes`}`;
     case "write":
       return `a write of ${host} to its full disk succeeds in part`;
     case "fsync":
@@ -50,7 +50,10 @@ const FATES: Readonly<Record<string, string>> = {
 };
 
 /** A site escapes the characters of a path that tokens use, and may count its choices. */
-const decodedPath = (rest: string): string => decodeURIComponent(rest.replace(/ \(\d+\)$/, ""));
+const fileText = (rest: string): string => {
+  const path = decodeURIComponent(rest.replace(/ \(\d+\)$/, ""));
+  return path.endsWith("/") ? `the directory ${path}` : path;
+};
 
 /** The first word of a deviation's site, and the rest, which names its hosts. */
 export const partsOf = ({ site }: Deviation): readonly [word: string, rest: string] => {

@@ -83,17 +83,30 @@ const textOf = (entries: readonly Entry[], entry: Entry): string => {
  * a restart or an interval that of its first occurrence.
  */
 const sourceOf = (entries: readonly Entry[], entry: Entry): string | null => {
-  const { kind, host, label, origin } = entry;
-  const placeOfEntry = (one: Entry | undefined): string | null =>
-    placeOf(one?.origin?.stack ?? null);
+  const { kind, host, origin } = entry;
+  const cause = entries[origin?.cause ?? -1];
   const own = placeOfEntry(entry);
   if (own !== null) return own;
-  if (kind === "start")
-    return placeOfEntry(entries.find((one) => one.host === host && one.kind === kind));
-  let cause = entries[origin?.cause ?? -1];
-  if (kind !== "timer")
-    return kind === "message" && cause?.from === host ? placeOfEntry(cause) : null;
-  let first: Entry | undefined;
-  for (; cause?.label === label; cause = entries[cause.origin?.cause ?? -1]) first = cause;
-  return placeOfEntry(first);
+  if (kind === "message") return cause?.from === host ? placeOfEntry(cause) : null;
+  if (kind === "timer") return placeOfEntry(firstTick(entries, entry));
+  return kind === "start"
+    ? placeOfEntry(entries.find((one) => one.host === host && one.kind === kind))
+    : null;
+};
+
+const placeOfEntry = (entry: Entry | undefined): string | null =>
+  placeOf(entry?.origin?.stack ?? null);
+
+/** Saves walking back through all ticks of an interval for each of them. */
+const firstTicks = new WeakMap<Entry, Entry>();
+
+const firstTick = (entries: readonly Entry[], tick: Entry): Entry => {
+  let first = tick;
+  for (;;) {
+    const cause = entries[first.origin?.cause ?? -1];
+    if (cause?.label !== tick.label) break;
+    first = firstTicks.get(cause) ?? cause;
+  }
+  firstTicks.set(tick, first);
+  return first;
 };

@@ -44,10 +44,14 @@ export const variablesOf = (
 
 const isClass = (code: object): boolean => sourceOf(code).startsWith("class");
 
-const isPath = (value: unknown): value is string => typeof value === "string" && value.startsWith("/");
+const isPath = (value: unknown): value is string =>
+  typeof value === "string" && value.startsWith("/");
 
 /** Of a disk, a predicate observes the files and directories whose paths it names. */
 const filesOf = (disk: Volume, paths: readonly string[]): object =>
   Object.fromEntries(
-    paths.map((path) => [path, disk.read(path) ?? (disk.exists(path) ? new Set(disk.list(path)) : null)]),
+    paths.map((path) => [
+      path,
+      disk.read(path) ?? (disk.exists(path) ? new Set(disk.list(path)) : null),
+    ]),
   );

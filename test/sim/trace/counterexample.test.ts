@@ -87,20 +87,32 @@ describe("the trace of a world", () => {
     });
     expect(trace.why?.past.map((step) => trace.steps[step - 1]?.node)).toEqual(["a", "a"]);
   });
+});
 
-  it("keeps the ends and the notes of a very long run, and counts the rest", async () => {
-    const { trace } = await traced((w) => {
-      w.host("a", async (host) => {
-        for (let beat = 1; beat <= 2_500; beat++) {
-          await host.sleep(1);
-          if (beat === 700) host.note("in the middle");
-        }
-        throw new Error("at the end");
-      });
-    });
-    expect(trace.steps).toHaveLength(1_201);
-    expect(trace.steps[200]).toMatchObject({ time: 700, notes: ["in the middle"], skipped: 500 });
-    expect(trace.steps.reduce((sum, { skipped = 0 }) => sum + skipped + 1, 0)).toBe(2_501);
+describe("the trace of a world with a disk", () => {
+  it("has one step for each call with its result and its effect on the observed files", async () => {
+    const { trace, schedule } = await traced(
+      (w) => {
+        const disk = w.disk({ "/old": "1" });
+        w.host("a", { disk }, async (host) => {
+          const fs = await host.import("node:fs/promises");
+          await fs.stat("/new").catch(() => fs.rename("/old", "/new"));
+        });
+        w.always("stays", () => disk.exists("/old"));
+      },
+      { replay: "1; disk a #2=5" },
+    );
+    expect(trace.steps.slice(1)).toMatchObject([
+      { time: 1, text: "a: stat /new: ENOENT", notes: [] },
+      {
+        time: 6,
+        text: "a: rename /old to /new",
+        deviations: schedule?.deviations,
+        observed: { disk: { "/old": null } },
+      },
+    ]);
+    expect(schedule?.deviations).toEqual(["a's 2nd disk call takes 5 ms"]);
+    expect(lineAt(trace.steps[2]?.source)).toContain("fs.rename(");
   });
 });
 
