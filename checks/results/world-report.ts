@@ -95,6 +95,10 @@ export interface WorldOptions extends WorldBounds {
   readonly onRuns?: (done: number, seconds: number) => void;
 }
 
+/** By default faults and delays may begin for this many ms, and then for some more steps. */
+export const DURATION = 10_000;
+export const EXTRA_STEPS = 200;
+
 /** The built-in property that an uncaught exception or an unhandled rejection violates. */
 export const NO_UNCAUGHT_ERROR = "no uncaught error";
 

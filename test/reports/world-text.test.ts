@@ -86,7 +86,9 @@ describe("the text of a world's report", () => {
     const sampled = worldText(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }), {
       again: [],
     });
-    expect(sampled).toMatch(/^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 steps;/m);
+    expect(sampled).toMatch(
+      /^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 steps;/m,
+    );
     expect(sampled).toMatch(
       /^search +seed 7; the calm run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,
     );

@@ -5,7 +5,12 @@ import { print } from "../../model/schema/print.ts";
 import { unreduced } from "../../model/reductions.ts";
 import type { Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
-import type { WorldFault, WorldReport } from "../../results/world-report.ts";
+import {
+  DURATION,
+  EXTRA_STEPS,
+  type WorldFault,
+  type WorldReport,
+} from "../../results/world-report.ts";
 import { rangesOf } from "../trace/swimlane/lanes.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
@@ -107,7 +112,7 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
   return [
     hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${rangesOf(hosts)}`,
     ...faultsText(faults as Budgets),
-    duration === null ? "default duration" : `duration ${times([duration])}`,
+    `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
     ...(isLive ? [`${times([settle])} to settle`] : []),
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
     ...(outages.length > 0 && LASTING.some(has) ? [`outages of ${times(outages)}`] : []),

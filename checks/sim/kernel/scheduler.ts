@@ -1,5 +1,6 @@
 /** Takes the steps of a run in the order of virtual time, and decides when the run is over. */
 import { grouped } from "../../base/counted.ts";
+import { DURATION, EXTRA_STEPS } from "../../results/world-report.ts";
 import type { Site } from "./choices.ts";
 import { enter } from "./context.ts";
 import { type Faults, faultsOf } from "./faults.ts";
@@ -21,9 +22,7 @@ export interface RunLimits {
   readonly steps: number;
 }
 
-/** By default a run lasts this many ms, and then for some more steps within `MAX_DURATION`. */
-export const DURATION = 10_000;
-export const EXTRA_STEPS = 200;
+/** The extra steps of the default duration end at this time, in ms. */
 const MAX_DURATION = 3_600_000;
 
 const LATE_MENU = [[String(JITTER[0])]];
