@@ -99,11 +99,22 @@ function licencesOf(modules) {
   const packages = modules.flatMap(
     (id) => /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id) ?? [],
   );
-  const texts = [...new Set(packages)].toSorted().map((folder) => {
-    const { name, version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-    const licence = readdirSync(folder).find((file) => /^licen[cs]e/i.test(file));
-    if (licence === undefined) throw new Error(`${name} ${version} comes without a licence`);
-    return `${name} ${version}\n\n${readFileSync(join(folder, licence), "utf8").trim()}\n`;
+  const libraries = [...new Set(packages)].toSorted().map(libraryIn);
+  const texts = libraries.map(({ name, version, license, text }) => {
+    // The Apache licence names no copyright holder, so one library's text serves for another.
+    const isApache = license === "Apache-2.0";
+    const shared = libraries.find((other) => isApache && other.license === license && other.text);
+    if (text === null && shared === undefined)
+      throw new Error(`${name} ${version} comes without a licence`);
+    return `${name} ${version}\n\n${text ?? `${license}: see the text of ${shared?.name}.`}\n`;
   });
   return texts.join(`\n${"-".repeat(80)}\n\n`);
+}
+
+/** @param {string} folder */
+function libraryIn(folder) {
+  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
+  const text = file === undefined ? null : readFileSync(join(folder, file), "utf8").trim();
+  return { name, version, license, text };
 }
