@@ -90,10 +90,10 @@ describe("the built program", () => {
   it("includes the licence of every bundled library", () => {
     const licences = readFileSync(join(root, "dist/LICENSES.txt"), "utf8");
     const names = [...licences.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name]) => name!);
-    const chunks = join(root, "dist/chunks");
-    const bundled = readdirSync(chunks)
+    const dist = join(root, "dist");
+    const bundled = readdirSync(dist, { recursive: true, encoding: "utf8" })
       .filter((name) => name.endsWith(".js"))
-      .flatMap((name) => sourcesIn(join(chunks, name)))
+      .flatMap((name) => sourcesIn(join(dist, name)))
       .flatMap((source) => /(?<=.*node_modules\/)(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
     expect(bundled).toContain("commander");
     // Minified and inlined code does not name its sources.
