@@ -128,7 +128,7 @@ export class Registry implements Loader {
       parent: (from && this.cache[from.file]) ?? this.#life.extension(importer),
       children: [],
       require,
-      exports: compiled.format === "json" ? JSON.parse(compiled.text) : {},
+      exports: compiled.format === "json" ? compiled.parse() : {},
       loaded: false,
     };
     this.cache[file] = module;

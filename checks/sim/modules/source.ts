@@ -14,7 +14,7 @@ import { syntaxError, transform, TYPESCRIPT } from "./transform.ts";
 type Factory = (...scope: unknown[]) => Function;
 
 export type Compiled =
-  | { readonly format: "json"; readonly text: string }
+  | { readonly format: "json"; readonly parse: () => unknown }
   | { readonly format: "commonjs"; readonly factory: Factory }
   | {
       readonly format: "module";
@@ -113,7 +113,11 @@ const compile = (file: string): Compiled | Unloadable => {
 const compileJson = (file: string, text: string): Compiled | Unloadable => {
   try {
     JSON.parse(text);
-    return { format: "json", text };
+    // V8 copies a literal faster than it parses JSON. Only this key means something else there.
+    const parse = /__proto__|\\u/.test(text)
+      ? () => JSON.parse(text)
+      : (compileFunction(`return (${text})`) as () => unknown);
+    return { format: "json", parse };
   } catch (error) {
     const { message } = error as Error;
     const position = Number(/position (\d+)/.exec(message)?.[1] ?? 0);
