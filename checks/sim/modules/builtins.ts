@@ -9,7 +9,8 @@ import { NETWORK_MODULES } from "../net/modules.ts";
 import { type Loader, moduleBuiltin } from "./module-builtin.ts";
 import { osModule } from "./os.ts";
 import { processOf } from "./process.ts";
-import { refusing, refusingModule, StandIns } from "./stand-ins.ts";
+import { refusingModule, StandIns } from "./stand-ins.ts";
+import { type HttpModule, httpsModule, tlsModule } from "./tls.ts";
 
 type Create = (life: Life, loader: Loader) => object;
 
@@ -23,10 +24,10 @@ const PURE = words(`
   stream/consumers stream/promises stream/web string_decoder sys url util util/types zlib
 `);
 
-/** All their functions refuse, unless there is a facade. */
+/** All their functions refuse. */
 const REFUSED = words(`
   _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _tls_common
-  _tls_wrap child_process dgram dns dns/promises http http2 tls
+  _tls_wrap child_process dgram http2
 `);
 
 /** By their exports. The real ones are never loaded: that has effects, or fails in some Nodes. */
@@ -52,37 +53,25 @@ const real = (name: string): object => {
   return module;
 };
 
-/** Takes some exports from the real module, as far as this version of Node has them. */
+/** Takes some exports from the real module. */
 const keep = (name: string, keys: string): object =>
   Object.fromEntries(words(keys).map((key) => [key, Reflect.get(real(name), key)]));
-
-/** Many clients create an agent for HTTPS at the start, even if they only ever use HTTP. */
-const httpsModule: Create = (_, loader) => {
-  const http = loader.builtin("http") as { readonly Agent: new (options?: object) => object };
-  function Agent(this: object | undefined, options?: object): object {
-    if (this === undefined) return Reflect.construct(Agent, [options]);
-    return Object.assign(this, { options: { ...options }, defaultPort: 443, protocol: "https:" });
-  }
-  const refuse = refusing("node:https.Agent");
-  Agent.prototype = Object.create(http.Agent.prototype, {
-    addRequest: { value: refuse, writable: true },
-    createConnection: { value: refuse, writable: true },
-    destroy: { value: () => {}, writable: true },
-  });
-  return { Agent, globalAgent: Reflect.construct(Agent, []) };
-};
 
 const FACADES: Readonly<Record<string, Create>> = {
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
   fs: (life, loader) => fsModule(life, loader.isInPackage),
   "fs/promises": (life, loader) => fsModule(life, loader.isInPackage).promises,
-  https: httpsModule,
+  https: (_, loader) => httpsModule(loader.builtin("http") as HttpModule),
   module: (_, loader) => moduleBuiltin(loader),
   os: osModule,
+  tls: tlsModule,
   tty: () => ({ isatty: () => false }),
-  v8: () => keep("v8", "DefaultDeserializer DefaultSerializer deserialize serialize"),
+  v8: () => ({
+    ...keep("v8", "DefaultDeserializer DefaultSerializer deserialize serialize"),
+    startupSnapshot: { isBuildingSnapshot: () => false },
+  }),
   // A new context has the real clock and real randomness.
-  vm: () => keep("vm", "isContext"),
+  vm: () => keep("vm", "compileFunction isContext runInThisContext"),
   worker_threads: () => ({
     ...MAIN_THREAD,
     ...keep("worker_threads", "markAsUncloneable markAsUntransferable"),
@@ -115,7 +104,7 @@ const standIns = new Map<string, StandIns>();
 const complete = (name: string, facade: object): object => {
   let found = standIns.get(name);
   if (found === undefined) {
-    found = within(null, () => new StandIns(`node:${name}`, real(name)));
+    found = within(null, () => new StandIns(`node:${name}`, real(name), facade));
     standIns.set(name, found);
   }
   return found.complete(facade);
@@ -129,9 +118,7 @@ export const createBuiltin = (name: string, life: Life, loader: Loader): unknown
   const create = FACADES[name];
   if (create === undefined && PURE.includes(name)) return real(name);
   const facade = create?.(life, loader) ?? {};
-  if (name === "fs" || name === "dns") {
-    const promises = loader.builtin(`${name}/promises`);
-    if (!("promises" in facade)) Object.assign(facade, { promises });
-  }
+  if (name === "fs" || name === "dns")
+    Object.assign(facade, { promises: loader.builtin(`${name}/promises`) });
   return complete(name, facade);
 };

@@ -28,8 +28,9 @@ export const reexport = (namespace: Namespace, other: Namespace): void => {
 export const expose = (namespace: Namespace, exports: unknown, isHybrid: boolean): void => {
   const object: Namespace = Object(exports) === exports ? (exports as Namespace) : {};
   const isCompiled = isHybrid && Boolean(object["__esModule"]);
-  for (const name of Object.keys(object)) {
-    if (name === "default" && !isCompiled) continue;
+  const names = (typeof object === "function" ? Object.keys : Object.getOwnPropertyNames)(object);
+  for (const name of names) {
+    if (name === "__esModule" || (name === "default" && !isCompiled)) continue;
     const { get, value } = Object.getOwnPropertyDescriptor(object, name) as Namespace;
     // A getter may load more modules, or warn that it is deprecated.
     if (isCompiled || get !== undefined) forward(namespace, name, object);

@@ -1,5 +1,6 @@
 /** `node:os` for one life: a small Linux machine with the name of its host. */
 import type { Life } from "../kernel/run.ts";
+import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import { PLATFORM } from "./process.ts";
 
 const GIB = 2 ** 30;
@@ -12,13 +13,13 @@ const core = (): object => ({
   times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 },
 });
 
-const loopback = (): object => ({
-  address: "127.0.0.1",
+const adapter = (address: string): object => ({
+  address,
   netmask: "255.0.0.0",
   family: "IPv4",
   mac: "00:00:00:00:00:00",
-  internal: true,
-  cidr: "127.0.0.1/8",
+  internal: address === LOOPBACK,
+  cidr: `${address}/8`,
 });
 
 export const osModule = ({ machine }: Life): object => ({
@@ -34,7 +35,7 @@ export const osModule = ({ machine }: Life): object => ({
   hostname: () => machine.name,
   loadavg: () => [0, 0, 0],
   machine: () => "x86_64",
-  networkInterfaces: () => ({ lo: [loopback()] }),
+  networkInterfaces: () => ({ lo: [adapter(LOOPBACK)], eth0: [adapter(addressOf(machine))] }),
   platform: () => PLATFORM.platform,
   release: () => "6.1.0",
   tmpdir: () => machine.env["TMPDIR"] ?? "/tmp",

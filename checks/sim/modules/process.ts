@@ -40,6 +40,7 @@ const uid = (): number => PLATFORM.uid;
 
 /** Its functions are own properties and ignore `this`, since modules import and wrap them. */
 class HostProcess extends EventEmitter {
+  allowedNodeEnvironmentFlags = new Set();
   arch = PLATFORM.arch;
   argv = ["/usr/bin/node", "/main.js"];
   argv0 = "node";

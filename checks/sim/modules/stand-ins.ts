@@ -33,13 +33,14 @@ const standInFor = (name: string, real: unknown, depth: number): unknown => {
   );
 };
 
-/** The stand-ins for the exports of a real module. They are shared by all lives. */
+/** The stand-ins for the exports that a facade lacks. They are shared by all lives. */
 export class StandIns {
   readonly #values: [string, unknown][] = [];
   readonly #getters: [string, PropertyDescriptor][] = [];
 
-  constructor(name: string, real: object) {
+  constructor(name: string, real: object, facade: object) {
     for (const key of Object.keys(real)) {
+      if (key in facade) continue;
       const create = (): unknown => standInFor(`${name}.${key}`, Reflect.get(real, key), 0);
       if ("get" in Object.getOwnPropertyDescriptor(real, key)!)
         this.#getters.push([key, lazily(key, create)]);
@@ -47,11 +48,9 @@ export class StandIns {
     }
   }
 
-  /** Adds the exports that a facade lacks. */
   complete(facade: object): object {
-    for (const [key, value] of this.#values) if (!(key in facade)) Reflect.set(facade, key, value);
-    for (const [key, getter] of this.#getters)
-      if (!(key in facade)) Reflect.defineProperty(facade, key, getter);
+    for (const [key, value] of this.#values) Reflect.set(facade, key, value);
+    for (const [key, getter] of this.#getters) Reflect.defineProperty(facade, key, getter);
     return facade;
   }
 }

@@ -27,18 +27,20 @@ test("what is not simulated can be extended, wrapped and inspected", async () =>
     typeof require("util").promisify(require("child_process").exec),
     ({}) instanceof require("worker_threads").Worker,
     new (class extends require("https").Agent {})({ keepAlive: true }).options.keepAlive,
+    typeof new (require("tls").TLSSocket)(new (require("stream").PassThrough)())._handle,
     require("http2").constants.HTTP2_HEADER_PATH,
     require("os").constants.signals.SIGKILL,
     require("worker_threads").isMainThread && require("cluster").isPrimary,
     process.getBuiltinModule("node:os") === require("os"),
   ]`);
-  expect(result).toEqual(["Secure", "function", false, true, ":path", 9, true, true]);
+  expect(result).toEqual(["Secure", "function", false, true, "object", ":path", 9, true, true]);
 });
 
 test.for([
   [`require("child_process").execSync("true")`, "node:child_process.execSync"],
   [`new (class extends require("tls").TLSSocket {})()`, "node:tls.TLSSocket"],
   [`require("https").createServer()`, "node:https.createServer"],
+  [`new (require("https").Agent)().createConnection({})`, "node:https.Agent"],
   [`require("dgram").createSocket("udp4")`, "node:dgram.createSocket"],
   [`new (require("worker_threads").Worker)("", { eval: true })`, "node:worker_threads.Worker"],
   [`require("vm").runInNewContext("Date.now()")`, "node:vm.runInNewContext"],

@@ -153,3 +153,27 @@ test("signal 0 finds the live processes that share a disk", async () => {
   });
   expect(seen).toEqual([true, "ESRCH", "ESRCH"]);
 });
+
+test("a package reads its own real files, once the life has loaded it", async () => {
+  const folder = project({
+    "node_modules/lock/lib/index.js": `const { readFileSync } = require("fs");
+      module.exports = readFileSync(require("path").join(__dirname, "../lock.lua"), "utf8");`,
+    "node_modules/lock/lib/package.json": "{}",
+    "node_modules/lock/lock.lua": "return 1",
+  });
+  const seen = await inHost(async (host) => {
+    const { existsSync } = await host.import("fs");
+    const before = existsSync(join(folder, "node_modules/lock/lock.lua"));
+    const { default: script } = await host.import(join(folder, "node_modules/lock/lib/index.js"));
+    return [before, script, existsSync(join(folder, "package.json"))];
+  });
+  expect(seen).toEqual([false, "return 1", false]);
+});
+
+test("what a host writes to its output is noted in the trace", async () => {
+  const report = await calmReport(() => {
+    process.stdout.write(`${6 * 7} is the answer\n`);
+    throw new Error("show the trace");
+  });
+  expect(JSON.stringify(report)).toContain(`"42 is the answer"`);
+});
