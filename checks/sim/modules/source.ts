@@ -1,5 +1,6 @@
 /** Real files as compiled code. Each is read, compiled and resolved from only once per process. */
 import { dirname, extname } from "node:path";
+import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
 import { shownPath } from "../../base/host/paths.ts";
 import { within } from "../kernel/context.ts";
@@ -135,15 +136,26 @@ const compileModule = (file: string, text: string, isHybrid: boolean): Compiled 
   const transformed = transform(file, text);
   if (transformed instanceof Unloadable) return transformed;
   const { code, hasAwait, stars } = transformed;
-  const factory = compileFactory(file, `${hasAwait ? "async " : ""}function* (${MODULE})`, code);
+  // A test runner that has imported the same file would apply its own source map to this code.
+  const name = `${pathToFileURL(file).href}?simulated`;
+  const head = `${hasAwait ? "async " : ""}function* (${MODULE})`;
+  const factory = compileFactory(file, head, code, name);
   if (factory instanceof Unloadable) return factory;
   return { format: "module", factory, hasAwait, stars, isHybrid };
 };
 
-/** The parentheses make V8 compile the function at once, instead of parsing it twice. */
-const compileFactory = (file: string, head: string, body: string): Factory | Unloadable => {
+/**
+ * The parentheses make V8 compile the function at once, instead of parsing it twice.
+ * @param filename what stack traces show.
+ */
+const compileFactory = (
+  file: string,
+  head: string,
+  body: string,
+  filename = file,
+): Factory | Unloadable => {
   try {
-    const options = { filename: file, lineOffset: -1 };
+    const options = { filename, lineOffset: -1 };
     return compileFunction(`return (${head} {\n${body}\n})`, SCOPE, options) as Factory;
   } catch (error) {
     const { stack = "", message } = error as Error;
