@@ -83,7 +83,7 @@ const stepsOf = (trace: WorldTrace): readonly StepView[] => {
 };
 
 const flightsOf = ({ steps, pending, pendingSince }: WorldTrace): readonly Flight[] => [
-  ...steps.flatMap(({ from, node, message, cause }, at): readonly Flight[] =>
+  ...steps.flatMap(({ action, from, node, message, cause }, at): readonly Flight[] =>
     from === null || node === null || message === null
       ? []
       : [
@@ -94,7 +94,7 @@ const flightsOf = ({ steps, pending, pendingSince }: WorldTrace): readonly Fligh
             sent: cause,
             since: cause,
             ended: at + 1,
-            fate: "delivered",
+            fate: action === "discard" ? "discarded" : "delivered",
             ...PLAIN,
           },
         ],

@@ -1,8 +1,10 @@
 /** Selects the steps of a world's trace that tell its story in a terminal. */
 import { isFault, type WorldStep, type WorldTrace } from "../../results/world-trace.ts";
 
-/** A trace is filled up to this many steps, if it has no more that must be shown. */
-const MAX_STEPS = 24;
+/** A trace is filled up to about this many lines, if it has no more that must be shown. */
+const MAX_LINES = 28;
+/** The usual room for the text of a step, in columns. */
+export const LINE = 68;
 const LAST_STEPS = 4;
 /** Of the steps with notes, and of those with changes, only this many of the latest must be shown. */
 const MAX_NOTABLE = 16;
@@ -18,8 +20,10 @@ const HANDSHAKE = /^(?:connect \S+|connected|FIN|end of body)$/;
 export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
   const all = [...steps.keys()];
   const where = (is: (step: WorldStep) => boolean): number[] => all.filter((at) => is(steps[at]!));
+  const deviating = where((step) => step.deviations.length > 0 || isFault(step.event));
   const pivots = [
-    ...where((step) => step.deviations.length > 0 || isFault(step.event) || isRecovery(step)),
+    ...deviating,
+    ...where(isRecovery),
     ...where(({ observed }) => observed !== undefined).slice(-MAX_NOTABLE),
     ...all.slice(-1),
   ];
@@ -31,9 +35,11 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
   const repeats = new Map<string, number>();
   for (const step of steps) repeats.set(shapeOf(step), (repeats.get(shapeOf(step)) ?? 0) + 1);
   const causes = new Set([...shown].map((at) => (steps[at]!.cause ?? 0) - 1));
-  const deviating = where((step) => step.deviations.length > 0 || isFault(step.event));
+  const linesOf = (some: Iterable<number>): number =>
+    [...some].reduce((sum, at) => sum + Math.ceil(steps[at]!.text.length / LINE), 0);
+  const isShort = linesOf(where((step) => !isHandshake(step))) <= MAX_LINES;
   const isTelling = (at: number): boolean =>
-    steps.length <= MAX_STEPS ||
+    isShort ||
     deviating.some((one) => Math.abs(one - at) <= CONTEXT) ||
     (past.has(at + 1) && (causes.has(at) || repeats.get(shapeOf(steps[at]!))! <= MAX_REPEATS));
   const distanceOf = (at: number): number =>
@@ -42,7 +48,7 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
     .filter((at) => !shown.has(at) && isTelling(at))
     .map((at) => ({ at, distance: distanceOf(at) }))
     .toSorted((a, b) => a.distance - b.distance || b.at - a.at);
-  for (const { at } of others.slice(0, Math.max(0, MAX_STEPS - shown.size))) shown.add(at);
+  for (const { at } of others) if (linesOf([...shown, at]) <= MAX_LINES) shown.add(at);
   // A single step takes no more room than the line that would stand for it.
   const isThere = (at: number): boolean => shown.has(at) || steps[at] === undefined;
   return new Set(all.filter((at) => shown.has(at) || (isThere(at - 1) && isThere(at + 1))));

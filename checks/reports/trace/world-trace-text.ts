@@ -1,16 +1,22 @@
 /** Renders the counterexample of a world for a terminal: deviations, swimlanes and outcome. */
+import type { Step } from "../../results/trace.ts";
 import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { paint, sanitize, widthMax, wrapped } from "../text/terminal.ts";
-import { isHandshake, shownSteps } from "./elision.ts";
+import { isHandshake, LINE, shownSteps } from "./elision.ts";
 import { placesOf } from "./phrases.ts";
 import { type StepDescription, swimlane } from "./swimlane/swimlane.ts";
 import { outcomeText } from "./why-text.ts";
 import { conflictView, observedChanges, sizeText, skippedText, timeText } from "./world-steps.ts";
 
 const MAX_NOTES = 6;
+
+/** JSON has no spaces at which a line could break, and the quotes of its keys only take room. */
+const JSON_KEY = /([{,])"(\w+)":/g;
+const spaced = (_: string, before: string, key: string): string =>
+  `${before === "," ? ", " : before}${key}: `;
 
 export const worldTraceText = (
   report: WorldReport,
@@ -43,9 +49,18 @@ export const worldTraceText = (
 const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
   const { steps } = trace;
   const [shown, changes] = [shownSteps(trace), observedChanges(trace)];
-  const descriptions = new Map(
-    [...shown].map((at) => [steps[at] as unknown, describe(steps[at]!, changes[at] ?? null)]),
-  );
+  const descriptions = new Map<Step, StepDescription>();
+  const named = new Set<string | null>();
+  for (const at of shown) {
+    const step = steps[at]!;
+    // A place that was named before is not worth a line of its own.
+    const hasPlace = !named.has(step.source) || `${step.text}  ${step.source}`.length <= LINE;
+    named.add(step.source);
+    descriptions.set(
+      step,
+      describe(hasPlace ? step : { ...step, source: null }, changes[at] ?? null),
+    );
+  }
   return swimlane(trace, (step) => descriptions.get(step) ?? null, width, {
     timeOf: (number) => timeText(steps[number - 1]!),
     gapBetween: (earlier, later) => {
@@ -64,7 +79,7 @@ const describe = (step: WorldStep, changes: string | null): StepDescription => {
   const { text, notes, deviations } = step;
   const more = notes.length - MAX_NOTES;
   return {
-    sentence: text,
+    sentence: step.event === "message" ? text.replaceAll(JSON_KEY, spaced) : text,
     details: [],
     remarks: [
       ...deviations.map((deviation) => `${paint("doubtful", "deviation:")} ${deviation}`),

@@ -5,7 +5,7 @@ import type { Stage } from "../world/stage.ts";
 import { variablesOf } from "./variables.ts";
 
 /** Reading variables is slow, so in longer runs they are read only once more, at the end. */
-const MAX_OBSERVED = 10_000;
+const MAX_OBSERVED = 5_000;
 
 /** The maps are by the index of an entry of the log; -1 is the initial state. */
 export class Recording {

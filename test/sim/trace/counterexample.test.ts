@@ -78,6 +78,20 @@ describe("the trace of a world", () => {
     ]);
   });
 
+  it("marks a message for a host that is down", async () => {
+    const { trace } = await traced(
+      (w) => {
+        w.host("a", (host) => host.remote("db", { get: () => 1 }).get());
+        w.eventually("never", () => false);
+      },
+      { faults: { crash: 1, restart: 0 }, replay: "1; after a #1=crash 5" },
+    );
+    expect(trace.steps.at(-1)).toMatchObject({
+      action: "discard",
+      text: "db → a: db.get returns 1 (a is down)",
+    });
+  });
+
   it("leaves the steps of an unrelated host out of the causal past", async () => {
     const { trace } = await traced((w) => {
       let isBroken = false;
