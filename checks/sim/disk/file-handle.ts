@@ -14,7 +14,7 @@ export class FileHandle extends EventEmitter {
   readonly #runner: Runner;
   readonly #streams: Streams;
   #fd: number;
-  /** The operations in progress, for which `close` waits. */
+  /** The operations in progress and the open streams, for which `close` waits. */
   #busy = 0;
   #onIdle: (() => void) | null = null;
   #closing: Promise<void> | null = null;
@@ -131,12 +131,19 @@ export class FileHandle extends EventEmitter {
     return this.close();
   }
 
-  /** A stream and its file close each other. */
+  /** A stream and its file close each other, and the file waits for the stream's last call. */
   [STREAM_OPTIONS](stream: { close: () => void }): object {
-    const closeFile = (_: number, done: Done): void =>
-      void this.close().then(() => done(null), done);
+    const closeFile = (_: number, done: Done): void => {
+      this.#release();
+      this.close().then(() => done(null), done);
+    };
+    this.#busy++;
     this.once("close", () => stream.close());
     return { fd: this.#fd, fs: Object.create(this.#streams, { close: { value: closeFile } }) };
+  }
+
+  #release(): void {
+    if (--this.#busy === 0) this.#onIdle?.();
   }
 
   #run(syscall: string, operation: Operation, ...args: unknown[]): Promise<unknown> {
@@ -150,7 +157,7 @@ export class FileHandle extends EventEmitter {
     try {
       return yield* steps;
     } finally {
-      if (--this.#busy === 0) this.#onIdle?.();
+      this.#release();
     }
   }
 }

@@ -75,7 +75,9 @@ export class Stats extends Typed {
   }
 
   [TYPE](): number {
-    return Number(this.mode) & S_IFMT;
+    const mode: unknown = this.mode;
+    // It is a bigint if the caller has asked for those.
+    return Number(mode) & S_IFMT;
   }
 }
 

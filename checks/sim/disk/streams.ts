@@ -9,7 +9,7 @@ const REAL = { ReadStream: fs.ReadStream, WriteStream: fs.WriteStream };
 /** The default of a write stream depends on the version of Node, and would change schedules. */
 const HIGH_WATER_MARK = 64 * 1024;
 
-/** An open file that a stream may use in place of a descriptor: a `FileHandle`. */
+/** The method by which a `FileHandle` lets a stream use it in place of a descriptor. */
 export const STREAM_OPTIONS = Symbol("the options of a stream on this file");
 
 type Constructor<T> = (path: unknown, options?: unknown) => T;

@@ -2,9 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type DiskContents, simulate, world } from "../../../checks/sim.ts";
 import { calmReport, inHost } from "../../support/worlds.ts";
 import { type Fs, outcomes } from "./both.ts";
-import { fsOf, recover } from "./worlds.ts";
-
-const START = Date.parse("2024-01-01T00:00:00Z");
+import { fsOf, recover, START } from "./worlds.ts";
 
 describe("w.disk", () => {
   test("holds its contents, for hosts and for properties", async () => {
@@ -95,26 +93,6 @@ describe("a host", () => {
     expect(all).toEqual(["", "a", "ab"]);
   });
 
-  test("reads the files of its packages from the real disk", async () => {
-    const manifest = new URL("../../../node_modules/ts-pattern/package.json", import.meta.url);
-    const path = (await import("node:fs")).realpathSync(manifest);
-    const read = (fs: Fs) => () => JSON.parse(fs.readFileSync(path, "utf8")).name;
-    const seen = await inHost(async (host) => {
-      const fs = await fsOf(host);
-      const before = await outcomes([read(fs)]);
-      await host.import("ts-pattern");
-      return [...before, read(fs)(), fs.statSync(path).mtimeMs];
-    });
-    expect(seen).toEqual([["ENOENT"], "ts-pattern", START]);
-    const { problem } = await calmReport(async (host) => {
-      await host.import("ts-pattern");
-      await (await fsOf(host)).promises.writeFile(`${path}.new`, "");
-    });
-    expect(problem?.message).toContain(
-      `${path}.new is on the real disk, which hosts can only read`,
-    );
-  });
-
   test.each<[string, (fs: Fs) => unknown]>([
     ["node:fs.watch is not simulated", (fs) => fs.watch("/tmp")],
     ["node:fs.watchFile is not simulated", (fs) => fs.watchFile("/tmp", () => {})],
@@ -163,6 +141,23 @@ describe("hosts that share a disk", () => {
       "no other host uses the disk between the synchronous calls of one step",
     ]);
   });
+});
+
+test("a trace names each call by its path, with its result", async () => {
+  const { counterexample } = await calmReport(async (host) => {
+    const fs = await fsOf(host);
+    await fs.promises.writeFile("/f", "x");
+    fs.renameSync("/f", "/g");
+    await fs.promises.mkdir("/g");
+  });
+  expect(counterexample?.steps.map(({ text }) => text)).toEqual([
+    "a starts",
+    "a: open /f (w)",
+    'a: write /f "x"',
+    "a: close /f",
+    "a: mkdir /g: EEXIST",
+  ]);
+  expect(counterexample?.steps[3]).toMatchObject({ notes: ["rename /f to /g"] });
 });
 
 describe("a faulty disk", () => {

@@ -173,6 +173,23 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
     ];
   },
 
+  "closing a file handle waits for its stream": async (fs, root) => {
+    const file = await fs.promises.open(`${root}/f`, "w");
+    const writer = file.createWriteStream();
+    for (const text of ["a", "b", "c"]) writer.write(text);
+    await file.close();
+    return [file.fd, treeOf(fs, root)];
+  },
+
+  "a stream may be subclassed as graceful-fs does it": async (fs, root) => {
+    fs.writeFileSync(`${root}/f`, "text");
+    const stream = Object.create(fs.ReadStream.prototype);
+    stream.open = () =>
+      fs.open(stream.path, stream.flags, (_, fd) => stream.emit("open", (stream.fd = fd)));
+    Reflect.apply(fs.ReadStream, stream, [`${root}/f`, "utf8"]);
+    return stream.toArray();
+  },
+
   "directories are listed, copied and removed": async (fs, root) => {
     fs.mkdirSync(`${root}/a/b`, { recursive: true });
     for (const name of ["a/z", "a/b/y", "a/skipped"]) fs.writeFileSync(`${root}/${name}`, name);

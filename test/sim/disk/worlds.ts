@@ -1,7 +1,9 @@
 /** Worlds with one host that works on a disk. */
 import { type Disk, type DiskContents, type Host, simulate, world } from "../../../checks/sim.ts";
-import type { WorldOptions, WorldReport } from "../../../checks/sim.ts";
+import type { WorldOptions } from "../../../checks/sim.ts";
 import type { Fs } from "./both.ts";
+
+export const START = Date.parse("2024-01-01T00:00:00Z");
 
 export const fsOf = async (host: Host): Promise<Fs> => (await host.import("node:fs")).default;
 
@@ -20,7 +22,6 @@ export interface Recovery {
 }
 
 interface Observed {
-  readonly report: WorldReport;
   /** The distinct observations of all runs, sorted. */
   readonly all: unknown[];
   /** Those of the runs in which the work had returned. */
@@ -52,5 +53,5 @@ export async function recover(
     throw new Error(report.problem?.message ?? report.reason ?? "");
   const sorted = (seen: Set<string>): unknown[] =>
     [...seen].toSorted().map((one) => JSON.parse(one));
-  return { report, all: sorted(all), finished: sorted(finished) };
+  return { all: sorted(all), finished: sorted(finished) };
 }
