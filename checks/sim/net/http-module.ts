@@ -1,10 +1,10 @@
 /** `node:http` for one life: Node's own client and server, with agents that open simulated sockets. */
 import http from "node:http";
 import type { Life } from "../kernel/run.ts";
-import { like, serverClassesOf } from "./http-server.ts";
+import { incomingClassOf, responseClassOf, serverClassOf } from "./http-server.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
-import { LIFE, subclass } from "./subclass.ts";
+import { LIFE, plainSubclass, subclass } from "./subclass.ts";
 
 class SharedAgent extends http.Agent {
   declare [LIFE]: Life;
@@ -25,34 +25,41 @@ const withDefault = (_defaultAgent: http.Agent, [first, ...rest]: unknown[]): un
   return [first, { _defaultAgent, ...(options as object) }, callback];
 };
 
+const agentClassOf = subclass(http.Agent, SharedAgent, (agent, life, options?: object) => {
+  agent[LIFE] = life;
+  Reflect.apply(http.Agent, agent, [options]);
+});
+
+/** The default agent of a life, which is created on first use and can be replaced. */
+const defaults = (): { agent?: http.Agent } => ({});
+
+const defaultAgentOf = (life: Life): http.Agent =>
+  (life.extension(defaults).agent ??= new (agentClassOf(life))(DEFAULT_AGENT));
+
+const requestClassOf = subclass(http.ClientRequest, http.ClientRequest, (request, life, ...args: unknown[]) => {
+  Reflect.apply(http.ClientRequest, request, withDefault(defaultAgentOf(life), args));
+});
+
+const outgoingClassOf = plainSubclass(http.OutgoingMessage, http.OutgoingMessage);
+
 export const httpModule = (life: Life): object => {
-  const classes = serverClassesOf(life);
-  const Agent = subclass(http.Agent, SharedAgent, (agent, options?: http.AgentOptions) => {
-    agent[LIFE] = life;
-    Reflect.apply(http.Agent, agent, [options]);
-  });
-  let globalAgent: http.Agent | undefined;
-  const defaultAgent = (): http.Agent => (globalAgent ??= new Agent(DEFAULT_AGENT));
-  const ClientRequest = subclass(
-    http.ClientRequest,
-    http.ClientRequest,
-    (self, ...args: unknown[]) => {
-      Reflect.apply(http.ClientRequest, self, withDefault(defaultAgent(), args));
-    },
-  );
+  const ClientRequest = requestClassOf(life);
+  const Server = serverClassOf(life);
   return {
-    ...classes,
-    Agent,
+    Agent: agentClassOf(life),
     ClientRequest,
-    OutgoingMessage: like(http.OutgoingMessage),
-    createServer: (options?: object, listener?: unknown) => new classes.Server(options, listener),
+    IncomingMessage: incomingClassOf(life),
+    OutgoingMessage: outgoingClassOf(life),
+    Server,
+    ServerResponse: responseClassOf(life),
+    createServer: (options?: object, listener?: unknown) => new Server(options, listener),
     request: (...args: unknown[]) => new ClientRequest(...args),
     get: (...args: unknown[]) => new ClientRequest(...args).end(),
     get globalAgent() {
-      return defaultAgent();
+      return defaultAgentOf(life);
     },
     set globalAgent(agent) {
-      globalAgent = agent;
+      life.extension(defaults).agent = agent;
     },
     METHODS: [...http.METHODS],
     STATUS_CODES: { ...http.STATUS_CODES },

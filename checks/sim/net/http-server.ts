@@ -5,7 +5,7 @@ import { currentLife } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";
 import { HttpConnections } from "./http-connections.ts";
 import { startListening } from "./server.ts";
-import { LIFE, subclass } from "./subclass.ts";
+import { LIFE, plainSubclass, subclass } from "./subclass.ts";
 
 const CONNECTIONS = Symbol("connections");
 
@@ -52,26 +52,20 @@ class ServerResponse extends http.ServerResponse {
   }
 }
 
-/** A class whose constructor does what Node's does. */
-export const like = <T extends new (...args: never) => object>(Real: T, Shared: T = Real) =>
-  subclass(Real, Shared, (self, ...args: unknown[]) => void Reflect.apply(Real, self, args));
+export const incomingClassOf = plainSubclass(http.IncomingMessage, http.IncomingMessage);
+export const responseClassOf = plainSubclass(http.ServerResponse, ServerResponse);
 
-export const serverClassesOf = (life: Life) => {
-  const messages = {
-    IncomingMessage: like(http.IncomingMessage),
-    ServerResponse: like(http.ServerResponse, ServerResponse as typeof http.ServerResponse),
-  };
-  const initialize = (server: Server, first?: object | null, second?: unknown): void => {
-    const [options, listener] = typeof first === "function" ? [{}, first] : [first, second];
-    const given: http.ServerOptions = options ?? {};
-    const IncomingMessage = given.IncomingMessage ?? messages.IncomingMessage;
-    const ServerResponse = given.ServerResponse ?? messages.ServerResponse;
-    Reflect.apply(http.Server, server, [{ ...given, IncomingMessage, ServerResponse }, listener]);
-    const connections = (server[CONNECTIONS] = new HttpConnections(life, server));
-    server[LIFE] = life;
-    // Node's only listener starts its own tracking of connections.
-    server.removeAllListeners("listening");
-    server.on("connection", (socket: Socket) => connections.add(socket));
-  };
-  return { ...messages, Server: subclass(http.Server, Server, initialize) };
+const initialize = (server: Server, life: Life, first?: object | null, second?: unknown): void => {
+  const [options, listener] = typeof first === "function" ? [{}, first] : [first, second];
+  const given: http.ServerOptions = options ?? {};
+  const IncomingMessage = given.IncomingMessage ?? incomingClassOf(life);
+  const ServerResponse = given.ServerResponse ?? responseClassOf(life);
+  Reflect.apply(http.Server, server, [{ ...given, IncomingMessage, ServerResponse }, listener]);
+  const connections = (server[CONNECTIONS] = new HttpConnections(life, server));
+  server[LIFE] = life;
+  // Node's only listener starts its own tracking of connections.
+  server.removeAllListeners("listening");
+  server.on("connection", (socket: Socket) => connections.add(socket));
 };
+
+export const serverClassOf = subclass(http.Server, Server, initialize);

@@ -15,19 +15,21 @@ class SharedServer extends net.Server {
   }
 }
 
+const serverClassOf = subclass(net.Server, SharedServer, (server, life, ...args: unknown[]) => {
+  server[LIFE] = life;
+  Reflect.apply(net.Server, server, args);
+});
+
 export const openSocket = (life: Life, ...args: unknown[]): Socket => {
   const [options] = normalize<Place & SocketOptions & { timeout?: number }>(args);
-  const socket = new (life.extension(socketClassOf))(options);
+  const socket = new (socketClassOf(life))(options);
   if (options.timeout) socket.setTimeout(options.timeout);
   return socket.connect(...args);
 };
 
 export const netModule = (life: Life): object => {
-  const Socket = life.extension(socketClassOf);
-  const Server = subclass(net.Server, SharedServer, (server, ...args: unknown[]) => {
-    server[LIFE] = life;
-    Reflect.apply(net.Server, server, args);
-  });
+  const Socket = socketClassOf(life);
+  const Server = serverClassOf(life);
   const connect = (...args: unknown[]): Socket => openSocket(life, ...args);
   // A host has one address, so these settings have no effect.
   let autoSelectsFamily = true;

@@ -68,7 +68,7 @@ const bind = (server: Server, at: Address): void => {
 
 const accept = (server: Server, handle: Endpoint): void => {
   if (server._connections >= (server.maxConnections ?? Infinity)) return drop(server, handle);
-  const Socket = handle.life.extension(socketClassOf);
+  const Socket = socketClassOf(handle.life);
   const socket = new Socket({
     handle,
     allowHalfOpen: server.allowHalfOpen,

@@ -219,8 +219,7 @@ const open = (socket: Socket, endpoint: Endpoint, to: Address): void => {
 // Node's `_destroy` reads this getter, which opens a real stream on first use.
 void process.stderr;
 
-export const socketClassOf = (life: Life): new (options?: SocketOptions) => Socket =>
-  subclass(net.Socket, Socket, (socket, options?: SocketOptions) => {
+export const socketClassOf = subclass(net.Socket, Socket, (socket, life, options?: SocketOptions) => {
     if (typeof options === "number" || options?.fd !== undefined)
       life.refuse("a socket on a file descriptor is not simulated");
     if (options?.onread) life.refuse("the option onread of a socket is not simulated");

@@ -1,15 +1,60 @@
 /** Gives each life its own classes, so that a library's patches to prototypes end with the life. */
+import { currentLife } from "../kernel/context.ts";
+import type { Life } from "../kernel/run.ts";
 
 type Class = abstract new (...args: never) => object;
+type Initialize<T, Args extends unknown[]> = (self: T, life: Life, ...args: Args) => void;
 
 /** The key under which a server or an agent keeps its life. */
 export const LIFE = Symbol("life");
 
 const isInstance = Function.prototype[Symbol.hasInstance];
 
+/** All that a library can change of a class, as a list to compare. */
+const fingerprintOf = (Own: Function): unknown[] => {
+  const { prototype } = Own;
+  return [
+    prototype,
+    prototype.constructor,
+    Object.getPrototypeOf(Own),
+    Object.getPrototypeOf(prototype),
+    Object.isExtensible(Own) && Object.isExtensible(prototype),
+    Reflect.ownKeys(Own).length + Reflect.ownKeys(prototype).length,
+  ];
+};
+
 /**
- * Creates a constructor in the style of Node's own: it can be extended, called without `new`, and
- * applied to an existing object as `util.inherits` needs.
+ * A constructor in the style of Node's own: it can be extended, called without `new`, and applied to
+ * an existing object as `util.inherits` needs.
+ */
+class Loan<T extends Class, Args extends unknown[]> {
+  readonly Own: new (...args: Args) => InstanceType<T>;
+  readonly #fingerprint: readonly unknown[];
+
+  constructor(Real: Class, Shared: T, initialize: Initialize<InstanceType<T>, Args>) {
+    function Own(this: unknown, ...args: Args): unknown {
+      const self = this instanceof Real ? this : Object.create(Own.prototype);
+      initialize(self, currentLife()!, ...args);
+      return self;
+    }
+    function hasInstance(this: unknown, value: unknown): boolean {
+      return isInstance.call(this === Own ? Real : this, value);
+    }
+    Object.setPrototypeOf(Own.prototype, Shared.prototype);
+    Object.defineProperty(Own, "name", { value: Real.name });
+    Object.defineProperty(Own, Symbol.hasInstance, { value: hasInstance });
+    this.Own = Object.setPrototypeOf(Own, Shared);
+    this.#fingerprint = fingerprintOf(Own);
+  }
+
+  get isPristine(): boolean {
+    return fingerprintOf(this.Own).every((part, at) => part === this.#fingerprint[at]);
+  }
+}
+
+/**
+ * Returns the function that gives a life its own subclass. A class that nobody has patched is used
+ * again in the next run: with new classes V8's inline caches miss, which halves the speed of HTTP.
  * @param Real the class that it stands for. Instances of that pass `instanceof`, since Node creates
  *   some itself, and since its classes inherit from each other.
  * @param Shared supplies the methods. Its constructor and field initializers never run.
@@ -17,18 +62,18 @@ const isInstance = Function.prototype[Symbol.hasInstance];
 export const subclass = <T extends Class, Args extends unknown[]>(
   Real: Class,
   Shared: T,
-  initialize: (self: InstanceType<T>, ...args: Args) => void,
-): new (...args: Args) => InstanceType<T> => {
-  function Own(this: unknown, ...args: Args): unknown {
-    const self = this instanceof Real ? this : Object.create(Own.prototype);
-    initialize(self, ...args);
-    return self;
-  }
-  function hasInstance(this: unknown, value: unknown): boolean {
-    return isInstance.call(this === Own ? Real : this, value);
-  }
-  Object.setPrototypeOf(Own.prototype, Shared.prototype);
-  Object.defineProperty(Own, "name", { value: Real.name });
-  Object.defineProperty(Own, Symbol.hasInstance, { value: hasInstance });
-  return Object.setPrototypeOf(Own, Shared);
+  initialize: Initialize<InstanceType<T>, Args>,
+): ((life: Life) => new (...args: Args) => InstanceType<T>) => {
+  const loans: Loan<T, Args>[] = [];
+  const counter = (): { taken: number } => ({ taken: 0 });
+  const take = ({ run }: Life): Loan<T, Args>["Own"] => {
+    const index = run.extension(counter).taken++;
+    if (loans[index]?.isPristine !== true) loans[index] = new Loan(Real, Shared, initialize);
+    return loans[index]!.Own;
+  };
+  return (life) => life.extension(take);
 };
+
+/** A subclass whose constructor does what Node's does. */
+export const plainSubclass = <T extends Class>(Real: Class & Function, Shared: T) =>
+  subclass(Real, Shared, (self, _, ...args: unknown[]) => void Reflect.apply(Real, self, args));
