@@ -3,6 +3,7 @@ import http from "node:http";
 import { Readable } from "node:stream";
 import zlib from "node:zlib";
 import type { Life, SimEvent } from "../kernel/run.ts";
+import { Body } from "./fetch-body.ts";
 import type { Outgoing } from "./fetch-request.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
@@ -11,8 +12,6 @@ import type { Socket } from "./socket.ts";
 const TIMEOUTS = { Connect: 10_000, Headers: 300_000, Body: 300_000 };
 const IDLE = 4000;
 const KEEP_ALIVE = 60_000;
-/** The bytes of a body that are read before anybody asks for them. */
-const READ_AHEAD = 65_536;
 
 const DEFAULT_HEADERS = {
   accept: "*/*",
@@ -75,12 +74,12 @@ export const fetchFailed = (cause: unknown): TypeError => new TypeError("fetch f
 export class Exchange {
   /** Settles when the headers of the response have arrived. */
   readonly response: Promise<http.IncomingMessage>;
+  readonly body = new Body({ resume: () => this.#resume(), cancel: () => this.#abort(undefined) });
   readonly #life: Life;
   readonly #signal: AbortSignal | null;
   readonly #request: http.ClientRequest;
   #timer: SimEvent | null = null;
   #message: http.IncomingMessage | null = null;
-  /** Rejects the response, and later its body. */
   #reject: (error: unknown) => void = () => {};
 
   constructor(life: Life, { url, method, headers, body, signal }: Outgoing) {
@@ -99,7 +98,7 @@ export class Exchange {
     this.response = new Promise((resolve, reject) => {
       this.#reject = reject;
       request.on("response", (message) => {
-        this.#message = message;
+        this.#read((this.#message = message));
         resolve(message);
       });
     });
@@ -110,31 +109,6 @@ export class Exchange {
     });
     signal?.addEventListener("abort", this.#onAbort);
     this.#send(body);
-  }
-
-  /** Drops the body of the response, and keeps its connection. */
-  discard(): void {
-    this.#finish();
-    this.#message!.resume();
-  }
-
-  /** The body of the response. It must be taken in the step in which the headers arrived. */
-  stream(): ReadableStream<Uint8Array> {
-    const message = this.#message!;
-    const start = (controller: ReadableByteStreamController): void => {
-      this.#reject = (error) => controller.error(error);
-      this.#read(message, controller);
-    };
-    const pull = (): void => {
-      if (!message.isPaused()) return;
-      if (!message.complete) this.#expect("Body");
-      message.resume();
-    };
-    const cancel = (): void => this.#abort(undefined);
-    return new ReadableStream(
-      { type: "bytes", start, pull, cancel },
-      { highWaterMark: READ_AHEAD },
-    );
   }
 
   #send(body: Outgoing["body"]): void {
@@ -148,32 +122,31 @@ export class Exchange {
       .pipe(request);
   }
 
-  #read(message: http.IncomingMessage, controller: ReadableByteStreamController): void {
+  #read(message: http.IncomingMessage): void {
     const decode = DECODERS.get(message.headers["content-encoding"]);
     const encoded: Buffer[] = [];
-    // A byte stream takes over the memory of a chunk, which may be shared.
-    const enqueue = (bytes: Buffer): void => {
-      if (bytes.length > 0) controller.enqueue(new Uint8Array(bytes));
-    };
-    if (!message.complete) this.#expect("Body");
+    this.#expect("Body");
     message.on("error", (error) => this.#fail(error));
     message.on("data", (chunk: Buffer) => {
-      if (decode === undefined) enqueue(chunk);
-      else encoded.push(chunk);
-      const isFull = controller.desiredSize! <= 0;
-      if (isFull) message.pause();
-      this.#expect(isFull || message.complete ? null : "Body");
+      if (decode !== undefined) encoded.push(chunk);
+      else if (!this.body.push(chunk)) message.pause();
+      this.#expect(message.isPaused() || message.complete ? null : "Body");
     });
     message.on("end", () => {
       try {
-        if (encoded.length > 0) enqueue(decode!(Buffer.concat(encoded)));
+        if (encoded.length > 0) this.body.push(decode!(Buffer.concat(encoded)));
       } catch (error) {
         return this.#fail(error as Error);
       }
       this.#finish();
-      controller.close();
-      controller.byobRequest?.respond(0);
+      this.body.end("complete");
     });
+  }
+
+  #resume(): void {
+    if (this.#message?.isPaused() !== true) return;
+    this.#expect("Body");
+    this.#message.resume();
   }
 
   /** Starts the timeout for the next thing to arrive. */
@@ -200,7 +173,7 @@ export class Exchange {
   #abort(reason: unknown): void {
     this.#reject(reason);
     this.#finish();
-    this.#message?.removeAllListeners("data").removeAllListeners("end");
+    this.body.end({ error: reason });
     this.#request.destroy();
   }
 

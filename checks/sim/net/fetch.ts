@@ -3,6 +3,7 @@ import type { IncomingMessage } from "node:http";
 import type { Life } from "../kernel/run.ts";
 import { Exchange, fetchFailed } from "./fetch-exchange.ts";
 import { type Outgoing, outgoingOf } from "./fetch-request.ts";
+import { Fetched } from "./fetch-response.ts";
 
 const MAX_REDIRECTS = 20;
 const REDIRECTS = new Set([301, 302, 303, 307, 308]);
@@ -16,7 +17,7 @@ export const fetchIn = async (
   life: Life,
   input: string | URL | Request,
   init?: RequestInit,
-): Promise<Response> => {
+): Promise<Fetched> => {
   // Before the first `await`, the stack still shows the caller's place.
   assertSimulated(life, input instanceof Request ? input.url : String(input));
   if (init?.dispatcher) life.refuse("the option dispatcher of fetch is not simulated");
@@ -31,7 +32,7 @@ export const fetchIn = async (
     const isRedirect = REDIRECTS.has(message.statusCode!) && outgoing.redirect !== "manual";
     if (!isRedirect || location === undefined)
       return responseOf(exchange, message, outgoing, redirects > 0);
-    exchange.discard();
+    exchange.body.whole().catch(() => {});
     if (outgoing.redirect === "error") throw fetchFailed(new Error("unexpected redirect"));
     if (redirects === MAX_REDIRECTS) throw fetchFailed(new Error("redirect count exceeded"));
     outgoing = redirected(outgoing, message.statusCode!, location);
@@ -54,7 +55,7 @@ const redirected = (outgoing: Outgoing, status: number, location: string): Outgo
   if (status !== 303 && body !== null && !Buffer.isBuffer(body))
     throw fetchFailed(new Error("a streamed body cannot be sent again"));
   const url = new URL(location, outgoing.url);
-  const headers = new Headers(outgoing.headers);
+  const headers = new Map(outgoing.headers);
   if (url.origin !== outgoing.url.origin) for (const name of CREDENTIALS) headers.delete(name);
   const becomesGet = status === 303 ? method !== "HEAD" : status < 303 && method === "POST";
   if (!becomesGet) return { ...outgoing, url, headers };
@@ -64,29 +65,11 @@ const redirected = (outgoing: Outgoing, status: number, location: string): Outgo
 
 const responseOf = (
   exchange: Exchange,
-  { statusCode, statusMessage = "", rawHeaders }: IncomingMessage,
+  { statusCode, statusMessage: statusText = "", rawHeaders }: IncomingMessage,
   { url, method }: Outgoing,
-  isRedirected: boolean,
-): Response => {
+  redirected: boolean,
+): Fetched => {
   const status = statusCode!;
-  const hasBody = method !== "HEAD" && !WITHOUT_BODY.has(status);
-  if (!hasBody) exchange.discard();
-  // The constructor takes no status above 599, although a server can send one.
-  const init = { status: Math.min(status, 599), statusText: statusMessage };
-  const response = new Response(hasBody ? exchange.stream() : null, init);
-  for (let at = 0; at < rawHeaders.length; at += 2)
-    response.headers.append(rawHeaders[at]!, rawHeaders[at + 1]!);
-  const fields: PropertyDescriptorMap = {
-    url: { value: url.href.replace(/#.*/, "") },
-    redirected: { value: isRedirected },
-    type: { value: "basic" },
-    status: { value: status },
-    clone: {
-      writable: true,
-      value(this: Response) {
-        return Object.defineProperties(Response.prototype.clone.call(this), fields);
-      },
-    },
-  };
-  return Object.defineProperties(response, fields);
+  const head = { url: url.href.replace(/#.*/, ""), redirected, status, statusText, rawHeaders };
+  return new Fetched(head, method === "HEAD" || WITHOUT_BODY.has(status) ? null : exchange.body);
 };

@@ -36,9 +36,13 @@ const defaults = (): { agent?: http.Agent } => ({});
 const defaultAgentOf = (life: Life): http.Agent =>
   (life.extension(defaults).agent ??= new (agentClassOf(life))(DEFAULT_AGENT));
 
-const requestClassOf = subclass(http.ClientRequest, http.ClientRequest, (request, life, ...args: unknown[]) => {
-  Reflect.apply(http.ClientRequest, request, withDefault(defaultAgentOf(life), args));
-});
+const requestClassOf = subclass(
+  http.ClientRequest,
+  http.ClientRequest,
+  (request, life, ...args: unknown[]) => {
+    Reflect.apply(http.ClientRequest, request, withDefault(defaultAgentOf(life), args));
+  },
+);
 
 const outgoingClassOf = plainSubclass(http.OutgoingMessage, http.OutgoingMessage);
 

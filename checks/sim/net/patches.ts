@@ -4,9 +4,6 @@ import type { Patches } from "../kernel/patch.ts";
 import { BroadcastChannel } from "./broadcast-channel.ts";
 import { fetchIn } from "./fetch.ts";
 
-// Node loads these classes on first use, and then compiles WebAssembly, which no host may wait for.
-void Response;
-
 export const patchNetwork = (patches: Patches): void => {
   patches.method(globalThis, "fetch", fetchIn);
   const real = globalThis.BroadcastChannel;

@@ -219,7 +219,10 @@ const open = (socket: Socket, endpoint: Endpoint, to: Address): void => {
 // Node's `_destroy` reads this getter, which opens a real stream on first use.
 void process.stderr;
 
-export const socketClassOf = subclass(net.Socket, Socket, (socket, life, options?: SocketOptions) => {
+export const socketClassOf = subclass(
+  net.Socket,
+  Socket,
+  (socket, life, options?: SocketOptions) => {
     if (typeof options === "number" || options?.fd !== undefined)
       life.refuse("a socket on a file descriptor is not simulated");
     if (options?.onread) life.refuse("the option onread of a socket is not simulated");
@@ -227,4 +230,5 @@ export const socketClassOf = subclass(net.Socket, Socket, (socket, life, options
     if (options?.handle) options.handle.reader = state;
     Reflect.apply(net.Socket, socket, [options]);
     if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);
-  });
+  },
+);

@@ -53,14 +53,14 @@ const HTTP: Record<string, Script> = {
     return eventsOf(await responseTo(kit.http.get(url)));
   },
   "a client's timeout": async (kit) => {
-    const request = kit.http.get(await urlOf(kit, () => {}), { timeout: 5 });
+    const request = kit.http.get(await urlOf(kit, () => {}));
+    await once(request, "finish");
+    request.setTimeout(5);
     return eventsOf(request.on("timeout", () => request.destroy(new Error("slow"))));
   },
-  "headers that never end": async ({ http, net, serve }) => {
+  "headers that never come": async ({ http, net, serve }) => {
     const options = { headersTimeout: 20, requestTimeout: 20, connectionsCheckingInterval: 5 };
-    const client = net.connect(await serve(new http.Server(options)), HOST);
-    client.write("GET / HTTP/1.1\r\n");
-    return text(client);
+    return text(net.connect(await serve(new http.Server(options)), HOST));
   },
   "an upgrade": async ({ http, serve }) => {
     const server = http.createServer().on("upgrade", (_, socket) => {
@@ -175,6 +175,22 @@ const FETCH: Record<string, Script> = {
   "a loop of redirects": get("/loop"),
   gzip: get("/gzip"),
   "a large body": fetching(async (url) => (await (await fetch(`${url}/large`)).text()).length),
+  "each way to read a body, twice": fetching(async (url) => {
+    const results: unknown[] = [];
+    for (const way of ["text", "json", "arrayBuffer", "blob"] as const) {
+      const response = await fetch(url, { method: "PUT", headers: { A: "b" }, body: "x" });
+      const first: unknown = await response[way]();
+      results.push(
+        first instanceof Blob ? await first.text() : first,
+        response instanceof Response,
+      );
+      results.push(response.bodyUsed, await response[way]().catch(shapeOf), response.body?.locked);
+    }
+    return results;
+  }),
+  "a large stream": fetching(
+    async (url) => (await text((await fetch(`${url}/large`)).body!)).length,
+  ),
   "a server that hangs up": get("/close"),
   "a reset": get("/reset"),
   "a body that is cut off": fetching(async (url) => (await fetch(`${url}/cut`)).text()),
