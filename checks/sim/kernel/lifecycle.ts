@@ -13,6 +13,7 @@ export const boot = (machine: Machine, delay: number): void => {
   const life = new Life(machine);
   const start = async (): Promise<void> => {
     machine.hasStarted = true;
+    life.started = { monotonic: machine.monotonic(), wall: machine.wall() };
     await main?.(life);
     if (life.isAlive) machine.hasFinished = true;
   };

@@ -23,6 +23,24 @@ export class Patches {
     });
   }
 
+  /** Sets an accessor, in the same way. */
+  accessor(target: object, key: PropertyKey, accessor: PropertyDescriptor): void {
+    this.set(target, key, undefined);
+    Object.defineProperty(target, key, accessor);
+  }
+
+  /** Like `method`, but `wrapped` also receives the original, bound to the receiver of the call. */
+  wrap<Args extends unknown[], Result = unknown>(
+    target: object,
+    key: PropertyKey,
+    wrapped: (life: Life, real: (...args: unknown[]) => Result, ...args: Args) => unknown,
+  ): void {
+    const real: (...args: unknown[]) => Result = Reflect.get(target, key);
+    this.method(target, key, function (this: unknown, life, ...args: Args) {
+      return wrapped.call(this, life, real.bind(this), ...args);
+    });
+  }
+
   /**
    * Replaces a method by one that calls `simulated` in a host, and the original elsewhere. The
    * original's own properties, such as `promisify.custom`, are copied.

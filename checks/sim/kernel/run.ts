@@ -245,6 +245,8 @@ export type Death = "exit" | "crash" | "power-loss";
 /** One process of a host, from a start to a crash. It has its own modules and randomness. */
 export class Life {
   isAlive = true;
+  /** What the machine's clocks showed when this process started, in ms. */
+  started = { monotonic: 0, wall: EPOCH };
   /** Offered uncaught errors first, as by `process.on("uncaughtException")`; true if handled. */
   catches: ((error: unknown, isRejection: boolean) => boolean) | null = null;
   /** Called once when the life ends, outside of any host. Not called at the end of a run. */

@@ -1,0 +1,137 @@
+/** `MessageChannel` within one host. Its real ports would deliver from outside. */
+import threads from "node:worker_threads";
+import { currentLife } from "../kernel/context.ts";
+import type { Patches } from "../kernel/patch.ts";
+import type { Life } from "../kernel/run.ts";
+import { deliver } from "./deliver.ts";
+
+type Listener = (value: unknown) => void;
+type Transfer = readonly unknown[] | { readonly transfer?: readonly unknown[] };
+
+/** Like Node's port, it has the methods of both an `EventTarget` and an `EventEmitter`. */
+class Port extends EventTarget {
+  readonly #life: Life;
+  readonly #inbox: unknown[] = [];
+  /** The wrappers of the listeners that take a value and not an event, by type. */
+  readonly #wrappers = new Map<string, Map<Listener, (event: Event) => void>>();
+  #peer: Port = this;
+  #onmessage: Listener | null = null;
+  #isStarted = false;
+  #isClosed = false;
+  #hasRef = false;
+
+  constructor(life: Life, peer?: Port) {
+    super();
+    this.#life = life;
+    if (peer !== undefined) [this.#peer, peer.#peer] = [peer, this];
+  }
+
+  static receive(port: Port): object | undefined {
+    return port.#inbox.length === 0 ? undefined : { message: port.#inbox.shift() };
+  }
+
+  get onmessage(): Listener | null {
+    return this.#onmessage;
+  }
+
+  set onmessage(listener: Listener | null) {
+    if (this.#onmessage) this.removeEventListener("message", this.#onmessage);
+    this.#onmessage = listener;
+    if (listener) this.addEventListener("message", listener);
+  }
+
+  override addEventListener(...args: Parameters<EventTarget["addEventListener"]>): void {
+    super.addEventListener(...args);
+    if (args[0] === "message") this.ref().start();
+  }
+
+  on(type: string, listener: Listener, once = false): this {
+    const wrapper = (event: Event): void => listener.call(this, Reflect.get(event, "data"));
+    this.off(type, listener);
+    this.#wrappers.set(type, (this.#wrappers.get(type) ?? new Map()).set(listener, wrapper));
+    this.addEventListener(type, wrapper, { once });
+    return this;
+  }
+
+  addListener(type: string, listener: Listener): this {
+    return this.on(type, listener);
+  }
+
+  once(type: string, listener: Listener): this {
+    return this.on(type, listener, true);
+  }
+
+  off(type: string, listener: Listener): this {
+    const wrapper = this.#wrappers.get(type)?.get(listener);
+    if (wrapper !== undefined) this.removeEventListener(type, wrapper);
+    return this;
+  }
+
+  removeListener(type: string, listener: Listener): this {
+    return this.off(type, listener);
+  }
+
+  postMessage(value: unknown, options: Transfer = []): void {
+    const transfer = Symbol.iterator in options ? [...options] : [...(options.transfer ?? [])];
+    if (transfer.some((item) => item instanceof Port))
+      this.#life.refuse("transferring a MessagePort is not simulated");
+    const message = structuredClone(value, { transfer: transfer as ArrayBuffer[] });
+    if (this.#isClosed) return;
+    this.#peer.#inbox.push(message);
+    if (this.#peer.#isStarted) this.#peer.#wake();
+  }
+
+  start(): void {
+    if (!this.#isStarted) this.#inbox.forEach(() => this.#wake());
+    this.#isStarted = true;
+  }
+
+  close(callback?: Listener): void {
+    if (callback !== undefined) this.once("close", callback);
+    if (this.#isClosed) return;
+    this.#inbox.length = 0;
+    for (const port of [this, this.#peer]) {
+      port.#isClosed = true;
+      deliver(this.#life, "port closes", () => void port.dispatchEvent(new Event("close")));
+    }
+  }
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  #wake(): void {
+    deliver(this.#life, "message on a port", () => {
+      if (this.#inbox.length === 0) return;
+      const fields = { data: this.#inbox.shift(), ports: [] };
+      this.dispatchEvent(Object.assign(new Event("message"), fields));
+    });
+  }
+}
+
+export const patchMessageChannel = (patches: Patches): void => {
+  const channel = new Proxy(threads.MessageChannel, {
+    construct: (target, args, newTarget) => {
+      const life = currentLife();
+      if (life === null) return Reflect.construct(target, args, newTarget);
+      const port1 = new Port(life);
+      const ports = { port1, port2: new Port(life, port1) };
+      return Object.assign(Object.create(newTarget.prototype), ports);
+    },
+  });
+  patches.set(globalThis, "MessageChannel", channel);
+  patches.set(threads, "MessageChannel", channel);
+  patches.wrap(threads, "receiveMessageOnPort", (_, real, port: unknown) =>
+    port instanceof Port ? Port.receive(port) : real(port),
+  );
+};

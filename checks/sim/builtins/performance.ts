@@ -1,0 +1,112 @@
+/** `performance` in virtual time. Each life has its own timeline of marks and measures. */
+import hooks, { performance, PerformanceObserver } from "node:perf_hooks";
+import { currentLife } from "../kernel/context.ts";
+import type { Patches } from "../kernel/patch.ts";
+import type { Life } from "../kernel/run.ts";
+import { uptimeOf } from "./clock.ts";
+
+class Entry {
+  readonly name: string;
+  readonly entryType: "mark" | "measure";
+  readonly startTime: number;
+  readonly duration: number;
+  readonly detail: unknown;
+
+  constructor(name: unknown, type: Entry["entryType"], start: number, end: number, detail: unknown) {
+    this.name = String(name);
+    this.entryType = type;
+    this.startTime = start;
+    this.duration = end - start;
+    this.detail = structuredClone(detail ?? null);
+  }
+
+  toJSON(): object {
+    return Object.fromEntries(Object.entries(this));
+  }
+}
+
+/** A time, or the name of a mark. */
+type Moment = number | string | undefined;
+
+interface Span {
+  readonly start?: Moment;
+  readonly end?: Moment;
+  readonly duration?: number;
+  readonly detail?: unknown;
+}
+
+const timeline = (): Set<Entry> => new Set();
+
+const record = (life: Life, entry: Entry): Entry => (life.extension(timeline).add(entry), entry);
+
+const entriesOf = (life: Life, name?: string, type?: string): Entry[] =>
+  [...life.extension(timeline)].filter(
+    (entry) => entry.name === (name ?? entry.name) && entry.entryType === (type ?? entry.entryType),
+  );
+
+const sorted = (life: Life, name?: string, type?: string): Entry[] =>
+  entriesOf(life, name, type).toSorted((one, other) => one.startTime - other.startTime);
+
+const clearing = (type: string) => (life: Life, name?: string) => {
+  for (const entry of entriesOf(life, name, type)) life.extension(timeline).delete(entry);
+};
+
+const timeOf = (life: Life, moment: Moment): number | undefined => {
+  if (typeof moment !== "string") return moment;
+  const mark = entriesOf(life, moment, "mark").at(-1);
+  if (mark !== undefined) return mark.startTime;
+  throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
+};
+
+const mark = (life: Life, name: string, options?: { startTime?: number; detail?: unknown }) => {
+  const time = options?.startTime ?? uptimeOf(life);
+  return record(life, new Entry(name, "mark", time, time, options?.detail));
+};
+
+const measure = (life: Life, name: string, from?: Span | string, to?: string): Entry => {
+  const span: Span = typeof from === "object" ? { end: to, ...from } : { start: from, end: to };
+  const { duration, detail } = span;
+  const start = timeOf(life, span.start);
+  const isByDuration = start !== undefined && duration !== undefined;
+  const end = timeOf(life, span.end) ?? (isByDuration ? start + duration : uptimeOf(life));
+  return record(life, new Entry(name, "measure", start ?? end - (duration ?? end), end, detail));
+};
+
+/** Code takes no virtual time, so the event loop is always idle and never late. */
+const utilization = (life: Life, one?: { idle: number }, earlier?: { idle: number }): object => {
+  const idle = earlier && one ? one.idle - earlier.idle : uptimeOf(life) - (one?.idle ?? 0);
+  return { idle, active: 0, utilization: 0 };
+};
+
+const loopDelay = (): object =>
+  Object.assign(hooks.createHistogram(), { enable: () => true, disable: () => true });
+
+/** Metrics libraries observe garbage collections, of which a host sees none. */
+const observe = (life: Life, options?: { type?: string; entryTypes?: string[] }): void => {
+  const type = (options?.entryTypes ?? [options?.type]).find((one) => one !== "gc");
+  if (type !== undefined) life.refuse(`a PerformanceObserver of "${type}" is not simulated`);
+};
+
+export const patchPerformance = (patches: Patches): void => {
+  const { timeOrigin } = performance;
+  patches.accessor(performance, "timeOrigin", {
+    get: () => currentLife()?.started.wall ?? timeOrigin,
+  });
+  patches.method(performance, "now", uptimeOf);
+  patches.method(performance, "mark", mark);
+  patches.method(performance, "measure", measure);
+  patches.method(performance, "clearMarks", clearing("mark"));
+  patches.method(performance, "clearMeasures", clearing("measure"));
+  patches.method(performance, "getEntries", (life) => sorted(life));
+  patches.method(performance, "getEntriesByName", sorted);
+  patches.method(performance, "getEntriesByType", (life, type: string) =>
+    sorted(life, undefined, type),
+  );
+  patches.method(performance, "markResourceTiming", () => {});
+  patches.method(performance, "eventLoopUtilization", utilization);
+  patches.method(performance, "timerify", (life) =>
+    life.refuse("performance.timerify is not simulated"),
+  );
+  patches.method(hooks, "monitorEventLoopDelay", loopDelay);
+  patches.method(PerformanceObserver.prototype, "observe", observe);
+};

@@ -1,0 +1,41 @@
+/**
+ * Asynchronous compression. All functions and streams of `node:zlib`, and `CompressionStream`, write
+ * to a native handle, which has a synchronous twin of that method.
+ */
+import type { Patches } from "../kernel/patch.ts";
+import type { Life } from "../kernel/run.ts";
+import { binding } from "./binding.ts";
+import { deliver } from "./deliver.ts";
+
+/** What Node gives a handle to call after each write. */
+const WRITTEN = Symbol("write callback");
+
+interface Handle {
+  [WRITTEN]?: () => void;
+  onerror: (...args: unknown[]) => void;
+  readonly writeSync: (...args: unknown[]) => void;
+}
+
+function init(this: Handle, _: Life, real: (...args: unknown[]) => unknown, ...args: unknown[]) {
+  this[WRITTEN] = args.find((arg) => typeof arg === "function") as () => void;
+  return real(...args);
+}
+
+function write(this: Handle, life: Life, ...args: unknown[]): void {
+  const { onerror, [WRITTEN]: written } = this;
+  if (written === undefined)
+    return life.refuse("this zlib stream was created outside of the world: create it in the host");
+  let report = (): void => written.call(this);
+  this.onerror = (...failure) => (report = () => onerror.apply(this, failure));
+  this.writeSync(...args);
+  this.onerror = onerror;
+  deliver(life, "zlib", report);
+}
+
+export const patchZlib = (patches: Patches): void => {
+  for (const { prototype } of Object.values(binding("zlib")) as Function[]) {
+    if (prototype?.writeSync === undefined) continue;
+    patches.wrap(prototype, "init", init);
+    patches.method(prototype, "write", write);
+  }
+};
