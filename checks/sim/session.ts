@@ -1,6 +1,9 @@
 /** Takes over the globals of the process while a search runs, and restores them afterwards. */
+import { syncBuiltinESMExports } from "node:module";
 import { patchGlobals } from "./builtins/patches.ts";
-import { installGuards } from "./guards/guards.ts";
+import { guardClocks } from "./guards/fake-timers.ts";
+import { assertRealGlobals, installGuards } from "./guards/guards.ts";
+import { allowSteps, installWatchdog, STEP_TIMEOUT } from "./guards/watchdog.ts";
 import { trackPromises } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
@@ -11,9 +14,18 @@ const patches = new Patches();
 /** Concurrent tests share one set of patches. */
 let sessions = 0;
 
-export const inSession = async <T>(work: () => Promise<T>): Promise<T> => {
+/**
+ * @param stepTimeout the CPU seconds after which a step counts as an infinite loop.
+ * @throws UsageError if fake timers are installed.
+ */
+export const inSession = async <T>(
+  work: () => Promise<T>,
+  stepTimeout = STEP_TIMEOUT,
+): Promise<T> => {
+  assertRealGlobals();
   try {
     if (sessions++ === 0) install();
+    allowSteps(stepTimeout);
     return await work();
   } finally {
     if (--sessions === 0) patches.restore();
@@ -21,10 +33,14 @@ export const inSession = async <T>(work: () => Promise<T>): Promise<T> => {
 };
 
 const install = (): void => {
+  // Named imports of built-ins follow the patches only when they are told to.
+  patches.add(syncBuiltinESMExports);
+  installWatchdog(patches);
   installGuards(patches);
-  patchGlobals(patches);
+  guardClocks(patches, () => patchGlobals(patches));
   patchNetwork(patches);
   patchGlobalScope(patches);
   patches.add(trackPromises());
   patches.add(catchErrors());
+  syncBuiltinESMExports();
 };

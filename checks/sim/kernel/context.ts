@@ -16,6 +16,8 @@ let current: Life | null = null;
 let stepping: Life | null = null;
 /** The run in progress, or else the latest one. */
 let latest: Run | null = null;
+/** The continuations that wait for a promise from outside their run. */
+const stranded = new Set<Owned>();
 
 /** The life whose code is running; null outside of all hosts. */
 export const currentLife = (): Life | null => current;
@@ -45,12 +47,14 @@ export const ownerOf = (promise: Owned): Life | null => promise[OWNER] ?? null;
 /** Tracks the owners of promises. Returns the function that stops it. */
 export const trackPromises = (): (() => void) =>
   promiseHooks.createHook({
-    init: (promise: Owned) => {
+    init: (promise: Owned, parent?: Owned) => {
       if (current === null) return;
       promise[OWNER] = current;
       if (current.run.log !== null) promise[ORIGIN] = deepStack();
+      if (parent !== undefined && parent[OWNER]?.run !== current.run) stranded.add(promise);
     },
     before: (promise: Owned) => {
+      if (stranded.size > 0) stranded.delete(promise);
       current = promise[OWNER] ?? null;
       if (current !== stepping && current !== null) reportWaking(current, promise[ORIGIN] ?? null);
     },
@@ -59,10 +63,23 @@ export const trackPromises = (): (() => void) =>
     },
   }) as () => void;
 
+/** Reports, at the end of a run, a host that still awaits a promise from outside. */
+export const reportStranded = (run: Run): void => {
+  const promise = [...stranded].find((one) => one[OWNER]?.run === run);
+  stranded.clear();
+  if (promise === undefined) return;
+  const { name } = promise[OWNER]!.machine;
+  const advice = "await it before the search, or create it inside the world";
+  const message = `${name} awaits a promise from outside the world: ${advice}`;
+  run.report(message, name, promise[ORIGIN] ?? null);
+};
+
 /** Reports a continuation that runs outside the steps of its own host. */
 const reportWaking = ({ run, machine, isAlive }: Life, stack: Error | null): void => {
   const { name } = machine;
   if (stepping?.run !== run) {
+    // The search of that run has ended with its problem, and `latest` belongs to another one.
+    if (run.problem !== null) return;
     const message = `${name} awaits something that the simulator does not control`;
     return latest?.report(`${message}, such as real I/O or a promise from outside`, name, stack);
   }

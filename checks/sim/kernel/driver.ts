@@ -2,13 +2,16 @@
  * Drives a run on Node's event loop. Each step gets one real immediate: Node drains ticks and
  * microtasks between two immediates in its own order, and polls no I/O within a batch of them.
  */
+import process from "node:process";
 import timers from "node:timers";
-import { beginRun, currentLife, enter, ownerOf } from "./context.ts";
+import { beginRun, currentLife, enter, ownerOf, reportStranded } from "./context.ts";
 import { raise } from "./lifecycle.ts";
 import type { Run } from "./run.ts";
 
 /** Taken before any patch or fake timer replaces it. */
 const { setImmediate } = timers;
+// oxlint-disable-next-line unbound-method
+const { nextTick } = process;
 
 /** Batches start small, since most runs are short, and double up to the second size. */
 const BATCH = { first: 16, last: 128 };
@@ -51,6 +54,8 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
         reject(error);
       }
     };
+    // The watchdog may terminate a step. Node's queue of ticks survives that; that of immediates not.
+    const inTick = (): void => nextTick(next);
     const batch = (size: number): void => {
       if (isDraining) {
         isDraining = false;
@@ -58,8 +63,8 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       }
       enter(null);
       heartbeat[0] = 0;
-      if (isOver) return resolve();
-      for (let count = 0; count < size; count++) setImmediate(next);
+      if (isOver) return resolve(reportStranded(run));
+      for (let count = 0; count < size; count++) setImmediate(inTick);
       setImmediate(batch, Math.min(2 * size, BATCH.last));
     };
     beginRun(run);

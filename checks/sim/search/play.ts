@@ -52,7 +52,7 @@ export const play = async (
   const stage = new Stage(world, run, settings.properties);
   const recording = log === null ? null : startRecording(stage, log, explained);
   let scheduler: Scheduler | null = null;
-  let endAudit = async (): Promise<void> => {};
+  let endAudit = (): void => {};
   try {
     await drive(run, () => {
       if (scheduler !== null) return scheduler.step();
@@ -64,7 +64,7 @@ export const play = async (
     });
   } finally {
     for (const { life } of run.machines.values()) if (life !== null) life.isAlive = false;
-    await endAudit();
+    endAudit();
   }
   const isSound = run.problem === null && stage.properties.violated === null;
   const history = isSound ? await checked(stage, run) : null;

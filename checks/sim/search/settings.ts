@@ -4,6 +4,7 @@ import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/records.ts";
 import { NO_UNCAUGHT_ERROR, WORLD_FAULTS } from "../../results/world-report.ts";
 import type { WorldFaults, WorldOptions } from "../../results/world-report.ts";
+import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { isSides, roleOf } from "../kernel/budgets.ts";
 import type { RunLimits } from "../kernel/scheduler.ts";
 import type { World } from "../world/world.ts";
@@ -89,7 +90,7 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
     seed: given.seed ?? 1,
     runs: given.runs ?? (deviations === null ? RUNS : 0),
     deviations,
-    stepTimeout: given.stepTimeout ?? 10,
+    stepTimeout: given.stepTimeout ?? STEP_TIMEOUT,
   };
 };
 

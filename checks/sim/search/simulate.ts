@@ -2,6 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
+import { isLoop } from "../guards/watchdog.ts";
 import type { Schedule } from "../kernel/choices.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
@@ -55,7 +56,7 @@ export const simulateWith = async (
     // A replay shows its schedule as it was given.
     const explained = await explain(searched, () => token !== undefined || stopped() !== null);
     return reportOf(explained, seconds());
-  });
+  }, settings.stepTimeout);
 };
 
 const search = async (
@@ -95,14 +96,10 @@ const search = async (
 const replayed = async (world: World, settings: Settings, token: string): Promise<Searched> => {
   const schedule = scheduleOf(token);
   const { subject, first } = await calibrate(world, settings);
-  const [calm, again] = [
-    await replay(subject, schedule, "traced"),
-    await replay(subject, schedule),
-  ];
+  const calm = first.run.problem === null ? await replay(subject, schedule, "traced") : first;
   const tally = emptyTally();
   addRun(tally, calm);
-  if (first.run.problem !== null) tally.found = findingOf(first);
-  else if (calm.run.problem === null && !isSameRun(calm, again))
+  if (calm.run.problem === null && !(await recurs(subject, schedule, calm)))
     tally.found = await nondeterminismIn(subject, schedule);
   const taken = new Set(calm.run.choices.taken.map(deviationToken));
   const vacuity = schedule.deviations
@@ -120,7 +117,7 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
 const explain = async (searched: Searched, isStopped: () => boolean): Promise<Searched> => {
   const { subject, tally } = searched;
   const { found } = tally;
-  if (found?.kind === "problem" && found.problem.source === null) {
+  if (found?.kind === "problem" && found.problem.source === null && !isLoop(found.problem)) {
     const located = findingOf(await replay(subject, found.schedule, "traced"));
     if (located?.kind === "problem" && located.problem.source !== null) tally.found = located;
   }

@@ -1,0 +1,63 @@
+/** Finds the real resources that no guard has stopped. It slows a run down, so only some get it. */
+import { AsyncResource, createHook } from "node:async_hooks";
+import { currentLife, within } from "../kernel/context.ts";
+import { deepStack } from "../kernel/log.ts";
+import type { Life, Run } from "../kernel/run.ts";
+import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
+import { isImporting } from "./frames.ts";
+import { REAL_IMPORT, takenEarly } from "./refusals.ts";
+
+/** These never call back by themselves, or only through a method that is patched or guarded. */
+const INERT = new Set([
+  "BLOBREADER",
+  "DNSCHANNEL",
+  "HTTPCLIENTREQUEST",
+  "HTTPINCOMINGMESSAGE",
+  "TickObject",
+  "ZLIB",
+]);
+
+interface Suspect {
+  readonly type: string;
+  readonly resource: object;
+  readonly life: Life;
+  readonly stack: Error;
+}
+
+const isCryptoJob = (type: string): boolean => type.endsWith("REQUEST");
+
+/** Synchronous functions of `crypto` create jobs too, but give them no callback. */
+const isAsynchronous = ({ type, resource }: Suspect): boolean =>
+  !isCryptoJob(type) || Object.hasOwn(resource, "ondone");
+
+const messageOf = (type: string): string => {
+  if (type === "Immediate") return takenEarly("a real immediate");
+  if (isCryptoJob(type)) return takenEarly("a real asynchronous call of node:crypto");
+  const advice = "load the module that creates it with host.import";
+  return `a real resource of Node (${type}) escapes from the simulation: ${advice}`;
+};
+
+/** Watches one run. Returns the function that ends the audit, and reports what it has found. */
+export const audit = (run: Run): (() => void) => {
+  const suspects: Suspect[] = [];
+  const init = (_: number, type: string, __: number, resource: object): void => {
+    const life = currentLife();
+    if (life?.run !== run || INERT.has(type) || resource instanceof AsyncResource) return;
+    if (type !== "PROMISE") suspects.push({ type, resource, life, stack: deepStack() });
+    // A module that is already loaded is imported without any I/O, so only the stack shows it.
+    else if (run.log !== null && isImporting())
+      run.report(REAL_IMPORT, life.machine.name, deepStack());
+    // Its callback would run outside of the host, where no guard stops it.
+    if (type === "Immediate") Reflect.set(resource, "_onImmediate", () => {});
+  };
+  const hook = createHook({ init }).enable();
+  return () => {
+    hook.disable();
+    const found = suspects.find(isAsynchronous);
+    if (found !== undefined) run.report(messageOf(found.type), found.life.machine.name, found.stack);
+    for (const { life, name } of run.machines.values()) {
+      const faked = within(life, fakedGlobal);
+      if (faked !== undefined) run.report(fakeTimers(faked), life?.machine.main ? name : null, null);
+    }
+  };
+};

@@ -1,0 +1,49 @@
+/** The ways in which guards stop a host, and their messages. */
+import { currentLife } from "../kernel/context.ts";
+import type { Patches } from "../kernel/patch.ts";
+
+const SHARED = "the real module is shared by all hosts and runs; load it with host.import";
+export const REAL_IMPORT = `import() in the code of a world is not simulated: ${SHARED}`;
+export const realRequire = (id: string): string => `require("${id}") is not simulated: ${SHARED}`;
+
+export const realUse = (what: string, module: string): string =>
+  `${what} would escape from the simulation: load node:${module}, or the module that uses it, ` +
+  "with host.import";
+
+/** For a real function that a module kept in a variable before the search could replace it. */
+export const takenEarly = (what: string): string =>
+  `${what} would escape from the simulation: its function was taken before the search, as by a ` +
+  "promisify at the top of a file; take it inside the host, or load that file with host.import";
+
+/** Refuses, in hosts, those of the named methods that this version of Node has. */
+export const refuseCalls = (
+  patches: Patches,
+  target: object,
+  names: readonly string[],
+  message: string,
+): void => {
+  for (const name of names)
+    if (name in target) patches.method(target, name, (life) => life.refuse(message));
+};
+
+/**
+ * Refuses, in hosts, the creation of an instance, even through a reference that was taken before
+ * the search: the first assignment to one of its fields reaches a setter on the prototype.
+ */
+export const refuseInstances = (
+  patches: Patches,
+  prototype: object,
+  field: string,
+  message: string,
+): void => {
+  const inherited: unknown = Reflect.get(prototype, field);
+  patches.accessor(prototype, field, {
+    get: () => inherited,
+    set(this: object, value: unknown) {
+      currentLife()?.refuse(message);
+      Object.defineProperty(this, field, { value, ...ORDINARY });
+    },
+  });
+};
+
+const ORDINARY = { writable: true, enumerable: true, configurable: true };

@@ -1,0 +1,93 @@
+/**
+ * The thread that notices a step that never ends. It interrupts the simulator's thread through the
+ * inspector, which works even in `while (true) {}`. Its source text is all that the thread gets.
+ */
+import type * as Fs from "node:fs";
+import type * as Inspector from "node:inspector";
+
+export interface Watched {
+  readonly heartbeat: Int32Array;
+  /** The CPU time that a step may take, in ms; 0 while no search runs. */
+  readonly limit: Int32Array;
+  /** One of `signals`: the threads take turns to set it during an interrupt. */
+  readonly turn: Int32Array;
+  readonly signals: Readonly<Record<"asked" | "declined" | "ready" | "terminated", number>>;
+  /** The expression of a function in the watched thread, which answers an interrupt. */
+  readonly handler: string;
+  /** 0 for the main thread. */
+  readonly threadId: number;
+}
+
+/** Resolves when a command is in the queue of the watched thread. */
+type Send = (method: string, params?: object) => Promise<void>;
+
+export const watch = async (watched: Watched, load: (id: string) => unknown): Promise<void> => {
+  const { heartbeat, limit, turn, signals, handler, threadId } = watched;
+  const POLL_MS = 100;
+  /** A thread that uses less CPU between two polls is stopped, as at a breakpoint. */
+  const BUSY_MS = 2;
+  /** The handler may decline so many interrupts, in the hope of one in the user's code. */
+  const ATTEMPTS = 200;
+
+  const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+  const cpuTime = (): number => {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  };
+
+  /** A worker, as in Vitest's pool of threads, can be reached only through the main thread. */
+  const connect = async (session: Inspector.Session): Promise<Send> => {
+    session.connectToMainThread();
+    if (threadId === 0) return async (method, params) => session.post(method, params);
+    const sessionId = await new Promise<string>((resolve) => {
+      session.on("NodeWorker.attachedToWorker", ({ params }) => {
+        if (params.workerInfo.title.startsWith(`[worker ${threadId}]`)) resolve(params.sessionId);
+      });
+      session.post("NodeWorker.enable", { waitForDebuggerOnStart: false });
+    });
+    let id = 0;
+    return (method, params) =>
+      new Promise((resolve) => {
+        const message = JSON.stringify({ id: ++id, method, params });
+        session.post("NodeWorker.sendMessageToWorker", { sessionId, message }, () => resolve());
+      });
+  };
+
+  /** The handler blocks until the termination is queued, so that no code runs between the two. */
+  const interrupt = async (beat: number): Promise<void> => {
+    const session = new (load("node:inspector") as typeof Inspector).Session();
+    const send = await connect(session);
+    for (let left = ATTEMPTS; left >= 0 && Atomics.load(heartbeat, 0) === beat; left--) {
+      Atomics.store(turn, 0, signals.asked);
+      await send("Runtime.evaluate", { expression: `${handler}(${beat}, ${left === 0})` });
+      while (Atomics.load(turn, 0) === signals.asked && Atomics.load(limit, 0) > 0) await sleep(1);
+      if (Atomics.load(turn, 0) !== signals.ready) continue;
+      await send("Runtime.terminateExecution");
+      Atomics.store(turn, 0, signals.terminated);
+      Atomics.notify(turn, 0);
+      break;
+    }
+    session.disconnect();
+  };
+
+  const giveUp = (error: unknown): void => {
+    const message = `a step does not end, and cannot be interrupted (${String(error)})`;
+    (load("node:fs") as typeof Fs).writeSync(2, `strategos: ${message}\n`);
+    process.kill(process.pid, "SIGKILL");
+  };
+
+  // Responses of the inspector do not keep a thread alive.
+  setInterval(() => {}, 2 ** 30);
+  for (let beat = 0, spent = 0; ; ) {
+    Atomics.wait(limit, 0, 0);
+    const before = cpuTime();
+    const start = performance.now();
+    await sleep(POLL_MS);
+    // The CPU time is that of all threads, of which one gets at most the elapsed time.
+    const used = Math.min(cpuTime() - before, performance.now() - start);
+    const latest = Atomics.load(heartbeat, 0);
+    spent = latest === beat && beat !== 0 ? spent + (used < BUSY_MS ? 0 : used) : 0;
+    beat = latest;
+    if (spent > Atomics.load(limit, 0)) await interrupt(beat).catch(giveUp);
+  }
+};

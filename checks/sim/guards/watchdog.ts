@@ -1,0 +1,79 @@
+/**
+ * Ends a step that is in an infinite loop, whether synchronous or a chain of promises or ticks. No
+ * timer fires then, so another thread watches. The run gets a problem, and the search returns.
+ */
+import { createRequire } from "node:module";
+import process from "node:process";
+import { threadId } from "node:worker_threads";
+import { throwLocation } from "../../base/host/host.ts";
+import { startThread } from "../builtins/thread.ts";
+import { currentLife, within } from "../kernel/context.ts";
+import { heartbeat } from "../kernel/driver.ts";
+import { deepStack } from "../kernel/log.ts";
+import type { Patches } from "../kernel/patch.ts";
+import type { Life } from "../kernel/run.ts";
+import { watch } from "./watchdog-thread.ts";
+
+/** The default of `stepTimeout`, in CPU seconds. */
+export const STEP_TIMEOUT = 10;
+const NOT_ENDED = "a step has not ended";
+
+/** Whether a problem is an infinite loop, whose run is too slow to repeat. */
+export const isLoop = ({ message }: { readonly message: string }): boolean =>
+  message.startsWith(NOT_ENDED);
+
+/** Differs between two copies of this package in one process. */
+const HANDLER = `the watchdog of ${import.meta.url}`;
+const SIGNALS = { asked: 0, declined: 1, ready: 2, terminated: 3 };
+const limit = new Int32Array(new SharedArrayBuffer(4));
+const turn = new Int32Array(new SharedArrayBuffer(4));
+let isStarted = false;
+
+/** Lets a step take at least so many CPU seconds. Concurrent searches get the highest limit. */
+export const allowSteps = (seconds: number): void => {
+  const ms = Math.min(Math.ceil(seconds * 1000), 2 ** 31 - 1);
+  Atomics.store(limit, 0, Math.max(ms, Atomics.load(limit, 0)));
+  Atomics.notify(limit, 0);
+};
+
+export const installWatchdog = (patches: Patches): void => {
+  const handler = `globalThis[Symbol.for(${JSON.stringify(HANDLER)})]`;
+  if (!isStarted) startThread(watch, { heartbeat, limit, turn, signals: SIGNALS, handler, threadId });
+  isStarted = true;
+  /** A second chain of ticks of a host that was stopped goes on outside of all hosts. */
+  let stopped: Life | null = null;
+  patches.add(() => void Atomics.store(limit, 0, 0));
+  patches.set(globalThis, Symbol.for(HANDLER), function onInterrupt(beat: number, isLast: boolean) {
+    const life = currentLife() ?? stopped;
+    const stack = deepStack();
+    const isLooping = life !== null && heartbeat[0] === beat && !isDebugged();
+    if (!isLooping || !(isLast || within(null, () => isInUserCode(stack))))
+      return void Atomics.store(turn, 0, SIGNALS.declined);
+    stop((stopped = life), stack);
+    Atomics.store(turn, 0, SIGNALS.ready);
+    within(null, () => Atomics.wait(turn, 0, SIGNALS.ready));
+  });
+};
+
+/** A thread at a breakpoint uses no CPU, but other threads of its process may. */
+const isDebugged = (): boolean =>
+  threadId !== 0 && createRequire(import.meta.url)("node:inspector").url() !== undefined;
+
+/** Terminating a function of Node could leave its queues in the middle of an update. */
+const isInUserCode = (error: Error): boolean => {
+  const frames = String(error.stack).split("\n");
+  const interrupted = frames[frames.findIndex((frame) => /^ +at <anonymous>:1:/.test(frame)) + 1];
+  return !/[( ]node:/.test(interrupted ?? "") && throwLocation(error) !== null;
+};
+
+const stop = (life: Life, stack: Error): void => {
+  const { run, machine } = life;
+  const time = `${Atomics.load(limit, 0) / 1000} s of CPU time`;
+  const advice = "if the code is not in an infinite loop, raise `stepTimeout`";
+  const host = machine.id === 0 && machine.main === null ? null : machine.name;
+  run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack);
+  life.isAlive = false;
+  // Termination skips `finally` blocks, and Node aborts if its stack of async contexts is left
+  // behind. Its handler of uncaught exceptions clears that stack; a dead life ignores the error.
+  within(life, () => Reflect.apply(Reflect.get(process, "_fatalException"), process, [stack]));
+};
