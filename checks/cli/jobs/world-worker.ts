@@ -2,6 +2,7 @@
 import { on } from "node:events";
 import { shownFiles } from "../../base/host/paths.ts";
 import { Searcher } from "../../sim/search/searcher.ts";
+import type { Settings } from "../../sim/search/settings.ts";
 import { inSession } from "../../sim/session.ts";
 import { loadWorld } from "../input/load-world.ts";
 import { sourcesOf } from "../input/module-files.ts";
@@ -15,15 +16,18 @@ const { world } = await quietly(() => loadWorld(module, exported));
 const requests = on(process, "message") as AsyncIterable<[ToWorldWorker]>;
 send({ kind: "ready" });
 
-await inSession(async () => {
-  let searcher: Searcher | undefined;
-  for await (const [request] of requests)
-    if (request.kind === "prepare") {
-      searcher = await Searcher.start(world, request.settings);
-      send({ kind: "prepared", fingerprint: fingerprintOf(searcher, sourcesOf(module)) });
-    } else {
+// The first request prepares the search, and all others are jobs.
+for await (const [request] of requests) if (request.kind === "prepare") await serve(request.settings);
+
+function serve(settings: Settings): Promise<void> {
+  return inSession(async () => {
+    const searcher = await Searcher.start(world, settings);
+    send({ kind: "prepared", fingerprint: fingerprintOf(searcher, sourcesOf(module)) });
+    for await (const [request] of requests) {
+      if (request.kind !== "job") continue;
       // The parent kills a worker whose job it no longer needs.
-      const tally = await searcher!.run(request.job, () => null);
+      const tally = await searcher.run(request.job, () => null);
       send({ kind: "tallied", tally, files: [...shownFiles] });
     }
-});
+  }, settings.stepTimeout);
+}

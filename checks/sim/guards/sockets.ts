@@ -31,7 +31,7 @@ export const guardSockets = (patches: Patches): void => {
 };
 
 const guardOpenSockets = (patches: Patches): void => {
-  const Stream = binding("stream_wrap")["LibuvStreamWrap"]!;
+  const [Tcp, Pipe] = [binding("tcp_wrap")["TCP"]!, binding("pipe_wrap")["Pipe"]!];
   function use(
     this: { readonly _handle?: Handle | null },
     life: Life,
@@ -39,7 +39,8 @@ const guardOpenSockets = (patches: Patches): void => {
     ...args: unknown[]
   ): unknown {
     const handle = this._handle?._parent ?? this._handle;
-    return handle instanceof Stream ? life.refuse(OPENED_OUTSIDE) : real(...args);
+    const isReal = handle instanceof Tcp || handle instanceof Pipe;
+    return isReal ? life.refuse(OPENED_OUTSIDE) : real(...args);
   }
   for (const name of ["write", "end", "destroy"]) patches.wrap(net.Socket.prototype, name, use);
 };
