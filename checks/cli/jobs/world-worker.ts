@@ -17,7 +17,8 @@ const requests = on(process, "message") as AsyncIterable<[ToWorldWorker]>;
 send({ kind: "ready" });
 
 // The first request prepares the search, and all others are jobs.
-for await (const [request] of requests) if (request.kind === "prepare") await serve(request.settings);
+for await (const [request] of requests)
+  if (request.kind === "prepare") await serve(request.settings);
 
 function serve(settings: Settings): Promise<void> {
   return inSession(async () => {

@@ -13,7 +13,7 @@ const print = (life: Life, chunk: string | Uint8Array): void => {
 
 /** Each life has its own counters, timers and groups. */
 const consoleOf = (life: Life): Console => {
-  const stdout = new Writable({ write: (chunk, _, done) => done(void print(life, chunk)) });
+  const stdout = new Writable({ write: (chunk, _, done) => (print(life, chunk), done()) });
   return new Console({ stdout, colorMode: false, ignoreErrors: false });
 };
 

@@ -59,7 +59,11 @@ const assertRepeatable = (life: Life, key: unknown): void => {
     inner instanceof crypto.KeyObject ? inner : crypto.createPrivateKey(key as string);
   const isPss = padding === crypto.constants.RSA_PKCS1_PSS_PADDING;
   if (isPss || !["rsa", "ed25519", "ed448", undefined].includes(type))
-    refuseUnseeded(life, `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`, ADVICE.signature);
+    refuseUnseeded(
+      life,
+      `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`,
+      ADVICE.signature,
+    );
 };
 
 export const patchCrypto = (patches: Patches): void => {

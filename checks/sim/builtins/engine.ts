@@ -13,7 +13,10 @@ export const patchEngine = (patches: Patches): void => {
 };
 
 const patchWebAssembly = (patches: Patches): void => {
-  const wasm: { Module: Class; Instance: Class } | undefined = Reflect.get(globalThis, "WebAssembly");
+  const wasm: { Module: Class; Instance: Class } | undefined = Reflect.get(
+    globalThis,
+    "WebAssembly",
+  );
   // It is missing under `--jitless`.
   if (wasm === undefined) return;
   const { Module, Instance } = wasm;

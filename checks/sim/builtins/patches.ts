@@ -1,6 +1,7 @@
 /** Replaces the globals that read a clock, draw random numbers or call back from outside. */
 import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
+import { patchBlob } from "./blob.ts";
 import { patchClocks } from "./clock.ts";
 import { patchConsole } from "./console.ts";
 import { patchCrypto } from "./crypto.ts";
@@ -20,6 +21,7 @@ export const patchGlobals = (patches: Patches): void => {
   patchCrypto(patches);
   patchSubtle(patches);
   patchZlib(patches);
+  patchBlob(patches);
   patchMessageChannel(patches);
   patchEngine(patches);
   patchConsole(patches);

@@ -12,7 +12,13 @@ class Entry {
   readonly duration: number;
   readonly detail: unknown;
 
-  constructor(name: unknown, type: Entry["entryType"], start: number, end: number, detail: unknown) {
+  constructor(
+    name: unknown,
+    type: Entry["entryType"],
+    start: number,
+    end: number,
+    detail: unknown,
+  ) {
     this.name = String(name);
     this.entryType = type;
     this.startTime = start;

@@ -38,7 +38,9 @@ const uuidOf = (life: Life): string => {
 const answer = (life: Life, name: string, result: unknown, done: Done | undefined): unknown => {
   if (done === undefined) return result;
   validateCallback(done);
-  return deliver(life, `crypto.${name}`, () => done(name === "randomInt" ? undefined : null, result));
+  return deliver(life, `crypto.${name}`, () =>
+    done(name === "randomInt" ? undefined : null, result),
+  );
 };
 
 /** Takes the callback off a list of arguments whose middle is optional. */

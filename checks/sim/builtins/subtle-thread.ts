@@ -24,7 +24,7 @@ const PATIENCE_MS = 120_000;
 
 /** The body of the thread. */
 const serve = ({ port, isDone }: Channel): void => {
-  port.on("message", async ([method, args]: [string, unknown[]]) => {
+  const respond = async (method: string, args: unknown[]): Promise<void> => {
     const { subtle } = globalThis.crypto;
     try {
       port.postMessage({ result: await Reflect.apply(Reflect.get(subtle, method), subtle, args) });
@@ -34,7 +34,8 @@ const serve = ({ port, isDone }: Channel): void => {
     }
     Atomics.store(isDone, 0, 1);
     Atomics.notify(isDone, 0);
-  });
+  };
+  port.on("message", ([method, args]) => void respond(method, args));
 };
 
 let channel: Channel | undefined;

@@ -12,7 +12,7 @@ const WRITTEN = Symbol("write callback");
 
 interface Handle {
   [WRITTEN]?: () => void;
-  onerror: (...args: unknown[]) => void;
+  readonly onerror: (...args: unknown[]) => void;
   readonly writeSync: (...args: unknown[]) => void;
 }
 
@@ -26,9 +26,10 @@ function write(this: Handle, life: Life, ...args: unknown[]): void {
   if (written === undefined)
     return life.refuse("this zlib stream was created outside of the world: create it in the host");
   let report = (): void => written.call(this);
-  this.onerror = (...failure) => (report = () => onerror.apply(this, failure));
+  const postpone = (...failure: unknown[]) => (report = () => onerror.apply(this, failure));
+  Object.assign(this, { onerror: postpone });
   this.writeSync(...args);
-  this.onerror = onerror;
+  Object.assign(this, { onerror });
   deliver(life, "zlib", report);
 }
 

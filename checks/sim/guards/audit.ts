@@ -54,10 +54,12 @@ export const audit = (run: Run): (() => void) => {
   return () => {
     hook.disable();
     const found = suspects.find(isAsynchronous);
-    if (found !== undefined) run.report(messageOf(found.type), found.life.machine.name, found.stack);
+    if (found !== undefined)
+      run.report(messageOf(found.type), found.life.machine.name, found.stack);
     for (const { life, name } of run.machines.values()) {
       const faked = within(life, fakedGlobal);
-      if (faked !== undefined) run.report(fakeTimers(faked), life?.machine.main ? name : null, null);
+      if (faked !== undefined)
+        run.report(fakeTimers(faked), life?.machine.main ? name : null, null);
     }
   };
 };

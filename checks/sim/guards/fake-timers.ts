@@ -25,7 +25,7 @@ export const fakedGlobal = (): string | undefined =>
  * @param install patches the clocks.
  */
 export const guardClocks = (patches: Patches, install: () => void): void => {
-  const reals = CLOCKS.map((name): unknown => globalThis[name]);
+  const reals = new Set<unknown>(CLOCKS.map((name) => globalThis[name]));
   const replaced = new Map<string, unknown>();
   // Undone last, so that the other test keeps its fakes when the search has ended.
   patches.add(() => void Object.assign(globalThis, Object.fromEntries(replaced)));
@@ -37,7 +37,7 @@ export const guardClocks = (patches: Patches, install: () => void): void => {
         replaced.size > 0 && currentLife() === null ? (replaced.get(name) ?? patched) : patched,
       set: (value: unknown) => {
         // Vitest puts the real timers back around its own calls.
-        if (value === patched || reals.includes(value)) return void replaced.delete(name);
+        if (value === patched || reals.has(value)) return void replaced.delete(name);
         currentLife()?.refuse(fakeTimers(name));
         replaced.set(name, value);
       },

@@ -15,7 +15,9 @@ const REAL_FILE = realUse("a real file", "fs");
 const access = (life: Life, real: Real, ...args: unknown[]): unknown => {
   const purpose = purposeOfAccess();
   if (purpose === "other")
-    life.refuse(typeof args[0] === "string" ? realUse(`the real file ${args[0]}`, "fs") : REAL_FILE);
+    life.refuse(
+      typeof args[0] === "string" ? realUse(`the real file ${args[0]}`, "fs") : REAL_FILE,
+    );
   // A loader would cache a thrown error, and give it to later tests.
   if (purpose === "import") life.run.report(REAL_IMPORT, life.machine.name, deepStack());
   return real(...args);
@@ -24,10 +26,12 @@ const access = (life: Life, real: Real, ...args: unknown[]): unknown => {
 export const guardFiles = (patches: Patches): void => {
   const native = binding("fs");
   for (const name of Object.keys(native))
-    if (typeof native[name] === "function" && /^[a-z]/.test(name)) patches.wrap(native, name, access);
+    if (typeof native[name] === "function" && /^[a-z]/.test(name))
+      patches.wrap(native, name, access);
   // Streams open their files in a later tick, when the stack no longer shows the user's code.
+  // Those of a simulated disk are subclasses.
   for (const { prototype } of [fs.ReadStream, fs.WriteStream])
-    refuseInstances(patches, prototype, "fd", REAL_FILE);
+    refuseInstances(patches, prototype, "fd", REAL_FILE, (stream) => Object.getPrototypeOf(stream) === prototype);
   // Directories and watchers have bindings of their own.
   refuseCalls(patches, fs, ["opendir", "opendirSync", "watch", "watchFile"], REAL_FILE);
   refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);

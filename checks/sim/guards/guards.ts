@@ -14,8 +14,10 @@ export { audit } from "./audit.ts";
 export const assertRealGlobals = (): void => {
   const faked = fakedGlobal();
   if (faked !== undefined)
-    throw new UsageError(fakeTimers(faked, "restore the real ones first, as by vi.useRealTimers()"));
-  if (!(timers.clearTimeout instanceof Function))
+    throw new UsageError(
+      fakeTimers(faked, "restore the real ones first, as by vi.useRealTimers()"),
+    );
+  if (Object.getPrototypeOf(timers) !== Object.prototype)
     throw new UsageError(
       "the simulator cannot run in a vm context, as in Vitest's pools vmThreads and vmForks: " +
         "use the pool forks or threads",

@@ -35,12 +35,13 @@ export const refuseInstances = (
   prototype: object,
   field: string,
   message: string,
+  isReal: (instance: object) => boolean = () => true,
 ): void => {
   const inherited: unknown = Reflect.get(prototype, field);
   patches.accessor(prototype, field, {
     get: () => inherited,
     set(this: object, value: unknown) {
-      currentLife()?.refuse(message);
+      if (isReal(this)) currentLife()?.refuse(message);
       Object.defineProperty(this, field, { value, ...ORDINARY });
     },
   });

@@ -78,7 +78,7 @@ export const watch = async (watched: Watched, load: (id: string) => unknown): Pr
 
   // Responses of the inspector do not keep a thread alive.
   setInterval(() => {}, 2 ** 30);
-  for (let beat = 0, spent = 0; ; ) {
+  for (let beat = 0, spent = 0; ;) {
     Atomics.wait(limit, 0, 0);
     const before = cpuTime();
     const start = performance.now();

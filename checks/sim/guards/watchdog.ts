@@ -38,7 +38,8 @@ export const allowSteps = (seconds: number): void => {
 
 export const installWatchdog = (patches: Patches): void => {
   const handler = `globalThis[Symbol.for(${JSON.stringify(HANDLER)})]`;
-  if (!isStarted) startThread(watch, { heartbeat, limit, turn, signals: SIGNALS, handler, threadId });
+  if (!isStarted)
+    startThread(watch, { heartbeat, limit, turn, signals: SIGNALS, handler, threadId });
   isStarted = true;
   /** A second chain of ticks of a host that was stopped goes on outside of all hosts. */
   let stopped: Life | null = null;

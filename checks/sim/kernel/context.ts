@@ -5,7 +5,7 @@
  */
 import { promiseHooks } from "node:v8";
 import { deepStack } from "./log.ts";
-import type { Life, Run } from "./run.ts";
+import type { Life, Run, RunProblem } from "./run.ts";
 
 const OWNER = Symbol("the life that created this promise");
 const ORIGIN = Symbol("where this promise was created");
@@ -14,8 +14,8 @@ type Owned = Promise<unknown> & { [OWNER]?: Life; [ORIGIN]?: Error };
 
 let current: Life | null = null;
 let stepping: Life | null = null;
-/** The run in progress, or else the latest one. */
-let latest: Run | null = null;
+/** By search, the first host that was woken from outside. Its own run may have ended by then. */
+const wakings = new WeakMap<object, RunProblem>();
 /** The continuations that wait for a promise from outside their run. */
 const stranded = new Set<Owned>();
 
@@ -36,10 +36,6 @@ export const within = <T>(life: Life | null, run: () => T): T => {
 /** Attributes all code to a life until the next call, including ticks and microtasks. */
 export const enter = (life: Life | null): void => {
   current = stepping = life;
-};
-
-export const beginRun = (run: Run | null): void => {
-  latest = run;
 };
 
 export const ownerOf = (promise: Owned): Life | null => promise[OWNER] ?? null;
@@ -63,10 +59,11 @@ export const trackPromises = (): (() => void) =>
     },
   }) as () => void;
 
-/** Reports, at the end of a run, a host that still awaits a promise from outside. */
+/** Reports, at the end of a run, a host that awaits or has awaited something from outside. */
 export const reportStranded = (run: Run): void => {
   const promise = [...stranded].find((one) => one[OWNER]?.run === run);
   stranded.clear();
+  run.problem ??= wakings.get(run.search) ?? null;
   if (promise === undefined) return;
   const { name } = promise[OWNER]!.machine;
   const advice = "await it before the search, or create it inside the world";
@@ -78,10 +75,10 @@ export const reportStranded = (run: Run): void => {
 const reportWaking = ({ run, machine, isAlive }: Life, stack: Error | null): void => {
   const { name } = machine;
   if (stepping?.run !== run) {
-    // The search of that run has ended with its problem, and `latest` belongs to another one.
-    if (run.problem !== null) return;
-    const message = `${name} awaits something that the simulator does not control`;
-    return latest?.report(`${message}, such as real I/O or a promise from outside`, name, stack);
+    const awaits = `${name} awaits something that the simulator does not control`;
+    const message = `${awaits}, such as real I/O or a promise from outside`;
+    if (!wakings.has(run.search)) wakings.set(run.search, { message, host: name, stack });
+    return;
   }
   if (machine.main === null) return;
   const shared = `${name} awaits a promise that ${stepping.machine.name} settles`;

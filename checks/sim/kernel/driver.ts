@@ -4,7 +4,7 @@
  */
 import process from "node:process";
 import timers from "node:timers";
-import { beginRun, currentLife, enter, ownerOf, reportStranded } from "./context.ts";
+import { currentLife, enter, ownerOf, reportStranded } from "./context.ts";
 import { raise } from "./lifecycle.ts";
 import type { Run } from "./run.ts";
 
@@ -67,7 +67,6 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       for (let count = 0; count < size; count++) setImmediate(inTick);
       setImmediate(batch, Math.min(2 * size, BATCH.last));
     };
-    beginRun(run);
     batch(BATCH.first);
   });
 
@@ -100,6 +99,5 @@ export const catchErrors = (): (() => void) => {
     events.off("uncaughtException", onException).off("unhandledRejection", onRejection);
     for (const listener of exceptions) events.on("uncaughtException", listener as () => void);
     for (const listener of rejections) events.on("unhandledRejection", listener as () => void);
-    beginRun(null);
   };
 };

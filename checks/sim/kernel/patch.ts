@@ -30,12 +30,13 @@ export class Patches {
   }
 
   /** Like `method`, but `wrapped` also receives the original, bound to the receiver of the call. */
-  wrap<Args extends unknown[], Result = unknown>(
+  // oxlint-disable-next-line no-unnecessary-type-parameters
+  wrap<Args extends unknown[]>(
     target: object,
     key: PropertyKey,
-    wrapped: (life: Life, real: (...args: unknown[]) => Result, ...args: Args) => unknown,
+    wrapped: (life: Life, real: (...args: unknown[]) => unknown, ...args: Args) => unknown,
   ): void {
-    const real: (...args: unknown[]) => Result = Reflect.get(target, key);
+    const real: (...args: unknown[]) => unknown = Reflect.get(target, key);
     this.method(target, key, function (this: unknown, life, ...args: Args) {
       return wrapped.call(this, life, real.bind(this), ...args);
     });

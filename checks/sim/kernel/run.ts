@@ -73,6 +73,8 @@ export interface RunSetup {
   /** The network delays that a message may have, besides the calm one. */
   readonly delays: readonly number[];
   readonly log: Log | null;
+  /** Any object that all runs of one search share, and those of a concurrent search do not. */
+  readonly search?: object;
 }
 
 export class Run {
@@ -101,9 +103,11 @@ export class Run {
   readonly delays: readonly number[];
   readonly choices: Choices;
   readonly log: Log | null;
+  readonly search: object;
   readonly #extensions = new Map<object, unknown>();
 
-  constructor({ seed, strategy, delays, log }: RunSetup) {
+  constructor({ seed, strategy, delays, log, search }: RunSetup) {
+    this.search = search ?? this;
     this.seed = seed;
     this.delays = delays;
     this.log = log;

@@ -45,7 +45,8 @@ export const play = async (
   scrutiny: Scrutiny = "plain",
 ): Promise<Played> => {
   const log = scrutiny === "traced" ? new Log() : null;
-  const run: Run = new Run({ seed, strategy: strategyOf(() => run), delays: menus.delays, log });
+  const strategy = strategyOf(() => run);
+  const run: Run = new Run({ seed, strategy, delays: menus.delays, log, search: settings });
   const faults = faultsOf(run);
   faults.budgets = new Budgets(settings.faults);
   faults.menus = { outages: menus.outages, drift: settings.drift };

@@ -91,7 +91,10 @@ describe("the seed determines", () => {
 });
 
 it("draws valid UUIDs, and every integer of a range", async () => {
-  const draw = () => [randomUUID(), new Set(Array.from({ length: 99 }, () => crypto.randomInt(-1, 2)))];
+  const draw = () => [
+    randomUUID(),
+    new Set(Array.from({ length: 99 }, () => crypto.randomInt(-1, 2))),
+  ];
   expect(await inHost(draw)).toEqual([
     expect.stringMatching(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/),
     new Set([-1, 0, 1]),

@@ -71,7 +71,7 @@ describe("timers agree with Node on", () =>
       await delay(3);
       return [count, wasDestroyed];
     },
-    "references": async () => {
+    references: async () => {
       const [timer, soon] = [setTimeout(() => {}, 1), setImmediate(() => {})];
       const before = [timer.hasRef(), timer.unref().hasRef(), timer.ref().hasRef(), soon.hasRef()];
       await delay(3);
@@ -86,7 +86,7 @@ describe("timers agree with Node on", () =>
           setTimeout(() => resolve(count), 5);
         }, 1);
       }),
-    "promises": async () => [
+    promises: async () => [
       await promisify(setTimeout)(1, "timeout"),
       await promisify(setImmediate)("immediate"),
       await immediate("value"),
@@ -99,7 +99,9 @@ describe("timers agree with Node on", () =>
       const waits = [delay(9_000, 1, { signal }), immediate(1, { signal })];
       controller.abort("why");
       waits.push(delay(1, 1, { signal }));
-      return Promise.all(waits.map((wait) => wait.catch((e) => [e.name, e.code, e.message, e.cause])));
+      return Promise.all(
+        waits.map((wait) => wait.catch((e) => [e.name, e.code, e.message, e.cause])),
+      );
     },
     "an interval as an iterator": async () => {
       const controller = new AbortController();
@@ -120,9 +122,9 @@ describe("timers agree with Node on", () =>
     },
     "invalid arguments": () =>
       failures(
-        () => setTimeout(BAD),
-        () => setInterval(BAD),
-        () => setImmediate(BAD),
+        () => setTimeout(null as unknown as () => void),
+        () => setInterval(null as unknown as () => void),
+        () => setImmediate(null as unknown as () => void),
         () => delay(1, 1, BAD),
         () => delay(1, 1, { signal: BAD }),
         () => immediate(1, { ref: BAD }),
@@ -139,7 +141,7 @@ describe("clocks agree with Node on", () =>
       const date = new Date(2020, 1, 2);
       return [date, date.constructor === Date, new Day(5) instanceof Day, typeof Date(), Date.name];
     },
-    "marks and measures": () => {
+    "marks and measures": async () => {
       performance.mark("from", { startTime: 2, detail: { x: 1 } });
       performance.mark("to", { startTime: 7 });
       const entries = [
@@ -151,7 +153,7 @@ describe("clocks agree with Node on", () =>
       performance.clearMarks();
       performance.clearMeasures("m");
       const left = performance.getEntriesByType("measure");
-      return Promise.all([entries, left, failures(() => performance.measure("m", "from"))]);
+      return [entries, left, await failures(() => performance.measure("m", "from"))];
     },
   }));
 
@@ -166,7 +168,7 @@ describe("crypto agrees with Node on", () =>
         promisify<string, string, number, object, Buffer>(crypto.scrypt)("p", "s", 8, { N: 2 }),
         promisify(crypto.hkdf)("sha256", "key", "salt", "info", 8).then((key) => Buffer.from(key)),
       ]),
-    "signatures": async () => {
+    signatures: async () => {
       const signature = await promisify(crypto.sign)(null, DATA, ED25519.privateKey);
       return [signature, await promisify(crypto.verify)(null, DATA, ED25519.publicKey, signature)];
     },
@@ -178,13 +180,23 @@ describe("crypto agrees with Node on", () =>
       );
       return [...words, ...more].map(Boolean);
     },
-    "subtle": async () => {
+    subtle: async () => {
       const { subtle } = crypto;
       const algorithm = { name: "AES-GCM", iv: new Uint8Array(12), length: 256 };
       const key = await subtle.generateKey(algorithm, false, ["encrypt", "decrypt"]);
-      const plain = await subtle.decrypt(algorithm, key, await subtle.encrypt(algorithm, key, DATA));
-      const hmac = await subtle.importKey("raw", DATA, { name: "HMAC", hash: "SHA-1" }, true, ["sign"]);
-      const bytes = [plain, await subtle.digest("SHA-256", DATA), await subtle.sign("HMAC", hmac, DATA)];
+      const plain = await subtle.decrypt(
+        algorithm,
+        key,
+        await subtle.encrypt(algorithm, key, DATA),
+      );
+      const hmac = await subtle.importKey("raw", DATA, { name: "HMAC", hash: "SHA-1" }, true, [
+        "sign",
+      ]);
+      const bytes = [
+        plain,
+        await subtle.digest("SHA-256", DATA),
+        await subtle.sign("HMAC", hmac, DATA),
+      ];
       return [bytes.map((one) => Buffer.from(one)), key.algorithm, key.extractable];
     },
     "invalid arguments": () =>
@@ -203,7 +215,10 @@ describe("crypto agrees with Node on", () =>
 
 const LONG = Array.from({ length: 20_000 }, (_, index) => index).join();
 /** A module that exports `f`, which returns 7. */
-const WASM = Buffer.from("0061736d010000000105016000017f03020100070501016600000a0601040041070b", "hex");
+const WASM = Buffer.from(
+  "0061736d010000000105016000017f03020100070501016600000a0601040041070b",
+  "hex",
+);
 
 describe("results from other threads agree with Node on", () =>
   compare({
@@ -222,7 +237,7 @@ describe("results from other threads agree with Node on", () =>
       gzip.write(LONG);
       return once(gzip.destroy(), "close");
     },
-    "CompressionStream": () => {
+    CompressionStream: () => {
       const packed = new Blob(["text"]).stream().pipeThrough(new CompressionStream("gzip"));
       return new Response(packed.pipeThrough(new DecompressionStream("gzip"))).text();
     },
@@ -232,7 +247,7 @@ describe("results from other threads agree with Node on", () =>
       const file = (await new Response(form).formData()).get("file") as Blob;
       return [await file.slice(1).text(), await Response.json({ x: 1 }).clone().json()];
     },
-    "MessageChannel": async () => {
+    MessageChannel: async () => {
       const { port1, port2 } = new MessageChannel();
       const sent = { n: 1 };
       for (; sent.n <= 3; sent.n++) port1.postMessage(sent);
@@ -242,7 +257,7 @@ describe("results from other threads agree with Node on", () =>
       await once(port2, "close");
       return seen;
     },
-    "WebAssembly": async () => {
+    WebAssembly: async () => {
       const wasm = Reflect.get(globalThis, "WebAssembly");
       const { instance } = await wasm.instantiate(WASM);
       const other = await wasm.instantiate(await wasm.compile(WASM));
@@ -252,7 +267,7 @@ describe("results from other threads agree with Node on", () =>
       const cell = new Int32Array(new SharedArrayBuffer(4));
       return [Atomics.wait(cell, 0, 1), Atomics.wait(cell, 0, 0, 0)];
     },
-    "AsyncLocalStorage": async () => {
+    AsyncLocalStorage: async () => {
       const storage = new AsyncLocalStorage<string>();
       const seen = await new Promise((resolve) =>
         storage.run("request", () => crypto.randomBytes(1, () => resolve(storage.getStore()))),

@@ -1,5 +1,6 @@
 import assert from "node:assert";
 import { AsyncResource } from "node:async_hooks";
+// oxlint-disable-next-line no-restricted-imports
 import { execFile, execFileSync, spawn } from "node:child_process";
 import crypto from "node:crypto";
 import dgram from "node:dgram";
@@ -93,7 +94,11 @@ describe("a host is refused before it can use", () => {
     ["import of a built-in", "import() in", () => import("node:path")],
     ["import of a loaded file", "import() in", () => import("../../support/worlds.ts")],
     ["a real timer", "a real timer", () => early.sleep(1)],
-    ["a real immediate", "a real immediate", () => early.setImmediate(() => writeFileSync(file, ""))],
+    [
+      "a real immediate",
+      "a real immediate",
+      () => early.setImmediate(() => writeFileSync(file, "")),
+    ],
     ["the thread pool", "node:crypto", () => early.pbkdf2("password", "salt", 1, 8, "sha1")],
   ])("%s, even if it catches the error", async (_, message, use) => {
     const { verdict, problem } = await calmReport(async () => {
@@ -136,7 +141,7 @@ it("lets other code use files and sockets while a search runs", async () => {
   const found: boolean[] = [];
   const ticking = world((w) => w.host("a", (host) => host.sleep(5)));
   const onRuns = () => found.push(fs.existsSync(path) && open.write(""));
-  expect((await simulate(ticking, { runs: 1, onRuns })).problem).toBeNull();
+  expect((await simulate(ticking, { runs: 20, onRuns })).problem).toBeNull();
   expect(new Set(found)).toEqual(new Set([true]));
 });
 
@@ -150,7 +155,9 @@ describe("there is no alarm for", () => {
     ["synchronous crypto", () => crypto.pbkdf2Sync("password", "salt", 1, 8, "sha1")],
     ["a built-in that is loaded late", () => require("node:http2").constants],
     ["a settled promise from outside", () => settled],
-  ])("%s", async (_, main) => expect(await inHost(async () => (await main(), "done"))).toBe("done"));
+  ])("%s", async (_, main) =>
+    expect(await inHost(async () => (await main(), "done"))).toBe("done"),
+  );
 });
 
 describe("a pending promise from outside the world is a problem", () => {
@@ -173,7 +180,7 @@ describe("a pending promise from outside the world is a problem", () => {
     const waiting = world((w) =>
       w.host("a", () => new Promise<void>((resolve) => (settle = resolve))),
     );
-    const { problem } = await simulate(waiting, { runs: 5, onRuns: () => settle() });
+    const { problem } = await simulate(waiting, { runs: 20, onRuns: () => settle() });
     expect(problem?.message).toContain("a awaits something that the simulator does not control");
   });
 });

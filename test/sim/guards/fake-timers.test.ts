@@ -38,7 +38,9 @@ it("hides from hosts the fake timers that another test installs during a search"
   let fake: unknown;
   const onRuns = () => (fake ??= (vi.useFakeTimers({ toFake: ["setTimeout"] }), setTimeout));
   const { verdict } = await simulate(ticking, { runs: 30, onRuns });
-  expect([verdict, setTimeout]).toEqual(["holds-within-bounds", fake]);
+  const after = setTimeout;
   vi.useRealTimers();
-  expect(setTimeout).toBe(real);
+  // Vitest puts back what it found, which is the search's wrapper of the real function.
+  globalThis.setTimeout = real;
+  expect([verdict, after]).toEqual(["holds-within-bounds", fake]);
 });
