@@ -31,7 +31,13 @@ export const guardFiles = (patches: Patches): void => {
   // Streams open their files in a later tick, when the stack no longer shows the user's code.
   // Those of a simulated disk are subclasses.
   for (const { prototype } of [fs.ReadStream, fs.WriteStream])
-    refuseInstances(patches, prototype, "fd", REAL_FILE, (stream) => Object.getPrototypeOf(stream) === prototype);
+    refuseInstances(
+      patches,
+      prototype,
+      "fd",
+      REAL_FILE,
+      (stream) => Object.getPrototypeOf(stream) === prototype,
+    );
   // Directories and watchers have bindings of their own.
   refuseCalls(patches, fs, ["opendir", "opendirSync", "watch", "watchFile"], REAL_FILE);
   refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);
