@@ -38,6 +38,7 @@ const UNLOADED: Readonly<Record<string, string>> = {
   "node:sea": "getAsset isSea",
   "node:sqlite": "DatabaseSync StatementSync backup",
   "node:test": "after afterEach before beforeEach describe it mock run suite test",
+  "node:test/reporters": "dot junit lcov spec tap",
   repl: "REPLServer start",
   trace_events: "createTracing getEnabledCategories",
   wasi: "WASI",

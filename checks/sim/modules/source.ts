@@ -81,7 +81,7 @@ export class Source {
   }
 }
 
-/** Works on the real disk. That may take long, but it is no endless loop of a host. */
+/** Works on the real disk. That may take long, but it is no infinite loop of a host. */
 const outside = <T>(work: () => T): T => {
   const beat = Atomics.exchange(heartbeat, 0, 0);
   try {

@@ -4,7 +4,8 @@ import { calmReport, inHost } from "../../support/worlds.ts";
 import { entryOf, evaluated } from "./project.ts";
 
 const require = createRequire(import.meta.url);
-const PUBLIC = builtinModules.filter((name) => !name.startsWith("_") && name !== "sys");
+/** Without those that print a deprecation warning. */
+const PUBLIC = builtinModules.filter((name) => !/^(?:_|crypto|punycode|sys)/.test(name));
 
 test("every built-in of this Node can be imported, and all its exports read", async () => {
   const sizes = await inHost((host) =>

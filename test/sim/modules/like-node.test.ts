@@ -48,7 +48,7 @@ const PROJECTS: Readonly<Record<string, Files>> = {
     "b.mjs": `export * from "./a.mjs"; export { n as m } from "./a.mjs"; export * as all from "./a.mjs";`,
   },
   "a star exports neither a default nor a name that the module has itself": {
-    "main.mjs": `import * as b from "./b.mjs"; export default Object.entries(b).sort();`,
+    "main.mjs": `import * as b from "./b.mjs"; export default [b.x, b.y, b.z, "default" in b];`,
     "a.mjs": "export const x = 1, y = 1; export default 1;",
     "b.mjs": `export * from "./a.mjs"; export * from "./c.cjs"; export const y = 2;`,
     "c.cjs": "exports.z = 3;",
