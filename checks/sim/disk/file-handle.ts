@@ -12,15 +12,15 @@ import { STREAM_OPTIONS, type Streams } from "./streams.ts";
 
 export class FileHandle extends EventEmitter {
   readonly #runner: Runner;
-  readonly #streams: Streams;
+  readonly #streams: () => Streams;
   #fd: number;
   /** The operations in progress and the open streams, for which `close` waits. */
   #busy = 0;
   #onIdle: (() => void) | null = null;
   #closing: Promise<void> | null = null;
 
-  /** @param streams `node:fs` itself, whose calls the streams of this file make. */
-  constructor(runner: Runner, streams: Streams, fd: number) {
+  /** @param streams returns `node:fs` itself, whose calls the streams of this file make. */
+  constructor(runner: Runner, streams: () => Streams, fd: number) {
     super();
     this.#runner = runner;
     this.#streams = streams;
@@ -71,38 +71,28 @@ export class FileHandle extends EventEmitter {
     return this.#run("fdatasync", fdatasync);
   }
 
-  read(into?: unknown, ...rest: unknown[]): Promise<unknown> {
-    return this.#run("read", function* (system, fd) {
-      const args = getHandleReadArgs(into, ...rest);
-      return bare({ bytesRead: yield* read(system, fd, args), buffer: args.buffer });
-    });
+  read(...args: unknown[]): Promise<unknown> {
+    return this.#run("read", readCounting, ...args);
   }
 
-  write(buffer: unknown, ...rest: unknown[]): Promise<unknown> {
-    return this.#run("write", function* (system, fd) {
-      const args = getHandleWriteArgs(buffer, ...rest);
-      return bare({ bytesWritten: args === null ? 0 : yield* write(system, fd, args), buffer });
-    });
+  write(...args: unknown[]): Promise<unknown> {
+    return this.#run("write", writeCounting, ...args);
   }
 
   readv(buffers: unknown, position?: unknown): Promise<unknown> {
-    return this.#run("readv", function* (system, fd) {
-      return bare({ bytesRead: yield* readv(system, fd, buffers, position), buffers });
-    });
+    return this.#run("readv", readvCounting, buffers, position);
   }
 
   writev(buffers: unknown, position?: unknown): Promise<unknown> {
-    return this.#run("writev", function* (system, fd) {
-      return bare({ bytesWritten: yield* writev(system, fd, buffers, position), buffers });
-    });
+    return this.#run("writev", writevCounting, buffers, position);
   }
 
   createReadStream(options?: object): Readable {
-    return this.#streams.ReadStream(undefined, { ...options, fd: this });
+    return this.#streams().ReadStream(undefined, { ...options, fd: this });
   }
 
   createWriteStream(options?: object): Writable {
-    return this.#streams.WriteStream(undefined, { ...options, fd: this });
+    return this.#streams().WriteStream(undefined, { ...options, fd: this });
   }
 
   readLines(options?: object): Interface {
@@ -139,7 +129,7 @@ export class FileHandle extends EventEmitter {
     };
     this.#busy++;
     this.once("close", () => stream.close());
-    return { fd: this.#fd, fs: Object.create(this.#streams, { close: { value: closeFile } }) };
+    return { fd: this.#fd, fs: Object.create(this.#streams(), { close: { value: closeFile } }) };
   }
 
   #release(): void {
@@ -161,5 +151,23 @@ export class FileHandle extends EventEmitter {
     }
   }
 }
+
+const readCounting: Operation = function* (system, fd, into, ...rest) {
+  const args = getHandleReadArgs(into, ...rest);
+  return bare({ bytesRead: yield* read(system, fd, args), buffer: args.buffer });
+};
+
+const writeCounting: Operation = function* (system, fd, buffer, ...rest) {
+  const args = getHandleWriteArgs(buffer, ...rest);
+  return bare({ bytesWritten: args === null ? 0 : yield* write(system, fd, args), buffer });
+};
+
+const readvCounting: Operation = function* (system, fd, buffers, position) {
+  return bare({ bytesRead: yield* readv(system, fd, buffers, position), buffers });
+};
+
+const writevCounting: Operation = function* (system, fd, buffers, position) {
+  return bare({ bytesWritten: yield* writev(system, fd, buffers, position), buffers });
+};
 
 const bare = (fields: object): object => Object.assign(Object.create(null), fields);

@@ -131,11 +131,12 @@ export function* writev(
 export function* readFile(system: System, file: unknown, given?: unknown): Steps<Buffer | string> {
   const { encoding, flag, signal } = optionsOf(given);
   checkAborted(signal);
-  const bytes = yield* withFile(system, file, flag ?? "r", undefined, function* (fd) {
+  const readAll = (fd: number): Steps<Buffer> => {
     checkAborted(signal);
     const perform = (): Buffer => Buffer.from(system.read(fd, Infinity, null));
-    return yield* call({ name: "read", target: fd, effect: "reads", perform, shows: shownData });
-  });
+    return call({ name: "read", target: fd, effect: "reads", perform, shows: shownData });
+  };
+  const bytes = yield* withFile(system, file, flag ?? "r", undefined, readAll);
   return encoding ? bytes.toString(encoding as BufferEncoding) : bytes;
 }
 
@@ -143,17 +144,19 @@ export function* readFile(system: System, file: unknown, given?: unknown): Steps
 const writing = (defaultFlag: string, takesIterables: boolean) =>
   function* (system: System, file: unknown, data: unknown, given?: unknown): Steps {
     const options = optionsOf(given);
-    const { encoding, flag, mode, signal } = options;
-    const flush = options["flush"] ?? false;
-    validateBoolean(flush, "options.flush");
-    const bytes = takesIterables && isIterable(data) ? null : bytesOf(data, encoding);
-    checkAborted(signal);
-    yield* withFile(system, file, flag || defaultFlag, mode, function* (fd) {
-      if (bytes === null) yield* writeChunks(system, fd, data as Chunks, options);
-      else yield* writeAll(system, fd, bytes, signal);
-      if (flush === true) yield* fsync(system, fd);
-    });
+    validateBoolean(options["flush"] ?? false, "options.flush");
+    const contents = takesIterables && isIterable(data) ? data : bytesOf(data, options.encoding);
+    checkAborted(options.signal);
+    yield* withFile(system, file, options["flag"] || defaultFlag, options["mode"], (fd) =>
+      writeContents(system, fd, contents, options),
+    );
   };
+
+function* writeContents(system: System, fd: number, contents: Chunks, options: Options): Steps {
+  if (Buffer.isBuffer(contents)) yield* writeAll(system, fd, contents, options.signal);
+  else yield* writeChunks(system, fd, contents, options);
+  if (options["flush"] === true) yield* fsync(system, fd);
+}
 
 export const writeFile = writing("w", false);
 export const appendFile = writing("a", false);
@@ -162,7 +165,7 @@ export const appendIterable = writing("a", true);
 
 type Chunks = Iterable<unknown> | AsyncIterable<unknown>;
 
-const isIterable = (data: unknown): boolean =>
+const isIterable = (data: unknown): data is Chunks =>
   typeof data === "object" &&
   data !== null &&
   !ArrayBuffer.isView(data) &&

@@ -23,13 +23,6 @@ import { Dirent, Stats } from "./stats.ts";
 import { type Streams, streamsOn } from "./streams.ts";
 import { System } from "./system.ts";
 
-export type { ReadsThrough };
-
-export interface FsModule {
-  /** `node:fs/promises`. */
-  readonly promises: object;
-}
-
 type Fn = (...args: unknown[]) => unknown;
 type Exports = Record<string, unknown>;
 
@@ -112,15 +105,24 @@ const PROMISE_FORMS = Object.entries<Operation>({
   writeFile: files.writeIterable,
 });
 
-const slotOf = (): { module?: FsModule } => ({});
+/** A life that imports only one of the two modules does not pay for the other. */
+const stateOf = (): { runner?: Runner; module?: Streams; promises?: object } => ({});
 
-/** Returns the same object for all calls with one life, so the first call decides `readsThrough`. */
-export const fsModule = (life: Life, readsThrough?: ReadsThrough): FsModule =>
-  (life.extension(slotOf).module ??= create(
-    new Runner(new System(life, readsThrough ? new RealFiles(readsThrough) : null)),
+/** The first call with a life decides its `readsThrough`. */
+const runnerOf = (life: Life, readsThrough: ReadsThrough): Runner =>
+  (life.extension(stateOf).runner ??= new Runner(new System(life, new RealFiles(readsThrough))));
+
+/** `node:fs`, without its property `promises`. */
+export const fsModule = (life: Life, readsThrough: ReadsThrough): Streams =>
+  (life.extension(stateOf).module ??= create(runnerOf(life, readsThrough)));
+
+/** `node:fs/promises`. */
+export const fsPromises = (life: Life, readsThrough: ReadsThrough): object =>
+  (life.extension(stateOf).promises ??= promiseForms(runnerOf(life, readsThrough), () =>
+    fsModule(life, readsThrough),
   ));
 
-const create = (runner: Runner): FsModule => {
+const create = (runner: Runner): Streams => {
   const exports: Exports = { constants: CONSTANTS, Dir, Dirent, Stats };
   const syncForm =
     (operation: Operation): Fn =>
@@ -134,13 +136,12 @@ const create = (runner: Runner): FsModule => {
   (exports["realpathSync"] as Exports)["native"] = syncForm(names.nativeRealpath);
   (exports["realpath"] as Exports)["native"] = callbackForm(runner, names.nativeRealpath);
   const streams = streamsOn(exports);
-  const module = Object.assign(exports, irregularCallbackForms(runner), streams, {
+  return Object.assign(exports, irregularCallbackForms(runner), streams, {
     FileReadStream: streams.ReadStream,
     FileWriteStream: streams.WriteStream,
     createReadStream: (path: unknown, options: unknown) => streams.ReadStream(path, options),
     createWriteStream: (path: unknown, options: unknown) => streams.WriteStream(path, options),
   });
-  return Object.assign(module, { promises: promiseForms(runner, module) });
 };
 
 const callbackForm =
@@ -209,7 +210,7 @@ const promisifiable = (form: Fn, countName: string, dataName: string): Fn =>
       }),
   });
 
-const promiseForms = (runner: Runner, module: Streams): Exports => {
+const promiseForms = (runner: Runner, module: () => Streams): Exports => {
   const { system } = runner;
   const promises: Exports = { constants: CONSTANTS };
   for (const [name, operation] of PROMISE_FORMS)

@@ -62,8 +62,8 @@ export class Runner {
     return isSpared ? null : faultsOf(run).disk(machine);
   }
 
-  perform(call: Call, fault: DiskFault | null): Result {
-    const { name, target, dest } = call;
+  /** @param toError builds the error of a call that fails. */
+  perform(call: Call, fault: DiskFault | null, toError = errorOf): Result {
     try {
       if (fault === null || "delay" in fault) return { value: call.perform() };
       const code = this.#needsSpace(call) ? fault.code : "EIO";
@@ -71,9 +71,7 @@ export class Runner {
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       this.system.life.run.mixData(error.code);
-      return {
-        error: createError(error.code, name, typeof target === "string" ? target : "", dest),
-      };
+      return { error: toError(error.code, call) };
     }
   }
 
@@ -160,7 +158,7 @@ class Request extends AsyncResource implements Task {
     const { run } = this.#runner.system.life;
     const call = this.#call!;
     try {
-      const result = this.#runner.perform(call, this.#fault);
+      const result = this.#runner.perform(call, this.#fault, errorWithoutStack);
       const text = run.log === null ? "" : resultText(call, result);
       if (text !== "") run.log?.note(text);
       this.#label = withResult(this.#label, text);
@@ -210,6 +208,18 @@ class Request extends AsyncResource implements Task {
       event.origin = { ...event.origin, stack: (this.#stack ??= event.origin.stack) };
   }
 }
+
+const errorOf = (code: Code, { name, target, dest }: Call): Error =>
+  createError(code, name, typeof target === "string" ? target : "", dest);
+
+/** As in Node, where the error of an asynchronous call is made outside of all user code. */
+const errorWithoutStack: typeof errorOf = (code, call) => {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = errorOf(code, call);
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+};
 
 const resume = <T>(steps: Steps<T>, result: Result): ReturnType<Steps<T>["next"]> =>
   "error" in result ? steps.throw(result.error) : steps.next(result.value);

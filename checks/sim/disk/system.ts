@@ -36,11 +36,11 @@ interface OpenFile {
 
 export class System {
   readonly life: Life;
-  readonly #realFiles: RealFiles | null;
+  readonly #realFiles: RealFiles;
   /** By descriptor, from `FIRST_FD`. */
   readonly #open: (OpenFile | undefined)[] = [];
 
-  constructor(life: Life, realFiles: RealFiles | null) {
+  constructor(life: Life, realFiles: RealFiles) {
     this.life = life;
     this.#realFiles = realFiles;
   }
@@ -246,10 +246,7 @@ export class System {
       if (this.isReal(path)) this.#refuseChange(path);
       return this.volume.find(path, followsLast);
     }
-    const place = this.#placeToChange(
-      path,
-      followsLast && !(flags & O_EXCL) && !path.endsWith("/"),
-    );
+    const place = this.#placeToChange(path, followsLast && !(flags & O_EXCL));
     if (place.hasSlash) fail("EISDIR");
     if (place.inode !== undefined) return flags & O_EXCL ? fail("EEXIST") : place.inode;
     const file = new File(this.volume.nextIno(), mode & 0o7777 & ~UMASK, this.#now());
@@ -264,7 +261,7 @@ export class System {
 
   /** The simulated disk hides the real one. */
   #real(path: string): Inode | null {
-    const inode = path === "" ? null : (this.#realFiles?.find(path) ?? null);
+    const inode = path === "" ? null : this.#realFiles.find(path);
     return inode !== null && orNull(() => this.volume.find(path, false)) === null ? inode : null;
   }
 
@@ -272,7 +269,7 @@ export class System {
   #placeToChange(path: string, followsLast = false): Place {
     if (this.isReal(path)) this.#refuseChange(path);
     try {
-      return this.volume.locate(path, followsLast);
+      return this.volume.locate(path, followsLast, true);
     } catch (error) {
       if (error instanceof Errno && this.isReal(posix.dirname(path))) this.#refuseChange(path);
       throw error;

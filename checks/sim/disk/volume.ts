@@ -83,8 +83,11 @@ export class Volume implements Disk, Storage {
     return inode;
   }
 
-  /** @param followsLast whether a symbolic link in the last component leads on to its target. */
-  locate(path: string, followsLast = false): Place {
+  /**
+   * @param followsLast whether a symbolic link in the last component leads on to its target.
+   * @param stopsAtSlash whether it does not after a final slash, as when a file is to be created.
+   */
+  locate(path: string, followsLast = false, stopsAtSlash = false): Place {
     if (path === "") fail("ENOENT");
     const ahead = componentsOf(path);
     let hasSlash = path.endsWith("/");
@@ -93,7 +96,8 @@ export class Volume implements Disk, Storage {
       const name = ahead.pop() ?? "";
       const isLast = ahead.length === 0;
       const inode = entryOf(directory, name);
-      if (inode instanceof Symlink && (followsLast || !isLast)) {
+      const follows = !isLast || (followsLast && !(stopsAtSlash && hasSlash));
+      if (inode instanceof Symlink && follows) {
         if (++links > MAX_SYMLINKS) fail("ELOOP");
         if (inode.target.startsWith("/")) directory = this.root;
         hasSlash ||= isLast && inode.target.endsWith("/");

@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { TIME_MODULES } from "../builtins/modules.ts";
-import { fsModule } from "../disk/fs-module.ts";
+import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";
 import { NETWORK_MODULES } from "../net/modules.ts";
@@ -61,7 +61,7 @@ const keep = (name: string, keys: string): object =>
 const FACADES: Readonly<Record<string, Create>> = {
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
   fs: (life, loader) => fsModule(life, loader.isInPackage),
-  "fs/promises": (life, loader) => fsModule(life, loader.isInPackage).promises,
+  "fs/promises": (life, loader) => fsPromises(life, loader.isInPackage),
   https: (_, loader) => httpsModule(loader.builtin("http") as HttpModule),
   module: (_, loader) => moduleBuiltin(loader),
   os: osModule,
@@ -120,6 +120,10 @@ export const createBuiltin = (name: string, life: Life, loader: Loader): unknown
   if (create === undefined && PURE.includes(name)) return real(name);
   const facade = create?.(life, loader) ?? {};
   if (name === "fs" || name === "dns")
-    Object.assign(facade, { promises: loader.builtin(`${name}/promises`) });
+    Object.defineProperty(facade, "promises", {
+      get: () => loader.builtin(`${name}/promises`),
+      enumerable: true,
+      configurable: true,
+    });
   return complete(name, facade);
 };
