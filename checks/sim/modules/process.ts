@@ -1,5 +1,6 @@
 /** `process` for one life. Nothing in it depends on the real machine or on the version of Node. */
 import { EventEmitter } from "node:events";
+import realProcess from "node:process";
 import { Readable, Writable } from "node:stream";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import type { Life } from "../kernel/run.ts";
@@ -31,7 +32,7 @@ const REFUSED = refusingModule("process", [
 ]);
 
 // oxlint-disable-next-line unbound-method
-const { nextTick } = process;
+const { nextTick } = realProcess;
 
 /** Differs among all lives of a run, so a restarted host does not take an old lock for its own. */
 const pidOf = ({ number, machine }: Life): number => 1000 * (number + 1) + machine.id;
@@ -71,16 +72,9 @@ class HostProcess extends EventEmitter {
   nextTick = nextTick;
   setSourceMapsEnabled = () => {};
   umask = () => 0o022;
-  uptime = () => this.#life.machine.monotonic() / 1000;
-
-  hrtime = Object.assign(
-    ([seconds, nanoseconds]: readonly [number, number] = [0, 0]) => {
-      const elapsed = this.#nanoseconds() - seconds * 1e9 - nanoseconds;
-      const whole = Math.floor(elapsed / 1e9);
-      return [whole, elapsed - whole * 1e9];
-    },
-    { bigint: () => BigInt(this.#nanoseconds()) },
-  );
+  /** A search has patched these two in the real `process`. */
+  hrtime = realProcess.hrtime;
+  uptime = () => realProcess.uptime();
 
   exit = (code = this.exitCode): never => {
     this.exitCode = code;
@@ -155,10 +149,6 @@ class HostProcess extends EventEmitter {
 
   get stderr(): object {
     return (this.#streams.stderr ??= output(this.#life, 2));
-  }
-
-  #nanoseconds(): number {
-    return Math.round(this.#life.machine.monotonic() * 1e6);
   }
 
   #catches(error: unknown, isRejection: boolean): boolean {
