@@ -29,7 +29,7 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
   ];
   const noted = where(({ notes }) => notes.length > 0).slice(-MAX_NOTABLE);
   const last = where((step) => !isHandshake(step)).slice(-LAST_STEPS);
-  const shown = new Set([...pivots, ...noted, ...last]);
+  const shown = new Set([...pivots, ...noted, ...last, ...timersBehind(steps)]);
 
   const past = new Set(why?.past);
   const repeats = new Map<string, number>();
@@ -52,6 +52,14 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
   // A single step takes no more room than the line that would stand for it.
   const isThere = (at: number): boolean => shown.has(at) || steps[at] === undefined;
   return new Set(all.filter((at) => shown.has(at) || (isThere(at - 1) && isThere(at + 1))));
+};
+
+/** The latest timers in the chain of causes of the last step, such as those of its retries. */
+const timersBehind = (steps: readonly WorldStep[]): readonly number[] => {
+  const timers: number[] = [];
+  for (let at = steps.length - 1; at >= 0 && timers.length < LAST_STEPS; at = (steps[at]!.cause ?? 0) - 1)
+    if (steps[at]!.event === "timer") timers.push(at);
+  return timers;
 };
 
 const isRecovery = ({ event, action }: WorldStep): boolean =>

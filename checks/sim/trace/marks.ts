@@ -3,8 +3,8 @@ import type { Deviation } from "../kernel/choices.ts";
 import type { Log } from "../kernel/log.ts";
 import { deviationText, partsOf } from "./deviation-text.ts";
 
-/** The sites that choose the delay of the event that is scheduled next. */
-const DELAYS = new Set(["start", "net", "ipc", "disk"]);
+/** The sites whose choice is about the event that is scheduled next. */
+const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk"]);
 /** The sites of faults that have entries of their own. */
 const FAULTS = new Set(["before", "after"]);
 
@@ -18,7 +18,7 @@ export const marksOf = (log: Log): ReadonlyMap<number, readonly string[]> => {
     const later = entries.findIndex((entry, at) =>
       word === "timer"
         ? at > chosen && entry.host === host
-        : DELAYS.has(word) && entry.origin?.deviation === deviation,
+        : OF_NEXT.has(word) && entry.origin?.deviation === deviation,
     );
     const isInFlight = later < 0 && (word === "net" || word === "ipc");
     const sending = sendings.find(({ origin }) => isInFlight && origin.deviation === deviation);
