@@ -57,7 +57,11 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
 /** The latest timers in the chain of causes of the last step, such as those of its retries. */
 const timersBehind = (steps: readonly WorldStep[]): readonly number[] => {
   const timers: number[] = [];
-  for (let at = steps.length - 1; at >= 0 && timers.length < LAST_STEPS; at = (steps[at]!.cause ?? 0) - 1)
+  for (
+    let at = steps.length - 1;
+    at >= 0 && timers.length < LAST_STEPS;
+    at = (steps[at]!.cause ?? 0) - 1
+  )
     if (steps[at]!.event === "timer") timers.push(at);
   return timers;
 };

@@ -70,7 +70,7 @@ export const worldTestFileText = (pinned: PinnedSchedule): string => {
     "",
     `${start}${literal({ ...options, properties: [property] }, 0, start.length)};`,
     "",
-    `it(${quoted(`${property} is not violated by this schedule`)}, async () => {`,
+    `it(${quoted(`${property} is not violated by this schedule`)}, { timeout: 60_000 }, async () => {`,
     "  const { verdict } = await simulate(world, options);",
     '  if (verdict !== "vacuous") await expect(world).toHold(options);',
     "});",
