@@ -63,6 +63,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       }
       enter(null);
       heartbeat[0] = 0;
+      if (isOver) for (const listener of run.onEnd) listener();
       if (isOver) return resolve(reportStranded(run));
       for (let count = 0; count < size; count++) setImmediate(inTick);
       setImmediate(batch, Math.min(2 * size, BATCH.last));

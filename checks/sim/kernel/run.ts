@@ -96,6 +96,8 @@ export class Run {
   readonly assumptions = new Set<string>();
   /** The durations of the timers that hosts have set, from which menus of delays are derived. */
   readonly timers = new Set<number>();
+  /** Called after the last step, to free what the garbage collector cannot. */
+  readonly onEnd: (() => void)[] = [];
   /** By lower-case name. */
   readonly machines = new Map<string, Machine>();
   readonly queue = new EventQueue<SimEvent>();

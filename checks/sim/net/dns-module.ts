@@ -98,6 +98,10 @@ const moduleOf = (life: Life, wrap: (life: Life, query: Query) => unknown): obje
   };
   class Resolver {
     setLocalAddress(): void {}
+
+    cancel(): void {
+      life.refuse("cancelling DNS queries is not simulated");
+    }
   }
   Object.assign(Resolver.prototype, methods);
   return {

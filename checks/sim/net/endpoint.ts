@@ -29,6 +29,8 @@ export interface Reader {
   readonly keepAlive: number;
   /** Takes a chunk, or null at the end of the stream. Returns false if it has enough for now. */
   readonly read: (chunk: Buffer | null) => boolean;
+  /** Notes progress of a stalled write. */
+  readonly touch: () => void;
   readonly fail: (error: Error) => void;
 }
 
@@ -65,7 +67,8 @@ export class Endpoint extends AsyncResource {
   /** Whether `close` sends RST. */
   resetsOnClose = false;
   isOpen = true;
-  isEstablished = false;
+  /** Sends the SYN again; null once the connection is established. */
+  retransmit: (() => void) | null = null;
   local: Address | null = null;
   remote: Address | null = null;
   reader: Reader | null = null;
@@ -185,7 +188,8 @@ export class Endpoint extends AsyncResource {
    */
   watch(hasSent = false): void {
     const { peer, link } = this;
-    if (peer === null || !this.isEstablished || !this.isOpen || this.#error !== null) return;
+    if (peer === null || !this.isOpen || this.#error !== null) return;
+    if (this.retransmit !== null) return peer.#isLost ? this.retransmit() : undefined;
     const isCut = link!.isCut || peer.link!.isCut;
     const before = this.#detection;
     if (!isCut && !peer.#isLost) this.#detection = null;
@@ -329,7 +333,9 @@ export class Endpoint extends AsyncResource {
     const stalled = this.#stalled;
     this.#stalled = null;
     this.#isUpdatingWindow = false;
-    if (stalled !== null) this.#write(stalled.rest, stalled.done);
+    if (stalled === null) return;
+    this.reader!.touch();
+    this.#write(stalled.rest, stalled.done);
   }
 
   #break(code: Code): void {

@@ -131,11 +131,10 @@ export const connect = (client: Endpoint, to: Address, done: (code: Code | null)
     server.remote = seen(client.local!);
     server.link = back;
     server.peer = client;
-    server.isEstablished = true;
     client.peer = server;
     const establish = (): void => {
       client.clearTimer();
-      client.isEstablished = true;
+      client.retransmit = null;
       answer(null);
       client.watch();
     };
@@ -143,5 +142,9 @@ export const connect = (client: Endpoint, to: Address, done: (code: Code | null)
     listener.accept(server);
     server.watch();
   };
-  link.send({ label: () => `connect ${isPath ? address : `:${to.port}`}`, deliver });
+  client.retransmit = () => {
+    client.peer = null;
+    link.send({ label: () => `connect ${isPath ? address : `:${to.port}`}`, deliver });
+  };
+  client.retransmit();
 };

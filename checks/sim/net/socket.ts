@@ -4,7 +4,7 @@
  */
 import type { LookupAddress } from "node:dns";
 import net from "node:net";
-import type { Life, SimEvent } from "../kernel/run.ts";
+import type { Life, Run, SimEvent } from "../kernel/run.ts";
 import { resolve, warnOfUnknown } from "./addresses.ts";
 import { normalize, type Place, portOf } from "./arguments.ts";
 import { Endpoint, type Reader } from "./endpoint.ts";
@@ -85,6 +85,8 @@ export class Socket extends net.Socket {
   declare timeout: number;
   declare _handle: Endpoint | null;
   declare _undestroy: () => void;
+  /** Set by `node:http` until the socket closes. */
+  declare parser?: { readonly close: () => void } | null;
 
   override connect(...args: unknown[]): this {
     const [options, callback] = normalize<ConnectOptions>(Array.isArray(args[0]) ? args[0] : args);
@@ -150,6 +152,8 @@ export class Socket extends net.Socket {
 
   override _destroy(error: Error | null, done: Done): void {
     this[STATE].touch();
+    const sockets = this[STATE].life.run.extension(socketsOf);
+    this.once("close", () => sockets.delete(this));
     super._destroy(error, done);
   }
 }
@@ -157,6 +161,15 @@ export class Socket extends net.Socket {
 /** While a socket connects, Node's own method only keeps the write for later. */
 const WRITE: () => void = Reflect.get(net.Socket.prototype, "_writeGeneric");
 const NOTHING_PENDING = { _pendingData: null, _pendingEncoding: "" };
+
+/** The sockets that have not closed. A native HTTP parser would keep their whole run in memory. */
+const socketsOf = (run: Run): Set<Socket> => {
+  const sockets = new Set<Socket>();
+  run.onEnd.push(() => {
+    for (const { parser } of sockets) if (parser?.constructor.name === "HTTPParser") parser.close();
+  });
+  return sockets;
+};
 
 /** Gives a socket a new endpoint. A socket that was closed can connect again. */
 const attach = (socket: Socket): Endpoint => {
@@ -227,6 +240,7 @@ export const socketClassOf = subclass(
       life.refuse("a socket on a file descriptor is not simulated");
     if (options?.onread) life.refuse("the option onread of a socket is not simulated");
     const state = (socket[STATE] = new State(life, socket));
+    life.run.extension(socketsOf).add(socket);
     if (options?.handle) options.handle.reader = state;
     Reflect.apply(net.Socket, socket, [options]);
     if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);

@@ -69,7 +69,7 @@ export const subclass = <T extends Class, Args extends unknown[]>(
   const take = ({ run }: Life): Loan<T, Args>["Own"] => {
     const index = run.extension(counter).taken++;
     if (loans[index]?.isPristine !== true) loans[index] = new Loan(Real, Shared, initialize);
-    return loans[index]!.Own;
+    return loans[index].Own;
   };
   return (life) => life.extension(take);
 };

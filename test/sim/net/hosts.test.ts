@@ -201,6 +201,12 @@ describe("faults", () => {
     expect(await seenIn({ b, a }, { faults, replay: `1; ${deviation}` })).toEqual(expected);
   });
 
+  test("a handshake that a power loss interrupts is repeated", async () => {
+    const a: Main = async (host, see, now) => (await netOf(host)).connect(7, "b", () => see(now()));
+    const replay = "1; after b #2=powerLoss 500";
+    expect(await seenIn({ b: silent, a }, { faults, replay })).toEqual([503]);
+  });
+
   test.each([
     ["", "UND_ERR_SOCKET"],
     ["; close b #1=RST", "ECONNRESET"],
