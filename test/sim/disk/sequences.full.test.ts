@@ -58,7 +58,7 @@ const CALLS: Readonly<Record<string, (context: Context) => unknown>> = {
   },
   ftruncate: ({ fs, fd, position }) => fs.ftruncateSync(fd, position ?? 0),
   fstat: ({ fs, fd }) => [fs.fstatSync(fd)].map((one) => one.isFile() && [one.size, one.nlink]),
-  fsync: ({ fs, fd }) => fs.fstatSync(fd).size > 0 || fs.fsyncSync(fd),
+  fsync: ({ fs, fd }) => fs.fsyncSync(fd),
 };
 
 const name = fc.constantFrom(...Object.keys(CALLS), "mkdir", "mkdir", "open", "rename", "rename");
