@@ -1,4 +1,11 @@
 /** The simulator: runs ordinary asynchronous code as hosts with virtual clocks, network and disks. */
+export {
+  asyncAdapter,
+  type AsyncAdapter,
+  type AsyncNode,
+  type NodeHost,
+  type StartAsyncNode,
+} from "./analyses/conform/async/async-adapter.ts";
 export type {
   WorldBounds,
   WorldFaults,

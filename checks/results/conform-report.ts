@@ -26,6 +26,22 @@ export interface ConformResult extends Stop {
   /** The divergence between implementation and model; null if none was found. */
   readonly difference: Difference | null;
   readonly problem: Problem | null;
+  /** What was covered of an asynchronous implementation; absent for a synchronous one. */
+  readonly async?: AsyncCoverage;
+}
+
+export interface AsyncCoverage {
+  /** The longest timer, in ms, that counted as part of handling an event. */
+  readonly shortSleep: number;
+  /**
+   * The pairs of events of which the second was delivered while the node handled the first. Null if
+   * overlaps were skipped: in synchronous rounds, or because the adapter says so.
+   */
+  readonly overlaps: number | null;
+  /** The overlaps, counted once for each suspension point of the first event. */
+  readonly interleavings: number;
+  /** The events in which the node was crashed at its first send, to compare its disk. */
+  readonly crashes: number;
 }
 
 export interface Random {
@@ -62,6 +78,12 @@ export interface Difference {
   readonly durable: { readonly expected: Json; readonly actual: Json } | null;
   /** The paths of the fields that differ, such as `state.phase` or `sends`. */
   readonly fields: readonly string[];
+  /** Present if a second event arrived during `event`; `expected` is the result of both. */
+  readonly overlap?: Overlap;
+  /** Present if the node crashed at its first send in `event`; `durable` is what it recovered. */
+  readonly crashed?: true;
+  /** The durations in ms of the timers that asynchronous code started, and that have not fired. */
+  readonly timers?: readonly number[];
   /**
    * Events that the implementation received before it diverged from the model, but that `path`
    * omits: those of the last synchronous round, or those without effect.
@@ -74,6 +96,27 @@ export interface Difference {
   readonly sent: readonly Message[];
   /** The model's trace that leads to the divergence. */
   readonly path: readonly Step[];
+}
+
+/** An event that reached asynchronous code before it had finished the previous one. */
+export interface Overlap {
+  readonly event: DeliveredEvent;
+  readonly suspension: Suspension;
+  /** The model's result if this event comes first; null if there is no such other order. */
+  readonly reversed: Reaction | null;
+}
+
+/** How far the handling of an event had got. */
+export interface Suspension {
+  /** The callbacks of the event loop that had run to their end; 0 within the first one. */
+  readonly steps: number;
+  /** Within the first callback, the turns of the microtask queue that had run. */
+  readonly turns: number;
+  /** Whether a disk call or a message of the first event was slow, so that the second overtook it. */
+  readonly isSlow: boolean;
+  /** What was to run next, such as `timer of 5 ms`, and where it was started; null if unknown. */
+  readonly awaits: string | null;
+  readonly source: string | null;
 }
 
 /** A node's response to an event: its new state and the messages that it sends. */

@@ -12,7 +12,8 @@ import type { Instance, Node } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { eventOfAction } from "./actions-walk.ts";
 import { Cores } from "./cores.ts";
-import type { Divergence } from "./test-case-runner.ts";
+import { type Arrivals, type Interruption, interruptionsOf } from "./interruptions.ts";
+import type { Situation } from "./test-case-runner.ts";
 import type { Sources } from "./sources.ts";
 
 /**
@@ -25,7 +26,21 @@ interface OffPathEvent {
   readonly event: number;
 }
 
-export type Step = Action | OffPathEvent;
+/** An interrupted event of an asynchronous node. It can only be the last step. */
+interface InterruptedEvent extends Pick<Interruption, "first" | "second"> {
+  readonly kind: "interrupted";
+  readonly node: number;
+}
+
+export type Step = Action | OffPathEvent | InterruptedEvent;
+
+/** A node just before an event, from where the event can be interrupted later. */
+export interface Checkpoint {
+  readonly situation: Situation;
+  readonly interruptions: readonly Interruption[];
+  /** The number of steps before it. */
+  readonly steps: number;
+}
 
 /** The initial configuration of a run: each node's initial state, and the set of traitors. */
 export interface RunStart {
@@ -111,10 +126,42 @@ export class ActionsRun {
     this.cores.deliverDeclined(node, declined, this.#actions.length);
   }
 
+  /** Lists what may interrupt an event that a running node is about to get. */
+  checkpoint(node: Node, event: number, overlaps: boolean): Checkpoint {
+    const { cores } = this;
+    const situation = cores.situation(node, this.#actions.length);
+    const arrivals = this.#arrivals(node);
+    const isPossible = cores.comparer.isCompared(node) && arrivals.events.includes(event);
+    const interruptions = isPossible
+      ? interruptionsOf(cores.sources, arrivals, event, overlaps)
+      : [];
+    return { situation, interruptions, steps: this.steps.length };
+  }
+
+  /** Compares an interruption. If it differs, the steps after its checkpoint are removed. */
+  interrupt({ situation, steps }: Checkpoint, interruption: Interruption): void {
+    this.cores.interrupt(situation, interruption);
+    if (this.cores.found !== null) this.steps.length = steps;
+  }
+
+  #arrivals(node: Node): Arrivals {
+    const { actions, declined } = this.#enabledActions(node);
+    const enabled = actions.flatMap((one) =>
+      one.kind === "restart" ? [] : (eventOfAction(one) ?? []),
+    );
+    const events = [...new Set([...enabled, ...declined])];
+    const inbox = this.#world.inboxes[node.index]!;
+    return { node, local: this.cores.locals[node.index]!, inbox, events };
+  }
+
   /** Replays a step of another run if it is enabled in this run. Used for shrinking. */
   follow(step: Step): void {
     const node = this.#instance.nodes[step.node] ?? null;
-    if (step.kind !== "aside") {
+    if (step.kind === "interrupted") {
+      const checkpoint = this.checkpoint(node!, step.first, true);
+      const interruption = checkpoint.interruptions.find(({ second }) => second === step.second);
+      if (interruption !== undefined) this.interrupt(checkpoint, interruption);
+    } else if (step.kind !== "aside") {
       const action = this.enabledAt(node).find((one) => isSimilar(one, step));
       if (action !== undefined) this.take({ ...action, ...leavingOf(step) });
     } else if (this.#enabledActions(node!).declined.includes(step.event)) {
@@ -169,11 +216,10 @@ const unmarked = (action: Action): Action => {
 };
 
 /** Returns the step at which the implementation diverged from the model. */
-export const stepOf = (
-  { envelopes }: Sources,
-  { traitors }: RunStart,
-  { node, event, step }: Divergence,
-): Step => {
+export const stepOf = ({ sources, found, interrupted }: Cores, { traitors }: RunStart): Step => {
+  const { envelopes } = sources;
+  const { node, event, step } = found!;
+  if (interrupted !== null) return { kind: "interrupted", node: node.index, ...interrupted[0] };
   const [index, subject] = [node.index, (event ?? 0) >> 1];
   const isMessage = ((event ?? 0) & 1) === 0;
   const isDiscarded = (): boolean =>

@@ -13,9 +13,11 @@ import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.t
 import type { Node } from "../../model/instance.ts";
 import { deliverable } from "../../semantics/network/inbox.ts";
 import type { Stimulus } from "./comparer.ts";
+import { type Interruption, interruptionsOf } from "./interruptions.ts";
 import { type ReplayedNode, SingleVotes } from "./single-votes.ts";
 import {
   noEvents,
+  type Situation,
   type TestCase,
   type EventHistory,
   type Expectation,
@@ -27,6 +29,19 @@ import {
  */
 export interface Walk {
   readonly visit: (row: number) => Iterable<TestCase>;
+}
+
+/** What may interrupt the events of a node in one situation. */
+export interface InterruptionCase extends Situation {
+  readonly interruptions: readonly Interruption[];
+}
+
+/** A node in a state, with the events that can reach it there. */
+interface Reached extends Pick<Situation, "node" | "local"> {
+  readonly cell: number;
+  /** The node's event history, or null to derive it from the path. */
+  readonly past: ReplayedNode["past"] | null;
+  readonly stimuli: readonly Stimulus[];
 }
 
 export class ActionsWalk implements Walk {
@@ -42,6 +57,8 @@ export class ActionsWalk implements Walk {
    * after a power loss.
    */
   readonly #covered: readonly Readonly<Record<Loss, PairMap>>[];
+  /** The interruptions already covered. */
+  readonly #interrupted = new Set<string>();
   readonly #votes: SingleVotes;
 
   constructor(search: Search) {
@@ -53,6 +70,36 @@ export class ActionsWalk implements Walk {
   }
 
   *visit(row: number): Generator<TestCase> {
+    for (const reached of this.#reached(row)) {
+      const expectations = this.#uncovered(reached);
+      if (expectations.length > 0) yield { ...this.#situation(row, reached), expectations };
+    }
+  }
+
+  /** Like `visit`, for interruptions. A walk serves only one of the two. */
+  *interruptions(row: number, overlaps: boolean): Generator<InterruptionCase> {
+    const { tables } = this.#search;
+    for (const reached of this.#reached(row)) {
+      const { node, local, cell, stimuli } = reached;
+      const table = tables.cells[node.index]!;
+      if (!table.isUp(cell)) continue;
+      const inbox = table.envelopesIn(table.inbox(cell)).slice();
+      const events = stimuli.map(({ event }) => event);
+      const interruptions = events
+        .flatMap((first) =>
+          interruptionsOf(tables, { node, local, inbox, events }, first, overlaps),
+        )
+        .filter((one) => {
+          const key = [node.index, local, one.first, one.second, one.isReversible].join();
+          return !this.#interrupted.has(key) && this.#interrupted.add(key);
+        });
+      if (interruptions.length > 0) yield { ...this.#situation(row, reached), interruptions };
+    }
+  }
+
+  /** Lists the nodes whose local state and inbox first occur in a state. */
+  #reached(row: number): readonly Reached[] {
+    const reached: Reached[] = [];
     const { instance, cells, environment } = this.#search.tables;
     const columns = this.#search.found.columns(row);
     for (const node of instance.nodes) {
@@ -71,11 +118,9 @@ export class ActionsWalk implements Walk {
       const locals = countsVotes
         ? this.#withVotes(row, node, cell)
         : [{ local: cells[node.index]!.local(cell), past: null }];
-      for (const { local, past } of locals) {
-        const expectations = this.#uncovered(node, local, stimuli);
-        if (expectations.length > 0) yield this.#testCase(row, { node, local, past, expectations });
-      }
+      for (const { local, past } of locals) reached.push({ node, cell, local, past, stimuli });
     }
+    return reached;
   }
 
   /** Events for a node that is up: deliverable messages, then timers and requests. */
@@ -95,7 +140,7 @@ export class ActionsWalk implements Walk {
     ];
   }
 
-  #uncovered(node: Node, local: number, stimuli: readonly Stimulus[]): readonly Expectation[] {
+  #uncovered({ node, local, stimuli }: Reached): readonly Expectation[] {
     const { steps } = this.#search.tables;
     return stimuli.flatMap(({ event, ...loss }) => {
       const entry = this.#covered[node.index]![loss.loss ?? "nothing"];
@@ -141,23 +186,18 @@ export class ActionsWalk implements Walk {
     return environment.value(this.#search.found.columns(row)[instance.nodes.length]!).left;
   }
 
-  /** @param past the node's event history, or null to derive it from the path. */
-  #testCase(row: number, { past, ...entry }: TestCaseParts): TestCase {
+  #situation(row: number, { node, local, past }: Reached): Situation {
     const { steps } = this.#search.tables;
     const { actions, outcomes } = this.#search.found.pathTo(row);
-    const { node } = entry;
     return {
-      ...entry,
+      node,
+      local,
       initial: steps.internState(node.index, outcomes[node.index]!.state),
       past: past ?? pastOf(node, actions),
       at: actions.length,
     };
   }
 }
-
-type TestCaseParts = Pick<TestCase, "node" | "local" | "expectations"> & {
-  readonly past: ReplayedNode["past"] | null;
-};
 
 /** Returns a node's restart events, each tagged with the data lost in the crash. */
 const restartsOf = (node: Node, loss: Loss): readonly Stimulus[] =>

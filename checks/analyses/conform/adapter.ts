@@ -3,7 +3,16 @@ import { isRecord } from "../../base/records.ts";
 import type { Adapter, StartNode } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { each, record, type Validator } from "../../model/validators.ts";
+import {
+  anything,
+  count,
+  each,
+  oneOf,
+  optional,
+  record,
+  text,
+  type Validator,
+} from "../../model/validators.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
@@ -11,6 +20,8 @@ import { insideSchema } from "../../model/inside-schema.ts";
 import { unknownName } from "../../base/names.ts";
 import { isPromise } from "../../base/thenable.ts";
 import { described } from "../../model/schema/print.ts";
+import type { AsyncAdapter } from "./async/async-adapter.ts";
+import { undeclaredAsync } from "./call-results.ts";
 import { durableOf, restartsIn } from "./disks.ts";
 import { implementationOf, startNode } from "./start-node.ts";
 
@@ -20,6 +31,16 @@ const player: Validator = (value, of, part) => {
   throw new UsageError(`${of}: ${part}: ${expected}, actual ${described(value)}`);
 };
 const adapterForm = record<Adapter>({ roles: each(player, "role") });
+const asyncAdapterForm = record<AsyncAdapter>({
+  roles: each(player, "role"),
+  shortSleep: optional(count),
+  overlap: optional(oneOf(true, false)),
+  kind: anything,
+  file: text,
+});
+
+export const isAsync = (adapter: unknown): adapter is AsyncAdapter =>
+  isRecord(adapter) && adapter["kind"] === "strategos.async-adapter";
 
 /**
  * Validates the structure of an implementation's adapter, independently of any model.
@@ -27,7 +48,7 @@ const adapterForm = record<Adapter>({ roles: each(player, "role") });
  * @throws UsageError
  */
 export const validateAdapter = (value: unknown, where: string): void =>
-  adapterForm(value, "", where);
+  (isAsync(value) ? asyncAdapterForm : adapterForm)(value, "", where);
 
 /**
  * Checks that an adapter lists exactly the model's roles, and implements at least one.
@@ -52,7 +73,6 @@ const assertRoles = ({ name, vocabulary }: Model, { roles }: Adapter): void => {
  * @throws UsageError if a method that conformance testing needs is missing.
  */
 export const assertFits = (instance: Instance, adapter: Adapter): void => {
-  validateAdapter(adapter, "the implementation");
   assertRoles(instance.model, adapter);
   const outcomes = initialOutcomes(instance);
   for (const role of Object.keys(adapter.roles)) {
@@ -71,11 +91,14 @@ const assertHasMethods = (
   const { role } = node;
   const player = implementationOf(adapter, role);
   if (player === null) return;
+  if (player.length > 2) throw undeclaredAsync(`the implementation of role ${role} takes a host`);
   const started = startOf(player, node, initial);
+  if (isPromise(started))
+    throw undeclaredAsync(`the implementation of role ${role} returns a promise`);
   if (started === FAILED) return;
   const lacks = (method: string, why = ""): UsageError =>
     new UsageError(`the implementation of role ${role} has no ${method}()${why}`);
-  if (isPromise(started) || !isRecord(started))
+  if (!isRecord(started))
     throw new UsageError(
       `the implementation of role ${role} must return a node with take() and state(), ` +
         `but returns ${described(started)}`,

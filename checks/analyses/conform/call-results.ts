@@ -1,6 +1,6 @@
 /** Validates calls into the implementation under test, which may throw or return anything. */
 import type { Send } from "../../../models/language/protocol.ts";
-import { OutsideSchema } from "../../base/errors.ts";
+import { OutsideSchema, UsageError } from "../../base/errors.ts";
 import { firstDifference } from "../../model/difference.ts";
 import type { Node } from "../../model/instance.ts";
 import { isPromise } from "../../base/thenable.ts";
@@ -20,10 +20,18 @@ export class InvalidResult extends Error {
   }
 }
 
+/** The error for asynchronous code behind a synchronous adapter. @param sign what shows it. */
+export const undeclaredAsync = (sign: string): UsageError =>
+  new UsageError(
+    `${sign}: to run it in the simulator, define the adapter as asyncAdapter({ roles }), ` +
+      'with asyncAdapter from "strategos/sim"',
+  );
+
 /**
  * Calls into the implementation under test.
  * @param field the field to report an error under; null if the caller validates the result.
- * @throws InvalidResult if the call throws, or returns a Promise while `field` is set.
+ * @throws InvalidResult if the call throws.
+ * @throws UsageError if it returns a promise.
  */
 export const callImplementation = <T>(field: string | null, call: () => T): T => {
   let result: T;
@@ -36,7 +44,7 @@ export const callImplementation = <T>(field: string | null, call: () => T): T =>
     throw new InvalidResult(`it throws: ${error.message}${where}`, field);
   }
 
-  if (field !== null && isPromise(result)) throw new InvalidResult("it is asynchronous", field);
+  if (isPromise(result)) throw undeclaredAsync("the implementation returns a promise");
   return result;
 };
 

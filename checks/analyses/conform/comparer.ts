@@ -24,10 +24,14 @@ import {
 } from "./call-results.ts";
 import { Disks, durableOf } from "./disks.ts";
 import type { Difference, Reaction } from "../../results/conform-report.ts";
+import { PlaybackNode, UNOBSERVED } from "./playback.ts";
 import type { Sources } from "./sources.ts";
 import { implementationOf, restartNode, startNode } from "./start-node.ts";
 
-export type Mismatch = Pick<Difference, "expected" | "actual" | "durable" | "fields">;
+export type Mismatch = Pick<
+  Difference,
+  "expected" | "actual" | "durable" | "fields" | "crashed" | "timers"
+>;
 
 /** A running node of the implementation. A restart replaces `running`. */
 export interface Core {
@@ -51,7 +55,7 @@ type NamedEvent = NodeEvent | (Omit<NodeEvent, "kind"> & { readonly kind: "resta
  * The result that the model expects: the interned ids of the next local state and of the sent
  * messages.
  */
-interface Expected {
+export interface Expected {
   readonly local: number;
   readonly sends: readonly number[];
 }
@@ -113,6 +117,7 @@ export class Comparer {
   /** Whether an implementation node's `state()` equals the given local state of the model. */
   #stateMatches(core: Core, node: Node, local: number): boolean {
     const found = callImplementation("state", () => core.running.state());
+    if (found === UNOBSERVED) return true;
     const bytes = encoded(node, found, "state");
     return compareBytes(bytes, this.#sources.steps.stateBytes(node.index, local)) === 0;
   }
@@ -151,6 +156,12 @@ export class Comparer {
     const expected = this.#expected(local, step);
     const round = instance.inRounds ? this.eventOf(node, stimulus.event).round + 1 : 0;
     return this.#compared(node, expected, round, core, () => this.deliver(core, node, stimulus));
+  }
+
+  /** Compares the last move of an asynchronous node with the model. Returns null if they agree. */
+  compareOutcome(running: PlaybackNode, node: Node, expected: Expected): Mismatch | null {
+    const sent = () => sendsIn(callImplementation(null, () => running.succeeded().sent));
+    return this.#compared(node, expected, 0, { running }, sent);
   }
 
   /** Returns the mismatch for an implementation that threw or returned an invalid result. */
@@ -200,7 +211,8 @@ export class Comparer {
     sent: () => readonly Send[],
   ): Mismatch | null {
     try {
-      const sends = this.#internSends(node, sent(), round);
+      const given = sent();
+      const sends = given === UNOBSERVED ? expected.sends : this.#internSends(node, given, round);
       const agrees =
         areSameSends(sends, expected.sends, this.#sources.envelopes) &&
         this.isAt(core, node, expected.local);
@@ -245,6 +257,7 @@ export class Comparer {
     if (fields.length === 0) return null;
     const again = restartNode(core.running, "nothing", "durable");
     const found: unknown = callImplementation("durable", () => again.state());
+    if (found === UNOBSERVED) return null;
     if (typeof found !== "object" || found === null)
       throw new InvalidResult("its state after a restart is not an object", "durable");
     const given = new Map<string, unknown>(Object.entries(found));
@@ -257,6 +270,7 @@ export class Comparer {
     const shown = callImplementation("state", () => core.running.state());
     const found = canonical(node, shown, "state");
     const durable = this.#explainedDisk(core, node, expected.local);
+    const timers = core.running instanceof PlaybackNode ? core.running.observation!.timers : [];
     return {
       expected: this.#reaction(node, expected),
       actual: { state: toJson(found), sends: this.#messages(sends) },
@@ -266,6 +280,7 @@ export class Comparer {
         ...(areSameSends(sends, expected.sends, this.#sources.envelopes) ? [] : ["sends"]),
         ...durable.fields,
       ],
+      ...(timers.length > 0 && { timers }),
     };
   }
 

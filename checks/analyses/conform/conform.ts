@@ -12,8 +12,10 @@ import { instanceOf, type Instance } from "../../model/instance.ts";
 import { validateParts } from "../../model/parts.ts";
 import { UNSTOPPED, type CheckOptions } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { assertFits } from "./adapter.ts";
+import { assertFits, isAsync, validateAdapter } from "./adapter.ts";
+import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { exhaustive } from "./exhaustive.ts";
+import { type Implementation, isFound, resolved } from "./implementation.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import { startDifference } from "./starts.ts";
 
@@ -41,12 +43,12 @@ const DEFAULT_DEVIATIONS = 100;
 
 /**
  * Compares an implementation with its model: exhaustively, unless `random` is given.
- * @throws UsageError for an unknown scenario or parameter value, or an adapter that does not fit
- * the model.
+ * @throws UsageError for an unknown scenario or parameter value, an adapter that does not fit
+ * the model, or asynchronous code that the simulator cannot control.
  */
 export const conform = async (
   model: Model,
-  adapter: Adapter,
+  adapter: Adapter | AsyncAdapter,
   options: ConformOptions = {},
 ): Promise<ConformResult> => {
   const since = host.now();
@@ -80,24 +82,42 @@ const withoutReductions = (model: Model, name: string): Model => {
 
 const compared = async (
   instance: Instance,
-  adapter: Adapter,
+  adapter: Adapter | AsyncAdapter,
+  options: ConformOptions,
+): Promise<Partial<ConformResult>> => {
+  assertNoJointSteps(instance);
+  validateAdapter(adapter, "the implementation");
+  if (!isAsync(adapter)) return comparedWith(instance, { adapter, simulation: null }, options);
+  // Imported lazily: the simulator is slow to load, and needs Node.
+  const { simulating } = await import("./async/simulation.ts");
+  return simulating(adapter, instance, (simulated) => comparedWith(instance, simulated, options));
+};
+
+const comparedWith = async (
+  instance: Instance,
+  implementation: Implementation,
   options: ConformOptions,
 ): Promise<Partial<ConformResult>> => {
   const { timeout = Infinity } = options;
-  assertNoJointSteps(instance);
+  const { adapter } = implementation;
   assertFits(instance, adapter);
   if (hasTooFewLoyal(instance))
     throw new UsageError(
       `scenario ${instance.scenarioName}: fewer than two nodes are loyal, so nothing is compared`,
     );
-  const difference = startDifference(instance, adapter);
+  const difference = await resolved(
+    implementation,
+    () => startDifference(instance, adapter),
+    isFound,
+  );
   if (difference !== null) return { verdict: "differs", nodes: [difference.node], difference };
-  if (options.random === undefined) return exhaustive(instance, adapter, options, host, options);
+  if (options.random === undefined)
+    return exhaustive(instance, implementation, options, host, options);
   // Imported lazily: fast-check is slow to load and rarely needed.
   const { random } = await import("./random.ts");
   const steps = instance.inRounds ? DEFAULT_DEVIATIONS : DEFAULT_STEPS;
   const chosen = { seed: 1, steps, timeout, ...options.random };
-  return random(instance, adapter, chosen, host, options.signal);
+  return random(instance, implementation, chosen, host, options.signal);
 };
 
 /**

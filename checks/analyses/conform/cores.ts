@@ -4,11 +4,13 @@ import { NONE } from "../../semantics/network/events.ts";
 import type { Node } from "../../model/instance.ts";
 import { InvalidResult } from "./call-results.ts";
 import { Comparer, type Core, type Stimulus, type Mismatch } from "./comparer.ts";
+import { type Interruption, InterruptionRunner } from "./interruptions.ts";
 import {
   TestCaseRunner,
   noEvents,
   type Divergence,
   type EventHistory,
+  type Situation,
 } from "./test-case-runner.ts";
 import type { Sources } from "./sources.ts";
 
@@ -21,6 +23,8 @@ export class Cores {
   pairs = 0;
   readonly nodes = new Set<string>();
   found: Divergence | null = null;
+  /** The interruption that was compared, and at how many suspension points. */
+  interrupted: readonly [Interruption, number] | null = null;
 
   readonly #initial: readonly number[];
   /** The running implementation nodes; null for roles that only the model plays. */
@@ -99,6 +103,20 @@ export class Cores {
     this.found ??= this.#firstDivergence(node, all);
     // A nondeterministic bug may not recur on replay, so redeliver to the running node.
     for (const event of events) if (this.found === null) this.deliver(node, event, at, true);
+  }
+
+  /** Returns a node's current state and history, before the action at index `at`. */
+  situation(node: Node, at: number): Situation {
+    const { index } = node;
+    const [initial, local] = [this.#initial[index]!, this.locals[index]!];
+    return { node, initial, local, past: this.#histories[index]!, at };
+  }
+
+  /** Compares an interruption on a copy of an asynchronous node. The run is not affected. */
+  interrupt(situation: Situation, interruption: Interruption): void {
+    const runner = new InterruptionRunner(this.sources, this.comparer, situation);
+    this.found ??= runner.run(interruption);
+    this.interrupted = [interruption, runner.interleavings];
   }
 
   /**

@@ -5,11 +5,14 @@ import type { Divergence } from "./test-case-runner.ts";
 
 /**
  * Returns a key that identifies a kind of difference: the role, the rule, the differing fields,
- * whether the rule was enabled, and whether the implementation raised an error.
+ * whether the rule was enabled, whether the implementation raised an error, and what interrupted
+ * it.
  */
-export const kindOf = (steps: StepMemo, { node, event, step, mismatch }: Divergence): string => {
-  const { actual, fields } = mismatch;
+export const kindOf = (steps: StepMemo, found: Divergence): string => {
+  const { node, event, step, mismatch, overlap } = found;
+  const { actual, fields, crashed } = mismatch;
   const rule = event === null ? null : steps.handler(node, event).name;
   const places = fields.map((field) => field.replace(/\[\d+\]/g, "[]"));
-  return JSON.stringify([node.role, rule, step === NONE, "error" in actual, places]);
+  const interrupted = crashed ?? (overlap && steps.handler(node, overlap.event).name);
+  return JSON.stringify([node.role, rule, step === NONE, "error" in actual, places, interrupted]);
 };

@@ -20,7 +20,7 @@ import type { Sources } from "./sources.ts";
 export const differenceOf = (
   { steps }: Sources,
   comparer: Comparer,
-  { node, past, event, at, local, step, mismatch }: Divergence,
+  { node, past, event, at, local, step, mismatch, overlap }: Divergence,
   { traitors, initial, down, apart, sent, steps: path }: Counterexample,
 ): Difference => {
   const told = (number: number): DeliveredEvent => {
@@ -38,6 +38,7 @@ export const differenceOf = (
     source: written === null ? null : (locateRules([written])[0] ?? null),
     before: toJson(steps.state(node.index, local)),
     ...mismatch,
+    ...(overlap !== undefined && { overlap: { ...overlap, event: told(overlap.event) } }),
     told: eventsOf(past)
       .filter((one) => one.at === at || one.isOffPath === true)
       .map((one) => told(one.event)),

@@ -2,7 +2,6 @@
  * Exhaustive conformance testing of every reachable (local state, event) pair. BFS order makes the
  * path to the first difference a shortest one.
  */
-import type { Adapter } from "../../../impl/adapter.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { Search, type Watching } from "../../engine/search/search.ts";
@@ -14,6 +13,8 @@ import type { CheckOptions, Counterexample, Progress } from "../../results/repor
 import { ActionsWalk, type Walk } from "./actions-walk.ts";
 import { Comparer } from "./comparer.ts";
 import { differenceOf } from "./difference.ts";
+import { type Implementation, isFound, type Simulated } from "./implementation.ts";
+import { InterruptionRunner } from "./interruptions.ts";
 import { TestCaseRunner, type Divergence, type TestCase } from "./test-case-runner.ts";
 import type { ConformResult, Difference } from "../../results/conform-report.ts";
 import { TurnsWalk } from "./turns-walk.ts";
@@ -26,7 +27,7 @@ type ConformOutcome = Pick<
 /** Explores the model's state space, then tests the implementation in every state found. */
 export const exhaustive = async (
   instance: Instance,
-  adapter: Adapter,
+  implementation: Implementation,
   options: Pick<CheckOptions, "maxStates" | "maxMemory" | "timeout">,
   host: Host,
   watching: Watching,
@@ -40,7 +41,7 @@ export const exhaustive = async (
   const limits = limitsOf({ ...bounds, timeout: timeout / 2 }, host);
   const search = new Search(tablesOf(instance, false), [], limits, host);
   await search.run(watching);
-  const comparison = new Comparison(search, adapter);
+  const comparison = new Comparison(search, implementation);
   const stopped = await comparison.run(pacer);
   const outcome = comparison.outcome(search.stopped ?? stopped);
   return { ...outcome, memoryLimit: memoryLimitOf(limits, outcome.stopped) };
@@ -50,6 +51,7 @@ class Comparison {
   readonly #search: Search;
   readonly #comparer: Comparer;
   readonly #runner: TestCaseRunner;
+  readonly #simulation: Simulated | null;
   readonly #walk: Walk;
   readonly #nodes = new Set<string>();
   #pairs = 0;
@@ -57,8 +59,9 @@ class Comparison {
   #left = 0;
   #found: { readonly found: Divergence; readonly row: number } | null = null;
 
-  constructor(search: Search, adapter: Adapter) {
+  constructor(search: Search, { adapter, simulation }: Implementation) {
     const { tables } = search;
+    this.#simulation = simulation;
     this.#search = search;
     this.#comparer = new Comparer(tables, adapter);
     this.#runner = new TestCaseRunner(tables, this.#comparer);
@@ -71,15 +74,47 @@ class Comparison {
    */
   async run(pacer: Pacer): Promise<ConformOutcome["stopped"]> {
     if (this.#search.stopped === "interrupt") return "interrupt";
-    const rows = this.#search.found.size;
+    const [rows, simulation] = [this.#search.found.size, this.#simulation];
     for (let row = 0; row < rows; row++) {
       this.#left = rows - row;
       for (const testCase of this.#testCases(row)) {
-        if (testCase !== null) this.#runTestCase(row, testCase);
-        if (this.#found !== null) return null;
+        if (testCase !== null) {
+          this.#pairs += testCase.expectations.length;
+          this.#nodes.add(testCase.node.id);
+          const run = (): Divergence | null => this.#runner.run(testCase);
+          const found = simulation === null ? run() : await simulation.resolve(run, isFound);
+          if (found !== null) return this.#stop(found, row);
+        }
         if (pacer.shouldYield && (await pacer.isOver())) return pacer.stopped;
       }
     }
+    const isInterruptible = simulation !== null && !this.#search.tables.instance.inRounds;
+    return isInterruptible ? this.#interrupt(simulation, pacer) : null;
+  }
+
+  /** Visits the states again, to interrupt the events that agree with the model on their own. */
+  async #interrupt(simulation: Simulated, pacer: Pacer): Promise<ConformOutcome["stopped"]> {
+    const { tables, found: states } = this.#search;
+    const walk = new ActionsWalk(this.#search);
+    for (let row = 0; row < states.size; row++) {
+      this.#left = states.size - row;
+      for (const situation of walk.interruptions(row, simulation.overlaps)) {
+        if (!this.#comparer.isCompared(situation.node)) continue;
+        const runner = new InterruptionRunner(tables, this.#comparer, situation);
+        for (const interruption of situation.interruptions) {
+          const found = await simulation.resolve(() => runner.run(interruption), isFound);
+          simulation.counts.add(interruption, runner.interleavings);
+          if (found !== null) return this.#stop(found, row);
+          if (await pacer.isOver()) return pacer.stopped;
+        }
+      }
+      if (pacer.shouldYield && (await pacer.isOver())) return pacer.stopped;
+    }
+    return null;
+  }
+
+  #stop(found: Divergence, row: number): null {
+    this.#found = { found, row };
     return null;
   }
 
@@ -104,13 +139,6 @@ class Comparison {
       stopped,
       difference: this.#difference(),
     };
-  }
-
-  #runTestCase(row: number, testCase: TestCase): void {
-    this.#pairs += testCase.expectations.length;
-    this.#nodes.add(testCase.node.id);
-    const found = this.#runner.run(testCase);
-    if (found !== null) this.#found = { found, row };
   }
 
   #difference(): Difference | null {

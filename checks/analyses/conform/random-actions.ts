@@ -5,14 +5,21 @@
  * all events that are disabled in the model.
  */
 import * as fc from "fast-check";
-import type { Adapter } from "../../../impl/adapter.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { ActionsRun, stepOf, type RunStart, type Step } from "./actions-run.ts";
-import { differenceIn, roughDifferenceIn, type RandomRun, type RunResult } from "./random-run.ts";
-import { ddmin } from "../../base/ddmin.ts";
+import { ActionsRun, stepOf, type Checkpoint, type RunStart, type Step } from "./actions-run.ts";
+import { eventOfAction } from "./actions-walk.ts";
+import { type Implementation, resolved } from "./implementation.ts";
+import {
+  differenceIn,
+  hasDiverged,
+  roughDifferenceIn,
+  type RandomRun,
+  type RunResult,
+} from "./random-run.ts";
+import { ddminAsync } from "../../base/ddmin.ts";
 import { kindOf } from "./difference-kind.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import { sourcesOf } from "./sources.ts";
@@ -33,6 +40,8 @@ interface Schedule {
    */
   readonly muted: readonly string[];
   readonly choices: readonly Choice[];
+  /** For asynchronous code: picks one event of the run, and what interrupts it. */
+  readonly interruption?: readonly [event: number, by: number];
 }
 
 /**
@@ -45,15 +54,21 @@ const PICKS = 1 << 10;
  */
 const SUBSETS = 1 << 12;
 
-export const randomActions = (instance: Instance, adapter: Adapter): RandomRun<Schedule> => {
+export const randomActions = (
+  instance: Instance,
+  implementation: Implementation,
+): RandomRun<Schedule> => {
+  const { adapter, simulation } = implementation;
   const outcomes = initialOutcomes(instance);
   const coalitions = coalitionsOf(instance).map((members) => [...members]);
   const chosen = ({ coalition, starts }: Schedule): RunStart => ({
     outcomes: outcomes.map((some, node) => some[starts[node]!]!),
     traitors: coalitions[coalition]!,
   });
-  const started = (schedule: Schedule): ActionsRun =>
-    new ActionsRun(sourcesOf(instance), adapter, chosen(schedule));
+  const play = (schedule: Schedule) => {
+    const run = new ActionsRun(sourcesOf(instance), adapter, chosen(schedule));
+    return { run, ...played(run, instance, schedule, simulation?.overlaps === true) };
+  };
   return {
     valueOf: (steps) =>
       fc.record({
@@ -62,12 +77,12 @@ export const randomActions = (instance: Instance, adapter: Adapter): RandomRun<S
         starts: fc.tuple(...outcomes.map(({ length }) => fc.nat(length - 1))),
         muted: fc.subarray(mutableNames(instance)),
         choices: fc.array(choiceOf(instance), { maxLength: steps, size: "max" }),
+        ...(simulation !== null && { interruption: fc.tuple(fc.nat(), fc.nat()) }),
       }),
-    play: (schedule) => played(started(schedule), instance, schedule),
-    explain: (schedule) => {
-      const run = started(schedule);
-      played(run, instance, schedule);
-      return shrunk(run, adapter, chosen(schedule));
+    play,
+    explain: async (schedule) => {
+      const { run } = await resolved(implementation, () => play(schedule), hasDiverged);
+      return shrunk(run, implementation, chosen(schedule));
     },
   };
 };
@@ -119,9 +134,11 @@ const played = (
   run: ActionsRun,
   { nodes }: Instance,
   { muted, choices, ...start }: Schedule,
+  overlaps: boolean,
 ): RunResult<Schedule> => {
   const { cores } = run;
   const taken: Choice[] = [];
+  const checkpoints: Checkpoint[] = [];
   for (const [slot, pick, leaving] of choices) {
     const node = nodes[slot] ?? null;
     const all = run.enabledAt(node);
@@ -131,12 +148,26 @@ const played = (
     if (node !== null) run.deliverDeclined(node);
     if (cores.found !== null) break;
     taken.push([slot, all.indexOf(action), leaving]);
+    const event = start.interruption === undefined ? null : eventOfAction(action);
+    if (event !== null) checkpoints.push(run.checkpoint(node!, event, overlaps));
     run.take(action.leaving === undefined ? action : { ...action, leaving });
     if (cores.found !== null) break;
   }
   for (const node of nodes) run.deliverDeclined(node);
+  if (cores.found === null && start.interruption) interrupt(run, checkpoints, start.interruption);
   const effective = { ...start, muted: [], choices: taken };
   return { cores, effective, difference: () => roughDifferenceIn(run) };
+};
+
+const interrupt = (
+  run: ActionsRun,
+  checkpoints: readonly Checkpoint[],
+  [event, by]: NonNullable<Schedule["interruption"]>,
+): void => {
+  const possible = checkpoints.filter(({ interruptions }) => interruptions.length > 0);
+  const checkpoint = possible[event % possible.length];
+  if (checkpoint === undefined) return;
+  run.interrupt(checkpoint, checkpoint.interruptions[by % checkpoint.interruptions.length]!);
 };
 
 /**
@@ -152,12 +183,16 @@ const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string =
  * Shrinks a failing run until it is 1-minimal: without any one of its steps, the mismatch between
  * implementation and model disappears.
  */
-const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference | null => {
+const shrunk = async (
+  run: ActionsRun,
+  implementation: Implementation,
+  start: RunStart,
+): Promise<Difference | null> => {
   const { sources, found } = run.cores;
   if (found === null) return null;
-  const [kind, last] = [kindOf(sources.steps, found), stepOf(sources, start, found)];
+  const [kind, last] = [kindOf(sources.steps, found), stepOf(run.cores, start)];
   const again = (steps: readonly Step[]): ActionsRun | null => {
-    const other = new ActionsRun(sources, adapter, start);
+    const other = new ActionsRun(sources, implementation.adapter, start);
     const { cores } = other;
     for (const step of [...steps, last]) if (cores.found === null) other.follow(step);
     return cores.found !== null && kindOf(sources.steps, cores.found) === kind ? other : null;
@@ -165,8 +200,13 @@ const shrunk = (run: ActionsRun, adapter: Adapter, start: RunStart): Difference 
   const actions = run.steps.filter((step) => step.kind !== "aside");
   // Events that are disabled in the model are needed to reproduce the failure only if the
   // implementation wrongly changed its state on one.
-  const first = again(actions) ?? again(run.steps);
+  const confirmed = (steps: readonly Step[]): Promise<ActionsRun | null> =>
+    resolved(implementation, () => again(steps), hasDiverged);
+  const first = (await confirmed(actions)) ?? (await confirmed(run.steps));
   if (first === null) return null;
-  const shortest = again(ddmin(first.steps, (steps) => again(steps)?.steps ?? null));
+  const least = await ddminAsync(first.steps, (steps) =>
+    resolved(implementation, () => again(steps)?.steps ?? null),
+  );
+  const shortest = await confirmed(least);
   return differenceIn(shortest ?? first);
 };

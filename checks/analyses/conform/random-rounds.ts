@@ -4,15 +4,15 @@
  * towards honest behaviour.
  */
 import * as fc from "fast-check";
-import type { Adapter } from "../../../impl/adapter.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import { differenceIn, type RandomRun } from "./random-run.ts";
-import { ddmin } from "../../base/ddmin.ts";
+import { differenceIn, hasDiverged, type RandomRun } from "./random-run.ts";
+import { ddminAsync } from "../../base/ddmin.ts";
 import { kindOf } from "./difference-kind.ts";
+import { type Implementation, resolved } from "./implementation.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import {
   RoundsRun,
@@ -49,7 +49,10 @@ interface RandomStrategy {
  */
 const PICKS = 1 << 12;
 
-export const randomRounds = (instance: Instance, adapter: Adapter): RandomRun<RandomStrategy> => {
+export const randomRounds = (
+  instance: Instance,
+  implementation: Implementation,
+): RandomRun<RandomStrategy> => {
   const outcomes = initialOutcomes(instance);
   const coalitions = coalitionsOf(instance);
   const setupOf = ({ coalition, starts }: RandomStrategy): RunSetup => ({
@@ -58,7 +61,7 @@ export const randomRounds = (instance: Instance, adapter: Adapter): RandomRun<Ra
   });
   const runOf = (strategy: RandomStrategy, effective: Deviation[]): RoundsRun => {
     const [sources, setup] = [sourcesOf(instance), setupOf(strategy)];
-    const run = new RoundsRun(sources, adapter, setup);
+    const run = new RoundsRun(sources, implementation.adapter, setup);
     run.play(liesOf(sources, setup, strategy.deviations, effective));
     return run;
   };
@@ -75,7 +78,10 @@ export const randomRounds = (instance: Instance, adapter: Adapter): RandomRun<Ra
       const effective = { ...strategy, deviations };
       return { cores: run.cores, effective, difference: () => differenceIn(run) };
     },
-    explain: (strategy) => shrunk(runOf(strategy, []), adapter, setupOf(strategy)),
+    explain: async (strategy) => {
+      const run = await resolved(implementation, () => runOf(strategy, []), hasDiverged);
+      return shrunk(run, implementation, setupOf(strategy));
+    },
   };
 };
 
@@ -150,17 +156,24 @@ const lieOf = (
 };
 
 /** Shrinks a failing run until it is 1-minimal: removing any one lie loses the difference. */
-const shrunk = (run: RoundsRun, adapter: Adapter, setup: RunSetup): Difference | null => {
+const shrunk = async (
+  run: RoundsRun,
+  implementation: Implementation,
+  setup: RunSetup,
+): Promise<Difference | null> => {
   const { sources, found } = run.cores;
   if (found === null) return null;
   const kind = kindOf(sources.steps, found);
   const again = (lies: readonly Lie[]): RoundsRun | null => {
-    const other = new RoundsRun(sources, adapter, setup);
+    const other = new RoundsRun(sources, implementation.adapter, setup);
     other.play((link) => lies.filter((lie) => isOnLink(sources, lie, link)));
     const { found } = other.cores;
     return found !== null && kindOf(sources.steps, found) === kind ? other : null;
   };
-  const shortest = again(ddmin(run.lies, (lies) => again(lies)?.lies ?? null));
+  const least = await ddminAsync(run.lies, (lies) =>
+    resolved(implementation, () => again(lies)?.lies ?? null),
+  );
+  const shortest = await resolved(implementation, () => again(least), hasDiverged);
   return shortest === null ? null : differenceIn(shortest);
 };
 

@@ -11,7 +11,7 @@ export interface RandomRun<T> {
   readonly valueOf: (steps: number) => fc.Arbitrary<T>;
   readonly play: (value: T) => RunResult<T>;
   /** Shrinks a failing run and reports its difference; null if the failure does not reproduce. */
-  readonly explain: (value: T) => Difference | null;
+  readonly explain: (value: T) => Promise<Difference | null>;
 }
 
 export interface RunResult<T> {
@@ -29,6 +29,9 @@ interface TracedRun {
   /** Returns the trace of the run's first `actions` steps. */
   readonly trace: (actions: number) => Counterexample;
 }
+
+export const hasDiverged = (run: Pick<TracedRun, "cores"> | null): boolean =>
+  run !== null && run.cores.found !== null;
 
 export const differenceIn = (run: TracedRun): Difference | null => {
   const { comparer, sources, found } = run.cores;

@@ -3,11 +3,11 @@
  * determines the runs. A failing run is shrunk until no step can be removed.
  */
 import * as fc from "fast-check";
-import type { Adapter } from "../../../impl/adapter.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { Host } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { RandomRun, RunResult } from "./random-run.ts";
+import type { Implementation, Simulated } from "./implementation.ts";
+import { hasDiverged, type RandomRun, type RunResult } from "./random-run.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import { randomActions } from "./random-actions.ts";
 import { randomRounds } from "./random-rounds.ts";
@@ -28,29 +28,40 @@ type ConformOutcome = Pick<
 
 export const random = (
   instance: Instance,
-  adapter: Adapter,
+  implementation: Implementation,
   options: RandomOptions,
   host: Host,
   signal: AbortSignal | undefined,
-): Promise<ConformOutcome> =>
-  instance.inRounds
-    ? new Runs(randomRounds(instance, adapter), options, host, signal).run()
-    : new Runs(randomActions(instance, adapter), options, host, signal).run();
+): Promise<ConformOutcome> => {
+  const run = <T>(randomRun: RandomRun<T>): Promise<ConformOutcome> =>
+    new Runs(randomRun, implementation.simulation, options, host, signal).run();
+  return instance.inRounds
+    ? run(randomRounds(instance, implementation))
+    : run(randomActions(instance, implementation));
+};
 
 class Runs<T> {
   readonly #randomRun: RandomRun<T>;
+  readonly #simulation: Simulated | null;
   readonly #options: RandomOptions;
   readonly #pacer: Pacer;
   readonly #nodes = new Set<string>();
   /** The smallest failing run so far. */
   #best: RunResult<T> | null = null;
-  /** An error thrown by the model, as opposed to the implementation. */
+  /** An error thrown by the model or the simulator, as opposed to the implementation. */
   #modelError: Error | null = null;
   #pairs = 0;
   #done = 0;
 
-  constructor(randomRun: RandomRun<T>, options: RandomOptions, host: Host, signal?: AbortSignal) {
+  constructor(
+    randomRun: RandomRun<T>,
+    simulation: Simulated | null,
+    options: RandomOptions,
+    host: Host,
+    signal?: AbortSignal,
+  ) {
     this.#randomRun = randomRun;
+    this.#simulation = simulation;
     this.#options = options;
     this.#pacer = new Pacer(host, {
       timeout: options.timeout,
@@ -62,7 +73,8 @@ class Runs<T> {
   async run(): Promise<ConformOutcome> {
     const { runs, seed, steps } = this.#options;
     await this.#check({ seed, numRuns: runs, endOnFailure: true }, (played) => this.#count(played));
-    if (this.#best !== null)
+    // Shrinking by fast-check takes thousands of runs, too many to simulate; `explain` shrinks too.
+    if (this.#best !== null && this.#simulation === null)
       await this.#check({ seed, numRuns: 1, examples: [[this.#best.effective]] });
     const { stopped } = this.#pacer;
     const found = stopped === null ? "no-difference-found" : "budget-exceeded";
@@ -73,7 +85,7 @@ class Runs<T> {
       nodes: [...this.#nodes],
       stopped,
       random: { seed, runs, done: this.#done, steps },
-      difference: this.#difference(),
+      difference: await this.#difference(),
     };
   }
 
@@ -84,7 +96,7 @@ class Runs<T> {
       async (value) => {
         // On timeout, stop fast-check: a failure ends generation, and passing ends shrinking.
         if (await this.#pacer.isOver()) return this.#best !== null;
-        const run = this.#play(value);
+        const run = await this.#play(value);
         if (run === null) return false;
         played(run);
         if (run.cores.found !== null) this.#best = run;
@@ -99,9 +111,10 @@ class Runs<T> {
    * Executes a run and saves any exception, which fast-check would otherwise treat as a failing
    * test.
    */
-  #play(value: T): RunResult<T> | null {
+  async #play(value: T): Promise<RunResult<T> | null> {
+    const play = (): RunResult<T> => this.#randomRun.play(value);
     try {
-      return this.#randomRun.play(value);
+      return this.#simulation === null ? play() : await this.#simulation.resolve(play, hasDiverged);
     } catch (error) {
       this.#modelError ??= error instanceof Error ? error : new Error(String(error));
       return null;
@@ -111,12 +124,13 @@ class Runs<T> {
   #count({ cores }: RunResult<T>): void {
     this.#done++;
     this.#pairs += cores.pairs;
+    if (cores.interrupted !== null) this.#simulation?.counts.add(...cores.interrupted);
     for (const node of cores.nodes) this.#nodes.add(node);
   }
 
   /** Reports the smallest failing run: shrunk if it reproduces, otherwise as found. */
-  #difference(): ConformOutcome["difference"] {
+  async #difference(): Promise<ConformOutcome["difference"]> {
     if (this.#best === null) return null;
-    return this.#randomRun.explain(this.#best.effective) ?? this.#best.difference();
+    return (await this.#randomRun.explain(this.#best.effective)) ?? this.#best.difference();
   }
 }

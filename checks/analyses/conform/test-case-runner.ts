@@ -6,6 +6,7 @@ import type { Outcome } from "../../../models/language/protocol.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
+import type { Overlap } from "../../results/conform-report.ts";
 import { InvalidResult } from "./call-results.ts";
 import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
 import type { Sources } from "./sources.ts";
@@ -33,7 +34,8 @@ export interface Expectation extends Stimulus {
   readonly step: number;
 }
 
-export interface TestCase {
+/** A node in some local state, and how it got there. */
+export interface Situation {
   readonly node: Node;
   /** The node's initial local state, and the state under test (in which the node may be down). */
   readonly initial: number;
@@ -41,6 +43,9 @@ export interface TestCase {
   readonly past: EventHistory;
   /** The index of the step in the model's path that the tested events belong to. */
   readonly at: number;
+}
+
+export interface TestCase extends Situation {
   readonly expectations: readonly Expectation[];
 }
 
@@ -56,6 +61,8 @@ export interface Divergence {
   readonly local: number;
   readonly step: number;
   readonly mismatch: Mismatch;
+  /** A second event that arrived while the node was handling `event`. */
+  readonly overlap?: Pick<Overlap, "suspension" | "reversed"> & { readonly event: number };
 }
 
 export class TestCaseRunner {
@@ -99,7 +106,7 @@ export class TestCaseRunner {
    */
   #checkDeclined(testCase: TestCase, declined: readonly Expectation[]): Divergence | null {
     const { node, local } = testCase;
-    const core = (): Core => this.#replayed(testCase);
+    const core = (): Core => this.replayed(testCase);
     if (this.#comparer.ignores(core, node, local, declined)) return null;
     for (const expectation of declined) {
       const found = this.#checkOne(testCase, expectation);
@@ -115,7 +122,7 @@ export class TestCaseRunner {
   #checkOne(testCase: TestCase, { step, ...stimulus }: Expectation): Divergence | null {
     const { node, local, past, at } = testCase;
     const mismatch = this.#guarded(node, local, step, () =>
-      this.#comparer.compare(this.#replayed(testCase), node, local, stimulus, step),
+      this.#comparer.compare(this.replayed(testCase), node, local, stimulus, step),
     );
     if (mismatch === null) return null;
     const first = this.firstDivergence(testCase, { prev: past, ...stimulus, at });
@@ -124,7 +131,7 @@ export class TestCaseRunner {
   }
 
   /** Starts a node and replays the test case's event history. @throws InvalidResult */
-  #replayed({ node, initial, past }: TestCase): Core {
+  replayed({ node, initial, past }: Situation): Core {
     const core = this.#comparer.start(node, initial);
     for (const stimulus of eventsOf(past)) this.#comparer.deliver(core, node, stimulus);
     return core;

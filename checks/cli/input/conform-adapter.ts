@@ -1,11 +1,12 @@
 /** Loads the adapter that connects an implementation to `conform`: bundled, or a user's module. */
 import { relative, resolve } from "node:path";
 import type { Adapter } from "../../../impl/adapter.ts";
+import type { AsyncAdapter } from "../../analyses/conform/async/async-adapter.ts";
 import { UsageError } from "../../base/errors.ts";
 import { defaultExportAt } from "./load-model.ts";
 
 export interface LoadedAdapter {
-  readonly adapter: Adapter;
+  readonly adapter: Adapter | AsyncAdapter;
   /** The adapter's path relative to the current folder; null for a bundled adapter. */
   readonly impl: string | null;
 }
@@ -31,7 +32,7 @@ export const loadAdapter = async (
   );
 };
 
-const adapterAt = async (path: string): Promise<Adapter> => {
+const adapterAt = async (path: string): Promise<Adapter | AsyncAdapter> => {
   if (path === "") throw new UsageError("--impl: expected a path, actual nothing");
   const [exported, { validateAdapter }, { isModel }] = await Promise.all([
     defaultExportAt(path),
@@ -43,5 +44,5 @@ const adapterAt = async (path: string): Promise<Adapter> => {
       `${path} exports no adapter: its default export must be { roles: { ROLE: start, ... } }`,
     );
   validateAdapter(exported, path);
-  return exported as Adapter;
+  return exported as Adapter | AsyncAdapter;
 };

@@ -27,6 +27,26 @@ const Event = S.Struct({
   payload: JsonValue,
 }).annotations({ identifier: "Event" });
 
+const Overlap = S.Struct({
+  event: Event,
+  suspension: S.Struct({
+    steps: count,
+    turns: count,
+    isSlow: S.Boolean,
+    awaits: Text,
+    source: Text,
+  }).annotations({
+    description:
+      "How far the first event had got, in callbacks of the event loop and turns of microtasks.",
+  }),
+  reversed: S.NullOr(Reaction).annotations({
+    description: "The model's result if this event comes first; null if there is no such order.",
+  }),
+}).annotations({
+  identifier: "Overlap",
+  description: "A second event that arrived while asynchronous code was handling the first.",
+});
+
 const Difference = S.Struct({
   node: S.String,
   event: S.NullOr(Event).annotations({
@@ -48,6 +68,17 @@ const Difference = S.Struct({
   fields: S.Array(S.String).annotations({
     description: "Paths of the fields that differ, such as state.phase, sends or durable.phase.",
   }),
+  overlap: S.optionalWith(Overlap, { exact: true }),
+  crashed: S.optionalWith(
+    S.Literal(true).annotations({ description: "The node crashed at its first send." }),
+    { exact: true },
+  ),
+  timers: S.optionalWith(
+    S.Array(S.NonNegative).annotations({
+      description: "Durations in ms of the timers that the event started, and that are pending.",
+    }),
+    { exact: true },
+  ),
   told: S.Array(Event).annotations({
     description:
       "Earlier events delivered to the node in the same turn, or in addition to the path.",
@@ -86,6 +117,18 @@ const Result = S.Struct({
   random: S.NullOr(S.Struct({ seed: count, runs: count, done: count, steps: count })),
   difference: S.NullOr(Difference),
   problem: S.NullOr(Problem),
+  async: S.optionalWith(
+    S.Struct({
+      shortSleep: count,
+      overlaps: S.NullOr(count),
+      interleavings: count,
+      crashes: count,
+    }).annotations({
+      description:
+        "What was covered of an asynchronous implementation; overlaps is null if they were skipped.",
+    }),
+    { exact: true },
+  ),
 }).annotations({ identifier: "Result" });
 
 export const ConformDocument = S.Struct({

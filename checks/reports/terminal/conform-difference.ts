@@ -2,7 +2,13 @@
  * Renders a difference between an implementation and its model, in the form of a counterexample.
  */
 import { match } from "ts-pattern";
-import type { Difference, Reaction, DeliveredEvent } from "../../results/conform-report.ts";
+import type {
+  Difference,
+  Reaction,
+  DeliveredEvent,
+  Overlap,
+  Suspension,
+} from "../../results/conform-report.ts";
 import type { Json } from "../../results/report.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import { counted } from "../../base/counted.ts";
@@ -54,16 +60,24 @@ const whenOf = ({ event, path, told }: Difference, inRounds: boolean): string =>
 
 const divergenceText = (difference: Difference): readonly string[] => {
   const { node, event, told, before, expected, actual, durable, fields, enabled } = difference;
+  const { overlap, crashed, timers } = difference;
   const happens = event === null ? "starts" : doingOf(event);
   const also = told.map((one) => `after receiving ${eventText(one)}`).join(", ");
   const sentence = [`${sanitize(node)} ${happens}`, also].filter((part) => part !== "").join(", ");
   const place = placesOf([difference])
     .map((one) => paint("faint", nonBreaking(one)))
     .join(", ");
+  const isIgnored = !enabled && event !== null && overlap === undefined;
   const rows: readonly (readonly [string, string])[] = [
+    ...(overlap === undefined ? [] : [["and meanwhile", overlapText(overlap)] as const]),
+    ...(crashed ? [["and crashes", "right after its first send"] as const] : []),
     ["before", stateText(before)],
-    ["model", `${enabled || event === null ? "" : "ignores it: "}${reactionText(expected)}`],
+    ["model", `${isIgnored ? "ignores it: " : ""}${reactionText(expected)}`],
+    ...(overlap?.reversed ? [["  or, reversed", reactionText(overlap.reversed)] as const] : []),
     ["implementation", "error" in actual ? sanitize(actual.error) : reactionText(actual)],
+    ...(timers !== undefined && overlap === undefined && durable === null
+      ? [["  not yet fired", timers.map((ms) => `a timer of ${ms} ms`).join(", ")] as const]
+      : []),
     ...(durable === null
       ? []
       : ([
@@ -80,6 +94,16 @@ const divergenceText = (difference: Difference): readonly string[] => {
     wrapped("", `${paint("bad", "then")} ${sentence}${place === "" ? "" : `  ${place}`}`, 2),
     ...rows.map(([name, text]) => wrapped(`  ${name.padEnd(15)}  `, text)),
   ];
+};
+
+const overlapText = ({ event, suspension }: Overlap): string =>
+  `${doingOf(event)}, ${suspensionText(suspension)}`;
+
+const suspensionText = ({ steps, turns, isSlow, awaits, source }: Suspension): string => {
+  if (steps === 0) return turns === 0 ? "in the same tick" : `${counted(turns, "await")} later`;
+  const next = `before its ${sanitize(awaits ?? "next step")}${isSlow ? ", with one slow call" : ""}`;
+  const place = source === null ? "" : `  ${paint("faint", nonBreaking(sanitize(source)))}`;
+  return `${counted(steps, "callback")} later, ${next}${place}`;
 };
 
 const doingOf = (event: DeliveredEvent): string =>

@@ -1,7 +1,7 @@
 /** Renders the results of `conform` for a terminal. */
 import type { LimitOptions } from "../../results/report.ts";
 import { match } from "ts-pattern";
-import type { ConformResult, Random } from "../../results/conform-report.ts";
+import type { AsyncCoverage, ConformResult, Random } from "../../results/conform-report.ts";
 import { differenceText } from "./conform-difference.ts";
 import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
@@ -64,7 +64,7 @@ const rowOf = (result: ConformResult, { limits }: ConformTextOptions): string =>
   const what = random === null ? counted(pairs, "pair") : runsText(random, pairs);
   const compared = `${what} at ${counted(nodes.length, "node")}`;
   const of = states === null ? "" : `, ${counted(states, "state")}`;
-  const counts = `${compared}${of}, ${secondsText(seconds)}`;
+  const counts = `${compared}${interruptionsText(result.async)}${of}, ${secondsText(seconds)}`;
   return match(result.verdict)
     .with(
       "conforms-within-bounds",
@@ -81,6 +81,29 @@ const rowOf = (result: ConformResult, { limits }: ConformTextOptions): string =>
     .exhaustive();
 };
 
+const interruptionsText = (coverage: AsyncCoverage | undefined): string => {
+  if (coverage === undefined) return "";
+  const { overlaps, interleavings, crashes } = coverage;
+  const overlapped =
+    overlaps === null
+      ? "overlaps skipped"
+      : `${counted(overlaps, "overlap")} in ${counted(interleavings, "interleaving")}`;
+  return `, ${overlapped}${crashes === 0 ? "" : `, ${counted(crashes, "send")} cut short by a crash`}`;
+};
+
+/** Says which executions of asynchronous code were compared; empty for synchronous code. */
+const asyncText = ([first]: readonly ConformResult[]): string => {
+  if (first?.async === undefined) return "";
+  const { overlaps, shortSleep } = first.async;
+  const which = first.random === null ? "each event" : "one event of each run";
+  const overlapped =
+    overlaps === null
+      ? "Each event was finished before the next; overlapping events were not compared"
+      : `A second event, but no third, overlapped ${which} at each of its suspension points`;
+  const timers = `Timers above ${shortSleep} ms fired only through the adapter.`;
+  return `${wrapped("", `${overlapped}. ${timers}`, 2)}\n`;
+};
+
 const runsText = ({ done, seed }: Random, events: number): string =>
   `${counted(events, "event")} in ${counted(done, "random run")} of seed ${seed}`;
 
@@ -95,10 +118,10 @@ export const conformEnd = (results: readonly ConformResult[]): string => {
   if (of("budget-exceeded") > 0)
     return `${paint("doubtful", "no verdict within these limits")}: no difference so far\n`;
   if (of("no-difference-found") > 0)
-    return `${paint("good", "no difference found")}: random runs are not exhaustive\n`;
+    return `${paint("good", "no difference found")}: random runs are not exhaustive\n${asyncText(results)}`;
   const sentence = `: every reachable pair of a node's state and an event was compared in ${all},`;
   const histories = "each after one shortest path to it; --runs N tries others.";
   const bounds = "These bounds say nothing about larger ones.";
   const said = `${sentence} ${histories} ${bounds}`;
-  return `${wrapped(paint("good", "conforms within these bounds"), said, 2)}\n`;
+  return `${wrapped(paint("good", "conforms within these bounds"), said, 2)}\n${asyncText(results)}`;
 };

@@ -284,7 +284,6 @@ describe("an invalid result from the implementation", () => {
 
   it.each([
     [undefined, "expected a list of sent messages, actual undefined"],
-    [Promise.resolve([]), "expected a list of sent messages, actual a promise"],
     [[{ to: "asker", tag: "Answer" }], "expected { to: [...], tag, payload }, actual "],
   ])("reports a difference if take() returns %j", async (result, error) => {
     const found = await errorOf(askers, "answerer", () => result);

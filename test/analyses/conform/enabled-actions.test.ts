@@ -52,7 +52,10 @@ describe("random runs choose from exactly the enabled actions", () => {
 describe("a random run", () => {
   it("picks partitions and heals about as often as the actions of a node", () => {
     const model = keepers({ faults: { partition: 50 } });
-    const { valueOf, play } = randomActions(instanceOf(model, {}), keepersAdapter());
+    const { valueOf, play } = randomActions(instanceOf(model, {}), {
+      adapter: keepersAdapter(),
+      simulation: null,
+    });
     const values = fc.sample(valueOf(60), { numRuns: 100, seed: 1 });
     const slots = values.flatMap((value) => play(value).effective.choices.map(([slot]) => slot));
     const times = [0, 1, 2].map((slot) => slots.filter((one) => one === slot).length);

@@ -91,7 +91,7 @@ describe("an implementation adapter", () => {
     ],
     [
       { roles: { asker: async () => Promise.reject(new Error("no")), answerer: "model" } },
-      "role asker must return a node with take() and state(), but returns a promise",
+      "role asker returns a promise: to run it in the simulator, define the adapter as asyncAdapter",
     ],
   ])("is rejected with a one-sentence explanation, %#", async (odd, message) => {
     await expect(conform(questions(1), odd as unknown as Adapter)).rejects.toThrow(message);

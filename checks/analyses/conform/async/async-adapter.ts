@@ -1,0 +1,68 @@
+/** The adapter of an implementation that awaits. This module loads nothing of the simulator. */
+import type { Loss, NodeEvent } from "../../../../impl/adapter.ts";
+import type { Context, NodeId, Send } from "../../../../models/language/protocol.ts";
+import { callerFile } from "../../../sim/world/caller.ts";
+import type { Host } from "../../../sim/world/world.ts";
+
+export interface AsyncAdapterParts {
+  /** As in a synchronous adapter: one entry for each role of the model. */
+  readonly roles: Readonly<Record<string, StartAsyncNode | "model">>;
+  /**
+   * The longest timer, in ms, that is part of handling an event. A longer one fires only through
+   * `host.fireTimer`. Default: 20.
+   */
+  readonly shortSleep?: number;
+  /** False if the code never gets an event before it has finished the last one. Default: true. */
+  readonly overlap?: boolean;
+}
+
+/** It is plain data, so any copy of this package can run it. */
+export interface AsyncAdapter extends AsyncAdapterParts {
+  readonly kind: "strategos.async-adapter";
+  /** The file that defines the adapter, against which `host.import` resolves. */
+  readonly file: string;
+}
+
+/** Starts a node in a simulated process. The first two arguments are those of `StartNode`. */
+export type StartAsyncNode<Parameters = Readonly<Record<string, unknown>>> =
+  Starting<Parameters>["start"];
+
+/** Declared as a method, so that a function with narrower parameter types is accepted too. */
+interface Starting<Parameters> {
+  start(context: Context<string, Parameters>, initial: object, host: NodeHost): Eventual<AsyncNode>;
+}
+
+type Eventual<T> = T | PromiseLike<T>;
+
+export interface AsyncNode {
+  /** Messages that the node sends as it starts, besides those given to `host.send`. */
+  readonly sent?: readonly Send[];
+  /** Handles an event. The node sends what this returns, and what it gives to `host.send`. */
+  readonly take: (event: NodeEvent) => Eventual<readonly Send[] | void>;
+  /** Returns the state of the quiescent node, as a value of the role's schema in the model. */
+  readonly state: () => Eventual<object>;
+  /**
+   * Recovers the node in a new process, after this one has crashed. Default: the role's function
+   * runs again, with what the simulated disk has kept.
+   */
+  readonly restarted?: (loss: Loss) => Eventual<AsyncNode>;
+}
+
+/** The simulated machine of a node. After a restart, its members belong to the new process. */
+export interface NodeHost extends Pick<Host, "life" | "import" | "sleep" | "remote"> {
+  /** Sends a message of the model, at any time. */
+  readonly send: (to: NodeId | readonly NodeId[], tag: string, payload?: object) => void;
+  /**
+   * Advances the clock to the earliest pending timer above `shortSleep`, and fires it. Returns
+   * false if there is none.
+   * @param matches selects timers by their duration in ms.
+   */
+  readonly fireTimer: (matches?: (ms: number) => boolean) => boolean;
+}
+
+/** Defines an adapter whose nodes run in the simulator, and may return promises and send later. */
+export const asyncAdapter = (parts: AsyncAdapterParts): AsyncAdapter => ({
+  ...parts,
+  kind: "strategos.async-adapter",
+  file: callerFile(asyncAdapter),
+});

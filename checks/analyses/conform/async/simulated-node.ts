@@ -1,0 +1,303 @@
+/**
+ * Makes the moves of one node of an implementation in one simulated run. A move is over when the
+ * node is quiescent: no microtask, immediate, disk call, message or short sleep is pending.
+ */
+import type { Loss, NodeEvent } from "../../../../impl/adapter.ts";
+import type { Send } from "../../../../models/language/protocol.ts";
+import { grouped } from "../../../base/counted.ts";
+import { isRecord } from "../../../base/records.ts";
+import { described } from "../../../model/schema/print.ts";
+import type { Site } from "../../../sim/kernel/choices.ts";
+import { currentLife } from "../../../sim/kernel/context.ts";
+import { kill } from "../../../sim/kernel/lifecycle.ts";
+import type { Log } from "../../../sim/kernel/log.ts";
+import { afterTurns, countTurns } from "../../../sim/kernel/microtasks.ts";
+import { JITTER, Machine, Run, type SimEvent } from "../../../sim/kernel/run.ts";
+import { Scheduler } from "../../../sim/kernel/scheduler.ts";
+import { placeOf } from "../../../sim/trace/places.ts";
+import { hostOf } from "../../../sim/world/host.ts";
+import type { Host } from "../../../sim/world/world.ts";
+import type { Move, Observation, Point } from "../playback.ts";
+import type { AsyncNode, NodeHost } from "./async-adapter.ts";
+import { NodeLife } from "./node-life.ts";
+import { snapshot } from "./snapshot.ts";
+
+export interface NodeSetup {
+  readonly id: string;
+  readonly start: (host: NodeHost) => unknown;
+  readonly file: string;
+  readonly shortSleep: number;
+}
+
+/** Yields after each step of the scheduler, so that Node can run its ticks and microtasks. */
+type Steps = Generator<void, void, void>;
+
+/** A node that takes more steps for one call is in a loop. */
+const MAX_STEPS = 10_000;
+/** The latency of a slow disk call or message, in ms. */
+const SLOW = String(JITTER[1]);
+/** The model's properties are not evaluated here, and a run ends only with its moves. */
+const NO_MONITOR = { check: () => true, isSettled: () => true };
+const NO_LIMITS = { duration: Infinity, settle: Infinity, steps: Infinity };
+
+export class SimulatedNode {
+  readonly run: Run;
+  /** One for each move so far. */
+  readonly observations: Observation[] = [];
+  readonly #setup: NodeSetup;
+  readonly #machine: Machine;
+  readonly #scheduler: Scheduler;
+  readonly #host = this.#nodeHost();
+  #life: NodeLife;
+  #node: AsyncNode | null = null;
+  #sends: Send[] = [];
+  /** The calls into the adapter whose promises are pending. */
+  readonly #calls = new Set<{ readonly name: string }>();
+  /** The latencies chosen in this move, and the number of the slow one. */
+  #latencies = 0;
+  #slow = 0;
+  #missedTimers = 0;
+
+  constructor(setup: NodeSetup, log: Log | null) {
+    this.#setup = setup;
+    this.run = new Run({ seed: 1, strategy: (site) => this.#latencyAt(site), delays: [], log });
+    this.#machine = new Machine(this.run, { name: setup.id, main: () => {} });
+    this.#scheduler = new Scheduler(this.run, NO_MONITOR, NO_LIMITS);
+    this.#life = new NodeLife(this.#machine, setup.shortSleep);
+  }
+
+  /** Makes moves until the node throws or the simulator reports a problem. */
+  *play(moves: readonly Move[]): Steps {
+    for (const move of moves) {
+      const earlier = new Set(this.#life.timers);
+      [this.#sends, this.#latencies] = [[], 0];
+      this.#slow = move.kind === "overlap" ? move.point.slow : 0;
+      const observation = blankObservation(this.#sends);
+      this.observations.push(observation);
+      yield* this.#make(move);
+      if (this.#isSound()) yield* this.#readState();
+      observation.timers = this.#life.timers.filter((one) => !earlier.has(one)).map(({ ms }) => ms);
+      if (!this.#isSound()) return;
+    }
+  }
+
+  get #observation(): Observation {
+    return this.observations.at(-1)!;
+  }
+
+  *#make(move: Move): Steps {
+    if (move.kind === "start") this.#begin("starting", () => this.#setup.start(this.#host));
+    else if (move.kind === "restart") this.#restart(move.loss);
+    else if (move.kind === "overlap") yield* this.#overlap(move.event, move.second, move.point);
+    else if (move.kind === "survey") yield* this.#survey(move.event);
+    else if (move.kind === "crash") yield* this.#crash(move.event);
+    else this.#step(() => this.#take(move.event));
+    yield* this.#settle();
+  }
+
+  *#readState(): Steps {
+    const observation = this.#observation;
+    const read = (state: unknown): void => void (observation.state = snapshot(state));
+    this.#step(() => this.#call("state()", () => this.#node!.state(), read));
+    yield* this.#settle();
+    observation.failure &&= { ...observation.failure, isOfState: true };
+  }
+
+  #begin(name: string, start: () => unknown): void {
+    this.#step(() =>
+      this.#call(name, start, (node) => {
+        if (!isNode(node)) {
+          const message = `${name} must give a node with take() and state()`;
+          return this.#report(`${message}, but gives ${described(node)}`, null);
+        }
+        this.#node = node;
+        this.#add(node.sent);
+      }),
+    );
+  }
+
+  #restart(loss: Loss): void {
+    const [old, machine] = [this.#node!, this.#machine];
+    kill(machine, "crash", "crashes");
+    if (loss === "unsynced") machine.disk?.losePower("all");
+    this.#calls.clear();
+    this.#life = new NodeLife(machine, this.#setup.shortSleep);
+    if (old.restarted === undefined) this.#begin("starting", () => this.#setup.start(this.#host));
+    else this.#begin("restarted()", () => old.restarted!(loss));
+  }
+
+  #take(event: NodeEvent): void {
+    const take = (): unknown => this.#node!.take(event);
+    this.#call(`take(${event.tag})`, take, (sends) => this.#add(sends));
+  }
+
+  /** Lists the suspension points of an event: between its microtasks, and between its steps. */
+  *#survey(event: NodeEvent): Steps {
+    const { points } = this.#observation;
+    let [steps, latencies] = [0, 0];
+    this.#step(() => {
+      this.#take(event);
+      countTurns((count) => {
+        for (let turns = 0; turns < count; turns++) points.push({ steps: 0, turns, slow: 0 });
+      });
+    });
+    for (const _ of this.#steps()) {
+      yield;
+      steps++;
+      if (this.#next() === undefined) break;
+      // Code that only uses callbacks has no microtasks, but can get two events in one tick too.
+      if (points.length === 0) points.push({ steps: 0, turns: 0, slow: 0 });
+      points.push({ steps, turns: 0, slow: 0 });
+      while (latencies < this.#latencies) points.push({ steps, turns: 0, slow: ++latencies });
+    }
+  }
+
+  *#overlap(first: NodeEvent, second: NodeEvent, { steps, turns, slow }: Point): Steps {
+    const observation = this.#observation;
+    const interrupt = (): void => {
+      const missed = this.#missedTimers;
+      this.#take(second);
+      observation.isPossible = second.kind !== "timer" || missed === this.#missedTimers;
+    };
+    observation.suspension = { steps, turns, isSlow: slow > 0, awaits: null, source: null };
+    this.#step(() => {
+      this.#take(first);
+      if (steps === 0) afterTurns(turns, interrupt);
+    });
+    if (steps === 0) return;
+    const end = this.run.steps + steps;
+    yield* this.#steps(() => this.run.steps === end);
+    const next = this.#next();
+    if (next?.origin) {
+      const [awaits, source] = [next.task.label(), placeOf(next.origin.stack)];
+      observation.suspension = { ...observation.suspension, awaits, source };
+    }
+    this.#step(interrupt);
+  }
+
+  *#crash(event: NodeEvent): Steps {
+    this.#step(() => this.#take(event));
+    yield* this.#steps(() => this.#sends.length > 0);
+    if (this.#isSound()) this.#restart("nothing");
+  }
+
+  /** Schedules code as a step of the node's process, at the current time. */
+  #step(run: () => void): void {
+    this.#life.schedule(0, { kind: "immediate", label: () => "a call of the adapter", run });
+  }
+
+  /** Calls into the adapter, and passes on the result when it is there. */
+  #call(name: string, call: () => unknown, onResult: (result: unknown) => void): void {
+    const life = this.#life;
+    const fail = (error: unknown): void => {
+      if (life.isAlive) this.#observation.failure ??= { error, isOfState: false };
+    };
+    try {
+      const result = call();
+      if (!isThenable(result)) return onResult(result);
+      const pending = { name };
+      this.#calls.add(pending);
+      result.then((value) => this.#calls.delete(pending) && onResult(value), fail);
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  #add(sends: unknown): void {
+    if (Array.isArray(sends)) this.#sends.push(...(snapshot(sends) as Send[]));
+    // The comparer reports anything else as an invalid result.
+    else if (sends !== undefined) this.#observation.sends = sends;
+  }
+
+  /** Takes steps until the node is quiescent, or until `isOver`. */
+  *#steps(isOver: () => boolean = () => false): Steps {
+    for (let steps = 0; this.#isSound() && !isOver(); steps++) {
+      if (steps === MAX_STEPS && this.#next() !== undefined) return this.#reportLoop();
+      if (!this.#scheduler.step()) return;
+      yield;
+    }
+  }
+
+  *#settle(): Steps {
+    yield* this.#steps();
+    const [call] = this.#calls;
+    if (call === undefined || !this.#isSound()) return;
+    const timer = this.#life.timers.at(-1);
+    const later = "if it waits for a later event, do not return its promise";
+    const sleeps = timer && `if it waits for the timer of ${timer.ms} ms, raise shortSleep; `;
+    const message = `${call.name} never settles, and nothing is left to run: ${sleeps ?? ""}${later}`;
+    this.#report(message, timer?.event ?? null);
+  }
+
+  #reportLoop(): void {
+    const busy = `the node is not quiescent after ${grouped(MAX_STEPS)} steps`;
+    const timer = `if it repeats a timer of at most ${this.#setup.shortSleep} ms, lower shortSleep`;
+    this.#report(`${busy}: ${timer}`, this.#next()!);
+  }
+
+  #report(message: string, cause: SimEvent | null): void {
+    this.run.report(message, this.#setup.id, cause?.origin?.stack ?? null);
+  }
+
+  /** The event that runs next; undefined if the node is quiescent. */
+  #next(): SimEvent | undefined {
+    const { queue } = this.run;
+    while (queue.peek()?.isCancelled === true || queue.peek()?.life?.isAlive === false)
+      queue.shift();
+    return queue.peek();
+  }
+
+  /** Whether the run can go on. Notes an uncaught error or an exit as the failure of this move. */
+  #isSound(): boolean {
+    const { uncaught, problem } = this.run;
+    if (uncaught !== null || !this.#life.isAlive) {
+      const error = uncaught === null ? "the process exits" : uncaught.error;
+      this.#observation.failure ??= { error, isOfState: false };
+    }
+    return problem === null && this.#observation.failure === null;
+  }
+
+  /** Keeps all latencies calm but the slow one. A late timer would also delay the second event. */
+  #latencyAt(site: Site): string | null {
+    const isLatency =
+      site.kind === "timing" && !site.name.startsWith("timer ") && site.allows(SLOW);
+    return isLatency && ++this.#latencies === this.#slow ? SLOW : null;
+  }
+
+  #nodeHost(): NodeHost {
+    const host = (): Host => hostOf(this.#life, this.#setup.file, () => {});
+    return {
+      get life() {
+        return host().life;
+      },
+      import: (specifier) => host().import(specifier),
+      sleep: (ms) => host().sleep(ms),
+      remote: (name, target) => host().remote(name, target),
+      send: (to, tag, payload = {}) => {
+        if (currentLife()?.isAlive !== false)
+          this.#add([{ to: typeof to === "string" ? [to] : to, tag, payload }]);
+      },
+      fireTimer: (matches = () => true) => {
+        const hasFired = this.#life.fireTimer(matches);
+        if (!hasFired) this.#missedTimers++;
+        return hasFired;
+      },
+    };
+  }
+}
+
+const blankObservation = (sends: readonly Send[]): Observation => ({
+  sends,
+  state: undefined,
+  failure: null,
+  timers: [],
+  points: [],
+  isPossible: true,
+  suspension: null,
+});
+
+const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  typeof value === "object" && value !== null && typeof Reflect.get(value, "then") === "function";
+
+const isNode = (value: unknown): value is AsyncNode =>
+  isRecord(value) && typeof value["take"] === "function" && typeof value["state"] === "function";

@@ -1,0 +1,128 @@
+/**
+ * Presents an asynchronous implementation as a synchronous one, by memoising what it does after
+ * each history of moves. A move that has not been simulated yet is noted and assumed to agree with
+ * the model; the caller simulates the noted moves, and compares again.
+ */
+import type { Loss, NodeEvent, RunningNode } from "../../../impl/adapter.ts";
+import type { Send } from "../../../models/language/protocol.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Suspension } from "../../results/conform-report.ts";
+
+/** Stands for the state or the sends after a move that has not been simulated. */
+export const UNOBSERVED: readonly never[] = Object.freeze([]);
+
+/** A moment at which a node has begun an event and not finished it. */
+export interface Point {
+  /** The steps of the event loop that have run; 0 within the first one. */
+  readonly steps: number;
+  /** Within the first step, the turns of the microtask queue that have run. */
+  readonly turns: number;
+  /** Which of the event's disk calls and messages is slow, counted from 1; 0 for none. */
+  readonly slow: number;
+}
+
+export type Move =
+  | { readonly kind: "start" }
+  | { readonly kind: "restart"; readonly loss: Loss }
+  /** Delivers an event. `survey` also lists its points; `crash` restarts at its first send. */
+  | { readonly kind: "take" | "survey" | "crash"; readonly event: NodeEvent }
+  | {
+      readonly kind: "overlap";
+      readonly event: NodeEvent;
+      readonly second: NodeEvent;
+      readonly point: Point;
+    };
+
+/** What a node has done when it is quiescent after a move. Nothing in it is validated yet. */
+export interface Observation {
+  sends: unknown;
+  state: unknown;
+  /** What the node threw, in the move or in `state()`. */
+  failure: { readonly error: unknown; readonly isOfState: boolean } | null;
+  /** The durations of the long timers that the move has started, and that are pending. */
+  timers: readonly number[];
+  readonly points: Point[];
+  /** False if the second event of an overlap is a timer that is not running at that point. */
+  isPossible: boolean;
+  /** Where the first event of an overlap was suspended. */
+  suspension: Suspension | null;
+}
+
+/** A history of moves: a node of the trie of all histories that a comparison has asked for. */
+export class Position {
+  observation: Observation | null = null;
+  readonly children = new Map<string, Position>();
+  readonly move: Move;
+
+  constructor(move: Move) {
+    this.move = move;
+  }
+
+  after(move: Move): Position {
+    const key = keyOf(move);
+    let child = this.children.get(key);
+    if (child === undefined) this.children.set(key, (child = new Position(move)));
+    return child;
+  }
+}
+
+const keyOf = (move: Move): string => (move.kind === "take" ? printed(move.event) : print(move));
+
+const texts = new WeakMap<NodeEvent, string>();
+
+const printed = (event: NodeEvent): string =>
+  texts.get(event) ?? texts.set(event, print(event)).get(event)!;
+
+export class PlaybackNode implements RunningNode {
+  #position: Position;
+  /** The position of the next restart, if the node has crashed in the middle of its last event. */
+  #crashed: Position | null = null;
+
+  constructor(position: Position) {
+    this.#position = position;
+  }
+
+  get observation(): Observation | null {
+    return this.#position.observation;
+  }
+
+  get sent(): readonly Send[] {
+    // The comparer validates the list.
+    return (this.observation === null ? UNOBSERVED : this.observation.sends) as readonly Send[];
+  }
+
+  take(event: NodeEvent): readonly Send[] {
+    this.#position = this.#position.after({ kind: "take", event });
+    return this.succeeded().sent;
+  }
+
+  state(): object {
+    if (this.observation === null) return UNOBSERVED;
+    if (this.observation.failure !== null) throw this.observation.failure.error;
+    return this.observation.state as object;
+  }
+
+  restarted(loss: Loss): PlaybackNode {
+    const position = this.#crashed ?? this.#position.after({ kind: "restart", loss });
+    return new PlaybackNode(position).succeeded();
+  }
+
+  /** Returns a copy of the node after a move. */
+  after(move: Move): PlaybackNode {
+    return new PlaybackNode(this.#position.after(move));
+  }
+
+  /** Returns a copy of the node after an event, with the disk that it had at its first send. */
+  crashedIn(event: NodeEvent): PlaybackNode {
+    const node = this.after({ kind: "take", event });
+    node.#crashed = this.#position.after({ kind: "crash", event });
+    return node;
+  }
+
+  /** Throws what the implementation threw in its last move. */
+  succeeded(): this {
+    const failure = this.observation?.failure;
+    if (failure?.isOfState === false) throw failure.error;
+    return this;
+  }
+}
