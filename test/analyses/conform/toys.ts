@@ -14,6 +14,7 @@ import {
   type Model,
 } from "../../../models/language/protocol.ts";
 import { conform, type ConformOptions, type Difference } from "../../../checks/index.ts";
+import type { AsyncAdapter } from "../../../checks/sim.ts";
 
 const asking = vocabulary({
   parameters: S.Struct({}),
@@ -190,7 +191,7 @@ export const withBug = (
  */
 export const differenceIn = async (
   model: Model,
-  adapter: Adapter,
+  adapter: Adapter | AsyncAdapter,
   options: ConformOptions = {},
 ): Promise<(Omit<Difference, "path"> & { readonly path: readonly string[] }) | null> => {
   const { difference } = await conform(model, adapter, options);

@@ -1,0 +1,259 @@
+/** Tests conformance of implementations that await. */
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { conform, type ConformOptions, UsageError } from "../../../checks/index.ts";
+import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
+import { conformEnd } from "../../../checks/reports/terminal/conform-text.ts";
+import { asyncAdapter, type AsyncNode, type NodeHost } from "../../../checks/sim.ts";
+import { become, int, type Model, vocabulary } from "../../../models/language/protocol.ts";
+import { type LeaseBug, leases, leaseServer } from "./leases.ts";
+import { askers, differenceIn, questions, withBug } from "./toys.ts";
+
+const RESTARTS = { faults: { crash: { server: 1 }, restart: { server: 1 } } };
+const METHODS: readonly (readonly [string, ConformOptions])[] = [
+  ["exhaustive", {}],
+  ["random", { random: { runs: 40, steps: 40 } }],
+];
+const WANTS = ["client1 request Want", "client2 request Want"];
+
+describe.each(METHODS)("the %s method", (method, options) => {
+  const found = (bug: LeaseBug, scenario = {}) =>
+    differenceIn(leases(scenario), leaseServer(bug), options);
+
+  it("accepts a server that locks, with overlaps and crashes", async () => {
+    const result = await conform(leases(RESTARTS), leaseServer(null), options);
+    expect(result.difference).toBeNull();
+    expect(result.async).toEqual(
+      method === "random"
+        ? { shortSleep: 20, overlaps: 0, interleavings: 0, crashes: 0 }
+        : { shortSleep: 20, overlaps: 0, interleavings: 0, crashes: 0 },
+    );
+  });
+
+  it("finds an await between a check and its act", async () => {
+    const difference = await found("no lock");
+    expect(difference?.path.toSorted()).toEqual(WANTS);
+    expect(difference).toMatchObject({
+      event: { tag: "Acquire" },
+      overlap: { event: { tag: "Acquire" }, suspension: { steps: 0, turns: 0 } },
+      expected: { sends: [{ tag: "Grant" }] },
+      actual: { sends: [{ tag: "Grant" }, { tag: "Grant" }] },
+    });
+  });
+
+  it("finds a send that waits for a long timer, and names the timer", async () => {
+    const difference = await found("late send");
+    expect(difference?.path).toHaveLength(1);
+    expect(difference).toMatchObject({ rule: "server.Acquire", fields: ["sends"] });
+    expect(difference?.timers).toEqual([1000, 50]);
+  });
+
+  it("finds a send that does not wait for its write", async () => {
+    const difference = await found("write not awaited", RESTARTS);
+    expect(difference?.path).toHaveLength(1);
+    expect(difference).toMatchObject({ crashed: true, durable: { actual: { holder: null } } });
+  });
+
+  it("finds a missing write at the event that should make it", async () => {
+    const difference = await found("no write");
+    expect(difference?.path).toHaveLength(1);
+    expect(difference).toMatchObject({ rule: "server.Acquire", fields: ["durable.holder"] });
+  });
+
+  it("finds a timer that is never started", async () => {
+    const difference = await found("no timer");
+    expect(difference?.path).toHaveLength(2);
+    expect(difference?.rule).toBe("server.Expire");
+  });
+});
+
+describe("the options of an adapter", () => {
+  it("make a longer sleep part of the event", async () => {
+    const adapter = leaseServer("late send", { shortSleep: 50 });
+    expect((await conform(leases(), adapter)).verdict).toBe("conforms-within-bounds");
+  });
+
+  it("skip overlaps, which the verdict says", async () => {
+    const result = await conform(leases(), leaseServer("no lock", { overlap: false }));
+    expect(result).toMatchObject({ verdict: "conforms-within-bounds", async: { overlaps: null } });
+    expect(conformEnd([result])).toContain("overlapping events were not compared");
+  });
+
+  it("are validated", async () => {
+    await expect(conform(leases(), leaseServer(null, { shortSleep: -1 }))).rejects.toThrow(
+      "the implementation: shortSleep: expected a whole number, actual -1",
+    );
+  });
+});
+
+/** A writer sends 1 and then 2 to a register, which keeps the last value that it has received. */
+const register = (network: "bag" | "fifo"): Model => {
+  const { model, rules, to } = vocabulary({
+    parameters: S.Struct({}),
+    roles: {
+      writer: { state: S.Struct({}), receives: {} },
+      register: { state: S.Struct({ value: int(0, 2) }), receives: { Put: { value: int(1, 2) } } },
+    },
+  });
+  return model({
+    name: "register",
+    source: "a toy",
+    population: () => ({ writer: 1, register: 1 }),
+    initial: {
+      writer: ({ nodes }) => [
+        become({}, ...[1, 2].map((value) => to(nodes.register, "Put", { value }))),
+      ],
+      register: () => [become({ value: 0 })],
+    },
+    rules: {
+      writer: rules.writer({}),
+      register: rules.register({ Put: (_, { value }) => become({ value }) }),
+    },
+    properties: {},
+    scenarios: { only: { parameters: {}, network } },
+    bugs: {},
+  });
+};
+
+interface Cell {
+  value: number;
+}
+type Put = (value: number, cell: Cell, host: NodeHost) => unknown;
+
+const registerWith = (put: Put, more: Partial<AsyncNode> = {}) =>
+  asyncAdapter({
+    roles: {
+      writer: "model",
+      register: (_, __, host) => {
+        const cell = { value: 0 };
+        return {
+          take: async ({ fields }) => void (await put(Number(fields["value"]), cell, host)),
+          state: () => cell,
+          ...more,
+        };
+      },
+    },
+  });
+
+describe("overlapping events", () => {
+  /** The first value takes longer to store than the second. */
+  const overtaken = registerWith(async (value, cell, host) => {
+    await host.sleep(value === 1 ? 10 : 1);
+    cell.value = value;
+  });
+
+  it("may take effect in either order, if the network reorders them", async () => {
+    expect(await differenceIn(register("bag"), overtaken)).toBeNull();
+  });
+
+  it("must keep the order of a FIFO channel", async () => {
+    expect(await differenceIn(register("fifo"), overtaken)).toMatchObject({
+      expected: { state: { value: 2 } },
+      actual: { state: { value: 1 } },
+      overlap: { reversed: null },
+    });
+  });
+
+  /** Loses a value that arrives while `isBusy`, which is between `before` and `during`. */
+  const deafBetween = (before: Put, during: Put) =>
+    registerWith(async (value, cell: Cell & { isBusy?: boolean }, host) => {
+      if (cell.isBusy) return;
+      await before(value, cell, host);
+      Object.defineProperty(cell, "isBusy", { value: true, configurable: true });
+      await during(value, cell, host);
+      delete cell.isBusy;
+      cell.value = value;
+    });
+
+  it("arrive between two microtasks", async () => {
+    const adapter = deafBetween(
+      () => Promise.resolve().then(() => {}),
+      () => {},
+    );
+    const difference = await differenceIn(register("fifo"), adapter);
+    expect(difference?.overlap?.suspension).toMatchObject({ steps: 0, turns: 2 });
+  });
+
+  it("arrive between two sleeps, and the report names the second", async () => {
+    const adapter = deafBetween(
+      (_, __, host) => host.sleep(3),
+      (_, __, host) => host.sleep(7),
+    );
+    const { difference } = await conform(register("fifo"), adapter);
+    const text = differenceText(difference!, false).join(" ").replaceAll(/\s+/g, " ");
+    expect(text).toMatch(
+      /meanwhile receives Put \{value: 2\} from writer, 2 callbacks later, before its timer of 7 ms \S*async.test.ts:\d+/,
+    );
+  });
+
+  it("overtake a slow disk call", async () => {
+    const adapter = registerWith(async (value, cell, host) => {
+      const fs = await host.import<typeof import("node:fs/promises")>("node:fs/promises");
+      await fs.mkdir(`/${value}`);
+      cell.value = value;
+    });
+    const difference = await differenceIn(register("fifo"), adapter);
+    expect(difference?.overlap?.suspension.isSlow).toBe(true);
+  });
+});
+
+describe("an error of the implementation", () => {
+  const fail = (): never => {
+    throw new Error("no room");
+  };
+  it.each<readonly [string, Put]>([
+    ["a rejection", async () => fail()],
+    ["an exception in a timer", () => void setTimeout(fail, 5)],
+    ["an unhandled rejection", () => void Promise.resolve().then(fail)],
+  ])("is a difference: %s", async (_, put) => {
+    const difference = await differenceIn(register("bag"), registerWith(put));
+    expect(difference?.event?.tag).toBe("Put");
+    expect(difference?.actual).toEqual({
+      error: expect.stringMatching(/^it throws: no room \(.*async.test.ts:\d+\)$/),
+    });
+  });
+});
+
+describe("what the simulator cannot compare", () => {
+  let total = 0;
+  it.each<readonly [string, Put, RegExp]>([
+    [
+      "a promise that never settles",
+      () => new Promise(() => {}),
+      /^register, given Put: take\(Put\) never settles, .* do not return its promise$/,
+    ],
+    [
+      "a long sleep",
+      (_, __, host) => host.sleep(100),
+      /async.test.ts:\d+: register, given Put: .* timer of 100 ms, raise shortSleep/,
+    ],
+    [
+      "state outside of the node",
+      (value, cell) => (cell.value = total++ < 2 ? value : 0),
+      /two runs of the same events differ .* state that outlives a node/,
+    ],
+    [
+      "a built-in that is not simulated",
+      async (_, __, host) => (await host.import("node:worker_threads")).receiveMessageOnPort(),
+      /register, given Put: .*not simulated/,
+    ],
+  ])("is a usage error: %s", async (_, put, message) => {
+    const result = conform(register("bag"), registerWith(put));
+    await expect(result).rejects.toThrow(UsageError);
+    await expect(result).rejects.toThrow(message);
+  });
+});
+
+describe("a promise from a synchronous adapter", () => {
+  const later = async (): Promise<never[]> => [];
+  it.each([
+    ["take", withBug(askers, "asker", later)],
+    ["state", withBug(askers, "asker", later, () => ({ state: later }))],
+    ["restarted", withBug(askers, "asker", later, () => ({ restarted: later }))],
+  ])("is no difference, but a request to declare it: %s", async (_, adapter) => {
+    for (const [, options] of METHODS)
+      await expect(conform(questions(1), adapter, options)).rejects.toThrow(
+        'define the adapter as asyncAdapter({ roles }), with asyncAdapter from "strategos/sim"',
+      );
+  });
+});
