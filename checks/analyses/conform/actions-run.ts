@@ -219,7 +219,8 @@ const unmarked = (action: Action): Action => {
 export const stepOf = ({ sources, found, interrupted }: Cores, { traitors }: RunStart): Step => {
   const { envelopes } = sources;
   const { node, event, step } = found!;
-  if (interrupted !== null) return { kind: "interrupted", node: node.index, ...interrupted[0] };
+  const [interruption] = interrupted.at(-1) ?? [];
+  if (interruption !== undefined) return { kind: "interrupted", node: node.index, ...interruption };
   const [index, subject] = [node.index, (event ?? 0) >> 1];
   const isMessage = ((event ?? 0) & 1) === 0;
   const isDiscarded = (): boolean =>

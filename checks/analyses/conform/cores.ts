@@ -23,8 +23,8 @@ export class Cores {
   pairs = 0;
   readonly nodes = new Set<string>();
   found: Divergence | null = null;
-  /** The interruption that was compared, and at how many suspension points. */
-  interrupted: readonly [Interruption, number] | null = null;
+  /** The interruptions that were compared, each with the number of its suspension points. */
+  readonly interrupted: (readonly [Interruption, number])[] = [];
 
   readonly #initial: readonly number[];
   /** The running implementation nodes; null for roles that only the model plays. */
@@ -116,7 +116,7 @@ export class Cores {
   interrupt(situation: Situation, interruption: Interruption): void {
     const runner = new InterruptionRunner(this.sources, this.comparer, situation);
     this.found ??= runner.run(interruption);
-    this.interrupted = [interruption, runner.interleavings];
+    this.interrupted.push([interruption, runner.interleavings]);
   }
 
   /**

@@ -40,7 +40,7 @@ interface Schedule {
    */
   readonly muted: readonly string[];
   readonly choices: readonly Choice[];
-  /** For asynchronous code: picks one event of the run, and what interrupts it. */
+  /** For asynchronous code: picks one event of the run, and the first of its interruptions. */
   readonly interruption?: readonly [event: number, by: number];
 }
 
@@ -53,6 +53,8 @@ const PICKS = 1 << 10;
  * mid-step.
  */
 const SUBSETS = 1 << 12;
+/** The most interruptions of one run. Each replays its node for every suspension point. */
+const MAX_INTERRUPTIONS = 4;
 
 export const randomActions = (
   instance: Instance,
@@ -167,7 +169,10 @@ const interrupt = (
   const possible = checkpoints.filter(({ interruptions }) => interruptions.length > 0);
   const checkpoint = possible[event % possible.length];
   if (checkpoint === undefined) return;
-  run.interrupt(checkpoint, checkpoint.interruptions[by % checkpoint.interruptions.length]!);
+  const { interruptions } = checkpoint;
+  const count = Math.min(interruptions.length, MAX_INTERRUPTIONS);
+  for (let at = by; at < by + count && run.cores.found === null; at++)
+    run.interrupt(checkpoint, interruptions[at % interruptions.length]!);
 };
 
 /**

@@ -124,7 +124,7 @@ class Runs<T> {
   #count({ cores }: RunResult<T>): void {
     this.#done++;
     this.#pairs += cores.pairs;
-    if (cores.interrupted !== null) this.#simulation?.counts.add(...cores.interrupted);
+    for (const one of cores.interrupted) this.#simulation?.counts.add(...one);
     for (const node of cores.nodes) this.#nodes.add(node);
   }
 

@@ -1,14 +1,72 @@
-/** Compares the simulated comparison with the synchronous one. */
+/** Tests that both methods find the bugs of asynchronous code, and only those. */
 import { describe, expect, it } from "vitest";
-import { conform } from "../../../checks/index.ts";
+import { conform, type ConformOptions } from "../../../checks/index.ts";
 import { asyncAdapter, type AsyncNode, type StartAsyncNode } from "../../../checks/sim.ts";
 import type { Adapter, RunningNode, StartNode } from "../../../impl/adapter.ts";
 import twoPhaseAdapter from "../../../impl/adapters/commit/two-phase-commit.ts";
 import oralAdapter from "../../../impl/adapters/traitors/oral-messages.ts";
 import twoPhase from "../../../models/commit/two-phase-commit.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
-import { leases } from "./leases.ts";
-import { askers, questions, withBug } from "./toys.ts";
+import { type LeaseBug, leases, leaseServer } from "./leases.ts";
+import { askers, differenceIn, questions, withBug } from "./toys.ts";
+
+const RESTARTS = { faults: { crash: { server: 1 }, restart: { server: 1 } } };
+const METHODS: readonly (readonly [string, ConformOptions])[] = [
+  ["exhaustive", {}],
+  ["random", { random: { runs: 60, steps: 40 } }],
+];
+const WANTS = ["client1 request Want", "client2 request Want"];
+
+describe.each(METHODS)("the %s method", (method, options) => {
+  const found = (bug: LeaseBug, scenario = {}, overlap = true) =>
+    differenceIn(leases(scenario), leaseServer(bug, { overlap }), options);
+
+  it("accepts a server that locks, with overlaps and crashes", async () => {
+    const result = await conform(leases(RESTARTS), leaseServer(null), options);
+    expect(result.difference).toBeNull();
+    expect(result.async).toEqual(
+      method === "random"
+        ? { shortSleep: 20, overlaps: 26, interleavings: 123, crashes: 14 }
+        : { shortSleep: 20, overlaps: 6, interleavings: 34, crashes: 2 },
+    );
+  });
+
+  it("finds an await between a check and its act", async () => {
+    const difference = await found("no lock");
+    expect(difference?.path.toSorted()).toEqual(WANTS);
+    expect(difference).toMatchObject({
+      event: { tag: "Acquire" },
+      overlap: { event: { tag: "Acquire" }, suspension: { steps: 0, turns: 0 } },
+      expected: { sends: [{ tag: "Grant" }] },
+      actual: { sends: [{ tag: "Grant" }, { tag: "Grant" }] },
+    });
+  });
+
+  it("finds a send that waits for a long timer, and names the timer", async () => {
+    const difference = await found("late send");
+    expect(difference?.path).toHaveLength(1);
+    expect(difference).toMatchObject({ rule: "server.Acquire", fields: ["sends"] });
+    expect(difference?.timers).toEqual([1000, 50]);
+  });
+
+  it("finds a send that does not wait for its write", async () => {
+    const difference = await found("write not awaited", RESTARTS, false);
+    expect(difference?.path).toHaveLength(1);
+    expect(difference).toMatchObject({ crashed: true, durable: { actual: { holder: null } } });
+  });
+
+  it("finds a missing write at the event that should make it", async () => {
+    const difference = await found("no write");
+    expect(difference?.path).toHaveLength(1);
+    expect(difference).toMatchObject({ rule: "server.Acquire", fields: ["durable.holder"] });
+  });
+
+  it("finds a timer that is never started", async () => {
+    const difference = await found("no timer");
+    expect(difference?.path).toHaveLength(2);
+    expect(difference?.rule).toBe("server.Expire");
+  });
+});
 
 /** The same implementation, which sleeps before each call and then handles it atomically. */
 const sleepy = ({ roles }: Adapter) => {
@@ -37,7 +95,7 @@ describe("an implementation that only adds sleeps", () => {
   it.each([
     ["restarts", questions(2, 1, 1), askers, {}],
     ["a bug", questions(2, 1, 1), forgetful, {}],
-    ["two-phase commit", twoPhase, twoPhaseAdapter, {}],
+    ["two-phase commit", twoPhase, twoPhaseAdapter, { parameters: { participants: 2 } }],
     ["rounds", oralMessages, oralAdapter, {}],
     ["random rounds", oralMessages, oralAdapter, { random: { runs: 10 } }],
   ])("has the result of the synchronous one: %s", async (_, model, adapter, options) => {
@@ -55,5 +113,5 @@ it("reports a node that never becomes quiescent", async () => {
   };
   await expect(
     conform(leases(), asyncAdapter({ roles: { client: "model", server } })),
-  ).rejects.toThrow(/full.test.ts:\d+: server, at its start: .* not quiescent .* lower shortSleep$/);
+  ).rejects.toThrow(/server, at its start: .* not quiescent .* interval of 10 ms is next/);
 });

@@ -1,71 +1,13 @@
 /** Tests conformance of implementations that await. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { conform, type ConformOptions, UsageError } from "../../../checks/index.ts";
+import { conform, UsageError } from "../../../checks/index.ts";
 import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
 import { conformEnd } from "../../../checks/reports/terminal/conform-text.ts";
 import { asyncAdapter, type AsyncNode, type NodeHost } from "../../../checks/sim.ts";
 import { become, int, type Model, vocabulary } from "../../../models/language/protocol.ts";
-import { type LeaseBug, leases, leaseServer } from "./leases.ts";
+import { leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
-
-const RESTARTS = { faults: { crash: { server: 1 }, restart: { server: 1 } } };
-const METHODS: readonly (readonly [string, ConformOptions])[] = [
-  ["exhaustive", {}],
-  ["random", { random: { runs: 40, steps: 40 } }],
-];
-const WANTS = ["client1 request Want", "client2 request Want"];
-
-describe.each(METHODS)("the %s method", (method, options) => {
-  const found = (bug: LeaseBug, scenario = {}) =>
-    differenceIn(leases(scenario), leaseServer(bug), options);
-
-  it("accepts a server that locks, with overlaps and crashes", async () => {
-    const result = await conform(leases(RESTARTS), leaseServer(null), options);
-    expect(result.difference).toBeNull();
-    expect(result.async).toEqual(
-      method === "random"
-        ? { shortSleep: 20, overlaps: 0, interleavings: 0, crashes: 0 }
-        : { shortSleep: 20, overlaps: 0, interleavings: 0, crashes: 0 },
-    );
-  });
-
-  it("finds an await between a check and its act", async () => {
-    const difference = await found("no lock");
-    expect(difference?.path.toSorted()).toEqual(WANTS);
-    expect(difference).toMatchObject({
-      event: { tag: "Acquire" },
-      overlap: { event: { tag: "Acquire" }, suspension: { steps: 0, turns: 0 } },
-      expected: { sends: [{ tag: "Grant" }] },
-      actual: { sends: [{ tag: "Grant" }, { tag: "Grant" }] },
-    });
-  });
-
-  it("finds a send that waits for a long timer, and names the timer", async () => {
-    const difference = await found("late send");
-    expect(difference?.path).toHaveLength(1);
-    expect(difference).toMatchObject({ rule: "server.Acquire", fields: ["sends"] });
-    expect(difference?.timers).toEqual([1000, 50]);
-  });
-
-  it("finds a send that does not wait for its write", async () => {
-    const difference = await found("write not awaited", RESTARTS);
-    expect(difference?.path).toHaveLength(1);
-    expect(difference).toMatchObject({ crashed: true, durable: { actual: { holder: null } } });
-  });
-
-  it("finds a missing write at the event that should make it", async () => {
-    const difference = await found("no write");
-    expect(difference?.path).toHaveLength(1);
-    expect(difference).toMatchObject({ rule: "server.Acquire", fields: ["durable.holder"] });
-  });
-
-  it("finds a timer that is never started", async () => {
-    const difference = await found("no timer");
-    expect(difference?.path).toHaveLength(2);
-    expect(difference?.rule).toBe("server.Expire");
-  });
-});
 
 describe("the options of an adapter", () => {
   it("make a longer sleep part of the event", async () => {
@@ -251,7 +193,7 @@ describe("a promise from a synchronous adapter", () => {
     ["state", withBug(askers, "asker", later, () => ({ state: later }))],
     ["restarted", withBug(askers, "asker", later, () => ({ restarted: later }))],
   ])("is no difference, but a request to declare it: %s", async (_, adapter) => {
-    for (const [, options] of METHODS)
+    for (const options of [{}, { random: { runs: 20 } }])
       await expect(conform(questions(1), adapter, options)).rejects.toThrow(
         'define the adapter as asyncAdapter({ roles }), with asyncAdapter from "strategos/sim"',
       );

@@ -231,8 +231,9 @@ export class SimulatedNode {
 
   #reportLoop(): void {
     const busy = `the node is not quiescent after ${grouped(MAX_STEPS)} steps`;
-    const timer = `if it repeats a timer of at most ${this.#setup.shortSleep} ms, lower shortSleep`;
-    this.#report(`${busy}: ${timer}`, this.#next()!);
+    const next = this.#next()!;
+    const advice = "if that repeats by design, set shortSleep below its duration";
+    this.#report(`${busy}, and its ${next.task.label()} is next: ${advice}`, next);
   }
 
   #report(message: string, cause: SimEvent | null): void {
