@@ -5,15 +5,7 @@
  * Network   delivers each message at most once, in any order.
  * Left out  Log entries, crashes, all heartbeats but a leader's first, and error packets.
  */
-import {
-  always,
-  become,
-  int,
-  NodeId,
-  Schema as S,
-  sometimes,
-  vocabulary,
-} from "strategos/model";
+import { always, become, int, NodeId, Schema as S, sometimes, vocabulary } from "strategos/model";
 
 const Server = S.Struct({
   phase: S.Literal("follower", "candidate", "leader"),

@@ -1,4 +1,5 @@
 /** Tests conformance of implementations that await. */
+import type * as files from "node:fs/promises";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
@@ -130,7 +131,7 @@ describe("overlapping events", () => {
 
   it("overtake a slow disk call", async () => {
     const adapter = registerWith(async (value, cell, host) => {
-      const fs = await host.import<typeof import("node:fs/promises")>("node:fs/promises");
+      const fs = await host.import<typeof files>("node:fs/promises");
       await fs.mkdir(`/${value}`);
       cell.value = value;
     });

@@ -1,4 +1,5 @@
 /** A toy lease server: its model, and an asynchronous implementation with bugs to switch on. */
+import type * as files from "node:fs/promises";
 import { Schema as S } from "@effect/schema";
 import { asyncAdapter, type AsyncAdapter, type StartAsyncNode } from "../../../checks/sim.ts";
 import {
@@ -60,9 +61,9 @@ const LEASE = 1000;
 const server =
   (bug: LeaseBug | null): StartAsyncNode =>
   async (_, __, host) => {
-    const fs = await host.import<typeof import("node:fs/promises")>("node:fs/promises");
+    const fs = await host.import<typeof files>("node:fs/promises");
     let holder = (await fs.readFile("/holder", "utf8").catch(() => "")) as NodeId | "";
-    let queue: Promise<unknown> = Promise.resolve();
+    let queue = Promise.resolve();
     const locked = (work: () => Promise<void>): Promise<void> =>
       bug === "no lock" ? work() : (queue = queue.then(work));
     const store = async (next: NodeId | ""): Promise<void> => {
