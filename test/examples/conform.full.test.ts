@@ -1,9 +1,8 @@
 /** Compares the package liferaft with the model of its election. */
-import { check, conform } from "strategos";
-import { asyncAdapter } from "strategos/sim";
 import { describe, expect, it } from "vitest";
-import election from "./election.ts";
-import adapter, { liferaft } from "./liferaft-adapter.ts";
+import { check, conform } from "../../checks/index.ts";
+import election from "../../examples/conform/election.ts";
+import adapter, { liferaft } from "../../examples/conform/liferaft-adapter.ts";
 
 const vote = (from: string) => ({ tag: "Vote", from, payload: { term: 1 } });
 const grant = (to: string) => ({ to, tag: "Voted", payload: { term: 1, granted: true } });
@@ -35,7 +34,7 @@ describe("liferaft with its log", () => {
 });
 
 it("liferaft without a log awaits nothing before it votes, and conforms", async () => {
-  const withoutLog = asyncAdapter({ roles: { server: liferaft(false) } });
+  const withoutLog = { ...adapter, roles: { server: liferaft(false) } };
   const { verdict, async } = await conform(election, withoutLog, { scenario: "one-term" });
   expect(verdict).toBe("conforms-within-bounds");
   expect(async?.overlaps).toBeGreaterThan(0);
