@@ -56,7 +56,8 @@ export class SimulatedNode {
   /** The latencies chosen in this move, and the number of the slow one. */
   #latencies = 0;
   #slow = 0;
-  #missedTimers = 0;
+  /** Whether the second event of this move is a timer, and has been delivered. */
+  #isTimerDue = false;
 
   constructor(setup: NodeSetup, log: Log | null) {
     this.#setup = setup;
@@ -70,7 +71,7 @@ export class SimulatedNode {
   *play(moves: readonly Move[]): Steps {
     for (const move of moves) {
       const earlier = new Set(this.#life.timers);
-      [this.#sends, this.#latencies] = [[], 0];
+      [this.#sends, this.#latencies, this.#isTimerDue] = [[], 0, false];
       this.#slow = move.kind === "overlap" ? move.point.slow : 0;
       const observation = blankObservation(this.#sends);
       this.observations.push(observation);
@@ -155,9 +156,8 @@ export class SimulatedNode {
   *#overlap(first: NodeEvent, second: NodeEvent, { steps, turns, slow }: Point): Steps {
     const observation = this.#observation;
     const interrupt = (): void => {
-      const missed = this.#missedTimers;
+      this.#isTimerDue = second.kind === "timer";
       this.#take(second);
-      observation.isPossible = second.kind !== "timer" || missed === this.#missedTimers;
     };
     observation.suspension = { steps, turns, isSlow: slow > 0, awaits: null, source: null };
     this.#step(() => {
@@ -280,7 +280,7 @@ export class SimulatedNode {
       },
       fireTimer: (matches = () => true) => {
         const hasFired = this.#life.fireTimer(matches);
-        if (!hasFired) this.#missedTimers++;
+        if (!hasFired && this.#isTimerDue) this.#observation.isPossible = false;
         return hasFired;
       },
     };
