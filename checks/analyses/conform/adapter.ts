@@ -30,11 +30,16 @@ const player: Validator = (value, of, part) => {
   const expected = 'expected a function or "model"';
   throw new UsageError(`${of}: ${part}: ${expected}, actual ${described(value)}`);
 };
+const seconds: Validator = (value, of, part) => {
+  if (typeof value === "number" && value > 0) return;
+  throw new UsageError(`${of}: ${part}: expected a time in seconds, actual ${described(value)}`);
+};
 const adapterForm = record<Adapter>({ roles: each(player, "role") });
 const asyncAdapterForm = record<AsyncAdapter>({
   roles: each(player, "role"),
   shortSleep: optional(count),
   overlap: optional(oneOf(true, false)),
+  stepTimeout: optional(seconds),
   kind: anything,
   file: text,
 });

@@ -1,4 +1,5 @@
 /** Tests that both methods find the bugs of asynchronous code, and only those. */
+import type * as files from "node:fs";
 import { describe, expect, it } from "vitest";
 import { conform, type ConformOptions } from "../../../checks/index.ts";
 import { asyncAdapter, type AsyncNode, type StartAsyncNode } from "../../../checks/sim.ts";
@@ -7,6 +8,7 @@ import twoPhaseAdapter from "../../../impl/adapters/commit/two-phase-commit.ts";
 import oralAdapter from "../../../impl/adapters/traitors/oral-messages.ts";
 import twoPhase from "../../../models/commit/two-phase-commit.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
+import { keepers } from "./keepers.ts";
 import { type LeaseBug, leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
 
@@ -104,6 +106,57 @@ describe("an implementation that only adds sleeps", () => {
     expect(actual).toEqual(expected);
     expect(async?.overlaps === null).toBe(model === oralMessages);
   });
+});
+
+describe("a loss of power", () => {
+  const model = keepers({ faults: { powerLoss: { keeper: 1 }, restart: { keeper: 1 } } });
+  /** Keeps each number in a file. `Sync` copies the count, and then fsyncs these paths. */
+  const keeperThatSyncs = (paths: readonly string[]) => {
+    const keeper: StartAsyncNode = async ({ nodes }, _, host) => {
+      const fs = await host.import<typeof files>("node:fs");
+      const read = (path: string) => (fs.existsSync(path) ? +fs.readFileSync(path, "utf8") : 0);
+      let seen = false;
+      if (host.life > 0) host.send(nodes["watcher"]!, "Back", { count: read("/count") });
+      return {
+        take: ({ tag }) => {
+          seen ||= tag === "Seen";
+          if (tag === "Add" && read("/count") === 0) {
+            fs.writeFileSync("/count", "1");
+            host.send(nodes["watcher"]!, "Count", { count: 1 });
+          } else if (tag === "Sync" && read("/count") === 1) {
+            fs.writeFileSync("/disk", "1");
+            for (const path of paths) fs.fsyncSync(fs.openSync(path, "r"));
+          }
+        },
+        state: () => ({ count: read("/count"), disk: read("/disk"), seen }),
+      };
+    };
+    return asyncAdapter({ roles: { keeper, watcher: "model" } });
+  };
+
+  it("keeps on the simulated disk only what was fsynced", async () => {
+    expect(await differenceIn(model, keeperThatSyncs(["/count", "/disk", "/"]))).toBeNull();
+  });
+
+  it("loses a file whose directory was not fsynced", async () => {
+    expect(await differenceIn(model, keeperThatSyncs(["/count", "/disk"]))).toMatchObject({
+      path: ["keeper request Add", "keeper timer Sync", "keeper power-loss"],
+      actual: { state: { count: 0 } },
+    });
+  });
+});
+
+it("reports an infinite loop", async () => {
+  const server: StartAsyncNode = () => ({
+    take: () => {
+      for (let count = 0; count >= 0;) count = (count + 1) % 2;
+    },
+    state: () => ({ holder: null }),
+  });
+  const adapter = asyncAdapter({ roles: { client: "model", server }, stepTimeout: 1 });
+  await expect(conform(leases(), adapter)).rejects.toThrow(
+    /server, given Expire: a step has not ended after 1 s/,
+  );
 });
 
 it("reports a node that never becomes quiescent", async () => {

@@ -1,11 +1,12 @@
 /** Tests conformance of implementations that await. */
+import { existsSync } from "node:fs";
 import type * as files from "node:fs/promises";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
 import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
 import { conformEnd } from "../../../checks/reports/terminal/conform-text.ts";
-import { asyncAdapter, type AsyncNode, type NodeHost } from "../../../checks/sim.ts";
+import { asyncAdapter, type NodeHost } from "../../../checks/sim.ts";
 import { become, int, type Model, vocabulary } from "../../../models/language/protocol.ts";
 import { leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
@@ -63,7 +64,7 @@ interface Cell {
 }
 type Put = (value: number, cell: Cell, host: NodeHost) => unknown;
 
-const registerWith = (put: Put, more: Partial<AsyncNode> = {}) =>
+const registerWith = (put: Put) =>
   asyncAdapter({
     roles: {
       writer: "model",
@@ -72,7 +73,6 @@ const registerWith = (put: Put, more: Partial<AsyncNode> = {}) =>
         return {
           take: async ({ fields }) => void (await put(Number(fields["value"]), cell, host)),
           state: () => cell,
-          ...more,
         };
       },
     },
@@ -140,6 +140,19 @@ describe("overlapping events", () => {
   });
 });
 
+describe("the clock of a node", () => {
+  it("is virtual, and advances to a long timer only when the adapter fires it", async () => {
+    const adapter = registerWith(async (value, cell, host) => {
+      const start = Date.now();
+      const hour = 3_600_000;
+      setTimeout(() => (cell.value = (Date.now() - start) / hour), value * hour);
+      setTimeout(() => (cell.value = 0), 30);
+      host.fireTimer((ms) => ms > 30);
+    });
+    expect(await differenceIn(register("fifo"), adapter)).toBeNull();
+  });
+});
+
 describe("an error of the implementation", () => {
   const fail = (): never => {
     throw new Error("no room");
@@ -174,6 +187,11 @@ describe("what the simulator cannot compare", () => {
       "state outside of the node",
       (value, cell) => (cell.value = total++ < 2 ? value : 0),
       /two runs of the same events differ .* state that outlives a node/,
+    ],
+    [
+      "the real disk",
+      () => existsSync(import.meta.filename),
+      /async.test.ts:\d+: register, given Put: the real file .* would escape/,
     ],
     [
       "a built-in that is not simulated",

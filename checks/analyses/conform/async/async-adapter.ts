@@ -14,6 +14,8 @@ export interface AsyncAdapterParts {
   readonly shortSleep?: number;
   /** False if the code never gets an event before it has finished the last one. Default: true. */
   readonly overlap?: boolean;
+  /** The CPU seconds after which a callback counts as an infinite loop. Default: 10. */
+  readonly stepTimeout?: number;
 }
 
 /** It is plain data, so any copy of this package can run it. */

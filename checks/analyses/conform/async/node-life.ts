@@ -14,6 +14,7 @@ export class NodeLife extends Life {
   constructor(machine: Machine, shortSleep: number) {
     super(machine);
     this.#shortSleep = shortSleep;
+    this.started = { monotonic: machine.monotonic(), wall: machine.wall() };
   }
 
   /** The pending long timers, in the order in which they were started. */

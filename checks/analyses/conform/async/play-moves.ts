@@ -2,6 +2,7 @@
 import { UsageError } from "../../../base/errors.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import { audit } from "../../../sim/guards/guards.ts";
+import { isLoop } from "../../../sim/guards/watchdog.ts";
 import { drive } from "../../../sim/kernel/driver.ts";
 import { Log } from "../../../sim/kernel/log.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
@@ -28,20 +29,22 @@ export const playMoves = async (
   const node = new SimulatedNode(setup, isAudited ? new Log() : null);
   const { run, observations } = node;
   const steps = node.play(moves);
-  let endAudit: (() => Promise<void>) | undefined;
+  let endAudit: (() => void) | undefined;
   try {
     await drive(run, () => {
       if (isAudited) endAudit ??= audit(run);
-      return steps.next().done !== true;
+      // A step in an infinite loop is terminated, after which the generator cannot be resumed.
+      return run.problem === null && steps.next().done !== true;
     });
   } finally {
     for (const { life } of run.machines.values()) if (life !== null) life.isAlive = false;
-    await endAudit?.();
+    endAudit?.();
   }
   const played = { setup, moves, observations, digest: run.digest };
   if (run.problem === null) return played;
-  // Only an audited run knows the place, and fails here unless the problem does not recur.
-  if (!isAudited) await playMoves(setup, moves, true);
+  // An audited run may know the place. It throws here, unless the problem does not recur.
+  if (!isAudited && run.problem.stack === null && !isLoop(run.problem))
+    await playMoves(setup, moves, true);
   throw problemIn(played, observations.length, run.problem.message, placeOf(run.problem.stack));
 };
 

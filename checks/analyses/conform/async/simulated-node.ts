@@ -27,6 +27,8 @@ export interface NodeSetup {
   readonly start: (host: NodeHost) => unknown;
   readonly file: string;
   readonly shortSleep: number;
+  /** The same for all runs of a comparison. */
+  readonly search: object;
 }
 
 /** Yields after each step of the scheduler, so that Node can run its ticks and microtasks. */
@@ -61,7 +63,8 @@ export class SimulatedNode {
 
   constructor(setup: NodeSetup, log: Log | null) {
     this.#setup = setup;
-    this.run = new Run({ seed: 1, strategy: (site) => this.#latencyAt(site), delays: [], log });
+    const strategy = (site: Site): string | null => this.#latencyAt(site);
+    this.run = new Run({ seed: 1, strategy, delays: [], log, search: setup.search });
     this.#machine = new Machine(this.run, { name: setup.id, main: () => {} });
     this.#scheduler = new Scheduler(this.run, NO_MONITOR, NO_LIMITS);
     this.#life = new NodeLife(this.#machine, setup.shortSleep);

@@ -27,9 +27,10 @@ export const simulating = async <T>(
   { inRounds }: Instance,
   compare: (implementation: Implementation) => Promise<T>,
 ): Promise<T & { readonly async: AsyncCoverage }> => {
-  const { shortSleep = SHORT_SLEEP, overlap = true } = adapter;
+  const { shortSleep = SHORT_SLEEP, overlap = true, stepTimeout } = adapter;
   const simulation = new Simulation(adapter, shortSleep, overlap && !inRounds);
-  const result = await inSession(() => compare({ adapter: simulation.playback, simulation }));
+  const implementation = { adapter: simulation.playback, simulation };
+  const result = await inSession(() => compare(implementation), stepTimeout);
   const { interleavings, crashes } = simulation.counts;
   const overlaps = simulation.overlaps ? simulation.counts.overlaps : null;
   return { ...result, async: { shortSleep, overlaps, interleavings, crashes } };
@@ -105,6 +106,7 @@ class Simulation implements Simulated {
           start: (host) => start(context, initial, host),
           file: this.#file,
           shortSleep: this.#shortSleep,
+          search: this,
         };
         this.#tries.set(key, { setup, root: new Position({ kind: "start" }) });
       }
