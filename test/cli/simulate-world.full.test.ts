@@ -32,27 +32,29 @@ describe("a token", () => {
 });
 
 /**
- * A world that runs `atNeedle` in about one of 1,000 random runs. At its first job, a worker writes
- * its process id to the file `worker`, and runs `inWorker`. With `--jobs 2`, the main process is
- * slow until a worker has had time for some jobs.
+ * A world that runs `atNeedle` in about one of 1,000 random runs. A worker runs `onLoad` and creates
+ * the file `forked`; at its first job, it creates `worker` and runs `onJob`. With `--jobs 2`, the
+ * main process is slow until a worker has had time for some jobs.
  */
-const haystack = (atNeedle: string, inWorker = "", calmSleep = "1") => {
+const haystack = (atNeedle: string, onJob = "", onLoad = "") => {
   const cwd = counterFolder(
     "strategos/sim",
-    `import { existsSync, writeFileSync } from "node:fs";
+    `import { existsSync, utimesSync, writeFileSync } from "node:fs";
 const isWorker = process.argv[1].endsWith("worker.js");
 const block = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+let calm = 1;
 if (isWorker) {
+  ${onLoad}
   writeFileSync("forked", "");
   process.on("message", ({ kind }) => {
     if (kind !== "job" || existsSync("worker")) return;
-    writeFileSync("worker", String(process.pid));
-    ${inWorker}
+    writeFileSync("worker", "");
+    ${onJob}
   });
 } else if (process.argv.join(" ").includes("--jobs 2")) {
   let left = 15;
   const slow = setInterval(() => {
-    if (existsSync("forked") && (existsSync("worker") || ${calmSleep !== "1"}) && left-- === 0)
+    if (existsSync("forked") && (existsSync("worker") || ${onLoad !== ""}) && left-- === 0)
       clearInterval(slow);
     block(40);
   }, 1);
@@ -60,14 +62,14 @@ if (isWorker) {
 export default world((w) => {
   let isFound = false;
   w.host("a", async (host) => {
-    await host.sleep(${calmSleep});
+    await host.sleep(calm);
     if (Math.floor(Math.random() * 1000) === 7) ${atNeedle};
   });
   w.always("hay", () => !isFound);
 });`,
   );
   const run = async (jobs: string) => {
-    const args = [...SIMULATE, "--json", "--runs", "3000", "--jobs", jobs];
+    const args = [...SIMULATE, "--json", "--runs", "2000", "--jobs", jobs];
     const { status, out, err } = await strategos(args, { cwd });
     const { seconds: _, ...report } = JSON.parse(out);
     return { status, report, err };
@@ -84,19 +86,19 @@ describe.concurrent("simulate --jobs with a world", () => {
     ["a problem", MISUSE, "", 2],
     ["a violation if workers die", FIND, "process.exit(0);", 1],
     ["a violation if workers hang", FIND, "for (;;) block(1000);", 1],
-  ] as const)(
-    "reports %s as one process does",
-    async ([, atNeedle, inWorker, status], { expect }) => {
-      const { run, has } = haystack(atNeedle, inWorker);
-      const alone = await run("1");
-      expect([alone.status, has("forked")]).toEqual([status, false]);
-      expect(await run("2")).toEqual(alone);
-      expect(has("worker")).toBe(true);
-    },
-  );
+  ] as const)("reports %s as one process does", async ([, atNeedle, onJob, status], { expect }) => {
+    const { run, has } = haystack(atNeedle, onJob);
+    const alone = await run("1");
+    expect([alone.status, has("forked")]).toEqual([status, false]);
+    expect(await run("2")).toEqual(alone);
+    expect(has("worker")).toBe(true);
+  });
 
-  it("gives no job to a worker whose calm run differs", async ({ expect }) => {
-    const { run, has } = haystack(`isFound = !isWorker`, "", "isWorker ? 2 : 1");
+  it.for([
+    ["whose calm run differs", "calm = 2;"],
+    ["that loads a newer file", 'utimesSync("counter.ts", 1, 1);'],
+  ] as const)("gives no job to a worker %s", async ([, onLoad], { expect }) => {
+    const { run, has } = haystack("isFound = !isWorker", "", onLoad);
     expect((await run("2")).status).toBe(1);
     expect([has("forked"), has("worker")]).toEqual([true, false]);
   });

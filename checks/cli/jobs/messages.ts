@@ -29,10 +29,18 @@ export interface SearchRequest {
 /** A message to a worker: a check or search to run, or an interrupt from the user. */
 export type ToWorker = CheckRequest | SearchRequest | { readonly kind: "interrupt" };
 
-/** A message to the worker of a world: first the settings of the search, then its jobs. */
-export type ToWorldWorker =
-  | { readonly kind: "prepare"; readonly settings: Settings }
-  | { readonly kind: "job"; readonly job: Job };
+/** The first message to the worker of a world. All further ones are jobs. */
+export interface PrepareRequest {
+  readonly kind: "prepare";
+  readonly settings: Settings;
+}
+
+export interface JobRequest {
+  readonly kind: "job";
+  readonly job: Job;
+}
+
+export type ToWorldWorker = PrepareRequest | JobRequest;
 
 /** Maps the display paths in a result to the source files that they stand for. */
 type ShownFiles = readonly (readonly [path: string, file: string])[];
