@@ -16,7 +16,7 @@ export const describeBytes = (bytes: Buffer): string => {
 };
 
 const printable = (bytes: Buffer): string | null => {
-  const text = isUtf8(bytes) ? bytes.toString().trim() : "";
+  const text = isUtf8(bytes) ? bytes.toString("utf8", 0, MAX_BYTES).trim() : "";
   return text === "" || /[^\P{Cc}\t\r\n]/u.test(text) ? null : text.replaceAll(/\r?\n/g, "\\n");
 };
 
