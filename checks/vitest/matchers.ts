@@ -3,7 +3,6 @@ import { UsageError } from "../base/errors.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions } from "../results/report.ts";
-import type { WorldOptions } from "../results/world-report.ts";
 import { isWorld } from "../sim/world/world.ts";
 import type { MatcherOutcome, Matching, Result } from "./outcome.ts";
 import { failureText } from "./failure-text.ts";
@@ -25,8 +24,7 @@ const worldMatchers = () => import("./world-matchers.ts");
 /** The matchers for `expect.extend`. Vitest sets `this.isNot` when one is negated with `.not`. */
 export const matchers = {
   async toHold(this: Matching, received: unknown, options: Asked = {}): Promise<Result> {
-    if (isWorld(received))
-      return (await worldMatchers()).worldHolds(this, received, options as WorldOptions);
+    if (isWorld(received)) return (await worldMatchers()).worldHolds(this, received, options);
     const model = modelFor("toHold", received);
     return resultOf(await checkHolds(model, options), this.isNot);
   },
@@ -40,12 +38,7 @@ export const matchers = {
     const { within, ...options } = given ?? {};
     if (isWorld(received)) {
       if (within !== undefined) throw new UsageError(NO_WITHIN);
-      return (await worldMatchers()).worldViolates(
-        this,
-        received,
-        property,
-        options as WorldOptions,
-      );
+      return (await worldMatchers()).worldViolates(this, received, property, options);
     }
     const model = modelFor("toViolate", received);
     return resultOf(await checkViolates(model, property, maxLengthOf(within), options), this.isNot);

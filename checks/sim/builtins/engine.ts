@@ -13,10 +13,8 @@ export const patchEngine = (patches: Patches): void => {
 };
 
 const patchWebAssembly = (patches: Patches): void => {
-  const wasm: { Module: Class; Instance: Class } | undefined = Reflect.get(
-    globalThis,
-    "WebAssembly",
-  );
+  const { WebAssembly: wasm }: { WebAssembly?: { Module: Class; Instance: Class } } =
+    Object(globalThis);
   // It is missing under `--jitless`.
   if (wasm === undefined) return;
   const { Module, Instance } = wasm;

@@ -20,7 +20,8 @@ export const fetchIn = async (
 ): Promise<Fetched> => {
   // Before the first `await`, the stack still shows the caller's place.
   assertSimulated(life, input instanceof Request ? input.url : String(input));
-  if (init?.dispatcher) life.refuse("the option dispatcher of fetch is not simulated");
+  if (Reflect.get(Object(init), "dispatcher"))
+    life.refuse("the option dispatcher of fetch is not simulated");
   const prepared = outgoingOf(life, input, init);
   let outgoing = prepared instanceof Promise ? await prepared : prepared;
   for (let redirects = 0; ; redirects++) {
