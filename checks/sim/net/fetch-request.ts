@@ -36,7 +36,7 @@ export const outgoingOf = (
   const request = isPlain(input, options) ? null : new Request(input, options ?? undefined);
   const { method = "GET", redirect = "follow", headers: given } = request ?? options ?? {};
   const headers = new Map(given === undefined ? [] : new Headers(given));
-  const url = new URL(request?.url ?? input);
+  const url = new URL(input instanceof Request ? input.url : (request?.url ?? input));
   const outgoing = { url, method, headers, redirect, signal };
   if (isText) {
     if (method === "GET" || method === "HEAD")
