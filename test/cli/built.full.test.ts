@@ -77,6 +77,7 @@ describe("the built program", () => {
     ["--help", [main, "--help"]],
     ["check", [main, "check", "templates/models/lock.ts"]],
     ["simulate with a model", [main, "simulate", "templates/models/lock.ts", "--runs", "1"]],
+    ["conform with a synchronous adapter", [main, "conform", "bully", "--runs", "1"]],
     ["strategos", importing("strategos")],
     ["strategos/vitest", importing("strategos/vitest")],
   ])("loads none of the simulator for %s", async (_, args) => {
