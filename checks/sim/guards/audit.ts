@@ -1,5 +1,5 @@
 /** Finds the real resources that no guard has stopped. It slows a run down, so only some get it. */
-import { AsyncResource, createHook } from "node:async_hooks";
+import { type AsyncHook, AsyncResource, createHook } from "node:async_hooks";
 import { currentLife, within } from "../kernel/context.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Life, Run } from "../kernel/run.ts";
@@ -37,25 +37,32 @@ const messageOf = (type: string): string => {
   return `a real resource of Node (${type}) escapes from the simulation: ${advice}`;
 };
 
+/** Runs take turns, so at most one is audited. */
+let hook: AsyncHook | undefined;
+
+/** Stops watching the run in progress. What was found so far is still reported. */
+export const suspendAudit = (): void => void hook?.disable();
+
 /** Watches one run. Returns the function that ends the audit, and reports what it has found. */
 export const audit = (run: Run): (() => void) => {
-  const suspects: Suspect[] = [];
-  const init = (_: number, type: string, __: number, resource: object): void => {
+  const suspects = new Map<number, Suspect>();
+  const report = (found: Suspect | undefined): void =>
+    found && run.report(messageOf(found.type), found.life.machine.name, found.stack);
+  const init = (id: number, type: string, _: number, resource: object): void => {
     const life = currentLife();
     if (life?.run !== run || INERT.has(type) || resource instanceof AsyncResource) return;
-    if (type !== "PROMISE") suspects.push({ type, resource, life, stack: deepStack() });
+    if (type !== "PROMISE") suspects.set(id, { type, resource, life, stack: deepStack() });
     // A module that is already loaded is imported without any I/O, so only the stack shows it.
     else if (run.log !== null && isImporting())
       run.report(REAL_IMPORT, life.machine.name, deepStack());
     // Its callback would run outside of the host, where no guard stops it.
     if (type === "Immediate") Reflect.set(resource, "_onImmediate", () => {});
   };
-  const hook = createHook({ init }).enable();
+  // Reports wait until a resource calls back or the run ends: a guard has the better message.
+  const own = (hook = createHook({ init, before: (id) => report(suspects.get(id)) }).enable());
   return () => {
-    hook.disable();
-    const found = suspects.find(isAsynchronous);
-    if (found !== undefined)
-      run.report(messageOf(found.type), found.life.machine.name, found.stack);
+    own.disable();
+    report([...suspects.values()].find(isAsynchronous));
     for (const { life, name } of run.machines.values()) {
       const faked = within(life, fakedGlobal);
       if (faked !== undefined)

@@ -38,8 +38,13 @@ export const guardFiles = (patches: Patches): void => {
       REAL_FILE,
       (stream) => Object.getPrototypeOf(stream) === prototype,
     );
-  // Directories and watchers have bindings of their own.
-  refuseCalls(patches, fs, ["opendir", "opendirSync", "watch", "watchFile"], REAL_FILE);
+  // Blobs, directories and watchers have bindings of their own.
+  refuseCalls(
+    patches,
+    fs,
+    ["openAsBlob", "opendir", "opendirSync", "watch", "watchFile"],
+    REAL_FILE,
+  );
   refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);
   refuseCalls(patches, binding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
   refuseCalls(patches, native["StatWatcher"]!.prototype, ["start"], REAL_FILE);

@@ -12,6 +12,7 @@ import { heartbeat } from "../kernel/driver.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Life } from "../kernel/run.ts";
+import { suspendAudit } from "./audit.ts";
 import { watch } from "./watchdog-thread.ts";
 
 /** The default of `stepTimeout`, in CPU seconds. */
@@ -43,28 +44,40 @@ export const installWatchdog = (patches: Patches): void => {
   isStarted = true;
   /** A second chain of ticks of a host that was stopped goes on outside of all hosts. */
   let stopped: Life | null = null;
-  patches.add(() => void Atomics.store(limit, 0, 0));
-  patches.set(globalThis, Symbol.for(HANDLER), function onInterrupt(beat: number, isLast: boolean) {
+  /** The latest sample of the looping step that shows the user's code. */
+  let located: Error | null = null;
+  const onInterrupt = (beat: number, isLast: boolean): void => {
     const life = currentLife() ?? stopped;
+    if (life === null || heartbeat[0] !== beat || isDebugged()) return decline();
+    suspendAudit();
     const stack = deepStack();
-    const isLooping = life !== null && heartbeat[0] === beat && !isDebugged();
-    if (!isLooping || !(isLast || within(null, () => isInUserCode(stack))))
-      return void Atomics.store(turn, 0, SIGNALS.declined);
-    stop((stopped = life), stack);
+    const isSafe = within(null, () => canTerminate(stack.stack));
+    if (within(null, () => throwLocation(stack)) !== null) located = stack;
+    if (!isLast && !(isSafe && located !== null)) return decline();
+    stop((stopped = life), located ?? stack);
+    located = null;
     Atomics.store(turn, 0, SIGNALS.ready);
     within(null, () => Atomics.wait(turn, 0, SIGNALS.ready));
-  });
+  };
+  patches.set(globalThis, Symbol.for(HANDLER), onInterrupt);
+  patches.add(() => void Atomics.store(limit, 0, 0));
 };
+
+const decline = (): void => void Atomics.store(turn, 0, SIGNALS.declined);
 
 /** A thread at a breakpoint uses no CPU, but other threads of its process may. */
 const isDebugged = (): boolean =>
   threadId !== 0 && createRequire(import.meta.url)("node:inspector").url() !== undefined;
 
-/** Terminating a function of Node could leave its queues in the middle of an update. */
-const isInUserCode = (error: Error): boolean => {
-  const frames = String(error.stack).split("\n");
-  const interrupted = frames[frames.findIndex((frame) => /^ +at <anonymous>:1:/.test(frame)) + 1];
-  return !/[( ]node:/.test(interrupted ?? "") && throwLocation(error) !== null;
+/**
+ * Terminating a function of Node could leave its queues in the middle of an update, and terminating
+ * an async hook would freeze the list of hooks for good.
+ * @param stack is no text if `prepareStackTrace` is replaced for a moment, and not yet restored.
+ */
+const canTerminate = (stack: unknown): boolean => {
+  if (typeof stack !== "string" || /\bat emit(?:InitNative|Hook)\b/.test(stack)) return false;
+  const interrupted = /^ +at <anonymous>:1:\d+\n(.*)/m.exec(stack)?.[1] ?? "";
+  return !/[( ]node:/.test(interrupted);
 };
 
 const stop = (life: Life, stack: Error): void => {

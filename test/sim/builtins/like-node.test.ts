@@ -59,6 +59,7 @@ describe("timers agree with Node on", () =>
       clearImmediate(setImmediate(() => fired.push("immediate")));
       clearTimeout(setImmediate(() => fired.push("not a timeout")) as never);
       clearTimeout(undefined);
+      await immediate();
       await delay(5);
       return fired;
     },
@@ -74,7 +75,7 @@ describe("timers agree with Node on", () =>
     references: async () => {
       const [timer, soon] = [setTimeout(() => {}, 1), setImmediate(() => {})];
       const before = [timer.hasRef(), timer.unref().hasRef(), timer.ref().hasRef(), soon.hasRef()];
-      await delay(3);
+      await Promise.all([delay(3), immediate()]);
       return [before, timer.hasRef(), soon.hasRef()];
     },
     "an interval that clears itself": () =>
