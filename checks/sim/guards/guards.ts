@@ -8,8 +8,6 @@ import { guardProcesses } from "./processes.ts";
 import { refuseInstances, takenEarly } from "./refusals.ts";
 import { guardSockets } from "./sockets.ts";
 
-export { audit } from "./audit.ts";
-
 /** @throws UsageError if the simulator cannot work with the globals as they are. */
 export const assertRealGlobals = (): void => {
   const faked = fakedGlobal();

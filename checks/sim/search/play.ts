@@ -2,7 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
-import { audit } from "../guards/guards.ts";
+import { audit } from "../guards/audit.ts";
 import { Budgets } from "../kernel/budgets.ts";
 import type { Strategy } from "../kernel/choices.ts";
 import { enter } from "../kernel/context.ts";

@@ -1,7 +1,7 @@
 /** Simulates a history of moves, and turns what the simulator cannot control into a usage error. */
 import { UsageError } from "../../../base/errors.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
-import { audit } from "../../../sim/guards/guards.ts";
+import { audit } from "../../../sim/guards/audit.ts";
 import { isLoop } from "../../../sim/guards/watchdog.ts";
 import { drive } from "../../../sim/kernel/driver.ts";
 import { Log } from "../../../sim/kernel/log.ts";
