@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
 
@@ -21,6 +22,8 @@ export default defineConfig(({ mode }) => ({
   test: {
     include: ["test/**/*.test.ts"],
     exclude: tierOf(mode) === "quick" ? ["**/*.full.test.ts"] : [],
+    // The worlds of `examples` must use the same copy of the simulator as the tests that run them.
+    alias: { "strategos/sim": fileURLToPath(new URL("checks/sim.ts", import.meta.url)) },
     globalSetup: "test/support/folders.ts",
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",

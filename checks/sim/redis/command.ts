@@ -28,7 +28,7 @@ export const unsupported = (what: string): never => {
   throw new Error(message);
 };
 
-export const isInt64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
+const isInt64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
 
 export const int64 = (text: string, error = "value is not an integer or out of range"): bigint =>
   /^(?:0|-?[1-9]\d*)$/.test(text) && isInt64(BigInt(text)) ? BigInt(text) : fail(error);

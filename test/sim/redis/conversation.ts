@@ -2,7 +2,7 @@
 import type * as Net from "node:net";
 import { redis, simulate, world, type WorldReport } from "../../../checks/sim.ts";
 
-export type Connect = () => Client;
+type Connect = () => Client;
 
 /** A reply with the types of the wire: a line such as `+OK`, or an aggregate's header and items. */
 export type Reply = string | Reply[];

@@ -1,0 +1,28 @@
+/**
+ * broadcast-channel 7.4.0, without Web Locks: a tab that stalls during an election misses the others'
+ * messages, and becomes a second leader (pubkey/broadcast-channel#385).
+ */
+import { world, type WorldFaults } from "strategos/sim";
+
+const tabs = (faults: WorldFaults) =>
+  world(
+    (w) => {
+      const leaders = new Set<string>();
+      for (const name of ["tab1", "tab2", "tab3"])
+        w.host(name, async (host) => {
+          const { BroadcastChannel, createLeaderElection } =
+            await host.import<typeof import("broadcast-channel")>("broadcast-channel");
+          const channel = new BroadcastChannel("tabs", { type: "native" });
+          await createLeaderElection(channel).awaitLeadership();
+          host.note("leads");
+          leaders.add(name);
+        });
+      w.always("one leader", () => leaders.size <= 1);
+      w.sometimes("a tab leads", () => leaders.size === 1);
+    },
+    { faults, duration: 1_000 },
+  );
+
+export default tabs({ pause: 1 });
+
+export const withoutPause = tabs({});
