@@ -30,7 +30,7 @@ export interface HostSides {
 
 /** A fault without a budget never occurs, except that crashed hosts restart. */
 export interface WorldFaults {
-  /** A process is killed. Its connections are reset, and its disk keeps all that it wrote. */
+  /** A process is killed. Its connections are closed, and its disk keeps all that it wrote. */
   readonly crash?: HostBudget;
   /** All hosts on a disk stop silently, and the disk may lose what was not fsynced. */
   readonly powerLoss?: HostBudget;

@@ -22,8 +22,7 @@ export interface Schedule {
  * - `outcome`: the effect of a fault that has occurred, such as which unsynced data is lost;
  * - `before`, `after`, `io`: a fault before a step, after a step, or in a disk call.
  */
-export const SITE_KINDS = ["timing", "outcome", "before", "after", "io"] as const;
-export type SiteKind = (typeof SITE_KINDS)[number];
+export type SiteKind = "timing" | "outcome" | "before" | "after" | "io";
 
 /** The alternatives to the default, in groups: a random search first draws a group. */
 export type Menu = readonly (readonly string[])[];

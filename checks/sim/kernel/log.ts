@@ -5,7 +5,7 @@ import type { Deviation } from "./choices.ts";
 export type TaskKind = "start" | "timer" | "immediate" | "message" | "disk";
 
 /** What happens to a host, or to the network. */
-export type FaultKind =
+type FaultKind =
   | "crash"
   | "exit"
   | "power-loss"

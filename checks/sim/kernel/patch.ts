@@ -46,6 +46,7 @@ export class Patches {
    * Replaces a method by one that calls `simulated` in a host, and the original elsewhere. The
    * original's own properties, such as `promisify.custom`, are copied.
    */
+  // oxlint-disable-next-line no-unnecessary-type-parameters
   method<Args extends unknown[]>(
     target: object,
     key: PropertyKey,
