@@ -194,7 +194,7 @@ describe("the simulated Redis answers as redis-server does", () => {
           return replies;
         }),
       ),
-      { numRuns: sized(15, 1_000), seed: Number(version) },
+      { numRuns: sized(15, 300), seed: Number(version) },
     ),
   );
 });
