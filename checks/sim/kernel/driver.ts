@@ -55,7 +55,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       }
     };
     // The watchdog may terminate a step. Node's queue of ticks survives that; that of immediates not.
-    const inTick = (): void => nextTick(next);
+    const inTick = (): void => (isOver ? next() : nextTick(next));
     const batch = (size: number): void => {
       if (isDraining) {
         isDraining = false;

@@ -124,7 +124,8 @@ export class Run {
 
   /** Schedules an action of the simulator itself. It runs in no host, and is not a step. */
   after(delay: number, run: () => void): void {
-    this.queue.push(new SimEvent(this.now + delay, null, null, { ...CONTROL, run }));
+    const task = { kind: "immediate", label: () => "", run } as const;
+    this.queue.push(new SimEvent(this.now + delay, null, null, task));
   }
 
   /** Notes that a fault or a delay lasts for some more milliseconds. */
@@ -167,7 +168,6 @@ export class Run {
   }
 }
 
-const CONTROL = { kind: "immediate", label: () => "" } as const;
 const JITTER_MENU: Menu = JITTER.map((delay) => [String(delay)]);
 const MAX_HASHED = 512;
 

@@ -7,6 +7,7 @@ import { within } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";
 import { NETWORK_MODULES } from "../net/modules.ts";
 import { type Loader, moduleBuiltin } from "./module-builtin.ts";
+import { exposerOf, type Namespace } from "./namespace.ts";
 import { osModule } from "./os.ts";
 import { processOf } from "./process.ts";
 import { refusingModule, StandIns } from "./stand-ins.ts";
@@ -111,7 +112,19 @@ const complete = (name: string, facade: object): object => {
   return found.complete(facade);
 };
 
+const exposers = new Map<string, (exports: unknown) => Namespace>();
+
+/** What `import * as` gives for the result of `createBuiltin`. */
+export const namespaceOf = (name: string, exports: unknown): Namespace =>
+  exposers.get(name)!(exports);
+
 export const createBuiltin = (name: string, life: Life, loader: Loader): unknown => {
+  const exports = exportsOf(name, life, loader);
+  if (!exposers.has(name)) exposers.set(name, exposerOf(exports));
+  return exports;
+};
+
+const exportsOf = (name: string, life: Life, loader: Loader): object => {
   if (name === "process") return processOf(life);
   const exports = UNLOADED[name];
   if (exports !== undefined)

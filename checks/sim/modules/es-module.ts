@@ -8,7 +8,7 @@ export interface Importable {
   readonly evaluate: () => Promise<void> | null;
 }
 
-/** CommonJS, JSON or a built-in, as an import sees it. */
+/** CommonJS or JSON, as an import sees it. */
 export class SyntheticModule implements Importable {
   readonly namespace = createNamespace();
   readonly #require: () => unknown;

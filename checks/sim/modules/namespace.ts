@@ -1,4 +1,5 @@
 /** The objects that `import * as` gives. */
+import { compileFunction } from "node:vm";
 
 export type Namespace = Record<string, unknown>;
 
@@ -37,4 +38,21 @@ export const expose = (namespace: Namespace, exports: unknown, isHybrid: boolean
     else namespace[name] = value;
   }
   if (!isCompiled) namespace["default"] = exports;
+};
+
+/**
+ * Compiles `expose` for all objects with the properties of a sample, such as the facades of one
+ * built-in. V8 fills a literal ten times as fast as it adds the properties one by one.
+ */
+export const exposerOf = (sample: object): ((exports: unknown) => Namespace) => {
+  const names = (typeof sample === "function" ? Object.keys : Object.getOwnPropertyNames)(sample);
+  const fields = names
+    .filter((name) => name !== "default")
+    .map((name) => {
+      const key = JSON.stringify(name);
+      const isGetter = "get" in Object.getOwnPropertyDescriptor(sample, name)!;
+      return isGetter ? `get ${key}() { return from[${key}] }` : `${key}: from[${key}]`;
+    });
+  const literal = `{ __proto__: prototype, default: from, ${fields.join(", ")} }`;
+  return compileFunction(`return (from) => (${literal})`, ["prototype"])(PROTOTYPE);
 };

@@ -3,11 +3,11 @@ import { dirname, join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "../../base/host/paths.ts";
 import type { Life } from "../kernel/run.ts";
-import { builtinName, createBuiltin } from "./builtins.ts";
+import { builtinName, createBuiltin, namespaceOf } from "./builtins.ts";
 import { decorate } from "./class-plugin.ts";
 import { EsModule, type Importable, SyntheticModule } from "./es-module.ts";
 import { createGlobal } from "./globals.ts";
-import { loadError, Unloadable } from "./load-error.ts";
+import { loadError, reportsLoadError, Unloadable } from "./load-error.ts";
 import type { Loader } from "./module-builtin.ts";
 import type { Namespace } from "./namespace.ts";
 import { processOf } from "./process.ts";
@@ -18,6 +18,8 @@ import { type Compiled, Source } from "./source.ts";
 type Target = Source | string;
 
 type CompiledModule = Extract<Compiled, { format: "module" }>;
+
+type Scope = readonly [process: unknown, global: unknown, globalThis: unknown];
 
 interface CommonJsModule {
   readonly id: string;
@@ -38,8 +40,8 @@ export class Registry implements Loader {
   /** By file. It is `require.cache`, so a module that a host deletes from it is evaluated again. */
   readonly cache: Record<string, CommonJsModule> = Object.create(null);
   readonly #life: Life;
-  readonly #process: object;
-  readonly #global: object;
+  /** `process`, `global` and `globalThis`. Most modules need none, so they are created lazily. */
+  #scope: Scope | null = null;
   readonly #builtins = new Map<string, unknown>();
   readonly #imported = new Map<Target, Importable>();
   /** What hybrid files import, where it differs; see `expose`. */
@@ -49,14 +51,7 @@ export class Registry implements Loader {
 
   constructor(life: Life) {
     this.#life = life;
-    this.#process = processOf(life);
-    this.#global = createGlobal(life);
-    Object.assign(this.#process, {
-      getBuiltinModule: (specifier: string): unknown => {
-        const name = builtinName(specifier);
-        return name === null ? undefined : this.builtin(name);
-      },
-    });
+    life.catches ??= (error) => reportsLoadError(life, error);
   }
 
   /** Whether a real, absolute path lies in the package of a module that this life has loaded. */
@@ -83,6 +78,19 @@ export class Registry implements Loader {
   createRequire(path: string | URL): (specifier: string) => unknown {
     const file = String(path).startsWith("file:") ? fileURLToPath(path) : String(path);
     return this.#requireFor(Source.of(file.endsWith(sep) ? join(file, "index.js") : file));
+  }
+
+  #scopeOf({ namesGlobals }: Source): Scope {
+    return namesGlobals ? (this.#scope ??= this.#createScope()) : [null, null, null];
+  }
+
+  #createScope(): Scope {
+    const getBuiltinModule = (specifier: string): unknown => {
+      const name = builtinName(specifier);
+      return name === null ? undefined : this.builtin(name);
+    };
+    const global = createGlobal(this.#life);
+    return [Object.assign(processOf(this.#life), { getBuiltinModule }), global, global];
   }
 
   #requireFor(from: Source): (specifier: string) => unknown {
@@ -135,7 +143,7 @@ export class Registry implements Loader {
     try {
       if (compiled.format === "commonjs") {
         const load = (specifier: unknown) => this.import(String(specifier), target);
-        const run = compiled.factory(this.#process, this.#global, this.#global, load);
+        const run = compiled.factory(...this.#scopeOf(target), load);
         run.call(module.exports, module.exports, require, module, file, folder);
       }
       module.loaded = true;
@@ -156,16 +164,25 @@ export class Registry implements Loader {
   }
 
   #link(target: Target, isHybrid: boolean): Importable {
-    const compiled = typeof target === "string" ? null : this.#compile(target);
-    const isDifferent = isHybrid && compiled?.format === "commonjs";
+    if (typeof target === "string") return this.#linkBuiltin(target);
+    const compiled = this.#compile(target);
+    const isDifferent = isHybrid && compiled.format === "commonjs";
     const imported = isDifferent ? this.#importedByHybrids : this.#imported;
     let module = imported.get(target);
-    if (module === undefined && compiled?.format === "module")
-      module = this.#instantiate(target as Source, compiled);
+    if (module === undefined && compiled.format === "module")
+      module = this.#instantiate(target, compiled);
     module ??= new SyntheticModule(() => this.#require(target, null), isDifferent);
     imported.set(target, module);
     if (module instanceof EsModule) module.check();
     return module;
+  }
+
+  #linkBuiltin(name: string): Importable {
+    if (!this.#imported.has(name)) {
+      const namespace = namespaceOf(name, this.builtin(name));
+      this.#imported.set(name, { namespace, evaluate: () => null });
+    }
+    return this.#imported.get(name)!;
   }
 
   #instantiate(source: Source, { factory, hasAwait, stars, isHybrid }: CompiledModule): EsModule {
@@ -183,7 +200,7 @@ export class Registry implements Loader {
       }
     };
     const { file, folder } = source;
-    const run = factory(this.#process, this.#global, this.#global);
+    const run = factory(...this.#scopeOf(source));
     const context = new ModuleContext(this, source, isHybrid);
     const steps = isHybrid
       ? run(

@@ -28,6 +28,8 @@ export type Compiled =
 
 /** In an outer function, since a module may declare these names itself. */
 const SCOPE = ["process", "global", "globalThis", IMPORT];
+/** The transform turns `import.meta.env` into `process.env`. */
+const NAMES_GLOBALS = /\b(?:process|global|globalThis|meta)\b/;
 const COMMONJS = "exports, require, module, __filename, __dirname";
 const MODULE = `jitiImport, $module, ${COMMONJS}`;
 const SCRIPT = /^(?:\.[cm]?[jt]s|\.[jt]sx|)$/;
@@ -43,6 +45,7 @@ export class Source {
   };
   #compiled: Compiled | Unloadable | undefined;
   #root: string | undefined;
+  #namesGlobals: boolean | undefined;
 
   private constructor(file: string) {
     this.file = file;
@@ -62,6 +65,11 @@ export class Source {
   /** The folder of the package. Read it only after `compiled`, which finds faults in manifests. */
   get root(): string {
     return (this.#root ??= outside(() => packageOf(this.file).root));
+  }
+
+  /** Whether the code may refer to `process` or to the global object. */
+  get namesGlobals(): boolean {
+    return (this.#namesGlobals ??= outside(() => NAMES_GLOBALS.test(readText(this.file))));
   }
 
   resolve(specifier: string, condition: Condition): Source | Unloadable {

@@ -55,12 +55,17 @@ export class BroadcastChannel extends EventTarget {
     const sent = structuredClone(message);
     if (!this.#life.isAlive) return;
     this.#life.run.mixData(typeof sent === "object" ? this.#name : describe(sent));
-    for (const other of this.#open)
-      if (other !== this && other.#name === this.#name && other.#life.isAlive)
-        this.#linkTo(other.#life).send({
-          label: () => shortened(`${this.#name}: ${describe(sent)}`),
-          deliver: () => other.#receive(sent),
-        });
+    // In a traced run the label needs the message as it was sent.
+    let isTaken = this.#life.run.log !== null;
+    for (const other of this.#open) {
+      if (other === this || other.#name !== this.#name || !other.#life.isAlive) continue;
+      const data = isTaken ? structuredClone(sent) : sent;
+      isTaken = true;
+      this.#linkTo(other.#life).send({
+        label: () => shortened(`${this.#name}: ${describe(sent)}`),
+        deliver: () => other.#receive(data),
+      });
+    }
   }
 
   close(): void {
@@ -82,9 +87,9 @@ export class BroadcastChannel extends EventTarget {
     return links.get(machine)!;
   }
 
-  #receive(sent: unknown): void {
+  #receive(data: unknown): void {
     if (!this.#life.isAlive || !this.#open.has(this)) return;
-    const event = new MessageEvent("message", { data: structuredClone(sent) });
+    const event = new MessageEvent("message", { data });
     this.#scope.runInAsyncScope(() => this.dispatchEvent(event));
   }
 }

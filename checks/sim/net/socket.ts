@@ -229,6 +229,14 @@ const open = (socket: Socket, endpoint: Endpoint, to: Address): void => {
   });
 };
 
+/** Node adds these to a copy of the options, which costs V8 new hidden classes unless they exist. */
+const presets = (): object => ({
+  allowHalfOpen: false,
+  autoDestroy: true,
+  decodeStrings: false,
+  emitClose: false,
+});
+
 // Node's `_destroy` reads this getter, which opens a real stream on first use.
 void process.stderr;
 
@@ -242,7 +250,7 @@ export const socketClassOf = subclass(
     const state = (socket[STATE] = new State(life, socket));
     life.run.extension(socketsOf).add(socket);
     if (options?.handle) options.handle.reader = state;
-    Reflect.apply(net.Socket, socket, [options]);
+    Reflect.apply(net.Socket, socket, [Object.assign(presets(), options)]);
     if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);
   },
 );

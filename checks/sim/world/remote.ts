@@ -116,7 +116,7 @@ class Transfer {
       const result = begin(blankOf(value));
       for (const [key, part] of Object.entries(value)) {
         const copied = this.copy(part, value, `${this.#name}.${key}`);
-        Object.defineProperty(result, key, { ...FIELD, value: copied });
+        Object.defineProperty(result, key, { value: copied, ...FIELD });
       }
     }
   }
