@@ -19,7 +19,7 @@ export class Budgets {
   readonly #accounts = new Map<string, Account>();
 
   constructor(faults: WorldFaults) {
-    this.#faults = { restart: Infinity, ...faults };
+    this.#faults = faults;
   }
 
   /** Whether a fault could strike a host at the start of the run. */
@@ -51,11 +51,12 @@ export class Budgets {
 
   /** The key and the size of the budget that applies to a host. */
   #entry(fault: WorldFault, host: string): readonly [string, number] {
-    const budget = this.#faults[fault] ?? 0;
+    const unnamed = fault === "restart" ? Infinity : 0;
+    const budget = this.#faults[fault] ?? unnamed;
     if (typeof budget === "number") return ["", budget];
     if (isSides(budget))
       return ["", budget.sides.some((side) => side.includes(host)) ? budget.times : 0];
     const key = Object.hasOwn(budget, host) ? host : roleOf(host);
-    return [key, Object.hasOwn(budget, key) ? budget[key]! : 0];
+    return [key, Object.hasOwn(budget, key) ? budget[key]! : unnamed];
   }
 }

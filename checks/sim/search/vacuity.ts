@@ -35,7 +35,7 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
       ? [`no recorded call returned, so "${history.property.name}" had nothing to check`]
       : []),
     ...budgetedFaults(settings, calm)
-      .filter((fault) => !tally.faults.has(fault))
+      .filter((fault) => fault !== "restart" && !tally.faults.has(fault))
       .map((fault) => `the fault ${fault} never occurred`),
   ];
 };

@@ -46,6 +46,18 @@ describe("a crash", () => {
       "0 crash",
     ]));
 
+  it("is not final for a host that the budget for restarts does not name", async () => {
+    const lines = await story(
+      { crash: 1, restart: { b: 0 } },
+      "1; after a #1=crash 30",
+      (w, say) => {
+        sleeper(w, say);
+        w.host("b", () => {});
+      },
+    );
+    expect(lines).toContain("30 life 1");
+  });
+
   it("can follow the last step of a host", async () =>
     expect(await story({ crash: 1 }, "1; after a #2=crash 5", sleeper)).toContain("105 life 1"));
 
