@@ -20,7 +20,7 @@ export type WorldFault = (typeof WORLD_FAULTS)[number];
  * How often a fault may occur in a run: on all hosts together, or by the name or role of a host.
  * A host's role is its name without trailing digits.
  */
-export type HostBudget = number | Readonly<Record<string, number>>;
+type HostBudget = number | Readonly<Record<string, number>>;
 
 /** The partitions to try: each group of `sides` is cut off from all other hosts. */
 export interface HostSides {
@@ -56,8 +56,9 @@ export interface WorldFaults {
 export interface WorldBounds {
   readonly faults?: WorldFaults;
   /**
-   * The time after which no more fault or delay begins. By default 10,000 ms and 200 further steps,
-   * so that a world with few events also reaches its long timers.
+   * The time at which a run ends, unless it waits for a fault to end or for an `eventually`. No
+   * fault or delay begins later. By default 10,000 ms and 200 further steps, so that a world with
+   * few events also reaches its long timers.
    */
   readonly duration?: number;
   /** The time that `eventually` properties have, after the last fault has ended. Default: 30,000. */
