@@ -1,4 +1,5 @@
 /** The Vitest matchers `toHold`, `toViolate` and `toReach`. Each runs one check. */
+import { onTestFinished } from "vitest";
 import { UsageError } from "../base/errors.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
@@ -18,13 +19,34 @@ export interface AskedWithin extends Asked {
   readonly within?: number;
 }
 
-/** Loaded only for a world, since it loads the simulator. */
-const worldMatchers = () => import("./world-matchers.ts");
+/**
+ * Runs a matcher for worlds, which is loaded only now, since it loads the simulator. It fails a test
+ * that ends first: without `await`, Vitest would exit before the search has found anything.
+ */
+const ofWorld = async (
+  { task }: Matching,
+  run: (loaded: typeof import("./world-matchers.ts")) => Promise<Result>,
+): Promise<Result> => {
+  let isRunning = true;
+  try {
+    (task?.context.onTestFinished ?? onTestFinished)((context) => {
+      if (isRunning && context.task.result?.state === "pass") throw new UsageError(NO_AWAIT);
+    });
+  } catch {
+    // Outside of a test, as in `beforeAll`, Vitest has no such hook.
+  }
+  try {
+    return await run(await import("./world-matchers.ts"));
+  } finally {
+    isRunning = false;
+  }
+};
 
 /** The matchers for `expect.extend`. Vitest sets `this.isNot` when one is negated with `.not`. */
 export const matchers = {
   async toHold(this: Matching, received: unknown, options: Asked = {}): Promise<Result> {
-    if (isWorld(received)) return (await worldMatchers()).worldHolds(this, received, options);
+    if (isWorld(received))
+      return ofWorld(this, ({ worldHolds }) => worldHolds(this, received, options));
     const model = modelFor("toHold", received);
     return resultOf(await checkHolds(model, options), this.isNot);
   },
@@ -38,7 +60,7 @@ export const matchers = {
     const { within, ...options } = given ?? {};
     if (isWorld(received)) {
       if (within !== undefined) throw new UsageError(NO_WITHIN);
-      return (await worldMatchers()).worldViolates(this, received, property, options);
+      return ofWorld(this, ({ worldViolates }) => worldViolates(this, received, property, options));
     }
     const model = modelFor("toViolate", received);
     return resultOf(await checkViolates(model, property, maxLengthOf(within), options), this.isNot);
@@ -56,6 +78,7 @@ export const matchers = {
   },
 };
 
+const NO_AWAIT = "the test ended before the search of its world: put `await` before `expect`";
 const NO_WITHIN =
   "within: a world's trace is not a shortest one; bound its search with `deviations` or `duration`";
 const NO_REACH =

@@ -7,7 +7,9 @@ import type { CheckOptions, CheckReport } from "../results/report.ts";
 export interface Matching {
   readonly isNot: boolean;
   /** The running test; absent outside of tests, and before Vitest 4. */
-  readonly task?: { readonly context: Pick<TestContext, "onTestFailed"> } | undefined;
+  readonly task?:
+    | { readonly context: Pick<TestContext, "onTestFailed" | "onTestFinished"> }
+    | undefined;
 }
 
 export interface Result {

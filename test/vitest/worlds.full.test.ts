@@ -34,6 +34,21 @@ describe.concurrent("in a user's project", () => {
     expect(ran?.text).toContain(`(worlds.ts:${lineOf('"never oversold"')}):\n  sold  [`);
   });
 
+  it("a test that does not await its search fails", async ({ expect }) => {
+    const project = new Project();
+    project.write(
+      "hasty.test.js",
+      `import { world } from "strategos/sim";
+      import "strategos/vitest";
+      import { expect, test } from "vitest";
+      const idle = world((w) => w.host("a", (host) => host.sleep(1)));
+      test("forgets await", () => void expect(idle).toHold());`,
+    );
+    const [ran] = await project.run(["NO_COLOR=1 npx vitest run"]);
+    expect(ran?.text).toContain("put `await` before `expect`");
+    expect(ran?.text).toMatch(/Tests +1 failed/);
+  });
+
   it("a search ends with its test, and says what to do", async ({ expect }) => {
     const project = new Project();
     project.write(
