@@ -21,7 +21,7 @@ export const hostOf = (life: Life, file: string, notify: (listener: () => void) 
   import: <T>(specifier: string) => importInto(life, specifier, file) as Promise<T>,
   sleep: (ms) => sleep(life, ms),
   remote: <T extends object>(name: string, target: T) =>
-    remoteView(life, remoteLife(life, name, target), target, name) as Remote<T>,
+    remoteView(life, { owner: remoteLife(life, name, target), target }, name) as Remote<T>,
   note: (text: unknown) => {
     life.run.mixData(String(text));
     life.note(String(text));

@@ -4,60 +4,112 @@
  * remotely, so connection pools and transaction callbacks work too.
  */
 import { inspect, types } from "node:util";
+import { within } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
 import type { Life } from "../kernel/run.ts";
 
 type Method = (...args: unknown[]) => unknown;
 
+/** An object or a function that stays in its life, as another life knows it. */
+interface Handle {
+  readonly owner: Life;
+  readonly target: object;
+  /** Of a returned instance, the primitive fields as of the latest response that involved it. */
+  fields?: ReadonlyMap<string, unknown>;
+}
+
+/** By view or stub. */
+const handles = new WeakMap<object, Handle>();
+
+const fieldsOf = (target: object): ReadonlyMap<string, unknown> =>
+  new Map(Object.entries(target).filter(([, value]) => isPrimitive(value)));
+
 /** A view from `caller` of an object that lives in `owner`. */
-export const remoteView = (caller: Life, owner: Life, target: object, path: string): object =>
-  new Proxy(Object.create(Object.getPrototypeOf(target)), {
+export const remoteView = (caller: Life, handle: Handle, path: string): object => {
+  const { owner, target } = handle;
+  const view = new Proxy(Object.create(Object.getPrototypeOf(target)), {
     has: (_, key) => key in target,
     ownKeys: () => Object.keys(target),
     getOwnPropertyDescriptor: (_, key) =>
       Object.hasOwn(target, key) ? { enumerable: true, configurable: true } : undefined,
     set: (_, key) => caller.refuse(`${path}.${String(key)} is remote, and cannot be assigned`),
     get: (_, key) => {
-      if (typeof key === "symbol" || key === "then") return undefined;
+      if (typeof key === "symbol") return iteratorOf(caller, handle, path, key);
+      if (key === "then") return undefined;
+      if (handle.fields?.has(key) === true) return handle.fields.get(key);
       const member: unknown = Reflect.get(target, key);
       if (key === "constructor") return member;
       const name = `${path}.${key}`;
-      if (typeof member === "function") return stub(caller, owner, member as Method, target, name);
+      if (typeof member === "function") return stub(caller, handle, member as Method, name);
       const isObject = typeof member === "object" && member !== null;
-      return isObject ? remoteView(caller, owner, member, name) : member;
+      return isObject ? remoteView(caller, { owner, target: member }, name) : member;
     },
   });
+  handles.set(view, handle);
+  return view;
+};
+
+/** A cursor is read with `for await`, one call for each element. */
+const iteratorOf = (
+  caller: Life,
+  { owner, target }: Handle,
+  path: string,
+  key: symbol,
+): unknown => {
+  if (!(key in target)) return undefined;
+  if (key === Symbol.iterator)
+    return () => caller.refuse(`${path} is remote, and cannot be iterated: return an array`);
+  if (key !== Symbol.asyncIterator) return undefined;
+  const open = (): object => (target as AsyncIterable<unknown>)[Symbol.asyncIterator]();
+  return () => remoteView(caller, { owner, target: within(owner, open) }, path);
+};
+
+/** The `this` of a remote call. A callback has none. */
+type Receiver = Handle | { readonly owner: Life; readonly target?: undefined };
 
 const stub =
-  (caller: Life, owner: Life, method: Method, self: unknown, name: string): Method =>
-  (...given) =>
-    new Promise((resolve, reject) => {
+  (caller: Life, receiver: Receiver, method: Method, name: string): Method =>
+  (...given) => {
+    const call = new Promise((resolve, reject) => {
       if (!caller.isAlive) return;
-      const { run } = caller;
-      const args = given.map((arg) => new Transfer(caller, owner, "callback", false).copy(arg));
+      const [{ run }, { owner, target }] = [caller, receiver];
+      const involved = receiver.target === undefined ? [] : [receiver];
+      const args = given.map((arg) => new Transfer(caller, owner, "callback", involved).copy(arg));
       const respond = (value: unknown, isError: boolean): void => {
-        const result = new Transfer(owner, caller, name, true).copy(value);
+        const result = new Transfer(owner, caller, name, null).copy(value);
+        const updates = involved.map((handle) => handle.fields && fieldsOf(handle.target));
         const deliver = (life: Life | null): void => {
-          if (life === caller) (isError ? reject : resolve)(result);
+          if (life !== caller) return;
+          for (const [at, fields] of updates.entries()) if (fields) involved[at]!.fields = fields;
+          (isError ? reject : resolve)(result);
         };
         const label = (): string => `${name} ${isError ? "throws" : "returns"} ${brief(result)}`;
         if (isPrimitive(result)) run.mixData(String(result));
+        owner.onDeath.delete(reset);
         new Link(owner.machine, caller.machine).send({ label, deliver });
       };
+      // A callback into a host that crashes fails, as it would on a broken connection. That is no
+      // uncaught error of a caller that does not await it, such as an emitter.
+      const reset = (): void => {
+        within(caller, () => void call.catch(() => {}));
+        respond(connectionReset(), true);
+      };
       const invoke = async (): Promise<void> => {
+        owner.onDeath.add(reset);
         try {
-          respond(await Reflect.apply(method, self, args), false);
+          const value: unknown = await Reflect.apply(method, target, args);
+          if (owner.isAlive) respond(value, false);
         } catch (error) {
-          respond(error, true);
+          if (owner.isAlive) respond(error, true);
         }
       };
-      // A callback into a host that has crashed fails, as it would on a broken connection.
-      const deliver = (life: Life | null): void =>
-        life === owner ? void invoke() : respond(connectionReset(), true);
+      const deliver = (life: Life | null): void => (life === owner ? void invoke() : reset());
       const label = (): string => `${name}(${args.map(brief).join(", ")})`;
       for (const part of [name, ...args]) if (isPrimitive(part)) run.mixData(String(part));
       new Link(caller.machine, owner.machine).send({ label, deliver });
     });
+    return call;
+  };
 
 const connectionReset = (): Error =>
   Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
@@ -73,29 +125,55 @@ const brief = (value: unknown): string => {
   return inspect(value, { depth: 2, breakLength: Infinity, compact: true, maxArrayLength: 8 });
 };
 
+/** By receiver, the stubs and views that stand for the callbacks and handles of a life. */
+const lent = (): Map<Life, WeakMap<object, object>> => new Map();
+
 /** Copies one argument or result from one life to another. */
 class Transfer {
   readonly #from: Life;
   readonly #to: Life;
   readonly #name: string;
-  readonly #isResult: boolean;
+  /** Collects the handles that an argument gives back to their owner; null for a result. */
+  readonly #returned: Handle[] | null;
   #copies: Map<object, unknown> | undefined;
 
-  constructor(from: Life, to: Life, name: string, isResult: boolean) {
+  constructor(from: Life, to: Life, name: string, returned: Handle[] | null) {
     this.#from = from;
     this.#to = to;
     this.#name = name;
-    this.#isResult = isResult;
+    this.#returned = returned;
   }
 
   copy(value: unknown, self?: object, name = this.#name): unknown {
-    if (typeof value === "function") return stub(this.#to, this.#from, value as Method, self, name);
-    if (typeof value !== "object" || value === null) return value;
+    if (isPrimitive(value)) return value;
+    return this.#copyObject(value, self, name);
+  }
+
+  #copyObject(value: object, self: object | undefined, name: string): unknown {
+    const [handle, owner] = [handles.get(value), this.#from];
+    if (handle?.owner === this.#to) {
+      this.#returned?.push(handle);
+      return handle.target;
+    }
+    if (typeof value === "function") {
+      if (self !== undefined) return stub(this.#to, { owner, target: self }, value as Method, name);
+      return this.#lend(value, () => stub(this.#to, { owner }, value as Method, name));
+    }
     if (Buffer.isBuffer(value)) return Buffer.from(value);
     if (isBuiltInData(value)) return structuredClone(value);
     this.#copies ??= new Map();
     if (!this.#copies.has(value)) this.#fill(value, this.#copies);
     return this.#copies.get(value);
+  }
+
+  /** Gives the same stand-in for the same value, so that `off(listener)` finds its listener. */
+  #lend(target: object, create: () => object): object {
+    const byReceiver = this.#from.extension(lent);
+    const known = byReceiver.get(this.#to) ?? new WeakMap<object, object>();
+    const standIn = known.get(target) ?? create();
+    byReceiver.set(this.#to, known.set(target, standIn));
+    handles.set(standIn, { owner: this.#from, target });
+    return standIn;
   }
 
   /** Registers the copy before its parts, so that cycles close. */
@@ -110,15 +188,32 @@ class Transfer {
     } else if (value instanceof Map) {
       const map = begin(new Map());
       for (const [key, member] of value) map.set(this.copy(key), this.copy(member));
+    } else if (types.isPromise(value)) {
+      this.#from.refuse("a promise cannot be sent in a remote call: await it first");
     } else if (this.#staysRemote(value)) {
-      begin(remoteView(this.#to, this.#from, value, this.#name));
+      begin(this.#viewOf(value));
     } else {
+      this.#assertCopyable(value);
       const result = begin(blankOf(value));
-      for (const [key, part] of Object.entries(value)) {
-        const copied = this.copy(part, value, `${this.#name}.${key}`);
-        Object.defineProperty(result, key, { value: copied, ...FIELD });
+      for (const key of keysOf(value)) {
+        const part = this.copy(Reflect.get(value, key), value, `${this.#name}.${String(key)}`);
+        const enumerable = isEnumerable(value, key);
+        Object.defineProperty(result, key, { value: part, enumerable, ...FIELD });
       }
     }
+  }
+
+  #viewOf(target: object): object {
+    const [handle, to, name] = [{ owner: this.#from, target }, this.#to, this.#name];
+    if (this.#returned !== null) return this.#lend(target, () => remoteView(to, handle, name));
+    // A row that showed later writes at once would hide every stale read.
+    return remoteView(to, { ...handle, fields: fieldsOf(target) }, name);
+  }
+
+  #assertCopyable(value: object): void {
+    if (types.isNativeError(value) || !hasHiddenState(value)) return;
+    const instance = `an instance of ${value.constructor.name} has private state`;
+    this.#from.refuse(`${instance}, which a remote call cannot copy: send plain data instead`);
   }
 
   /**
@@ -128,15 +223,34 @@ class Transfer {
   #staysRemote(value: object): boolean {
     if (Array.isArray(value) || types.isNativeError(value)) return false;
     const methods = methodsOf(Object.getPrototypeOf(value));
-    if (methods.some(types.isAsyncFunction)) return true;
-    if (methods.length === 0 || !this.#isResult) return false;
+    if (Symbol.asyncIterator in value || methods.some(types.isAsyncFunction)) return true;
+    if (methods.length === 0 || this.#returned !== null) return false;
     const instance = `${this.#name} returns an instance of ${value.constructor.name}`;
     this.#from.run.warnings.set(`${instance}, whose methods are called remotely too`, null);
     return true;
   }
 }
 
-const FIELD = { enumerable: true, writable: true, configurable: true };
+const FIELD = { writable: true, configurable: true };
+
+const isEnumerable = (value: object, key: PropertyKey): boolean =>
+  Object.prototype.propertyIsEnumerable.call(value, key);
+
+/** Includes symbols, which query builders use for operators, and the causes of an error. */
+const keysOf = (value: object): readonly PropertyKey[] => {
+  const hidden: readonly PropertyKey[] = types.isNativeError(value) ? ["cause", "errors"] : [];
+  return Reflect.ownKeys(value).filter((key) => isEnumerable(value, key) || hidden.includes(key));
+};
+
+/** A use of a `#private` member, as written or as esbuild, TypeScript and Babel compile it. */
+const PRIVATE = /\bthis\.#|\b__privateGet\b|_classPrivateField/;
+
+const hasHiddenState = (value: object): boolean => {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === null || prototype === Object.prototype || Array.isArray(value)) return false;
+  if (value instanceof EventTarget || PRIVATE.test(String(prototype.constructor))) return true;
+  return hasHiddenState(prototype);
+};
 
 /** An object of the same class, without its enumerable fields. */
 const blankOf = (value: object): object => {

@@ -1,4 +1,5 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { simulate, world } from "../../../checks/sim.ts";
 import { calmReport, inHost } from "../../support/worlds.ts";
 
 it("copies arguments when the call is made, and results when it returns", async () => {
@@ -74,4 +75,120 @@ it("warns that a result's synchronous methods become remote, and refuses assignm
   });
   expect(warnings).toEqual([expect.stringContaining("db.load returns an instance of Account")]);
   expect(problem?.message).toBe("db.load.balance is remote, and cannot be assigned");
+});
+
+it("keeps symbol keys, and the cause of an error", async () => {
+  const atLeast = Symbol("at least");
+  const db = {
+    find: (where: { [atLeast]: number }) => Promise.reject(new Error("no", { cause: where })),
+  };
+  const error = await inHost((host) =>
+    host
+      .remote("db", db)
+      .find({ [atLeast]: 3 })
+      .catch((thrown: Error) => thrown),
+  );
+  expect(error.cause).toEqual({ [atLeast]: 3 });
+});
+
+it("gives a handle back to its owner as itself, and a listener as the same one", async () => {
+  class Transaction {
+    isOpen = true;
+    async commit() {}
+  }
+  const seen = await inHost(async (host) => {
+    const [open, listener] = [new Transaction(), () => {}];
+    const db = host.remote("db", {
+      begin: () => open,
+      abort: (given: Transaction) => ((given.isOpen = false), given === open),
+    });
+    const listeners = host.remote("bus", new Set<unknown>());
+    const transaction = await db.begin();
+    await listeners.add(listener);
+    return [await db.abort(transaction), transaction.isOpen, await listeners.delete(listener)];
+  });
+  expect(seen).toEqual([true, false, true]);
+});
+
+it("shows a returned instance as of its latest call, and not the writes of others", async () => {
+  class Seat {
+    isFree = true;
+    async book() {
+      this.isFree = false;
+    }
+  }
+  const seen = await inHost(async (host) => {
+    const seat = new Seat();
+    const db = host.remote("db", { find: () => seat });
+    const [mine, theirs] = [await db.find(), await db.find()];
+    await theirs.book();
+    return [mine.isFree, theirs.isFree];
+  });
+  expect(seen).toEqual([true, false]);
+});
+
+it("reads a cursor with for await", async () => {
+  const db = {
+    async *scan() {
+      yield* [1, 2];
+    },
+  };
+  const rows = await inHost(async (host) => {
+    const all: number[] = [];
+    for await (const row of await host.remote("db", db).scan()) all.push(row);
+    return all;
+  });
+  expect(rows).toEqual([1, 2]);
+});
+
+describe("refuses what it cannot copy, even if the host catches the error", () => {
+  class Money {
+    readonly #cents = 5;
+    get cents() {
+      return this.#cents;
+    }
+  }
+  it.each<[string, () => unknown]>([
+    ["an instance of Money has private state", () => new Money()],
+    ["an instance of URL has private state", () => new URL("http://db/")],
+    ["an instance of AbortSignal has private state", () => new AbortController().signal],
+    ["a promise cannot be sent", async () => 1],
+  ])("%s", async (message, create) => {
+    const { problem } = await calmReport((host) =>
+      host
+        .remote("db", new Set<unknown>())
+        .add({ value: create() })
+        .catch(() => {}),
+    );
+    expect(problem?.message).toContain(message);
+  });
+});
+
+describe("a callback into a host that crashes", () => {
+  const options = { faults: { crash: { a: 1 } }, deviations: 1 };
+
+  it("fails, so that a transaction releases its lock", async () => {
+    const subject = world((w) => {
+      let open = 0;
+      const db = {
+        transaction: (work: () => Promise<void>) => (open++, work().finally(() => open--)),
+      };
+      w.host("a", (host) => host.remote("db", db).transaction(() => host.sleep(10)));
+      w.eventually("released", () => open === 0);
+    });
+    expect((await simulate(subject, options)).verdict).toBe("holds-within-bounds");
+  });
+
+  it("is no uncaught error of an emitter", async () => {
+    const subject = world((w) => {
+      const listeners: (() => void)[] = [];
+      const bus = {
+        on: (listener: () => void) => listeners.push(listener),
+        emit: () => listeners.forEach((listener) => listener()),
+      };
+      w.host("a", (host) => host.remote("bus", bus).on(() => {}));
+      w.host("b", { start: 50 }, (host) => host.remote("bus", bus).emit());
+    });
+    expect((await simulate(subject, options)).verdict).toBe("holds-within-bounds");
+  });
 });
