@@ -16,6 +16,11 @@ export class EventQueue<T extends Queued> {
     return this.#heap[0];
   }
 
+  /** The events, in no particular order. */
+  get pending(): readonly T[] {
+    return this.#heap;
+  }
+
   push(event: T): void {
     const heap = this.#heap;
     event.order = this.#inserted++;

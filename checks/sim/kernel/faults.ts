@@ -77,7 +77,10 @@ export class Faults {
    * step can only be stopped by an exception.
    */
   midStep(life: Life): void {
-    if (life.isAlive) this.after(life.machine);
+    if (life.isAlive) {
+      this.after(life.machine);
+      if (!life.isAlive) this.#run.onMidStepCrash(life.machine.name);
+    }
     if (!life.isAlive) throw new Killed(`${life.machine.name} has crashed`);
   }
 
@@ -92,6 +95,8 @@ export class Faults {
 
   /** Ends the life of a host, which restarts after the downtime if the budget allows. */
   crash(machine: Machine, death: "crash" | "power-loss", downtime: number): void {
+    // Before its first start a host has no process to lose, and a restart would come too early.
+    if (!machine.hasStarted) return;
     kill(machine, death, death === "crash" ? "crashes" : "loses power");
     if (!this.budgets.allows("restart", machine.name)) return;
     this.budgets.spend("restart", machine.name);
@@ -199,6 +204,8 @@ export class Faults {
     const direction = offset > 0 ? "forward" : "back";
     this.#log("clock", machine, `has its clock set ${direction} by ${Math.abs(offset)} ms`);
     machine.clockOffset += offset;
+    // A deadline on the wall clock may now take that much longer to pass.
+    this.#run.disturb(Math.abs(offset));
   }
 
   #drift(machine: Machine, rate: number): void {

@@ -98,6 +98,8 @@ export class Run {
   readonly timers = new Set<number>();
   /** Called after the last step, to free what the garbage collector cannot. */
   readonly onEnd: (() => void)[] = [];
+  /** Called when a host has crashed within a step, before the exception that stops it. */
+  onMidStepCrash: (host: string) => void = () => {};
   /** By lower-case name. */
   readonly machines = new Map<string, Machine>();
   readonly queue = new EventQueue<SimEvent>();

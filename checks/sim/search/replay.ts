@@ -4,7 +4,7 @@ import { following, type Deviation, type Schedule } from "../kernel/choices.ts";
 import type { Entry } from "../kernel/log.ts";
 import { JITTER } from "../kernel/run.ts";
 import { play, type Played, type Scrutiny, type Subject } from "./play.ts";
-import { type Finding, findingOf, problemIn } from "./tally.ts";
+import { type Finding, findingOf, problemIn, scheduleIn } from "./tally.ts";
 
 export const replay = (
   subject: Subject,
@@ -34,6 +34,16 @@ export const nondeterminismIn = async (
   const message = `two runs of one schedule differ${difference}; look for ${causes}`;
   const { host = null, origin = null } = longer[at] ?? {};
   return problemIn(schedule, { message, host, stack: origin?.stack ?? null });
+};
+
+/**
+ * Repeats the first run of a search. State outside the world's function often changes only once,
+ * as an invoice that is then paid, so that all later runs agree with each other.
+ */
+export const leakAfter = async (subject: Subject, first: Played): Promise<Finding | null> => {
+  const schedule = scheduleIn(first);
+  const isSame = isSameRun(first, await replay(subject, schedule));
+  return isSame ? null : nondeterminismIn(subject, schedule, first);
 };
 
 const entryText = (entry: Entry | undefined): string => {

@@ -62,7 +62,7 @@ export const reportOf = (searched: Searched, seconds: number): WorldReport => {
     seconds,
     stopped: found?.kind === "stop" ? found.stopped : null,
     vacuity,
-    warnings: warningsOf(tally, calm, found === null && search.replayed === null),
+    warnings: warningsOf(tally, calm, settings, found === null && search.replayed === null),
     assumptions: [...tally.assumptions],
     schedule: violation && {
       token: tokenOf(scheduleIn(violation.traced)),

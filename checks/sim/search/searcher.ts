@@ -7,7 +7,7 @@ import type { World } from "../world/world.ts";
 import { menusOf } from "./menus.ts";
 import { play, type Played, type Subject } from "./play.ts";
 import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
-import { isSameRun, nondeterminismIn, replay } from "./replay.ts";
+import { isSameRun, leakAfter, nondeterminismIn, replay } from "./replay.ts";
 import { type Settings, validateNames } from "./settings.ts";
 import { addRun, emptyTally, type Finding, findingOf, scheduleIn, type Tally } from "./tally.ts";
 
@@ -72,6 +72,7 @@ export class Searcher {
     if (before.run.problem !== null) tally.found = findingOf(before);
     else if (!isSameRun(before, calm))
       tally.found = await nondeterminismIn(subject, schedule, before);
+    else if (before !== first) tally.found ??= await leakAfter(subject, first);
     addRun(tally, calm);
     return searcher;
   }

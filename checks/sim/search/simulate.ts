@@ -8,7 +8,7 @@ import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
 import { planOf } from "./plan.ts";
 import type { Subject } from "./play.ts";
-import { isSameRun, nondeterminismIn, replay, shrink } from "./replay.ts";
+import { isSameRun, leakAfter, nondeterminismIn, replay, shrink } from "./replay.ts";
 import { reportOf, type Searched } from "./report.ts";
 import { type AfterRun, calibrate, type Job, Searcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
@@ -96,8 +96,9 @@ const search = async (
 const replayed = async (world: World, settings: Settings, token: string): Promise<Searched> => {
   const schedule = scheduleOf(token);
   const { subject, first } = await calibrate(world, settings);
-  const calm = first.run.problem === null ? await replay(subject, schedule, "traced") : first;
   const tally = emptyTally();
+  if (first.run.problem === null) tally.found = await leakAfter(subject, first);
+  const calm = first.run.problem === null ? await replay(subject, schedule, "traced") : first;
   addRun(tally, calm);
   if (calm.run.problem === null && !(await recurs(subject, schedule, calm)))
     tally.found = await nondeterminismIn(subject, schedule);

@@ -19,9 +19,9 @@ export interface Tally {
   steps: number;
   /** Virtual milliseconds. */
   time: number;
-  /** The most steps of one run. */
-  longest: number;
-  /** The calls of the history that returned. */
+  /** The runs in which hosts did more than start. */
+  busy: number;
+  /** The responses of the history that could have been wrong. */
   responses: number;
   /** Runs by witness, and occurrences by fault. */
   readonly met: Map<string, number>;
@@ -40,7 +40,7 @@ export const emptyTally = (): Tally => ({
   random: 0,
   steps: 0,
   time: 0,
-  longest: 0,
+  busy: 0,
   responses: 0,
   met: new Map(),
   faults: new Map(),
@@ -54,13 +54,20 @@ export const emptyTally = (): Tally => ({
 const increase = (counts: Map<string, number>, key: string, by: number): void =>
   void counts.set(key, (counts.get(key) ?? 0) + by);
 
+/** A restart counts only with a disk, from which a host may recover by synchronous calls alone. */
+const isBusy = ({ run, stage }: Played): boolean => {
+  const started = stage.hosts.filter(({ hasStarted }) => hasStarted);
+  const starts = started.reduce((sum, { lives, disk }) => sum + (disk === null ? lives : 1), 0);
+  return run.steps > starts;
+};
+
 export const addRun = (tally: Tally, played: Played): void => {
   const { run, stage } = played;
   tally.runs++;
   tally.steps += run.steps;
   tally.time += run.now;
-  tally.longest = Math.max(tally.longest, run.steps);
-  for (const { end } of stage.history.operations) if (end !== null) tally.responses++;
+  if (isBusy(played)) tally.busy++;
+  tally.responses += stage.history.telling;
   for (const name of stage.properties.met) increase(tally.met, name, 1);
   for (const [fault, times] of faultsOf(run).budgets.used) increase(tally.faults, fault, times);
   for (const { name, hasStarted, hasFinished } of stage.hosts) {
@@ -74,9 +81,8 @@ export const addRun = (tally: Tally, played: Played): void => {
 };
 
 export const addTally = (tally: Tally, more: Tally): void => {
-  for (const key of ["runs", "random", "steps", "time", "responses"] as const)
+  for (const key of ["runs", "random", "steps", "time", "busy", "responses"] as const)
     tally[key] += more[key];
-  tally.longest = Math.max(tally.longest, more.longest);
   for (const key of ["met", "faults"] as const)
     for (const [name, count] of more[key]) increase(tally[key], name, count);
   for (const key of ["started", "finished", "assumptions"] as const)

@@ -1,5 +1,7 @@
 /** Finds the reasons why a search without a violation shows nothing. */
+import { grouped } from "../../base/counted.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/world-report.ts";
+import { Timer } from "../builtins/timers.ts";
 import { Budgets } from "../kernel/budgets.ts";
 import type { Played } from "./play.ts";
 import type { Settings } from "./settings.ts";
@@ -19,7 +21,7 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
   if (hosts.length === 0) return ["the world has no host"];
   const witnesses = properties.selected.filter(({ kind }) => kind === "sometimes");
   const isStuck = tally.finished.size === 0 && calm.run.choices.isOpen && witnesses.length === 0;
-  const isIdle = tally.longest <= tally.started.size;
+  const isIdle = tally.busy === 0;
   return [
     ...(isIdle
       ? ["nothing happened: no host set a timer, sent a message or awaited its disk"]
@@ -32,7 +34,9 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
       .filter(({ name }) => !tally.met.has(name))
       .map(({ name }) => `no run met "${name}"`),
     ...(history.property !== null && tally.responses === 0
-      ? [`no recorded call returned, so "${history.property.name}" had nothing to check`]
+      ? [
+          `no recorded call returned a value or a lock, so "${history.property.name}" had nothing to check`,
+        ]
       : []),
     ...budgetedFaults(settings, calm)
       .filter((fault) => fault !== "restart" && !tally.faults.has(fault))
@@ -40,12 +44,29 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
   ];
 };
 
+/** The default duration is meant to reach every timer, so it names those that it cannot. */
+const unreachedTimers = ({ run }: Played): readonly string[] => {
+  const texts = run.queue.pending.flatMap(({ task, isCancelled, life }) => {
+    if (isCancelled || life === null || life.machine.life !== life) return [];
+    if (!(task instanceof Timer) || !task.hasRef() || task._idleTimeout <= run.now) return [];
+    const timer = `${life.machine.name}'s timer of ${grouped(task._idleTimeout)} ms`;
+    return [`the calm run ends before ${timer} fires: a longer \`duration\` reaches it`];
+  });
+  return [...new Set(texts)].toSorted();
+};
+
 /** Warnings of the runs, and about hosts that were cut short or blocked in all of them. */
-export const warningsOf = (tally: Tally, calm: Played, isComplete: boolean): readonly string[] => {
+export const warningsOf = (
+  tally: Tally,
+  calm: Played,
+  settings: Settings,
+  isComplete: boolean,
+): readonly string[] => {
   const unfinished = [...tally.started].filter((name) => !tally.finished.has(name));
   const why = calm.run.choices.isOpen ? "was left waiting" : "had not returned at the end";
   return [
     ...[...tally.warnings].map(([text, place]) => (place === null ? text : `${place}: ${text}`)),
     ...(isComplete ? unfinished.map((name) => `the function of ${name} ${why} in every run`) : []),
+    ...(isComplete && settings.duration === null ? unreachedTimers(calm) : []),
   ];
 };

@@ -12,6 +12,8 @@ export class History {
   property: { readonly name: string; readonly options: HistoryOptions } | null = null;
   isDeclared = false;
   readonly operations: Operation[] = [];
+  /** The number of responses that could have been wrong. Writes alone always have a valid order. */
+  telling = 0;
   #position = 0;
 
   /** The number of invocations and responses so far. */
@@ -43,6 +45,11 @@ export class History {
     life.run.log?.note(`${client} invokes ${JSON.stringify({ key, ...call })}`);
     const result = await perform();
     if (!life.isAlive) return result;
+    if (call.do === "acquire" && (result === false || result === null))
+      life.refuse(
+        `w.record: acquire returned ${String(result)}; throw if the lock was not acquired`,
+      );
+    if (ANSWERING.has(call.do) || call.do === "acquire") this.telling++;
     const answer = ANSWERING.has(call.do) ? jsonOf(result) : null;
     operations[index] = { ...invoked, answer, end: this.#position++ };
     life.run.mixData(JSON.stringify(answer));

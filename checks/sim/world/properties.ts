@@ -12,6 +12,10 @@ export interface Property {
   readonly holds: (() => unknown) | null;
 }
 
+const afterCrash = (host: string, property: string): string =>
+  `${host} violates "${property}" only after its crash, in a catch or finally block that no real ` +
+  "process would run: change what properties observe only if host.isAlive";
+
 export class Properties implements Monitor {
   /** The names of all declared properties, also of those that are not selected. */
   readonly declared: string[] = [];
@@ -22,6 +26,8 @@ export class Properties implements Monitor {
   violated: string | null = null;
   readonly #observer: Life;
   readonly #only: readonly string[] | null;
+  /** The host that crashed within the current step, if all invariants held at that moment. */
+  #crashed: string | null = null;
 
   /**
    * @param observer the life in which predicates run, so that they read the true virtual time.
@@ -30,6 +36,10 @@ export class Properties implements Monitor {
   constructor(observer: Life, only: readonly string[] | null) {
     this.#observer = observer;
     this.#only = only;
+    observer.run.onMidStepCrash = (host) => {
+      const isSound = this.selected.every((one) => one.kind !== "always" || this.evaluate(one));
+      this.#crashed = isSound ? host : null;
+    };
   }
 
   /** Returns whether the property is selected. */
@@ -58,6 +68,9 @@ export class Properties implements Monitor {
         run.mix(this.met.size);
       }
     }
+    if (this.#crashed !== null && this.violated !== null && run.uncaught === null)
+      run.report(afterCrash(this.#crashed, this.violated), this.#crashed, null);
+    this.#crashed = null;
     return this.violated === null;
   }
 

@@ -82,11 +82,11 @@ describe("the seed determines", () => {
   ])("%s", async (_, draw) => {
     const drawn: unknown[] = [];
     const drawing = world((w) => w.host("a", async () => drawn.push(await draw())));
-    // A replay runs the seed 1 first, and then its own twice.
+    // A replay runs the seed 1 twice, and then its own twice.
     expect((await simulate(drawing, { replay: "2" })).problem).toBeNull();
-    expect(drawn).toHaveLength(3);
-    expect(drawn[2]).toEqual(drawn[1]);
-    expect(drawn[1]).not.toEqual(drawn[0]);
+    expect(drawn).toHaveLength(4);
+    expect(drawn[3]).toEqual(drawn[2]);
+    expect(drawn[2]).not.toEqual(drawn[0]);
   });
 });
 

@@ -93,6 +93,23 @@ describe("a host", () => {
     expect(all).toEqual(["", "a", "ab"]);
   });
 
+  test("is not blamed for what it does after it has caught its crash", async () => {
+    const catching = world((w) => {
+      let isAcked = false;
+      const disk = w.disk();
+      w.host("a", { disk }, async (host) => {
+        const fs = await fsOf(host);
+        try {
+          fs.mkdirSync("/d");
+        } catch {}
+        isAcked = true;
+      });
+      w.always("created", () => !isAcked || disk.exists("/d"));
+    });
+    const { problem } = await simulate(catching, { faults: { crash: 1 } });
+    expect(problem?.message).toContain('a violates "created" only after its crash');
+  });
+
   test.each<[string, (fs: Fs) => unknown]>([
     ["node:fs.watch is not simulated", (fs) => fs.watch("/tmp")],
     ["node:fs.watchFile is not simulated", (fs) => fs.watchFile("/tmp", () => {})],

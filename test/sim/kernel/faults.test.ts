@@ -83,6 +83,18 @@ it("a power loss stops all hosts on the disk, and no others", async () => {
   expect(lines).toEqual(["15 a", "15 b"]);
 });
 
+it.each([
+  ["a power loss on its disk", "1; after a #1=powerLoss 5"],
+  ["a crash after an early connection", "1; after late #1=crash 5"],
+])("a host does not start before its time through %s", async (_, token) => {
+  const lines = await story({ powerLoss: 1, crash: 1 }, token, (w, say) => {
+    const disk = w.disk();
+    w.host("a", { disk }, () => fetch("http://late/").catch(() => {}));
+    w.host("late", { disk, start: 500 }, (host) => say(`life ${host.life}`));
+  });
+  expect(lines).toEqual(["500 life 0"]);
+});
+
 describe("after a pause", () => {
   const waiter = (w: WorldBuilder, say: Say) =>
     w.host("a", async (host) => {

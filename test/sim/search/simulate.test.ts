@@ -121,6 +121,15 @@ describe("the search", () => {
     expect((await simulate(late, { duration: 1000, runs: 20 })).property).toBeNull();
   });
 
+  it("warns of a timer that the default duration cannot reach", async () => {
+    const daily = world((w) =>
+      w.host("a", (host) => host.sleep(5).then(() => setTimeout(() => {}, 86_400_000))),
+    );
+    expect((await simulate(daily, { runs: 5 })).warnings).toEqual([
+      expect.stringContaining("ends before a's timer of 86,400,000 ms fires"),
+    ]);
+  });
+
   it("checks only the selected properties", async () => {
     const options = { properties: ["sold out"], runs: 100 };
     expect((await simulate(seats(2), options)).verdict).toBe("holds-within-bounds");
@@ -143,6 +152,7 @@ describe("a search is vacuous", () => {
   it.each<[string, (w: WorldBuilder) => unknown, WorldOptions?]>([
     ["the world has no host", () => {}],
     ["nothing happened", (w) => w.host("a", () => {})],
+    ["no host set a timer", (w) => w.host("a", () => {}), { faults: { crash: 1 } }],
     ["every host waits", (w) => w.host("a", (host) => nap(host).then(() => new Promise(() => {})))],
     ['no run met "never"', (w) => [w.host("a", nap), w.sometimes("never", () => false)]],
     [
@@ -152,6 +162,13 @@ describe("a search is vacuous", () => {
     ],
     ["diskError never occurred", (w) => w.host("a", nap), { faults: { diskError: 1 } }],
     ["no recorded call", (w) => [w.host("a", nap), w.linearizable("p", { object: "lock" })]],
+    [
+      "no recorded call returned a value",
+      (w) => {
+        w.linearizable("p", { object: "register" });
+        w.host("a", (host) => w.record("a", { do: "write", value: 1 }, () => nap(host)));
+      },
+    ],
   ])("if %s", async (reason, setup, options) =>
     expect(await simulate(world(setup), { runs: 20, ...options })).toMatchObject({
       verdict: "vacuous",
@@ -172,6 +189,17 @@ describe("state that outlives a run is a problem", () => {
     expect(problem?.message).toMatch(/^two runs of one schedule differ: step 2 is "a at 1 ms/);
     expect(problem?.source).toMatch(/simulate.test.ts:\d+$/);
   });
+
+  it.each([{ seed: 2 }, { replay: "1; timer a #1=5" }])(
+    "if it changes once, with %o",
+    async (options) => {
+      let isPaid = false;
+      const subject = world((w) =>
+        w.host("a", (host) => host.sleep(isPaid ? 1 : 5).then(() => (isPaid = true))),
+      );
+      expect((await simulate(subject, options)).verdict).toBe("invalid-model");
+    },
+  );
 
   it("in faulty runs only", async () => {
     let restarts = 0;

@@ -35,6 +35,19 @@ describe("eventually", () => {
     expect((await simulate(worker(true, true), options)).verdict).toBe("nothing-found");
   });
 
+  it("waits for a clock that was set back to catch up", async () => {
+    const polling = world((w) => {
+      let isDone = false;
+      w.host("a", async (host) => {
+        for (const end = Date.now() + 300; Date.now() < end;) await host.sleep(100);
+        isDone = true;
+      });
+      w.eventually("done", () => isDone);
+    });
+    const options = { faults: { clockJump: 1 }, replay: "1; before a #2=clockJump -65000" };
+    expect((await simulate(polling, options)).verdict).toBe("nothing-found");
+  });
+
   it("is not met by an initial state that the world then leaves", async () => {
     const diverging = world((w) => {
       let isConverged = true;
@@ -99,6 +112,13 @@ describe("a mistake in a world is a problem, and no violation", () => {
     ["w.always must be called while", (w) => w.host("a", () => w.always("p", () => true))],
     ["w.record needs a property", (w) => w.host("a", () => w.record("a", { do: "read" }, idle))],
     ["a host has this name", (w) => w.host("a", (host) => host.remote("a", {}))],
+    [
+      "acquire returned false",
+      (w) => {
+        w.linearizable("p", { object: "lock" });
+        w.host("a", () => w.record("a", { do: "acquire" }, () => false));
+      },
+    ],
     [
       'call 1: a register has no "get"',
       (w) => {
