@@ -5,7 +5,7 @@ import { worldText } from "../../checks/reports/terminal/world-text.ts";
 import { jsonText } from "../../checks/reports/text/terminal.ts";
 import { worldFiles } from "../../checks/reports/trace/world-files.ts";
 import { worldTraceText } from "../../checks/reports/trace/world-trace-text.ts";
-import { simulate, world } from "../../checks/sim.ts";
+import { redis, simulate, world } from "../../checks/sim.ts";
 import { echoing, shop } from "../support/example-worlds.ts";
 
 const withoutPlaces = (lines: readonly string[]): string =>
@@ -102,6 +102,96 @@ describe("the text of a world's report", () => {
     const schema = JSON.parse(readFileSync("docs/schemas/world.schema.json", "utf8"));
     const validate = new Ajv({ strict: false }).compile(schema);
     expect(validate(JSON.parse(jsonText(oversold))) ? null : validate.errors).toBeNull();
+  });
+});
+
+describe("the steps in the terminal", () => {
+  const shown = async (simulated: Parameters<typeof simulate>[0]): Promise<string> =>
+    withoutPlaces(worldTraceText(await simulate(simulated, { replay: "1" }), 120));
+
+  it.each(["asynchronous", "synchronous"])(
+    "include the %s call that removed the missing file, long before",
+    async (how) => {
+      const file = `/${"0123456789abcdef".repeat(8)}`;
+      const text = await shown(
+        world((w) => {
+          const disk = w.disk({ [file]: "v" });
+          w.host("janitor", { disk }, async (host) => {
+            const fs = await host.import<typeof import("node:fs")>("node:fs");
+            for (const letter of "abcdefghijklmnopqrstuvwxyz") {
+              if (how === "synchronous") fs.mkdirSync(`/${letter}`);
+              else await fs.promises.writeFile(`/${letter}`, "");
+              if (letter !== "e") continue;
+              if (how === "synchronous") fs.unlinkSync(file);
+              else await fs.promises.unlink(file);
+            }
+          });
+          w.host("reader", { disk, start: 500 }, async (host) => {
+            const fs = await host.import<typeof import("node:fs")>("node:fs");
+            await fs.promises.readFile(file);
+          });
+        }),
+      );
+      expect(text).toMatch(/ unlink \/012345…cdef$/m);
+      expect(text).not.toMatch(/(?:close|mkdir) \/m$/m);
+    },
+  );
+
+  /** A client sends each command after the reply to the one before, and then fails. */
+  const sending = (commands: readonly string[]): Promise<string> =>
+    shown(
+      world((w) => {
+        w.host("redis", redis);
+        w.host("app", { start: 10 }, async (host) => {
+          const { connect } = await host.import<typeof import("node:net")>("node:net");
+          const socket = connect(6379, "redis");
+          for (const command of commands) {
+            const words = command.split(" ").map((word) => `$${word.length}\r\n${word}\r\n`);
+            socket.write(`*${words.length}\r\n${words.join("")}`);
+            await new Promise((resolve) => socket.once("data", resolve));
+          }
+          throw new Error("the end");
+        });
+      }),
+    );
+
+  it("include an early request about the key of the last one", async () => {
+    const others = Array.from("abcdefghijklmnopqrstuvwxyz", (key) => `set ${key} 1`);
+    const text = await sending(["del job", ...others, "get job"]);
+    expect(text).toContain("app → redis: del job");
+    expect(text).not.toContain("set a 1");
+  });
+
+  it("leave out the handshake of a Redis client, and scripts that are not loaded", async () => {
+    const handshake = ["hello 3", "client SETINFO LIB-NAME x", "info"];
+    const text = await sending([...handshake, "set k v", `evalsha ${"a".repeat(40)} 0`, "get k"]);
+    expect(text).toContain("… 8 steps left out: connections open or close");
+    expect(text.match(/(?<=→ \w+: ).*/g)).toEqual(["set k v", "OK", "get k", "v"]);
+  });
+
+  it("show what a host prints on one line, without stack frames", async () => {
+    const text = await shown(
+      world((w) => {
+        w.host("a", () => {
+          console.error(new Error("lost"));
+          console.log("one\n  two");
+          throw new Error("the end");
+        });
+      }),
+    );
+    expect(text).toMatch(/ Error: lost\n.* one two\n/);
+  });
+});
+
+describe("the test file of a world", () => {
+  it("keeps a long command on one line", () => {
+    const command = `npx strategos simulate shop.ts --replay '1${"; net ann>db #2=5".repeat(9)}'`;
+    const [, test] = worldFiles(oversold, {
+      module: "./shop.ts",
+      commands: [command],
+      options: {},
+    });
+    expect(test?.text).toContain(`\n// Found by: ${command}\n`);
   });
 });
 

@@ -111,7 +111,7 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
   const times = (values: readonly number[]): string => `${values.map(grouped).join(", ")} ms`;
   return [
     hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${rangesOf(hosts)}`,
-    ...faultsText(faults as Budgets),
+    ...faultsText(faults),
     `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
     ...(isLive ? [`${times([settle])} to settle`] : []),
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,

@@ -1,11 +1,13 @@
 /** Selects the steps of a world's trace that tell its story in a terminal. */
 import { isFault, type WorldStep, type WorldTrace } from "../../results/world-trace.ts";
+import { relevanceOf, requestsOf } from "./relevance.ts";
 
 /** A trace is filled up to about this many lines, if it has no more that must be shown. */
 const MAX_LINES = 28;
 /** The usual room for the text of a step, in columns. */
 export const LINE = 68;
 const LAST_STEPS = 4;
+const MAX_NOTES = 6;
 /** Of the steps with notes, and of those with changes, only this many of the latest must be shown. */
 const MAX_NOTABLE = 16;
 /** A step that recurs more often than this is routine, like a heartbeat. */
@@ -15,21 +17,32 @@ const MAX_REPEATS = 4;
 const CONTEXT = 2;
 
 const HANDSHAKE = /^(?:connect \S+|connected|FIN|end of body)$/;
+/** What Redis clients send on each new connection. A write may hold several commands. */
+const REDIS_HANDSHAKE =
+  /^(?:(?:hello [23]|client (?:set|maint_)\w+)[^;]*(?:; |$)|info(?:; | \(.*|$))+$/i;
 
-/** Returns the zero-based indices of the steps to show. */
-export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
+/** Returns the zero-based indices of the steps to show, each with the notes to show. */
+export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, readonly string[]> => {
   const all = [...steps.keys()];
   const where = (is: (step: WorldStep) => boolean): number[] => all.filter((at) => is(steps[at]!));
+  const noise = noiseOf(steps);
+  const signal = all.filter((at) => !noise.has(at));
   const deviating = where((step) => step.deviations.length > 0 || isFault(step.event));
+  const changing = where(({ observed }) => observed !== undefined).slice(-MAX_NOTABLE);
+  const chain = chainOf(steps);
+  const outcome = [...changing, ...chain.filter((at) => !noise.has(at)).slice(0, LAST_STEPS)];
+  const { ranks, latestChanges, isRelatedChange } = relevanceOf(steps, outcome);
   const pivots = [
     ...deviating,
     ...where(isRecovery),
-    ...where(({ observed }) => observed !== undefined).slice(-MAX_NOTABLE),
+    ...changing,
+    ...latestChanges.slice(-LAST_STEPS * 2),
     ...all.slice(-1),
   ];
   const noted = where(({ notes }) => notes.length > 0).slice(-MAX_NOTABLE);
-  const last = where((step) => !isHandshake(step)).slice(-LAST_STEPS);
-  const shown = new Set([...pivots, ...noted, ...last, ...timersBehind(steps)]);
+  // The timers that lead to the last step are often those of its retries.
+  const timers = chain.filter((at) => steps[at]!.event === "timer").slice(0, LAST_STEPS);
+  const shown = new Set([...pivots, ...noted, ...signal.slice(-LAST_STEPS), ...timers]);
 
   const past = new Set(why?.past);
   const repeats = new Map<string, number>();
@@ -37,41 +50,75 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlySet<number> => {
   const causes = new Set([...shown].map((at) => (steps[at]!.cause ?? 0) - 1));
   const linesOf = (some: Iterable<number>): number =>
     [...some].reduce((sum, at) => sum + Math.ceil(steps[at]!.text.length / LINE), 0);
-  const isShort = linesOf(where((step) => !isHandshake(step))) <= MAX_LINES;
+  const isShort = linesOf(signal) <= MAX_LINES;
   const isTelling = (at: number): boolean =>
     isShort ||
     deviating.some((one) => Math.abs(one - at) <= CONTEXT) ||
     (past.has(at + 1) && (causes.has(at) || repeats.get(shapeOf(steps[at]!))! <= MAX_REPEATS));
   const distanceOf = (at: number): number =>
     causes.has(at) ? 0 : Math.min(...pivots.map((pivot) => Math.abs(pivot - at)));
-  const others = where((step) => !isHandshake(step))
+  const others = signal
     .filter((at) => !shown.has(at) && isTelling(at))
-    .map((at) => ({ at, distance: distanceOf(at) }))
-    .toSorted((a, b) => a.distance - b.distance || b.at - a.at);
+    .map((at) => ({ at, rank: causes.has(at) ? 0 : ranks[at]!, distance: distanceOf(at) }))
+    .toSorted((a, b) => a.rank - b.rank || a.distance - b.distance || b.at - a.at);
   for (const { at } of others) if (linesOf([...shown, at]) <= MAX_LINES) shown.add(at);
   // A single step takes no more room than the line that would stand for it.
   const isThere = (at: number): boolean => shown.has(at) || steps[at] === undefined;
-  return new Set(all.filter((at) => shown.has(at) || (isThere(at - 1) && isThere(at + 1))));
+  return new Map(
+    all
+      .filter((at) => shown.has(at) || (isThere(at - 1) && isThere(at + 1)))
+      .map((at) => [at, shownNotes(steps[at]!.notes, isRelatedChange)]),
+  );
 };
 
-/** The latest timers in the chain of causes of the last step, such as those of its retries. */
-const timersBehind = (steps: readonly WorldStep[]): readonly number[] => {
-  const timers: number[] = [];
-  for (
-    let at = steps.length - 1;
-    at >= 0 && timers.length < LAST_STEPS;
-    at = (steps[at]!.cause ?? 0) - 1
-  )
-    if (steps[at]!.event === "timer") timers.push(at);
-  return timers;
+/** Of many notes the first two, the last ones, and the latest relevant one in between. */
+const shownNotes = (
+  notes: readonly string[],
+  isRelevant: (note: string) => boolean,
+): readonly string[] => {
+  const middle = notes.slice(2, 2 - MAX_NOTES);
+  const at = middle.findLastIndex(isRelevant);
+  const inner =
+    at < 0
+      ? elided(middle)
+      : [...elided(middle.slice(0, at)), middle[at]!, ...elided(middle.slice(at + 1))];
+  return notes.toSpliced(2, middle.length, ...inner);
+};
+
+const elided = (notes: readonly string[]): readonly string[] =>
+  notes.length > 1 ? [`… ${notes.length} more`] : notes;
+
+/** The last step, its cause, the cause of that, and so on. */
+const chainOf = (steps: readonly WorldStep[]): readonly number[] => {
+  const chain: number[] = [];
+  for (let at = steps.length - 1; at >= 0; at = (steps[at]!.cause ?? 0) - 1) chain.push(at);
+  return chain;
 };
 
 const isRecovery = ({ event, action }: WorldStep): boolean =>
   action === "restart" || event === "resume" || event === "heal" || event === "exit";
 
-/** Whether a step only opens or closes a connection. */
-export const isHandshake = ({ event, message }: WorldStep): boolean =>
-  event === "message" && HANDSHAKE.test(message?.tag ?? "");
+const tagOf = ({ event, message }: WorldStep): string =>
+  event === "message" ? (message?.tag ?? "") : "";
+
+/** For each step, whether it only opens or closes a connection. */
+export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] =>
+  requestsOf(steps).map(
+    (request, at) =>
+      HANDSHAKE.test(tagOf(steps[at]!)) || REDIS_HANDSHAKE.test(tagOf(steps[request ?? at]!)),
+  );
+
+/** Handshakes, calls of scripts that Redis has yet to load, and packages that read their own files. */
+const noiseOf = (steps: readonly WorldStep[]): ReadonlySet<number> => {
+  const handshakes = handshakesOf(steps);
+  return new Set(
+    steps.flatMap((step, at) => {
+      if (tagOf(step).startsWith("NOSCRIPT ")) return [(step.cause ?? 0) - 1, at];
+      const isOfPackage = step.event === "disk" && step.text.includes("/node_modules/");
+      return handshakes[at]! || isOfPackage ? [at] : [];
+    }),
+  );
+};
 
 const shapeOf = ({ text, node, from }: WorldStep): string =>
   `${node} ${from} ${text.replaceAll(/\d+/g, "")}`;

@@ -5,6 +5,7 @@
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { counted } from "../../base/counted.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
+import { sanitize, wrapped } from "../text/terminal.ts";
 import { comment, literal, quoted } from "./literal.ts";
 
 /** Input for a generated regression test: the counterexample to replay, and its origin. */
@@ -57,12 +58,12 @@ export const worldTestFileText = (pinned: PinnedSchedule): string => {
   const binding = exported === "default" ? "world" : `{ ${name} as world }`;
   const start = "const options: WorldOptions = ";
   return [
-    ...[
-      `"${property}" of ${world} is violated by this schedule.`,
-      `Found by: ${command}`,
+    ...comment(`"${property}" of ${world} is violated by this schedule.`),
+    foundBy(command),
+    ...comment(
       "The test fails for as long as the schedule violates it. It passes once the property " +
         "holds, or the schedule cannot happen any more, which makes its replay vacuous.",
-    ].flatMap(comment),
+    ),
     'import { simulate, type WorldOptions } from "strategos/sim";',
     'import "strategos/vitest";',
     'import { expect, it } from "vitest";',
@@ -86,14 +87,20 @@ const headerOf = (
   const bug = trace.bug ?? null;
   const variant = bug === null ? "" : ` with the bug ${bug}`;
   const sentences = [
-    `${property} is violated by ${these} in the scenario ${trace.scenario}${variant}.`,
-    `Found by: ${command}`,
     "The test fails for as long as these steps violate it. It passes once the property holds " +
       "after them, or they cannot happen any more.",
     ...(bug === null ? [] : ["Without the line `bug`, it tests the unmodified model."]),
   ];
-  return sentences.flatMap(comment);
+  return [
+    ...comment(`${property} is violated by ${these} in the scenario ${trace.scenario}${variant}.`),
+    foundBy(command),
+    ...sentences.flatMap(comment),
+  ];
 };
+
+/** On one line however long, so that the command can be copied. */
+const foundBy = (command: string): string =>
+  wrapped("// Found by: ", sanitize(command), 0, Infinity);
 
 /**
  * Renders a trace with one line for each field and step, so that steps are easy to delete and to

@@ -5,18 +5,27 @@ import type { WorldStep, WorldTrace } from "../../results/world-trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { paint, sanitize, widthMax, wrapped } from "../text/terminal.ts";
-import { isHandshake, LINE, shownSteps } from "./elision.ts";
+import { handshakesOf, LINE, shownSteps } from "./elision.ts";
 import { placesOf } from "./phrases.ts";
 import { type StepDescription, swimlane } from "./swimlane/swimlane.ts";
 import { outcomeText } from "./why-text.ts";
 import { conflictView, observedChanges, sizeText, skippedText, timeText } from "./world-steps.ts";
 
-const MAX_NOTES = 6;
-
 /** JSON has no spaces at which a line could break, and the quotes of its keys only take room. */
 const JSON_KEY = /([{,])"(\w+)":/g;
 const spaced = (_: string, before: string, key: string): string =>
   `${before === "," ? ", " : before}${key}: `;
+
+/** A hash or a UUID. Its two ends are enough to tell it from others. */
+const LONG_ID = /(?<![\da-f])(?=[\d-]*[a-f])([\da-f]{6})[\da-f-]{22,}([\da-f]{4})/g;
+const STACK_FRAMES = /\n +at .*/s;
+
+/** On one line, without what only takes room. The JSON and the page keep the whole text. */
+const brief = (text: string): string =>
+  text
+    .replace(STACK_FRAMES, "")
+    .replaceAll(/\s*\n\s*/g, " ")
+    .replaceAll(LONG_ID, "$1…$2");
 
 export const worldTraceText = (
   report: WorldReport,
@@ -24,7 +33,12 @@ export const worldTraceText = (
 ): readonly string[] => {
   const { counterexample, schedule, property, reason } = report;
   if (counterexample === null || schedule === null) return [];
-  const trace = sanitizeReport(counterexample);
+  const steps = counterexample.steps.map((step) => ({
+    ...step,
+    text: brief(step.text),
+    notes: step.notes.map(brief),
+  }));
+  const trace = sanitizeReport({ ...counterexample, steps });
   const below = (text: string): string => wrapped("  ", sanitize(text), 4, width);
   const end = paint("bad", `violates "${sanitize(property ?? "")}"`);
   // The reason of an uncaught error has its place already.
@@ -49,16 +63,17 @@ export const worldTraceText = (
 const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
   const { steps } = trace;
   const [shown, changes] = [shownSteps(trace), observedChanges(trace)];
+  const handshakes = handshakesOf(steps);
   const descriptions = new Map<Step, StepDescription>();
   const named = new Set<string | null>();
-  for (const at of shown) {
+  for (const [at, notes] of shown) {
     const step = steps[at]!;
     // A place that was named before is not worth a line of its own.
     const hasPlace = !named.has(step.source) || `${step.text}  ${step.source}`.length <= LINE;
     named.add(step.source);
     descriptions.set(
       step,
-      describe(hasPlace ? step : { ...step, source: null }, changes[at] ?? null),
+      describe({ ...step, notes, source: hasPlace ? step.source : null }, changes[at] ?? null),
     );
   }
   return swimlane(trace, (step) => descriptions.get(step) ?? null, width, {
@@ -69,7 +84,7 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
         .reduce((sum, step) => sum + (step.skipped ?? 0), 0);
       const count = later - earlier - 1 + skipped;
       if (count === 0) return null;
-      const isSetup = skipped === 0 && steps.slice(earlier, later - 1).every(isHandshake);
+      const isSetup = skipped === 0 && handshakes.slice(earlier, later - 1).every(Boolean);
       return `… ${skippedText(count)}${isSetup ? ": connections open or close" : ""}`;
     },
   });
@@ -77,13 +92,12 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
 
 const describe = (step: WorldStep, changes: string | null): StepDescription => {
   const { text, notes, deviations } = step;
-  const more = notes.length - MAX_NOTES;
   return {
     sentence: step.event === "message" ? text.replaceAll(JSON_KEY, spaced) : text,
     details: [],
     remarks: [
       ...deviations.map((deviation) => `${paint("doubtful", "deviation:")} ${deviation}`),
-      ...(more > 1 ? [...notes.slice(0, 2), `… ${more} more`, ...notes.slice(2 + more)] : notes),
+      ...notes,
       ...(changes === null ? [] : [changes]),
     ],
     places: placesOf([step]),

@@ -31,11 +31,12 @@ const http = (text: string): string | null => {
 
 /** Commands and replies in RESP, as `redis-cli` would take and show them. */
 const redis = (text: string): string | null => {
-  const header = /([*$:+-])(.*)\r\n/y;
+  const header = /([*%$:+_-])(.*)\r\n/y;
   const read = (isNested: boolean): string | null => {
     const [, type, line = ""] = header.exec(text) ?? [];
     if (type === undefined) return null;
-    if (type !== "*" && type !== "$") return line;
+    if (type === "_") return line === "" ? "(nil)" : null;
+    if (!"*%$".includes(type)) return line;
     if (!/^(?:-1|\d{1,9})$/.test(line)) return null;
     if (line === "-1") return "(nil)";
     if (type === "$") {
@@ -44,7 +45,8 @@ const redis = (text: string): string | null => {
       return word(Buffer.from(text.slice(start, header.lastIndex - 2), "latin1"));
     }
     const items: string[] = [];
-    while (items.length < Number(line) && header.lastIndex < text.length) {
+    const count = Number(line) * (type === "%" ? 2 : 1);
+    while (items.length < count && header.lastIndex < text.length) {
       const item = read(true);
       if (item === null) return null;
       items.push(item);

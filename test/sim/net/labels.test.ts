@@ -17,6 +17,7 @@ test.each([
   ],
   ["+OK\r\n:1\r\n$-1\r\n-ERR no\r\n", "OK; 1; (nil); ERR no"],
   ["*2\r\n*0\r\n*1\r\n:1\r\n", "[] [1]"],
+  ["%1\r\n+proto\r\n:3\r\n_\r\n", "proto 3; (nil)"],
   ['{"term":1}\n', '{"term":1}'],
   ["a\nb", "a\\nb"],
   ["x".repeat(200), `${"x".repeat(97)}...`],
