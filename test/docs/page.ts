@@ -116,7 +116,7 @@ const startsWith = (lines: readonly string[], part: readonly string[]): boolean 
 /** Masks times, rates and memory sizes, which depend on the machine. */
 const maskTimings = (line: string): string =>
   line
-    .replace(/\d+(?:\.\d+)? s\b(?: \([\d,.]+ states\/s\))?/, "some time")
+    .replace(/\d+(?:\.\d+)? s\b(?! of virtual)(?: \([\d,.]+ states\/s\))?/, "some time")
     .replace(/[\d,]+ MiB/, "some memory");
 
 export const pageAt = (path: string): string => readFileSync(join(root, path), "utf8");

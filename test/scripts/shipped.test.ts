@@ -24,6 +24,7 @@ const sources: Readonly<Record<string, string>> = {
   strategos: join(root, "checks/index.ts"),
   "strategos/model": join(root, "models/language/protocol.ts"),
   "strategos/adapter": join(root, "impl/adapter.ts"),
+  "strategos/sim": join(root, "checks/sim.ts"),
   "strategos/vitest": join(root, "checks/vitest.ts"),
   ...modelFiles(),
 };

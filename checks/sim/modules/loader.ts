@@ -24,3 +24,7 @@ export const importInto = async (life: Life, specifier: string, from: string): P
     throw error;
   }
 };
+
+/** Whether a life has its own instance of the module in a file. */
+export const hasLoaded = (life: Life, file: string): boolean =>
+  life.extension(createRegistry).has(file);

@@ -3,6 +3,7 @@ import { EventEmitter } from "node:events";
 import realProcess from "node:process";
 import { Readable, Writable } from "node:stream";
 import { kill, Killed } from "../kernel/lifecycle.ts";
+import { deepStack } from "../kernel/log.ts";
 import type { Life } from "../kernel/run.ts";
 import { reportsLoadError } from "./load-error.ts";
 import { refusingModule } from "./stand-ins.ts";
@@ -89,6 +90,11 @@ class HostProcess extends EventEmitter {
     const { machine, isAlive } = this.#life;
     if (isAlive) {
       if (Number(code) === 0) machine.hasFinished = true;
+      else
+        machine.run.warnings.set(
+          `${machine.name} exits with code ${code}, and stays down`,
+          deepStack(),
+        );
       kill(machine, "exit", `exits with code ${code}`);
     }
     throw new Killed(`${machine.name} has exited`);

@@ -61,6 +61,10 @@ export class Registry implements Loader {
     return false;
   };
 
+  has(file: string): boolean {
+    return file in this.cache || this.#imported.has(Source.of(file));
+  }
+
   /** Implements `import()`. */
   async import(specifier: string, from: Source, isHybrid = false): Promise<Namespace> {
     const module = this.#link(this.#resolve(specifier, from, "import"), isHybrid);

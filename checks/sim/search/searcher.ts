@@ -9,6 +9,7 @@ import { play, type Played, type Subject } from "./play.ts";
 import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, leakAfter, nondeterminismIn, replay } from "./replay.ts";
 import { type Settings, validateNames } from "./settings.ts";
+import { sharedModulesIn } from "./shared-modules.ts";
 import { addRun, emptyTally, type Finding, findingOf, scheduleIn, type Tally } from "./tally.ts";
 
 export type Job =
@@ -69,6 +70,7 @@ export class Searcher {
     const searcher = new Searcher(subject, await explore(subject, []));
     const { tally, calm } = searcher;
     for (const [text, stack] of before.run.warnings) calm.run.warnings.set(text, stack);
+    for (const text of sharedModulesIn(before.run, world.file)) calm.run.assumptions.add(text);
     if (before.run.problem !== null) tally.found = findingOf(before);
     else if (!isSameRun(before, calm))
       tally.found = await nondeterminismIn(subject, schedule, before);

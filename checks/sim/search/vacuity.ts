@@ -29,7 +29,7 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
     ...(isStuck && !isIdle ? ["every host waits for something that never happens"] : []),
     ...hosts
       .filter(({ name }) => !tally.started.has(name))
-      .map(({ name }) => `${name} never started`),
+      .map(({ name }) => `${name} never started: its \`start\` is after the \`duration\``),
     ...witnesses
       .filter(({ name }) => !tally.met.has(name))
       .map(({ name }) => `no run met "${name}"`),

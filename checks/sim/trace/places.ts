@@ -7,6 +7,10 @@ import { type Frame, framesIn, isOurs, isUserCode, pathOf } from "../../base/hos
 const WRAPPER = "/node_modules/graceful-fs/";
 
 const places = new WeakMap<Error, string | null>();
+const framesByError = new WeakMap<Error, readonly Sited[]>();
+
+/** The files that a stack trace passes through. */
+export const filesIn = (stack: Error): readonly string[] => framesOf(stack).map(({ file }) => file);
 
 /**
  * The place of a stack trace: the innermost line of the user's code, as `shop.ts:14`, or else that
@@ -32,8 +36,13 @@ const placeAmong = (frames: readonly Sited[]): string | null => {
   return `${path}:${frame.line}`;
 };
 
-/** V8 formats a stack trace when it is first read, which is the only chance to get its call sites. */
 const framesOf = (error: Error): readonly Sited[] => {
+  if (!framesByError.has(error)) framesByError.set(error, readFrames(error));
+  return framesByError.get(error)!;
+};
+
+/** V8 formats a stack trace when it is first read, which is the only chance to get its call sites. */
+const readFrames = (error: Error): readonly Sited[] => {
   // oxlint-disable-next-line unbound-method
   const { prepareStackTrace } = Error;
   let sites: readonly NodeJS.CallSite[] = [];

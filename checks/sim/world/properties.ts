@@ -75,6 +75,10 @@ export class Properties implements Monitor {
   }
 
   isSettled(isLast: boolean): boolean {
+    // A host that starts too late makes the search vacuous; what it would have done is not missing.
+    const machines = [...this.#observer.run.machines.values()];
+    if (isLast && machines.some(({ main, hasStarted }) => main !== null && !hasStarted))
+      return true;
     const pending = this.selected.find((one) => one.kind === "eventually" && !this.evaluate(one));
     if (isLast && pending !== undefined) this.violated = pending.name;
     return pending === undefined;
