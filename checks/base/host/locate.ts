@@ -45,11 +45,18 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
   }
 };
 
+/** The part of V8's call site that is needed. Published types must not require Node's own. */
+interface CallSite {
+  getScriptHash(): string;
+  getLineNumber(): number | null;
+  getColumnNumber(): number | null;
+}
+
 /**
  * The source location of a stack frame, through the source map of its very script: a test runner and
  * the simulator may each have compiled the same file. Null if the script is unknown.
  */
-export const locateFrame = (frame: NodeJS.CallSite): string | null => {
+export const locateFrame = (frame: CallSite): string | null => {
   const hash = frame.getScriptHash();
   if (!HASHED.has(hash)) {
     const session = new Session();
