@@ -4,7 +4,8 @@
  */
 import type * as Files from "node:fs/promises";
 import type * as Http from "node:http";
-import { simulate, world, type World } from "../checks/sim.ts";
+import { simulate } from "../checks/sim/search/simulate.ts";
+import { world, type World } from "../checks/sim/world/world.ts";
 import { cpuSeconds } from "./usage.ts";
 
 export interface WorldTiming {

@@ -89,6 +89,7 @@ describe("text for terminals", () => {
 
   it("gives long times in minutes", () => {
     expect([0.123, 45.6, 125].map(secondsText)).toEqual(["0.12 s", "46 s", "2 min 5 s"]);
+    expect(secondsText(5e6)).toBe("1,389 h");
   });
 });
 

@@ -33,6 +33,7 @@ export const metricText = (value: number): string =>
 export const secondsText = (seconds: number): string => {
   if (seconds < 10) return `${seconds.toFixed(2)} s`;
   if (seconds < 120) return `${seconds.toFixed(0)} s`;
+  if (seconds >= 36_000) return `${grouped(Math.round(seconds / 3600))} h`;
   return `${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`;
 };
 
