@@ -132,8 +132,8 @@ describe("hosts that share a disk", () => {
       let holders = 0;
       for (const name of ["a", "b"])
         w.host(name, { disk }, async (host) => {
-          const [result] = await outcomes([async () => lock(await fsOf(host))]);
-          if (result === "nothing") holders++;
+          const attempt = fsOf(host).then(lock);
+          if ((await attempt.catch(() => "is held")) === undefined) holders++;
         });
       w.always("one holder", () => holders <= 1);
       w.sometimes("is taken", () => holders === 1);
