@@ -20,6 +20,7 @@ import { insideSchema } from "../../model/inside-schema.ts";
 import { unknownName } from "../../base/names.ts";
 import { isPromise } from "../../base/thenable.ts";
 import { described } from "../../model/schema/print.ts";
+import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { undeclaredAsync } from "./call-results.ts";
 import { durableOf, restartsIn } from "./disks.ts";
@@ -87,6 +88,26 @@ export const assertFits = (instance: Instance, adapter: Adapter): void => {
   }
 };
 
+/** How V8 reports the use of a member of `NodeHost` on `undefined`. */
+const NO_HOST =
+  /(?:undefined \(reading|destructure property) '(?:send|fireTimer|import|remote|sleep|life)'/;
+
+/**
+ * Checks that a synchronous adapter does not differ only because it expects a host. A third
+ * parameter alone does not show that, since it may be optional.
+ * @throws UsageError
+ */
+export const assertNeedsNoHost = (
+  { nodes }: Instance,
+  adapter: Adapter,
+  { node, actual }: Difference,
+): void => {
+  const { role } = nodes.find(({ id }) => id === node)!;
+  const hasThird = (implementationOf(adapter, role)?.length ?? 0) > 2;
+  if (hasThird && "error" in actual && NO_HOST.test(actual.error))
+    throw undeclaredAsync(`the implementation of role ${role} takes a host`);
+};
+
 const assertHasMethods = (
   instance: Instance,
   adapter: Adapter,
@@ -96,7 +117,6 @@ const assertHasMethods = (
   const { role } = node;
   const player = implementationOf(adapter, role);
   if (player === null) return;
-  if (player.length > 2) throw undeclaredAsync(`the implementation of role ${role} takes a host`);
   const started = startOf(player, node, initial);
   if (isPromise(started))
     throw undeclaredAsync(`the implementation of role ${role} returns a promise`);

@@ -12,7 +12,7 @@ import { instanceOf, type Instance } from "../../model/instance.ts";
 import { validateParts } from "../../model/parts.ts";
 import { UNSTOPPED, type CheckOptions } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { assertFits, isAsync, validateAdapter } from "./adapter.ts";
+import { assertFits, assertNeedsNoHost, isAsync, validateAdapter } from "./adapter.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { type Implementation, isFound, resolved } from "./implementation.ts";
@@ -87,7 +87,11 @@ const compared = async (
 ): Promise<Partial<ConformResult>> => {
   assertNoJointSteps(instance);
   validateAdapter(adapter, "the implementation");
-  if (!isAsync(adapter)) return comparedWith(instance, { adapter, simulation: null }, options);
+  if (!isAsync(adapter)) {
+    const result = await comparedWith(instance, { adapter, simulation: null }, options);
+    if (result.difference) assertNeedsNoHost(instance, adapter, result.difference);
+    return result;
+  }
   // Imported lazily: the simulator is slow to load, and needs Node.
   const { simulating } = await import("./async/simulation.ts");
   return simulating(adapter, instance, (simulated) => comparedWith(instance, simulated, options));

@@ -15,7 +15,7 @@ export const UNOBSERVED: readonly never[] = Object.freeze([]);
 export interface Point {
   /** The steps of the event loop that have run; 0 within the first one. */
   readonly steps: number;
-  /** Within the first step, the turns of the microtask queue that have run. */
+  /** Within the first step, the turns of ticks and microtasks that have run. */
   readonly turns: number;
   /** Which of the event's disk calls and messages is slow, counted from 1; 0 for none. */
   readonly slow: number;

@@ -28,8 +28,8 @@ describe.each(METHODS)("the %s method", (method, options) => {
     expect(result.difference).toBeNull();
     expect(result.async).toEqual(
       method === "random"
-        ? { shortSleep: 20, overlaps: 26, interleavings: 123, crashes: 14 }
-        : { shortSleep: 20, overlaps: 6, interleavings: 34, crashes: 2 },
+        ? { shortSleep: 20, overlaps: 26, interleavings: 109, crashes: 14 }
+        : { shortSleep: 20, overlaps: 6, interleavings: 32, crashes: 2 },
     );
   });
 

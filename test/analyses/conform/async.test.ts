@@ -1,12 +1,19 @@
 /** Tests conformance of implementations that await. */
 import { existsSync } from "node:fs";
+import type * as syncFiles from "node:fs";
 import type * as files from "node:fs/promises";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
 import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
 import { conformEnd } from "../../../checks/reports/terminal/conform-text.ts";
-import { asyncAdapter, type NodeHost } from "../../../checks/sim.ts";
+import {
+  asyncAdapter,
+  type AsyncNode,
+  type NodeHost,
+  type StartAsyncNode,
+} from "../../../checks/sim.ts";
+import type { RunningNode, StartNode } from "../../../impl/adapter.ts";
 import { become, int, type Model, vocabulary } from "../../../models/language/protocol.ts";
 import { leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
@@ -117,6 +124,24 @@ describe("overlapping events", () => {
     expect(difference?.overlap?.suspension).toMatchObject({ steps: 0, turns: 2 });
   });
 
+  it.each<readonly [string, (callback: () => void) => void]>([
+    ["process.nextTick", (callback) => process.nextTick(callback)],
+    ["queueMicrotask", (callback) => queueMicrotask(callback)],
+  ])("arrive while an event waits for %s", async (_, defer) => {
+    const deferred = () => new Promise<void>(defer);
+    const twice = () => deferred().then(deferred);
+    expect(await differenceIn(register("fifo"), deafBetween(twice, deferred))).not.toBeNull();
+  });
+
+  it("arrive between two callbacks that are due at the same time", async () => {
+    const adapter = registerWith((value, cell: Cell & { isBusy?: boolean }) => {
+      if (cell.isBusy) return;
+      setTimeout(() => (cell.isBusy = true), 5);
+      setTimeout(() => (delete cell.isBusy, (cell.value = value)), 5);
+    });
+    expect(await differenceIn(register("fifo"), adapter)).not.toBeNull();
+  });
+
   it("arrive between two sleeps, and the report names the second", async () => {
     const adapter = deafBetween(
       (_, __, host) => host.sleep(3),
@@ -137,6 +162,107 @@ describe("overlapping events", () => {
     });
     const difference = await differenceIn(register("fifo"), adapter);
     expect(difference?.overlap?.suspension.isSlow).toBe(true);
+  });
+});
+
+describe("a crash at the first send", () => {
+  const model = leases({ faults: { crash: { server: 1 }, restart: { server: 1 } } });
+  type Grant = (write: () => unknown, send: () => void) => unknown;
+  interface Store {
+    readonly get: () => unknown;
+    readonly set: (holder: string) => unknown;
+  }
+  type Open = (host: NodeHost, data: Map<string, string>) => Promise<Store>;
+  const disk: Open = async (host) => {
+    const fs = await host.import<typeof syncFiles>("node:fs");
+    return {
+      get: () => fs.existsSync("/holder") && fs.readFileSync("/holder", "utf8"),
+      set: (holder) => fs.writeFileSync("/holder", holder),
+    };
+  };
+  const remote: Open = async (host, data) => {
+    const store = host.remote("store", data);
+    return { get: () => store.get("holder"), set: (holder) => store.set("holder", holder) };
+  };
+  const granting = (open: Open, grant: Grant) => {
+    const server: StartAsyncNode = (_, __, host) => {
+      const data = new Map<string, string>();
+      const run = async (): Promise<AsyncNode> => {
+        const { get, set } = await open(host, data);
+        return {
+          take: async ({ from }) => {
+            if (from === null) await set("");
+            else if (!(await get()))
+              await grant(
+                () => set(from),
+                () => host.send(from, "Grant"),
+              );
+          },
+          state: async () => ({ holder: (await get()) || null }),
+          restarted: run,
+        };
+      };
+      return run();
+    };
+    return asyncAdapter({ roles: { client: "model", server }, overlap: false });
+  };
+
+  it.each<readonly [string, Open, Grant]>([
+    ["later in the same tick", disk, (write, send) => [send(), write()]],
+    ["remote, and not awaited", remote, (write, send) => [write(), send()]],
+  ])("loses a write that is %s", async (_, open, grant) => {
+    expect(await differenceIn(model, granting(open, grant))).toMatchObject({ crashed: true });
+  });
+
+  it("keeps a write that was awaited", async () => {
+    const grant: Grant = (write, send) => Promise.resolve(write()).then(send);
+    for (const open of [disk, remote])
+      expect(await differenceIn(model, granting(open, grant))).toBeNull();
+  });
+});
+
+it("a timer overlaps an event even if only the second call of fireTimer finds it", async () => {
+  const server: StartAsyncNode = (_, __, host) => {
+    let holder: string | null = null;
+    const node: AsyncNode = {
+      take: async ({ from }) => {
+        if (from === null) return void (host.fireTimer((ms) => ms < 50) || host.fireTimer());
+        if (holder !== null) return;
+        holder = from;
+        setTimeout(() => (holder = null), 100);
+        await host.sleep(1);
+        if (holder === from) host.send(from, "Grant");
+      },
+      state: () => ({ holder }),
+      restarted: () => node,
+    };
+    return node;
+  };
+  const adapter = asyncAdapter({ roles: { client: "model", server } });
+  expect(await differenceIn(leases(), adapter)).toMatchObject({
+    overlap: { event: { tag: "Expire" } },
+  });
+});
+
+describe("a third parameter of a synchronous adapter", () => {
+  it("may be optional", async () => {
+    const start = askers.roles["asker"] as StartNode;
+    const asker: StartNode = (context, initial, _disk?: object) => start(context, initial);
+    expect(await differenceIn(questions(1), { roles: { ...askers.roles, asker } })).toBeNull();
+  });
+
+  it("is a request to declare the adapter, if it is used as a host", async () => {
+    const server: StartNode = (_, __, host?: NodeHost) => {
+      const node: RunningNode = {
+        take: () => (host!.fireTimer(), []),
+        state: () => ({ holder: null }),
+        restarted: () => node,
+      };
+      return node;
+    };
+    await expect(conform(leases(), { roles: { client: "model", server } })).rejects.toThrow(
+      "role server takes a host: to run it in the simulator",
+    );
   });
 });
 

@@ -12,7 +12,7 @@ import { currentLife } from "../../../sim/kernel/context.ts";
 import { kill } from "../../../sim/kernel/lifecycle.ts";
 import type { Log } from "../../../sim/kernel/log.ts";
 import { afterTurns, countTurns } from "../../../sim/kernel/microtasks.ts";
-import { JITTER, Machine, Run, type SimEvent } from "../../../sim/kernel/run.ts";
+import { JITTER, Machine, Run, SimEvent } from "../../../sim/kernel/run.ts";
 import { Scheduler } from "../../../sim/kernel/scheduler.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import { hostOf } from "../../../sim/world/host.ts";
@@ -60,6 +60,8 @@ export class SimulatedNode {
   #slow = 0;
   /** Whether the second event of this move is a timer, and has been delivered. */
   #isTimerDue = false;
+  #timersFired = 0;
+  #crashesAtSend = false;
 
   constructor(setup: NodeSetup, log: Log | null) {
     this.#setup = setup;
@@ -122,7 +124,7 @@ export class SimulatedNode {
 
   #restart(loss: Loss): void {
     const [old, machine] = [this.#node!, this.#machine];
-    kill(machine, "crash", "crashes");
+    this.#kill();
     if (loss === "unsynced") machine.disk?.losePower("all");
     this.#calls.clear();
     this.#life = new NodeLife(machine, this.#setup.shortSleep);
@@ -139,12 +141,10 @@ export class SimulatedNode {
   *#survey(event: NodeEvent): Steps {
     const { points } = this.#observation;
     let [steps, latencies] = [0, 0];
-    this.#step(() => {
-      this.#take(event);
-      countTurns((count) => {
-        for (let turns = 0; turns < count; turns++) points.push({ steps: 0, turns, slow: 0 });
-      });
-    });
+    const addTurns = (count: number): void => {
+      for (let turns = 0; turns < count; turns++) points.push({ steps: 0, turns, slow: 0 });
+    };
+    this.#step(() => countTurns(() => this.#take(event), addTurns));
     for (const _ of this.#steps()) {
       yield;
       steps++;
@@ -159,15 +159,16 @@ export class SimulatedNode {
   *#overlap(first: NodeEvent, second: NodeEvent, { steps, turns, slow }: Point): Steps {
     const observation = this.#observation;
     const interrupt = (): void => {
+      const fired = this.#timersFired;
       this.#isTimerDue = second.kind === "timer";
       this.#take(second);
+      // An adapter may look for several timers, of which one is enough.
+      if (this.#timersFired > fired) [this.#isTimerDue, observation.isPossible] = [false, true];
     };
     observation.suspension = { steps, turns, isSlow: slow > 0, awaits: null, source: null };
-    this.#step(() => {
-      this.#take(first);
-      if (steps === 0) afterTurns(turns, interrupt);
-    });
-    if (steps === 0) return;
+    const begin = (): void => this.#take(first);
+    if (steps === 0) return this.#step(() => afterTurns(begin, turns, interrupt));
+    this.#step(begin);
     const end = this.run.steps + steps;
     yield* this.#steps(() => this.run.steps === end);
     const next = this.#next();
@@ -179,14 +180,28 @@ export class SimulatedNode {
   }
 
   *#crash(event: NodeEvent): Steps {
+    this.#crashesAtSend = true;
     this.#step(() => this.#take(event));
     yield* this.#steps(() => this.#sends.length > 0);
-    if (this.#isSound()) this.#restart("nothing");
+    this.#crashesAtSend = false;
+    if (this.#sends.length > 0 || this.#isSound()) this.#restart("nothing");
   }
 
-  /** Schedules code as a step of the node's process, at the current time. */
+  /**
+   * Ends the process, and loses its remote calls in flight. The rest of a current step still runs,
+   * but reaches neither the disk nor a remote object.
+   */
+  #kill(): void {
+    if (!this.#life.isAlive) return;
+    for (const event of this.run.queue.pending)
+      if (event.gate?.from === this.#machine) event.isCancelled = true;
+    kill(this.#machine, "crash", "crashes");
+  }
+
+  /** Makes code the next step of the node's process, before other callbacks that are due now. */
   #step(run: () => void): void {
-    this.#life.schedule(0, { kind: "immediate", label: () => "a call of the adapter", run });
+    const task = { kind: "immediate", label: () => "a call of the adapter", run } as const;
+    this.run.queue.push(new SimEvent(0, this.#machine, this.#life, task));
   }
 
   /** Calls into the adapter, and passes on the result when it is there. */
@@ -210,11 +225,12 @@ export class SimulatedNode {
     if (Array.isArray(sends)) this.#sends.push(...(snapshot(sends) as Send[]));
     // The comparer reports anything else as an invalid result.
     else if (sends !== undefined) this.#observation.sends = sends;
+    if (this.#crashesAtSend && this.#sends.length > 0) this.#kill();
   }
 
   /** Takes steps until the node is quiescent, or until `isOver`. */
   *#steps(isOver: () => boolean = () => false): Steps {
-    for (let steps = 0; this.#isSound() && !isOver(); steps++) {
+    for (let steps = 0; !isOver() && this.#isSound(); steps++) {
       if (steps === MAX_STEPS && this.#next() !== undefined) return this.#reportLoop();
       if (!this.#scheduler.step()) return;
       yield;
@@ -283,7 +299,8 @@ export class SimulatedNode {
       },
       fireTimer: (matches = () => true) => {
         const hasFired = this.#life.fireTimer(matches);
-        if (!hasFired && this.#isTimerDue) this.#observation.isPossible = false;
+        if (hasFired) this.#timersFired++;
+        else if (this.#isTimerDue) this.#observation.isPossible = false;
         return hasFired;
       },
     };
