@@ -3,7 +3,7 @@
  * forgotten its vote. And with a log, it awaits the log between checking its vote and giving it.
  */
 import { world, type WorldFaults } from "strategos/sim";
-import { NODES, startRaft } from "./raft-node.ts";
+import { NODES } from "./raft-node.ts";
 
 const election = (faults: WorldFaults, hasLog: boolean) =>
   world(
@@ -11,6 +11,8 @@ const election = (faults: WorldFaults, hasLog: boolean) =>
       const leaders: { name: string; term: number }[] = [];
       for (const name of NODES)
         w.host(name, async (host) => {
+          const { startRaft } =
+            await host.import<typeof import("./raft-node.ts")>("./raft-node.ts");
           const raft = await startRaft(host, { hasLog });
           raft.on("vote", ({ address }: { address: string }, isGranted: boolean) => {
             if (isGranted) host.note(`votes for ${address} in term ${raft.term}`);

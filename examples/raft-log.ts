@@ -1,12 +1,13 @@
 /** @markwylde/liferaft 1.4.0 with its log: after a partition, nodes commit different commands. */
 import { world } from "strategos/sim";
-import { NODES, startRaft } from "./raft-node.ts";
+import { NODES } from "./raft-node.ts";
 
 export default world(
   (w) => {
     const firstCommands = new Map<string, string>();
     for (const name of NODES)
       w.host(name, async (host) => {
+        const { startRaft } = await host.import<typeof import("./raft-node.ts")>("./raft-node.ts");
         const raft = await startRaft(host, { hasLog: true });
         raft.on("leader", async () => {
           host.note(`leads term ${raft.term}`);

@@ -79,7 +79,8 @@ describe.concurrent("the guards", () => {
     const [ran] = await project.run(["npx strategos simulate loop.ts --step-timeout 0.5"]);
     expect(ran).toMatchObject({
       status: 2,
-      text: expect.stringMatching(/loop.ts:3[^]*has not ended/),
+      // The watchdog may interrupt the function as it resumes, which V8 places at its first line.
+      text: expect.stringMatching(/loop.ts:[23]: [^]*has not ended/),
     });
   });
 });
