@@ -89,7 +89,7 @@ interface Script {
  * than most checks, so the cache is refreshed only on a miss.
  */
 const SCRIPTS = new Map<string, Script | null>();
-/** The same by the hash of their text, which is all that a stack frame tells of its script. */
+/** Cache of loaded scripts by source hash, since a stack frame has no script id. */
 const HASHED = new Map<string, Script | null>();
 
 /** Fills `SCRIPTS`. V8 reports every loaded script while `Debugger.enable` runs. */

@@ -25,6 +25,23 @@ export const framesIn = ({ name, message, stack }: Error): readonly Frame[] => {
   }));
 };
 
+/**
+ * The script names of the innermost frames below a function, without source maps; `node:` for a
+ * frame that has none. Null while V8 is formatting another stack trace.
+ */
+export const callersOf = (count: number, callee?: Function): readonly string[] | null => {
+  // oxlint-disable-next-line unbound-method
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder: { stack?: string | readonly NodeJS.CallSite[] } = {};
+  Error.stackTraceLimit = count;
+  Error.prepareStackTrace = (_, sites) => sites;
+  Error.captureStackTrace(holder, callee ?? callersOf);
+  const { stack = [] } = holder;
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  // V8 does not call `prepareStackTrace` recursively.
+  return typeof stack === "string" ? null : stack.map((site) => site.getFileName() ?? "node:");
+};
+
 /** The path of a script that V8 names by its path or its URL. */
 export const pathOf = (name: string): string =>
   name.startsWith("file:") ? fileURLToPath(name.replace(/\?.*$/, "")) : name;

@@ -1,4 +1,5 @@
 /** One record of a history file, with the line on which it starts. */
+import { truncated } from "../../base/truncated.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Plain } from "./edn-parser.ts";
@@ -36,7 +37,7 @@ const LONGEST = 80;
 /** Formats a value on one line, truncated, for an error message. */
 export const briefly = (value: Plain): string => {
   const text = textOf(jsonOf(value)).replaceAll(/\s+/g, " ");
-  return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
+  return truncated(text, LONGEST);
 };
 
 /** Converts to JSON. Integers beyond 2^53 become strings, so that distinct ones stay distinct. */

@@ -2,6 +2,7 @@
 import { AsyncResource } from "node:async_hooks";
 import { createError } from "@jsonjoy.com/fs-core";
 import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
+import { withoutStackTraces } from "../../base/errors.ts";
 import type { Site } from "../kernel/choices.ts";
 import { currentLife } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
@@ -213,13 +214,8 @@ const errorOf = (code: Code, { name, target, dest }: Call): Error =>
   createError(code, name, typeof target === "string" ? target : "", dest);
 
 /** As in Node, where the error of an asynchronous call is made outside of all user code. */
-const errorWithoutStack: typeof errorOf = (code, call) => {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  const error = errorOf(code, call);
-  Error.stackTraceLimit = stackTraceLimit;
-  return error;
-};
+const errorWithoutStack: typeof errorOf = (code, call) =>
+  withoutStackTraces(() => errorOf(code, call));
 
 const resume = <T>(steps: Steps<T>, result: Result): ReturnType<Steps<T>["next"]> =>
   "error" in result ? steps.throw(result.error) : steps.next(result.value);

@@ -1,18 +1,5 @@
 /** Tells on whose behalf Node is about to use a real resource, from the raw frames of the stack. */
-
-/** The file names of the innermost frames; null while V8 is formatting another stack trace. */
-const callers = (count: number): readonly string[] | null => {
-  // oxlint-disable-next-line unbound-method
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  const holder: { stack?: string | readonly NodeJS.CallSite[] } = {};
-  Error.stackTraceLimit = count;
-  Error.prepareStackTrace = (_, sites) => sites;
-  Error.captureStackTrace(holder, callers);
-  const { stack = [] } = holder;
-  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
-  // V8 does not call `prepareStackTrace` recursively.
-  return typeof stack === "string" ? null : stack.map((site) => site.getFileName() ?? "node:");
-};
+import { callersOf } from "../../base/host/stack.ts";
 
 const isOfNode = (file: string): boolean => file.startsWith("node:");
 
@@ -23,7 +10,7 @@ const DIAGNOSTICS = /^node:(?:assert|internal\/(?:assert|errors|source_map)\b)/;
 
 /** Why the running function of Node, below the frames of a guard, accesses a file. */
 export const purposeOfAccess = (): "diagnostics" | "import" | "other" => {
-  const files = callers(16);
+  const files = callersOf(16);
   if (files === null) return "diagnostics";
   const below = files.slice(files.findIndex(isOfNode));
   const end = below.findIndex((file) => !isOfNode(file));
@@ -33,4 +20,4 @@ export const purposeOfAccess = (): "diagnostics" | "import" | "other" => {
 };
 
 /** Whether a module loader creates the promise whose hook is running. */
-export const isImporting = (): boolean => callers(8)?.some((file) => LOADER.test(file)) ?? false;
+export const isImporting = (): boolean => callersOf(8)?.some((file) => LOADER.test(file)) ?? false;

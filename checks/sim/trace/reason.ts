@@ -1,6 +1,7 @@
 /** Says what violates a property, where its name alone does not. */
 import { inspect, types } from "node:util";
 import { counted, grouped } from "../../base/counted.ts";
+import { truncated } from "../../base/truncated.ts";
 import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
 import type { Run } from "../kernel/run.ts";
@@ -48,7 +49,7 @@ const thrownText = (thrown: unknown): string => {
   const text = types.isNativeError(thrown)
     ? Error.prototype.toString.call(thrown)
     : inspect(thrown, { breakLength: Infinity, customInspect: false });
-  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+  return truncated(text, MAX_TEXT);
 };
 
 const conflictText = (conflict: readonly Operation[]): string => {

@@ -1,5 +1,6 @@
 /** Copies the user's values as bounded JSON. It runs no getter, proxy trap or other user code. */
 import { types } from "node:util";
+import { truncated } from "../../base/truncated.ts";
 import type { ArrayKinds, Json } from "../../results/trace.ts";
 
 const MAX_DEPTH = 5;
@@ -115,5 +116,5 @@ const primitive = (value: unknown): Json => {
   if (value === undefined || value === null) return null;
   if (typeof value === "boolean" || Number.isFinite(value)) return value as boolean | number;
   const text = (value as string | number | bigint | symbol).toString();
-  return text.length > MAX_TEXT ? text.slice(0, MAX_TEXT) + CUT : text;
+  return truncated(text, MAX_TEXT);
 };

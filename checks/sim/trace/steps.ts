@@ -1,4 +1,5 @@
 /** Converts a group of entries of the log to a step of a trace. */
+import { truncated } from "../../base/truncated.ts";
 import type { ActionKind, Message } from "../../results/trace.ts";
 import type { WorldEvent, WorldStep } from "../../results/world-trace.ts";
 import type { Entry, Sending } from "../kernel/log.ts";
@@ -64,8 +65,7 @@ export const messageOf = ({ from, to, label }: Sending): Message => ({
   payload: {},
 });
 
-const shortened = (text: string): string =>
-  text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+const shortened = (text: string): string => truncated(text, MAX_TEXT);
 
 const textOf = (entries: readonly Entry[], entry: Entry): string => {
   const { kind, host, from, label, origin, notes } = entry;
