@@ -29,14 +29,14 @@ const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
 const CLI = /^checks\/cli\//;
 const DOOR = "checks/base/host/host.ts";
-const HOST = /^(?:checks\/(?:cli|reports|sim|base\/host)\/|impl\/runtime\/)/;
+const HOST = /^(?:checks\/(?:cli|reports|sim|harness|base\/host)\/|impl\/runtime\/)/;
 
 /** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
   effect.ts
   base/host base base/memory
   results
-  histories histories/linearizability histories/transactions histories/formats
+  histories histories/linearizability histories/invariants histories/formats histories/transactions
   model/schema model model/properties
   semantics/network semantics semantics/adversary semantics/rounds semantics/interpreter
   semantics/explanation semantics/traces
@@ -45,8 +45,8 @@ const LAYERS = `
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/world sim/redis sim/trace
   sim/search
   analyses/check analyses/scenes analyses/conform analyses/simulate analyses/suite analyses/bounds
-  analyses/compare
-  reports replay.ts cli index.ts sim.ts vitest vitest.ts
+  analyses/compare harness/run harness/workloads harness/maelstrom
+  reports replay.ts cli index.ts sim.ts harness.ts vitest vitest.ts
 `
   .trim()
   .split(/\s+/);

@@ -24,6 +24,10 @@ export interface Operation {
   readonly end: number | null;
   /** The line of the invocation in the history file, for messages. */
   readonly line: number;
+  /** The server that the call was sent to, if the history says so. */
+  readonly node?: string;
+  /** Whether it is a final read: one made after all faults were healed and replicas converged. */
+  readonly isFinal?: boolean;
 }
 
 export interface Call {

@@ -1,0 +1,56 @@
+/** The result of testing a program that speaks Maelstrom's protocol. */
+import type { Json } from "../../results/trace.ts";
+import type { RecordedCall } from "../run/recorder.ts";
+import type { Latencies, RunReport } from "../run/report.ts";
+
+/** What `strategos test --json` prints. */
+export interface ProgramReport extends RunReport {
+  /** The program and its arguments. */
+  readonly program: readonly string[];
+  /** How the program broke the protocol, if the verdict is `invalid-model`. */
+  readonly problem: ProgramProblem | null;
+  readonly messages: {
+    /** All messages, those of clients included. */
+    readonly all: number;
+    /** Those between nodes and services; Maelstrom's `:servers`. */
+    readonly servers: number;
+    /** `servers` for each call; null without calls. */
+    readonly perOperation: number | null;
+    /** Messages that a fault dropped. */
+    readonly lost: number;
+  };
+  /** For sets and broadcast: the time from an add until all later reads include it. */
+  readonly stableLatency: Latencies | null;
+}
+
+export interface ProgramProblem {
+  readonly node: string;
+  /** The line of the node's standard output, from 1; null if no line is at fault. */
+  readonly line: number | null;
+  readonly message: string;
+  /** The last lines of the node's standard error. */
+  readonly stderr: readonly string[];
+}
+
+/** A message on the network. Times are in ms, on the clock of the recorded calls. */
+export interface JournalEntry {
+  /** Who printed it. A proxy may keep a client's name in the message's `src`. */
+  readonly from: string;
+  readonly to: string;
+  readonly body: { readonly [field: string]: Json };
+  readonly sentAt: number;
+  /** Null if it was lost. A duplicate has an entry of its own. */
+  readonly receivedAt: number | null;
+}
+
+/** The report, with the evidence that its text and its page draw. */
+export interface ProgramRun {
+  readonly report: ProgramReport;
+  readonly calls: readonly RecordedCall[];
+  /** The messages behind the conflict, in the order of sending; empty without a conflict. */
+  readonly messages: readonly JournalEntry[];
+  /** The number of other messages that were sent between the first and the last of those. */
+  readonly omitted: number;
+  /** The end of each node's standard error. */
+  readonly logs: readonly { node: string; file: string; text: string; isCut: boolean }[];
+}

@@ -1,0 +1,78 @@
+/** Checks the history of a finished run, and decides its verdict. */
+import { counted } from "../../base/counted.ts";
+import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import { transactions } from "../../histories/transactions/check-transactions.ts";
+import type { Recorder } from "./recorder.ts";
+import type { RunReport } from "./report.ts";
+import { statisticsOf } from "./statistics.ts";
+import type { Workload } from "./workload.ts";
+
+export interface CheckRunOptions {
+  readonly workload: Workload;
+  /** The fraction of calls that must succeed. */
+  readonly availability?: number;
+  /** The time limit of the checker, in seconds. Default: 60. */
+  readonly checkSeconds?: number;
+}
+
+type Checked = Pick<RunReport, "history" | "transactions" | "conflict">;
+
+/** @param unfinished why the run cannot pass, even if its history is valid. */
+export const checkRun = async (
+  recorder: Recorder,
+  options: CheckRunOptions,
+  unfinished: readonly string[],
+): Promise<Omit<RunReport, "version" | "workload" | "bounds" | "faults" | "warnings">> => {
+  const statistics = statisticsOf(recorder.calls);
+  const { ok, failed, unknown, byKind } = statistics.calls;
+  const total = ok + failed + unknown;
+  const availability = {
+    actual: total === 0 ? 0 : ok / total,
+    required: options.availability ?? null,
+  };
+  const checked = ok === 0 ? UNCHECKED : await checkCalls(recorder, options);
+  const unavailable =
+    ok > 0 && availability.actual < (availability.required ?? 0)
+      ? [`only ${ok} of ${counted(total, "call")} succeeded: less than the required availability`]
+      : [];
+  const vacuous =
+    ok === 0
+      ? [total === 0 ? "no call was made" : "no call succeeded"]
+      : Object.entries(byKind).flatMap(([kind, counts]) =>
+          counts.ok === 0 ? [`no ${kind} succeeded`] : [],
+        );
+  const verdicts = [
+    ["violated", checked.conflict.length > 0 || unavailable.length > 0],
+    ["budget-exceeded", unfinished.includes(INTERRUPTED)],
+    ["vacuous", vacuous.length > 0],
+    ["budget-exceeded", unfinished.length > 0 || checked.history?.verdict === "unknown"],
+  ] as const;
+  return {
+    verdict: verdicts.find(([, applies]) => applies)?.[0] ?? "nothing-found",
+    reasons: [...unavailable, ...vacuous, ...unfinished],
+    ...statistics,
+    availability,
+    ...checked,
+  };
+};
+
+export const INTERRUPTED = "the run was interrupted";
+
+const UNCHECKED: Checked = { history: null, transactions: [], conflict: [] };
+
+const checkCalls = async (
+  recorder: Recorder,
+  { workload: { check }, checkSeconds = 60 }: CheckRunOptions,
+): Promise<Checked> => {
+  if (!("levels" in check)) {
+    const result = await checkHistory(recorder.operations(), { ...check, seconds: checkSeconds });
+    const conflict = (result.conflict ?? []).map(({ start }) => start);
+    return { ...UNCHECKED, history: { ...check, ...result }, conflict };
+  }
+  const history = recorder.history();
+  const reports = check.levels.map((level) => transactions(history, { level }));
+  const violated = reports.find(({ isExcluded }) => isExcluded);
+  const ends = new Set(violated?.anomalies[0]!.transactions.map(({ operation }) => operation));
+  const calls = recorder.calls.filter(({ start, end }) => ends.has(end ?? start));
+  return { ...UNCHECKED, transactions: reports, conflict: calls.map(({ start }) => start) };
+};

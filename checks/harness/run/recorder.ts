@@ -1,0 +1,162 @@
+/** Records the calls of clients against a real system, as a history for the checkers. */
+import type { Operation } from "../../histories/linearizability/history.ts";
+import type { Json } from "../../results/trace.ts";
+
+/** A call such as `{ do: "put", key: "x", value: 1 }`, in the terms of docs/HISTORIES.md. */
+export interface Request {
+  readonly do: string;
+  readonly [field: string]: Json;
+}
+
+/** Thrown by a client for a call that did not take effect, and never will. */
+export class Failed extends Error {
+  override readonly name = "Failed";
+}
+
+export type Completion =
+  | { readonly outcome: "ok"; readonly answer: Json }
+  /** After `unknown`, the call may take effect at any later time, or never. */
+  | { readonly outcome: "failed" | "unknown"; readonly error: string };
+
+export interface RecordedCall {
+  readonly client: string;
+  /** The server that the call was sent to, if the system has named ones. */
+  readonly node: string | null;
+  readonly request: Request;
+  /** Null while the call is in progress. */
+  readonly completion: Completion | null;
+  /** Whether it is one of the reads that follow the last fault. */
+  readonly isFinal: boolean;
+  /** Positions of invocation and completion in the history, from 0. */
+  readonly start: number;
+  readonly end: number | null;
+  /** Milliseconds since the recorder was created. */
+  readonly invokedAt: number;
+  readonly completedAt: number | null;
+}
+
+export interface RecordOptions {
+  readonly node?: string | null;
+  readonly isFinal?: boolean;
+  /** Milliseconds after which the outcome is unknown. Default: no limit. */
+  readonly timeout?: number;
+}
+
+type Writable<T> = { -readonly [K in keyof T]: T[K] };
+
+/** The calls that are only acknowledged: whatever a client returns for them is ignored. */
+const ACKNOWLEDGED = new Set(
+  "write put append delete enqueue acquire release add transfer commit-offsets".split(" "),
+);
+
+export class Recorder {
+  readonly #calls: Writable<RecordedCall>[] = [];
+  /** Ends each call in progress. */
+  readonly #pending = new Set<(completion: Completion) => void>();
+  readonly #since = performance.now();
+  #position = 0;
+
+  /** In the order of invocation. */
+  get calls(): readonly RecordedCall[] {
+    return this.#calls;
+  }
+
+  /** Milliseconds since the recorder was created. */
+  now(): number {
+    return Math.round((performance.now() - this.#since) * 1000) / 1000;
+  }
+
+  /**
+   * Records one call. It fails if `perform` throws `Failed`; after any other error its outcome is
+   * unknown, and the client must continue under a new name. Never rejects.
+   */
+  record(
+    client: string,
+    request: Request,
+    perform: () => unknown,
+    { node = null, isFinal = false, timeout = Infinity }: RecordOptions = {},
+  ): Promise<Completion> {
+    const call: Writable<RecordedCall> = {
+      client,
+      node,
+      // A copy, since clients often fill the results of a transaction into its steps.
+      request: jsonOf(request) as Request,
+      completion: null,
+      isFinal,
+      start: this.#position++,
+      end: null,
+      invokedAt: this.now(),
+      completedAt: null,
+    };
+    this.#calls.push(call);
+    return new Promise((resolve) => {
+      const complete = (completion: Completion): void => {
+        if (!this.#pending.delete(complete)) return;
+        clearTimeout(timer);
+        Object.assign(call, { completion, end: this.#position++, completedAt: this.now() });
+        resolve(completion);
+      };
+      const timer = timeout === Infinity ? undefined : setTimeout(complete, timeout, TIMED_OUT);
+      this.#pending.add(complete);
+      void completionOf(request, perform).then(complete);
+    });
+  }
+
+  /** Ends all calls in progress, with an unknown outcome. */
+  abandon(): void {
+    for (const complete of this.#pending) complete({ outcome: "unknown", error: "abandoned" });
+  }
+
+  /** The history as `checkHistory` takes it. */
+  operations(): readonly Operation[] {
+    return this.#calls
+      .filter(({ completion }) => completion?.outcome !== "failed")
+      .map(operationOf);
+  }
+
+  /** The history in the native format: one record for each line of a `history.jsonl`. */
+  history(): readonly { readonly [field: string]: Json }[] {
+    const lines = Array.from<{ readonly [field: string]: Json }>({ length: this.#position });
+    for (const call of this.#calls) {
+      const { client, node, request, completion, isFinal, start, end } = call;
+      const where = { ...(node !== null && { node }), ...(isFinal && { final: true }) };
+      lines[start] = { client, ...request, ...where, time: call.invokedAt };
+      if (completion === null) continue;
+      const result = completion.outcome === "ok" ? { answer: completion.answer } : completion;
+      lines[end!] = { client, ...result, time: call.completedAt };
+    }
+    return lines;
+  }
+}
+
+const TIMED_OUT: Completion = { outcome: "unknown", error: "timeout" };
+
+const completionOf = async (request: Request, perform: () => unknown): Promise<Completion> => {
+  try {
+    const answer = await perform();
+    return { outcome: "ok", answer: ACKNOWLEDGED.has(request.do) ? null : jsonOf(answer) };
+  } catch (error) {
+    const outcome = error instanceof Failed ? "failed" : "unknown";
+    return { outcome, error: error instanceof Error ? error.message : String(error) };
+  }
+};
+
+/** A call as the checkers and the drawings of conflicts take it. */
+export const operationOf = (call: RecordedCall): Operation => {
+  const { client, node, completion, isFinal, start, end } = call;
+  const { key = null, ...fields } = call.request;
+  const isOk = completion?.outcome === "ok";
+  return {
+    client,
+    key: key === null || typeof key === "string" ? key : JSON.stringify(key),
+    call: fields,
+    answer: isOk ? completion.answer : undefined,
+    start,
+    end: isOk ? end : null,
+    line: start + 1,
+    ...(node !== null && { node }),
+    ...(isFinal && { isFinal }),
+  };
+};
+
+const jsonOf = (value: unknown): Json => JSON.parse(JSON.stringify(value) ?? "null");

@@ -1,0 +1,119 @@
+/** Runs a workload against a real system: calls under faults, healing, final reads, the check. */
+import { setMaxListeners } from "node:events";
+import { Random } from "../../base/random.ts";
+import { checkRun, INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
+import { Clients, type Invoke } from "./clients.ts";
+import { defaultInterval, runNemesis, type Fault } from "./nemesis.ts";
+import { Recorder } from "./recorder.ts";
+import type { CallCounts, RunReport } from "./report.ts";
+import { sleep } from "./sleep.ts";
+import { countsOf } from "./statistics.ts";
+
+export interface RunOptions extends CheckRunOptions {
+  readonly invoke: Invoke;
+  /** Names or addresses of the servers, among which the clients are spread. */
+  readonly nodes?: readonly string[];
+  /** How long clients make calls. Default: 10. */
+  readonly seconds?: number;
+  /** Calls a second, of all clients together; may be `Infinity`. Default: 100. */
+  readonly rate?: number;
+  /** The number of clients. Default: two for each node, and at least 4. */
+  readonly concurrency?: number;
+  /** Seconds after which the outcome of a call is unknown. Default: 5. */
+  readonly timeout?: number;
+  /** The faults to inject, by name, one at a time. */
+  readonly faults?: Readonly<Record<string, Fault>>;
+  /** The mean seconds of a fault, and of the calm before it. By default every fault occurs. */
+  readonly interval?: number;
+  /**
+   * Seconds for the system to recover after the last fault: the wait before the final reads of an
+   * eventually consistent workload, and the time for which a final read is repeated. Default: 10.
+   */
+  readonly recovery?: number;
+  /** Determines the faults. Default: random. */
+  readonly seed?: number;
+  /** Pass one to keep the history. */
+  readonly recorder?: Recorder;
+  /** Ends the run early. What was recorded is still checked, but cannot pass. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called a few times a second. */
+  readonly onProgress?: (progress: RunProgress) => void;
+}
+
+export interface RunProgress extends CallCounts {
+  readonly phase: "calls" | "recovery" | "final reads" | "check";
+  readonly seconds: number;
+  readonly fault: string | null;
+}
+
+const PROGRESS_MS = 250;
+
+export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
+  const { workload, invoke, nodes = [], faults = {}, recorder = new Recorder() } = options;
+  const { seconds = 10, rate = 100, timeout = 5, recovery = 10 } = options;
+  const { concurrency = Math.max(4, 2 * nodes.length), seed = randomSeed() } = options;
+  const names = Object.keys(faults);
+  const { interval = defaultInterval(seconds, names.length) } = options;
+
+  const stop = new AbortController();
+  const { signal } = stop;
+  setMaxListeners(0, signal);
+  const abort = (): void => (stop.abort(), recorder.abandon());
+  if (options.signal?.aborted) abort();
+  options.signal?.addEventListener("abort", abort);
+
+  const since = recorder.now();
+  const state: { phase: RunProgress["phase"]; fault: string | null } = {
+    phase: "calls",
+    fault: null,
+  };
+  const showProgress = (): void =>
+    options.onProgress?.({
+      ...state,
+      ...countsOf(recorder.calls.filter(({ completion }) => completion !== null)),
+      seconds: (recorder.now() - since) / 1000,
+    });
+  const ticking = setInterval(showProgress, PROGRESS_MS);
+  try {
+    const random = new Random(seed);
+    const generator = workload.start(random);
+    const clients = new Clients(
+      { invoke, nodes, concurrency, timeout },
+      generator,
+      recorder,
+      signal,
+    );
+    const nemesis = { faults, seed, seconds, interval };
+    const injecting = runNemesis(nemesis, recorder, signal, (fault) => (state.fault = fault));
+    const calling = clients.run(seconds, rate, random);
+    // If either throws, the other stops, and an active fault is healed before the error surfaces.
+    await Promise.all([injecting, calling].map((work) => work.catch(abort)));
+    const [periods] = await Promise.all([injecting, calling]);
+
+    const isEventual = workload.isEventual === true;
+    state.phase = "recovery";
+    if (isEventual) await sleep(recovery * 1000, signal);
+    state.phase = "final reads";
+    const silent = await clients.readFinally(isEventual, recovery);
+    const unfinished = signal.aborted
+      ? [INTERRUPTED]
+      : silent.map((node) => `a final read got no response from ${node ?? "any node"}`);
+
+    state.phase = "check";
+    const absent = names.filter((name) => !periods.some((period) => period.name === name));
+    const limited = rate === Infinity ? null : rate;
+    return {
+      version: 1,
+      workload: workload.name,
+      ...(await checkRun(recorder, options, unfinished)),
+      warnings: absent.map((name) => `the run ended before any fault of the kind ${name}`),
+      bounds: { seed, seconds, rate: limited, concurrency, nodes, faults: names, interval },
+      faults: periods,
+    };
+  } finally {
+    clearInterval(ticking);
+    options.signal?.removeEventListener("abort", abort);
+  }
+};
+
+export const randomSeed = (): number => 1 + Math.floor(Math.random() * 999_999);

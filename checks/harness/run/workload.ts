@@ -1,0 +1,32 @@
+/** A workload: which calls clients make, and what their history must satisfy. */
+import type { Random } from "../../base/random.ts";
+import type { CheckHistoryOptions } from "../../histories/linearizability/history.ts";
+import type { Level } from "../../histories/transactions/levels.ts";
+import type { Completion, Request } from "./recorder.ts";
+
+export interface Workload {
+  readonly name: string;
+  /** An object for `checkHistory`, or the isolation levels that transactions must satisfy. */
+  readonly check:
+    | Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">
+    | { readonly levels: readonly Level[] };
+  /**
+   * Whether replicas only converge. They then get time to recover before the final reads, which
+   * every node must answer. Otherwise each final read needs a response from any one node.
+   */
+  readonly isEventual?: boolean;
+  /** Creates the generator of one run. */
+  readonly start: (random: Pick<Random, "next" | "below">) => CallGenerator;
+}
+
+export interface CallGenerator {
+  readonly next: (client: string) => Request;
+  /** Learns of each completed call, final reads included. */
+  readonly observe?: (client: string, request: Request, completion: Completion) => void;
+  /**
+   * Reads that cover everything that was written; without them a lost write can go unnoticed. Each
+   * inner sequence is run by one client in order, and is advanced only after `observe` has seen a
+   * response to its last read.
+   */
+  readonly finalReads?: () => Iterable<Iterable<Request>>;
+}
