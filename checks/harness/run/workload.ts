@@ -4,7 +4,8 @@ import type { CheckHistoryOptions } from "../../histories/linearizability/histor
 import type { Level } from "../../histories/transactions/levels.ts";
 import type { Completion, Request } from "./recorder.ts";
 
-export interface Workload {
+/** @typeParam R the calls that it makes, as a union of type aliases; `invoke` receives them. */
+export interface Workload<R extends Request = Request> {
   readonly name: string;
   /** An object for `checkHistory`, or the isolation levels that transactions must satisfy. */
   readonly check:
@@ -16,17 +17,17 @@ export interface Workload {
    */
   readonly isEventual?: boolean;
   /** Creates the generator of one run. */
-  readonly start: (random: Pick<Random, "next" | "below">) => CallGenerator;
+  readonly start: (random: Pick<Random, "next" | "below">) => CallGenerator<R>;
 }
 
-export interface CallGenerator {
-  readonly next: (client: string) => Request;
+export interface CallGenerator<R extends Request = Request> {
+  readonly next: (client: string) => R;
   /** Learns of each completed call, final reads included. */
-  readonly observe?: (client: string, request: Request, completion: Completion) => void;
+  observe?(client: string, request: R, completion: Completion): void;
   /**
    * Reads that cover everything that was written; without them a lost write can go unnoticed. Each
    * inner sequence is run by one client in order, and is advanced only after `observe` has seen a
    * response to its last read.
    */
-  readonly finalReads?: () => Iterable<Iterable<Request>>;
+  readonly finalReads?: () => Iterable<Iterable<R>>;
 }
