@@ -2,6 +2,8 @@
 import { UsageError } from "../../base/errors.ts";
 import { entriesOfJson } from "../../histories/formats/json.ts";
 import { readEdn } from "../../histories/formats/edn-parser.ts";
+import type { Consumed, Consumer } from "../../histories/formats/event.ts";
+import { readTransactionRecords } from "../../histories/formats/read-events.ts";
 import { printError } from "../print-error.ts";
 import { readAnyText } from "./text-file.ts";
 
@@ -14,6 +16,35 @@ export const readOperations = (file: string): readonly unknown[] => {
   // An EDN history is either one list of operations or a sequence of top-level operations.
   const [first] = values;
   return values.length === 1 && Array.isArray(first) ? first : values;
+};
+
+/**
+ * Streams the transactions of a file, a run's folder or `-` to `consume`.
+ * @throws UsageError naming the file and, if possible, the line
+ */
+export const readTransactionFile = async <T>(
+  argument: string,
+  consume: Consumer<T>,
+): Promise<Consumed<T>> => {
+  const records = readOperations(argument);
+  return withFileName(argument, () => readTransactionRecords(records, consume));
+};
+
+/** Reads each file in turn. An invalid file is reported on standard error and skipped. */
+export const readAll = async <T>(
+  files: readonly string[],
+  read: (file: string) => Promise<T>,
+): Promise<readonly T[]> => {
+  const all: T[] = [];
+  for (const file of files) {
+    try {
+      all.push(await read(file));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      printError(error.message);
+    }
+  }
+  return all;
 };
 
 /** Reads each file. An invalid file is reported on standard error and skipped. */

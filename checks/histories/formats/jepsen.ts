@@ -87,6 +87,19 @@ const eventOf = (entry: Entry): Event => {
   const client = nameOf(process);
   const f = wordIn(entry, "f");
   if (kind === "call")
-    return { client, line, kind, key: keyOf(key), call: callNamed(f, value, line) };
-  return { client, line, kind, answer: kind === "answered" ? responseTo(f, value, line) : null };
+    return {
+      client,
+      line,
+      index: line - 1,
+      kind,
+      key: keyOf(key),
+      call: callNamed(f, value, line),
+    };
+  return {
+    client,
+    line,
+    index: line - 1,
+    kind,
+    answer: kind === "answered" ? responseTo(f, value, line) : null,
+  };
 };

@@ -35,10 +35,10 @@ const eventOf = (entry: Entry): Event => {
       `${line}: expected only one of do, answer and outcome on a line; actual ${present.join(", ")}`,
     );
   if (fields["do"] !== undefined)
-    return { client, line, kind: "call", key: keyOf(key), call: callIn(fields) };
-  if (answer !== undefined) return { client, line, kind: "answered", answer };
+    return { client, line, index: line - 1, kind: "call", key: keyOf(key), call: callIn(fields) };
+  if (answer !== undefined) return { client, line, index: line - 1, kind: "answered", answer };
   if (outcome === "failed" || outcome === "unknown")
-    return { client, line, kind: outcome, answer: null };
+    return { client, line, index: line - 1, kind: outcome, answer: null };
   throw unreadable(entry);
 };
 
