@@ -36,7 +36,7 @@ const LAYERS = `
   effect.ts
   base/host base base/memory
   results
-  histories histories/linearizability histories/invariants histories/formats histories/transactions
+  histories histories/formats histories/transactions
   model/schema model model/properties
   semantics/network semantics semantics/adversary semantics/rounds semantics/interpreter
   semantics/explanation semantics/traces

@@ -2,6 +2,7 @@
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { validateOperations } from "../../histories/linearizability/validate.ts";
 import { objectOf, type Interpretation } from "../../histories/formats/operations.ts";
 import { readWithSkipped } from "../../histories/formats/read-history.ts";
@@ -75,7 +76,7 @@ interface History {
 }
 
 const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefined): History => {
-  const { guarantee = "linearizable", timeout, maxMemory } = flags;
+  const { timeout, maxMemory } = flags;
   const text = readAnyText(file, flags.encoding);
   return withFileName(file, () => {
     const { operations, skipped } = readWithSkipped(text, flags);
@@ -85,7 +86,7 @@ const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefine
       throw new UsageError(`--initial is for a register or a store, actual ${object}`);
     const options = {
       object,
-      guarantee,
+      guarantee: flags.guarantee ?? defaultGuarantee(object),
       ...(initial !== undefined && { initial }),
       ...(timeout !== undefined && { seconds: timeout }),
       ...(maxMemory !== undefined && { memory: maxMemory }),

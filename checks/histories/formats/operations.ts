@@ -1,5 +1,6 @@
 /** Turns the events of a history into the operations that a consistency check takes. */
 import { UsageError } from "../../base/errors.ts";
+import { invariantObjectOf } from "../invariants/infer.ts";
 import { callsOf, isRead } from "../linearizability/validate.ts";
 import {
   byInvocation,
@@ -83,5 +84,10 @@ export const objectOf = (operations: readonly Operation[]): ObjectKind => {
     OBJECTS.find((object) => some.every(({ call }) => callsOf(object).includes(call.do)));
   const isKeyed = operations.some(({ key }) => key !== null);
   const usual = isKeyed ? "store" : "register";
-  return withCalls(operations) ?? withCalls(operations.slice(0, 1)) ?? usual;
+  return (
+    invariantObjectOf(operations) ??
+    withCalls(operations) ??
+    withCalls(operations.slice(0, 1)) ??
+    usual
+  );
 };

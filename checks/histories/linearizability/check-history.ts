@@ -3,6 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { Json } from "../../results/trace.ts";
+import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
 import { validateOperations, isRead } from "./validate.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { decide, type Limits, takeTurn } from "./decide.ts";
@@ -36,10 +37,12 @@ export const checkHistory = async (
   operations: readonly Operation[],
   options: CheckHistoryOptions,
 ): Promise<CheckHistoryResult> => {
-  const { object, guarantee = "linearizable" } = options;
+  const { object, guarantee = defaultGuarantee(object) } = options;
   expectOne("object", object, OBJECTS);
   expectOne("guarantee", guarantee, GUARANTEES);
   validateOperations(operations, object);
+  const checked = checkInvariants(operations, { ...options, guarantee });
+  if (checked !== null) return checked;
   const { initial = defaultInitial(operations) } = options;
   const result = await checkValidated(operations, { ...options, guarantee, initial });
   return object === "register" || object === "store" ? { ...result, initial } : result;

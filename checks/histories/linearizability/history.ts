@@ -28,6 +28,8 @@ export interface Operation {
   readonly node?: string;
   /** Whether it is a final read: one made after all faults were healed and replicas converged. */
   readonly isFinal?: boolean;
+  /** Whether it did not take effect. It then has no answer, and `end` is where it failed. */
+  readonly isFailed?: boolean;
 }
 
 export interface Call {
@@ -39,10 +41,14 @@ export interface Call {
 export const byInvocation = (some: Iterable<Operation>): readonly Operation[] =>
   [...some].toSorted((one, other) => one.start - other.start);
 
-export const OBJECTS = ["register", "store", "queue", "lock", "counter"] as const;
+/** The objects whose histories are checked by searching for an order of the operations. */
+export const SEARCHED_OBJECTS = ["register", "store", "queue", "lock", "counter"] as const;
+export const OBJECTS = [...SEARCHED_OBJECTS, "set", "bank", "log", "echo", "ids"] as const;
 export type ObjectKind = (typeof OBJECTS)[number];
+export type SearchedKind = (typeof SEARCHED_OBJECTS)[number];
 
-export const GUARANTEES = [
+/** The guarantees that demand an order of the operations. */
+export const ORDER_GUARANTEES = [
   "linearizable",
   "sequential",
   "read-your-writes",
@@ -50,17 +56,24 @@ export const GUARANTEES = [
   "monotonic-writes",
   "writes-follow-reads",
 ] as const;
+/** `eventual` is for a set or a counter; `invariants` is the only one of a bank, log, echo or ids. */
+export const GUARANTEES = [...ORDER_GUARANTEES, "eventual", "invariants"] as const;
 export type Guarantee = (typeof GUARANTEES)[number];
 
 export interface CheckHistoryOptions {
   readonly object: ObjectKind;
-  /** The consistency model to check. Default: linearizable. */
+  /** The consistency model to check. Default: `eventual` for a set, else the strongest. */
   readonly guarantee?: Guarantee;
   /**
    * The initial value of a register, or of each key of a store. Default: null, or `""` if the
-   * history has appends and no read of null.
+   * history has appends and no read of null. For a bank: the total, or the balance of each account.
+   * Default: the total of most reads.
    */
   readonly initial?: Json;
+  /** Whether a bank's balances may be negative. Default: false. */
+  readonly negativeBalances?: boolean;
+  /** The calls that failed. They change no verdict, but explain a read of what they wrote. */
+  readonly failed?: readonly Operation[];
   /** The time limit in seconds. Default: 60. */
   readonly seconds?: number;
   /** The memory limit for the search, in MiB. Default: 512. */
@@ -90,4 +103,18 @@ export interface CheckHistoryResult {
    * apply.
    */
   readonly reason: string | null;
+  /** For a check without search: the kinds of violation, the gravest first. */
+  readonly anomalies?: readonly HistoryAnomaly[];
+  /** For a check without search: what was assumed, tolerated or left unchecked. */
+  readonly notes?: readonly string[];
+}
+
+/** A kind of violation, such as `lost`, with one example. */
+export interface HistoryAnomaly {
+  readonly name: string;
+  readonly count: number;
+  /** Why the example is a violation. */
+  readonly explanation: string;
+  /** The calls of the example, in invocation order. */
+  readonly calls: readonly Operation[];
 }

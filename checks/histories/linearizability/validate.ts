@@ -1,9 +1,10 @@
 /** Validates a history's operations against the object's interface before checking starts. */
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
+import { isShape, SHAPES, type Shape } from "../invariants/shapes.ts";
 import type { ObjectKind, Operation } from "./history.ts";
 
-type Kind = "value" | "text" | "number" | "boolean" | "null";
+type Kind = "value" | "text" | "number" | "boolean" | "null" | Shape;
 
 interface Form {
   readonly fields: Readonly<Record<string, Kind>>;
@@ -29,6 +30,19 @@ const FORMS: Readonly<Record<ObjectKind, Readonly<Record<string, Form>>>> = {
     add: { fields: { amount: "number" }, answer: "null" },
     read: { fields: {}, answer: "number" },
   },
+  set: { add: write, read: { fields: {}, answer: "list" } },
+  bank: {
+    transfer: { fields: { from: "value", to: "value", amount: "number" }, answer: "null" },
+    read: { fields: {}, answer: "map of balances" },
+  },
+  log: {
+    send: { fields: { value: "value" }, answer: "whole number" },
+    poll: { fields: { offsets: "map of offsets" }, answer: "map of [offset, value] lists" },
+    "commit-offsets": { fields: { offsets: "map of offsets" }, answer: "null" },
+    "list-committed-offsets": { fields: { keys: "list" }, answer: "map of offsets" },
+  },
+  echo: { echo: { fields: { value: "value" }, answer: "value" } },
+  ids: { generate: read },
 };
 
 export const callsOf = (object: ObjectKind): readonly string[] => Object.keys(FORMS[object]);
@@ -69,6 +83,7 @@ const keyErrorOf = (
   isKeyed: boolean,
 ): string | null => {
   if (key !== null) return null;
+  if (object === "log") return call.do === "send" ? 'send without a "key"' : null;
   if (isKeyed) return `${call.do} without a "key", which other calls have`;
   if (object !== "store" || !callsOf(object).includes(call.do)) return null;
   return `${call.do} without a "key": an object of one value has the calls read and write`;
@@ -102,5 +117,6 @@ const fits = (value: Json | undefined, kind: Kind): boolean => {
   if (value === undefined) return false;
   if (kind === "value") return true;
   if (kind === "null") return value === null;
+  if (isShape(kind)) return SHAPES[kind](value);
   return typeof value === (kind === "text" ? "string" : kind);
 };

@@ -58,6 +58,16 @@ const WORDS: Readonly<Record<Guarantee, Words>> = {
     requirement:
       "each write becomes visible after those that its client had read, and all stay visible",
   },
+  eventual: {
+    yes: "eventually consistent",
+    no: "not eventually consistent",
+    requirement: "the final reads include every acknowledged update",
+  },
+  invariants: {
+    yes: "satisfies its invariants",
+    no: "violates its invariants",
+    requirement: "the invariants hold",
+  },
 };
 
 /** Formats a verdict: `linearizable`, `not linearizable`, `unknown whether linearizable`. */

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import {
   type Call,
-  OBJECTS,
-  type ObjectKind,
+  SEARCHED_OBJECTS,
+  type SearchedKind,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import { orderSearch, searchFor } from "../../../checks/histories/linearizability/dispatch.ts";
@@ -14,7 +14,7 @@ import { holdsByBruteForce, ORDERS, specOf } from "./orders.ts";
 const changes = (name: string, field: string, ...values: readonly Json[]) =>
   values.map((value) => [{ do: name, [field]: value }, [null]] as const);
 
-const CALLS: Record<ObjectKind, readonly (readonly [Call, answers: readonly Json[]])[]> = {
+const CALLS: Record<SearchedKind, readonly (readonly [Call, answers: readonly Json[]])[]> = {
   register: [
     ...changes("write", "value", 1, 2),
     [{ do: "read" }, [0, 1, 2]],
@@ -38,7 +38,7 @@ const CLIENTS = 3;
 /** Yields a history and all its extensions. By symmetry, clients first invoke in a fixed order. */
 function* historiesFrom(
   all: readonly Operation[],
-  object: ObjectKind,
+  object: SearchedKind,
   most: number,
 ): Generator<readonly Operation[]> {
   yield all;
@@ -56,7 +56,7 @@ function* historiesFrom(
   }
 }
 
-describe.each(OBJECTS)("every small history of a %s", (object) => {
+describe.each(SEARCHED_OBJECTS)("every small history of a %s", (object) => {
   it.each(ORDERS)("is %s if and only if brute force finds a valid order", (guarantee) => {
     const spec = specOf(object, guarantee);
     const verdicts = { true: 0, false: 0 };

@@ -1,13 +1,16 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { OBJECTS, type Operation } from "../../../checks/histories/linearizability/history.ts";
+import {
+  SEARCHED_OBJECTS,
+  type Operation,
+} from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { sized } from "../../support/tiers.ts";
 import { INITIAL, isLinearizable, isSequential, stepOfKeys, STEPS } from "./orders.ts";
 import { historyOf, onTwoKeys } from "./random.ts";
 
 describe("the search for a valid order", () => {
-  it.each(OBJECTS)("agrees with brute force on random histories: %s", async (object) => {
+  it.each(SEARCHED_OBJECTS)("agrees with brute force on random histories: %s", async (object) => {
     const verdicts = { yes: 0, no: 0, unknown: 0 };
     await fc.assert(
       fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (operations) => {
@@ -29,7 +32,7 @@ describe("the search for a valid order", () => {
     expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
   });
 
-  it.each(OBJECTS.filter((object) => object !== "store"))(
+  it.each(SEARCHED_OBJECTS.filter((object) => object !== "store"))(
     "keeps a separate state for each key: %s",
     async (object) => {
       const verdicts = { yes: 0, no: 0, unknown: 0 };

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { isQueueLinearizable } from "../../../checks/histories/linearizability/queue-fast-path.ts";
 import {
   type Call,
-  GUARANTEES,
+  ORDER_GUARANTEES,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
@@ -94,28 +94,31 @@ const completed = (client: string, call: Call, answer: Json, line: number): Oper
 });
 
 describe("a session guarantee", () => {
-  it.each(GUARANTEES.slice(2))("is checked according to its definition: %s", async (guarantee) => {
-    const verdicts = { yes: 0, no: 0, unknown: 0 };
-    await fc.assert(
-      fc.asyncProperty(
-        historyOf("register", { most: 8, clients: 3, isDistinct: true }),
-        async (all) => {
-          const operations = inStore(onlyReadsAndWrites(all));
-          const { verdict } = await checkHistory(operations, {
-            object: "store",
-            guarantee,
-            initial: 0,
-          });
-          verdicts[verdict]++;
-          expect(verdict).toBe(holdsByDefinition(operations, guarantee) ? "yes" : "no");
-        },
-      ),
-      { numRuns: sized(3_000, 50_000) },
-    );
-    expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
-  });
+  it.each(ORDER_GUARANTEES.slice(2))(
+    "is checked according to its definition: %s",
+    async (guarantee) => {
+      const verdicts = { yes: 0, no: 0, unknown: 0 };
+      await fc.assert(
+        fc.asyncProperty(
+          historyOf("register", { most: 8, clients: 3, isDistinct: true }),
+          async (all) => {
+            const operations = inStore(onlyReadsAndWrites(all));
+            const { verdict } = await checkHistory(operations, {
+              object: "store",
+              guarantee,
+              initial: 0,
+            });
+            verdicts[verdict]++;
+            expect(verdict).toBe(holdsByDefinition(operations, guarantee) ? "yes" : "no");
+          },
+        ),
+        { numRuns: sized(3_000, 50_000) },
+      );
+      expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
+    },
+  );
 
-  it.each(GUARANTEES.slice(2))(
+  it.each(ORDER_GUARANTEES.slice(2))(
     "treats a client's writes to a key as ordered: %s",
     async (guarantee) => {
       const operations = [

@@ -2,7 +2,10 @@
  * Bounds the cost of checking long histories in steps and bytes, which are more stable than time.
  */
 import { describe, expect, it } from "vitest";
-import { OBJECTS, type Operation } from "../../../checks/histories/linearizability/history.ts";
+import {
+  SEARCHED_OBJECTS,
+  type Operation,
+} from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
@@ -42,13 +45,19 @@ describe("a violation after thousands of correct operations", () => {
     counter: [[{ do: "add", amount: 1 }], [{ do: "read" }, 0]],
   } as const;
 
-  it.each(OBJECTS)("is reported with a minimum number of operations: %s", async (object) => {
-    const right = simulated(1, { object, clients: 8, calls: 3_000 });
-    const wrong = inTurn(VIOLATIONS[object], { key: right[0]!.key, since: 1e6 });
-    const { conflict, isFewest } = await checkHistory([...right, ...wrong], { object });
-    expect({ calls: conflict?.length, isFewest }).toEqual({ calls: wrong.length, isFewest: true });
-    expect(conflict).toContain(wrong.at(-1));
-  });
+  it.each(SEARCHED_OBJECTS)(
+    "is reported with a minimum number of operations: %s",
+    async (object) => {
+      const right = simulated(1, { object, clients: 8, calls: 3_000 });
+      const wrong = inTurn(VIOLATIONS[object], { key: right[0]!.key, since: 1e6 });
+      const { conflict, isFewest } = await checkHistory([...right, ...wrong], { object });
+      expect({ calls: conflict?.length, isFewest }).toEqual({
+        calls: wrong.length,
+        isFewest: true,
+      });
+      expect(conflict).toContain(wrong.at(-1));
+    },
+  );
 
   it("is isolated in a queue history with duplicate values", async () => {
     const right = withEqualValues(simulated(1, { object: "queue", clients: 8, calls: 1_000 }), 5);
@@ -64,12 +73,15 @@ describe("twenty pending operations", () => {
   const lost = (operations: readonly Operation[]): readonly Operation[] =>
     operations.map((one, at) => (at % 500 === 0 ? { ...one, answer: undefined, end: null } : one));
 
-  it.each(OBJECTS)("do not prevent accepting a linearizable %s history", async (object) => {
-    const operations = lost(simulated(1, { object, ...size }));
-    expect(await checkHistory(operations, { object, memory: 16 })).toMatchObject({
-      verdict: "yes",
-    });
-  });
+  it.each(SEARCHED_OBJECTS)(
+    "do not prevent accepting a linearizable %s history",
+    async (object) => {
+      const operations = lost(simulated(1, { object, ...size }));
+      expect(await checkHistory(operations, { object, memory: 16 })).toMatchObject({
+        verdict: "yes",
+      });
+    },
+  );
 });
 
 it("frees the search state of each finished key, however many keys there are", async () => {

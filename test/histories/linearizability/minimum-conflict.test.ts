@@ -2,8 +2,8 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
 import {
-  GUARANTEES,
-  OBJECTS,
+  ORDER_GUARANTEES,
+  SEARCHED_OBJECTS,
   type Operation,
   type HistorySpec,
 } from "../../../checks/histories/linearizability/history.ts";
@@ -53,12 +53,12 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySp
 
 describe("the reported conflict has minimum size across all keys", () => {
   describe.each(ORDERS)("%s", (guarantee) => {
-    it.each(OBJECTS)("%s", (object) =>
+    it.each(SEARCHED_OBJECTS)("%s", (object) =>
       expectFewest(historyOf(object, { most: 6, clients: 3 }), specOf(object, guarantee)),
     );
   });
 
-  it.each(GUARANTEES.slice(2))("%s", (guarantee) => {
+  it.each(ORDER_GUARANTEES.slice(2))("%s", (guarantee) => {
     const histories = historyOf("register", { most: 7, clients: 2, isDistinct: true });
     const spec = { object: "store", guarantee, initial: 0 } as const;
     return expectFewest(histories.map(onlyReadsAndWrites).map(inStore), spec);

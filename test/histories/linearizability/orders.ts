@@ -1,7 +1,7 @@
 /** Brute-force reference checker: tries every order of a small history. */
 import type {
   Guarantee,
-  ObjectKind,
+  SearchedKind,
   Operation,
   HistorySpec,
 } from "../../../checks/histories/linearizability/history.ts";
@@ -44,7 +44,7 @@ export const isSequential = (operations: readonly Operation[], initial: unknown,
 export const ORDERS = ["linearizable", "sequential"] as const;
 
 /** The specification for an object whose initial state is the one in `INITIAL`. */
-export const specOf = (object: ObjectKind, guarantee: Guarantee): HistorySpec => ({
+export const specOf = (object: SearchedKind, guarantee: Guarantee): HistorySpec => ({
   object,
   guarantee,
   initial: object === "store" ? "" : 0,
@@ -54,8 +54,10 @@ export const holdsByBruteForce = (
   all: readonly Operation[],
   { object, guarantee }: HistorySpec,
 ): boolean => {
-  if (guarantee === "linearizable") return isLinearizable(all, INITIAL[object], STEPS[object]!);
-  if (guarantee === "sequential") return isSequential(all, INITIAL[object], STEPS[object]!);
+  if (guarantee === "linearizable")
+    return isLinearizable(all, INITIAL[object as SearchedKind], STEPS[object]!);
+  if (guarantee === "sequential")
+    return isSequential(all, INITIAL[object as SearchedKind], STEPS[object]!);
   return holdsByDefinition(all, guarantee);
 };
 

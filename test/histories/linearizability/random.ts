@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import type {
   Call,
-  ObjectKind,
+  SearchedKind,
   Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import type { Json } from "../../../checks/results/trace.ts";
@@ -34,7 +34,7 @@ const VALUES = 3;
  */
 const GENERATORS: Readonly<
   Record<
-    ObjectKind,
+    SearchedKind,
     (choice: Choice, value: number, written: readonly number[], before: number) => CallAndResponse
   >
 > = {
@@ -69,7 +69,7 @@ const GENERATORS: Readonly<
 
 /** A fast-check arbitrary of histories. Written values start at 1; 0 is the initial value. */
 export const historyOf = (
-  object: ObjectKind,
+  object: SearchedKind,
   { most, clients, isDistinct = false }: Shape,
 ): fc.Arbitrary<readonly Operation[]> =>
   fc
@@ -95,7 +95,7 @@ export const onTwoKeys = (operations: readonly Operation[]): readonly Operation[
 
 /** Builds a history: each choice invokes an operation, or completes the client's pending one. */
 const played = (
-  object: ObjectKind,
+  object: SearchedKind,
   choices: readonly Choice[],
   isDistinct: boolean,
 ): readonly Operation[] => {

@@ -1,7 +1,7 @@
 /** Generates linearizable histories by simulating clients of an atomic object. */
 import type {
   Call,
-  ObjectKind,
+  SearchedKind,
   Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import type { Json } from "../../../checks/results/trace.ts";
@@ -26,7 +26,7 @@ const VALUES = 5;
 const KEYS = 10;
 
 interface Size {
-  readonly object: ObjectKind;
+  readonly object: SearchedKind;
   readonly clients: number;
   /** The total number of calls, not counting a final release of a lock that is still held. */
   readonly calls: number;
@@ -71,7 +71,7 @@ export const simulated = (seed: number, { object, clients, calls }: Size): reado
   return operations;
 };
 
-const callOf = (random: (limit: number) => number, object: ObjectKind, moment: number): Call => {
+const callOf = (random: (limit: number) => number, object: SearchedKind, moment: number): Call => {
   const [kind, isStore] = [random(4), object === "store"];
   if (object === "lock") return { do: "acquire" };
   if (object === "queue") return kind < 2 ? { do: "dequeue" } : { do: "enqueue", value: moment };

@@ -8,8 +8,8 @@ import { withoutLongGaps } from "../../../checks/histories/linearizability/confl
 import { writesIn } from "../../../checks/histories/linearizability/conflicts/sources.ts";
 import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
 import {
-  OBJECTS,
-  type ObjectKind,
+  SEARCHED_OBJECTS,
+  type SearchedKind,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import { HAVOC } from "../../../checks/histories/linearizability/havoc.ts";
@@ -22,7 +22,7 @@ import { inTurn } from "./simulated.ts";
 type Operations = readonly Operation[];
 
 /** Tests a property on random single-key histories and subsets that keep all pending operations. */
-const forSubsets = (object: ObjectKind, assertion: (all: Operations, some: Operations) => void) =>
+const forSubsets = (object: SearchedKind, assertion: (all: Operations, some: Operations) => void) =>
   fc.assert(
     fc.property(
       historyOf(object, { most: 6, clients: 3 }),
@@ -38,7 +38,7 @@ const forSubsets = (object: ObjectKind, assertion: (all: Operations, some: Opera
     { numRuns: sized(2_000, 50_000) },
   );
 
-describe.each(OBJECTS)("a subset of a %s history", (object) => {
+describe.each(SEARCHED_OBJECTS)("a subset of a %s history", (object) => {
   it.each(ORDERS)(
     "is %s together with its supporting operations if the whole history is",
     (guarantee) => {

@@ -1,0 +1,77 @@
+/** Traces each element of a set through the adds and reads of a history. */
+import type { Json } from "../../results/trace.ts";
+import { byInvocation, type Operation } from "../linearizability/history.ts";
+import { textOf } from "../linearizability/values.ts";
+
+export interface Element {
+  readonly value: Json;
+  /** The first add to start; null if the element was only read. */
+  add: Operation | null;
+  /** The first add to be acknowledged. */
+  acknowledged: Operation | null;
+  /** The first read with the element to end. */
+  seen: Operation | null;
+  /** The earlier to end of `acknowledged` and `seen`: from then on, the element exists. */
+  known: Operation | null;
+  /** The last reads to start that have, and that lack, the element. */
+  lastPresent: Operation | null;
+  lastAbsent: Operation | null;
+  /** A read that has the element twice. */
+  twice: Operation | null;
+}
+
+/** The successful reads, in invocation order. */
+export const readsOf = (operations: readonly Operation[]): readonly Operation[] =>
+  byInvocation(operations.filter(({ call, end }) => call.do === "read" && end !== null));
+
+/** A key for a `Map` that is equal for equal values. Numbers, the usual case, are not printed. */
+export const identityOf = (value: Json): string | number =>
+  typeof value === "number" ? value : textOf(value);
+
+/** Takes time linear in the size of the history, however many elements a read lacks. */
+export const elementsOf = (
+  part: readonly Operation[],
+  reads: readonly Operation[],
+): ReadonlyMap<string | number, Readonly<Element>> => {
+  const elements = new Map<string | number, Element>();
+  const elementOf = (value: Json): Element => {
+    const identity = identityOf(value);
+    let element = elements.get(identity);
+    if (element === undefined) elements.set(identity, (element = untraced(value)));
+    return element;
+  };
+  for (const add of part) {
+    if (add.call.do !== "add") continue;
+    const element = elementOf(add.call["value"]!);
+    if (element.add === null || add.start < element.add.start) element.add = add;
+    if (add.end !== null) element.acknowledged = firstToEnd(element.acknowledged, add);
+  }
+  for (const [at, read] of reads.entries())
+    for (const value of read.answer as readonly Json[]) {
+      const element = elementOf(value);
+      if (element.lastPresent === read) element.twice ??= read;
+      else if (at > 0 && element.lastPresent !== reads[at - 1]) element.lastAbsent = reads[at - 1]!;
+      element.lastPresent = read;
+      element.seen = firstToEnd(element.seen, read);
+    }
+  const last = reads.at(-1) ?? null;
+  for (const element of elements.values()) {
+    if (element.lastPresent !== last) element.lastAbsent = last;
+    element.known = firstToEnd(element.acknowledged, element.seen);
+  }
+  return elements;
+};
+
+const untraced = (value: Json): Element => ({
+  value,
+  add: null,
+  acknowledged: null,
+  seen: null,
+  known: null,
+  lastPresent: null,
+  lastAbsent: null,
+  twice: null,
+});
+
+const firstToEnd = (one: Operation | null, other: Operation | null): Operation | null =>
+  one === null || (other !== null && other.end! < one.end!) ? other : one;
