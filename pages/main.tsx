@@ -3,6 +3,7 @@ import { render } from "preact";
 import type { PageDocument } from "../checks/reports/page/document.ts";
 import { BoundsPage } from "./bounds/bounds-page.tsx";
 import { GalleryPage } from "./gallery/gallery-page.tsx";
+import { RunPage } from "./harness/run-page.tsx";
 import { HistoriesPage } from "./histories/histories-page.tsx";
 import { ScenesPage } from "./scenes/scenes-page.tsx";
 import { TracePage } from "./trace/trace-page.tsx";
@@ -27,6 +28,8 @@ const Page = ({ shown }: { readonly shown: PageDocument }) => {
       return <GalleryPage page={shown} />;
     case "linearize":
       return <HistoriesPage page={shown} />;
+    case "test":
+      return <RunPage page={shown} />;
     case "scenes":
       return <ScenesPage page={shown} />;
   }

@@ -8,9 +8,17 @@ import type { Scene } from "../../results/scenes-report.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { MetricTable } from "../grid/metric-tables.ts";
 import type { Layout } from "../grid/layout.ts";
+import type { RunConflict } from "../harness/run-conflict.ts";
+import type { RunSummary } from "../harness/run-summary.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 
-export type PageDocument = TracePage | BoundsPage | ScenesPage | GalleryPage | HistoriesPage;
+export type PageDocument =
+  | TracePage
+  | BoundsPage
+  | ScenesPage
+  | GalleryPage
+  | HistoriesPage
+  | RunPage;
 
 interface Page {
   /** Page title, which names the model, scenario and bug. */
@@ -210,6 +218,13 @@ export interface HistoryView {
   readonly details: readonly string[];
   /** Calls that cannot be ordered, with an explanatory sentence; null if there are none. */
   readonly conflict: { readonly sentence: string; readonly axis: TimeAxis } | null;
+}
+
+/** Data of the HTML report of `test`: one run against a real system. */
+export interface RunPage extends RunSummary {
+  readonly kind: "test";
+  readonly conflict: Omit<RunConflict, "calls"> | null;
+  readonly command: string;
 }
 
 export interface PassageView {

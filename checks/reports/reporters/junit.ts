@@ -18,6 +18,8 @@ import {
 import { labelOf } from "../../analyses/suite/names.ts";
 import { qualifiersOf } from "../text/caveats.ts";
 
+export const XML_DECLARATION = '<?xml version="1.0" encoding="UTF-8"?>';
+
 /**
  * Returns a JUnit XML reporter.
  * @param folder the working directory relative to the repository root. Null omits source locations,
@@ -28,7 +30,7 @@ export const junitReporter = (again: RerunCommand, folder: string | null): Repor
     const suites = groupedBy([...results, ...nightly], ({ model }) => model);
     const counts = countsOf(results, { errors: interrupted ? 1 : 0, skipped: nightly.length });
     const lines = [
-      '<?xml version="1.0" encoding="UTF-8"?>',
+      XML_DECLARATION,
       `<testsuites${attributes({ name: RUN_NAME, ...counts })}>`,
       ...[...suites.keys()].flatMap((model) => {
         const isOwn = (check: NightlyCheck): boolean => check.model === model;
@@ -121,7 +123,7 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): read
   ];
 };
 
-const attributes = (values: Readonly<Record<string, string | number>>): string =>
+export const attributes = (values: Readonly<Record<string, string | number>>): string =>
   Object.entries(values)
     .map(([name, value]) => ` ${name}="${escaped(String(value))}"`)
     .join("");
@@ -135,7 +137,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 };
 
 /** Escapes text. Characters that XML 1.0 cannot represent are shown by their code points. */
-const escaped = (text: string): string =>
+export const escaped = (text: string): string =>
   text
     .replaceAll(
       /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu,

@@ -35,7 +35,7 @@ const countsText = ({ committed, aborted, unknown }: TransactionsReport): string
     ...(unknown > 0 ? [`${unknown} with unknown outcome`] : []),
   ].join(", ");
 
-const anomalyText = ({ name, title, transactions, why }: Anomaly): readonly string[] => [
+export const anomalyText = ({ name, title, transactions, why }: Anomaly): readonly string[] => [
   `${paint("bad", name)}: ${title}`,
   ...transactions.map(({ operation, steps }, at) =>
     wrapped(`  T${at + 1}  operation ${operation}: `, steps.join("; "), 6),

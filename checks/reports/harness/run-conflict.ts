@@ -1,0 +1,119 @@
+/** The calls that violate a run's guarantee together: where they went, when, under which faults. */
+import { counted } from "../../base/counted.ts";
+import type { FaultPeriod } from "../../harness/run/nemesis.ts";
+import type { RecordedCall } from "../../harness/run/recorder.ts";
+import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
+import { drawingText } from "../histories/history-report.ts";
+import { timeAxisOf, type TimeAxis } from "../histories/time-axis.ts";
+import { listed } from "../text/listed.ts";
+import { excerpt, historyOf, type AnyRun } from "./run-summary.ts";
+
+export interface RunConflict {
+  readonly reason: { readonly sentence: string; readonly axis: TimeAxis } | Anomaly;
+  readonly calls: readonly NamedCall[];
+  /** The calls as a table, with its heading in the first row. */
+  readonly table: readonly (readonly string[])[];
+  /** The faults during and between the calls, and the last one before them. */
+  readonly faults: readonly string[];
+}
+
+export interface NamedCall extends RecordedCall {
+  /** How drawings refer to the call: `2`, or `T2` for a transaction. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export const conflictOf = (run: AnyRun): RunConflict | null => {
+  const found = inHistory(run) ?? inTransactions(run);
+  if (found === null) return null;
+  return { ...found, table: tableOf(found.calls), faults: faultsOf(run, found.calls) };
+};
+
+type Found = Pick<RunConflict, "reason" | "calls"> | null;
+
+const inHistory = ({ report, calls }: AnyRun): Found => {
+  const history = historyOf(report);
+  if (!history?.conflict) return null;
+  const axis = timeAxisOf(history.conflict);
+  const named = axis.calls.flatMap(({ line, text }, at) => {
+    const call = calls.find(({ start }) => start + 1 === line);
+    return call === undefined ? [] : [{ ...call, name: String(at + 1), text }];
+  });
+  return { reason: { sentence: drawingText(history), axis }, calls: named };
+};
+
+const inTransactions = ({ report, calls }: AnyRun): Found => {
+  const [anomaly] = report.transactions.find(({ isExcluded }) => isExcluded)?.anomalies ?? [];
+  if (anomaly === undefined) return null;
+  const named = anomaly.transactions.flatMap(({ operation }, at) => {
+    const call = calls.find(({ start, end }) => (end ?? start) === operation);
+    return call === undefined ? [] : [{ ...call, name: `T${at + 1}`, text: "transaction" }];
+  });
+  return { reason: anomaly, calls: named };
+};
+
+/** Formats a time of the recorder in seconds, to the millisecond. */
+export const clockText = (ms: number): string => (ms / 1000).toFixed(3);
+
+const periodText = (from: number, to: number | null): string =>
+  `${clockText(from)} ${to === null ? "s onwards" : `to ${clockText(to)} s`}`;
+
+const tableOf = (calls: readonly NamedCall[]): RunConflict["table"] => {
+  const hasNodes = calls.some(({ node }) => node !== null);
+  const rows = calls.map((call) => {
+    const { name, client, node, text, completion, isFinal } = call;
+    const end =
+      completion?.outcome === "ok"
+        ? ""
+        : ` (${completion?.outcome ?? "unknown"}: ${excerpt(completion?.error ?? "no response", 40)})`;
+    return [
+      name,
+      excerpt(client, 20),
+      ...(hasNodes ? [excerpt(node ?? "", 30)] : []),
+      periodText(call.invokedAt, call.completedAt),
+      `${excerpt(text, 200)}${isFinal ? " (final read)" : ""}${end}`,
+    ];
+  });
+  return rows.length === 0
+    ? []
+    : [["", "client", ...(hasNodes ? ["node"] : []), "time", "call"], ...rows];
+};
+
+export const faultText = ({ name, description }: FaultPeriod): string =>
+  excerpt(`${name} ${description}`.trimEnd(), 200);
+
+const MAX_FAULTS = 6;
+
+const faultsOf = ({ report }: AnyRun, some: readonly NamedCall[]): readonly string[] => {
+  if (some.length === 0 || report.bounds.faults.length === 0) return [];
+  const calls = some.toSorted((one, other) => one.start - other.start);
+  const end = Math.max(...calls.map(({ completedAt }) => completedAt ?? Infinity));
+  const begun = report.faults.filter(({ from }) => from <= end);
+  if (begun.length === 0) return ["none until the end of these calls"];
+  const first = begun.findLastIndex(({ from }) => from <= calls[0]!.invokedAt);
+  const near = begun.slice(Math.max(0, first));
+  const lines = near
+    .slice(0, MAX_FAULTS)
+    .map(
+      (fault) =>
+        `${faultText(fault)}, ${periodText(fault.from, fault.to)}: ${relationOf(fault, calls)}`,
+    );
+  const more = near.length - MAX_FAULTS;
+  return more > 0 ? [...lines, `and ${counted(more, "later fault")}`] : lines;
+};
+
+/** @param calls in the order of invocation. */
+const relationOf = ({ from, to }: FaultPeriod, calls: readonly NamedCall[]): string => {
+  const during = calls.filter((call) => call.invokedAt <= to && (call.completedAt ?? to) >= from);
+  if (during.length === calls.length && calls.length > 1) return "during all these calls";
+  if (during.length > 0) return `during ${namesOf(during)}`;
+  const next = calls.findIndex(({ invokedAt }) => invokedAt > to);
+  return next === 0
+    ? `before ${namesOf([calls[0]!])}`
+    : `between ${namesOf(calls.slice(next - 1, next + 1))}`;
+};
+
+const namesOf = (calls: readonly NamedCall[]): string => {
+  const names = listed(calls.map(({ name }) => name));
+  return names.startsWith("T") ? names : `${calls.length === 1 ? "call" : "calls"} ${names}`;
+};

@@ -1,0 +1,184 @@
+/** Words the verdict, the bounds and the figures of a run, for the terminal, pages and JUnit. */
+import { counted, grouped } from "../../base/counted.ts";
+import { truncated } from "../../base/truncated.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { quoted } from "../../base/command-line.ts";
+import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
+import type { RecordedCall } from "../../harness/run/recorder.ts";
+import type { CallCounts, Latencies, RunReport } from "../../harness/run/report.ts";
+import { verdictText, type HistoryReport } from "../histories/history-report.ts";
+import { capitalised, listed } from "../text/listed.ts";
+import { sanitize } from "../text/terminal.ts";
+
+/** The run of a program, or that of the library, which sees no messages and no logs. */
+export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" | "logs">> {
+  readonly report: AnyReport;
+  readonly calls: readonly RecordedCall[];
+}
+
+export type AnyReport = RunReport & Partial<Omit<ProgramReport, keyof RunReport>>;
+
+export type Row = readonly [label: string, text: string];
+
+/** All its texts are escaped and of limited length. */
+export interface RunSummary {
+  readonly title: string;
+  readonly bounds: readonly string[];
+  readonly tone: "good" | "bad" | "doubtful";
+  readonly headline: string;
+  readonly sentences: readonly string[];
+  /** The last lines that a node with a problem wrote to standard error. */
+  readonly stderr: readonly string[];
+  readonly figures: readonly Row[];
+}
+
+const MAX_ERRORS = 3;
+const MAX_REASONS = 5;
+
+export const summaryOf = (report: AnyReport): RunSummary => {
+  const { workload, program = [], problem } = report;
+  const [tone, headline, ...sentences] = verdictOf(report);
+  const more = report.reasons.length - MAX_REASONS;
+  const reasons = [
+    ...report.reasons
+      .slice(0, MAX_REASONS)
+      .filter((reason) => !problem || !reason.includes(problem.message)),
+    ...(more > 0 ? [`--json lists ${counted(more, "further reason")}`] : []),
+  ];
+  return {
+    title: excerpt(
+      [workload, ...(program.length > 0 ? [program.map(quoted).join(" ")] : [])].join(": "),
+      200,
+    ),
+    bounds: boundsOf(report).map((clause) => excerpt(clause, 200)),
+    tone,
+    headline: excerpt(headline, 200),
+    sentences: [...sentences, ...reasons.map(sentence)].map((text) => excerpt(text, 600)),
+    stderr: (problem?.stderr ?? []).map((line) => excerpt(line.replaceAll("\t", "  "), 300)),
+    figures: figuresOf(report).flatMap(([label, text]) =>
+      text ? [[label, excerpt(text, 400)] as const] : [],
+    ),
+  };
+};
+
+/** Escapes and shortens a text that a program may have chosen. */
+export const excerpt = (text: string, most: number): string =>
+  truncated(sanitize(text.slice(0, most + 1)), most);
+
+const sentence = (text: string): string => `${capitalised(text)}.`;
+
+const boundsOf = ({ bounds, availability: { required } }: AnyReport): readonly string[] => {
+  const { nodes, concurrency, seconds, rate, faults, seed } = bounds;
+  const pace = rate === null ? "an unlimited rate" : `${counted(rate, "call")} a second`;
+  return [
+    ...(nodes.length > 0 ? [counted(nodes.length, "node")] : []),
+    `${counted(concurrency, "client")} for ${seconds} s at ${pace}`,
+    faults.length === 0 ? "no faults" : `faults: ${faults.join(", ")}`,
+    ...(required === null ? [] : [`availability of at least ${percentText(required)}`]),
+    `seed ${seed}`,
+  ];
+};
+
+const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...string[]] => {
+  const { verdict, problem, transactions } = report;
+  const history = historyOf(report);
+  const levels = (isExcluded: boolean): string =>
+    listed(transactions.filter((one) => one.isExcluded === isExcluded).map(({ level }) => level));
+  switch (verdict) {
+    case "nothing-found":
+      return [
+        "good",
+        "nothing found",
+        `The history of this run: ${history === null ? `no anomaly that ${levels(false)} forbids` : verdictText(history)}. ` +
+          "This is a test, not a proof: another run may fail.",
+      ];
+    case "violated":
+      if (history?.verdict === "no") return ["bad", `violated: ${verdictText(history)}`];
+      return ["bad", `violated: ${levels(true) || "availability"}`];
+    case "vacuous":
+      return ["doubtful", "vacuous: this run shows too little to pass"];
+    case "budget-exceeded":
+      return [
+        "doubtful",
+        "unknown: the check is incomplete",
+        ...(history?.verdict === "unknown"
+          ? [sentence(`${verdictText(history)}: ${history.reason}`)]
+          : []),
+      ];
+    case "invalid-model": {
+      if (!problem) return ["bad", "cannot be tested"];
+      const { node, line, message } = problem;
+      const place = line === null ? node : `${node}, line ${grouped(line)} of its output`;
+      return ["bad", "cannot be tested", `${place}: ${message}`];
+    }
+  }
+};
+
+/** The result of `checkHistory`, as the wording of `linearize` takes it. */
+export const historyOf = ({ history, workload, calls, bounds }: RunReport): HistoryReport | null =>
+  history && {
+    ...history,
+    guarantee: history.guarantee ?? "linearizable",
+    file: workload,
+    calls: calls.ok + calls.unknown,
+    clients: bounds.concurrency,
+    skipped: 0,
+  };
+
+const figuresOf = (
+  report: AnyReport,
+): readonly (readonly [string, string | null | undefined])[] => {
+  const { calls, finalReads, errors, latency, stableLatency, messages, faults, warnings } = report;
+  const kinds = Object.entries(calls.byKind).map(
+    ([kind, counts]) => `${kind} ${grouped(counts.ok)} of ${grouped(totalOf(counts))}`,
+  );
+  const isMixed = kinds.length > 1 && calls.ok < totalOf(calls);
+  const periods = [...groupedBy(faults, ({ name }) => name)];
+  return [
+    [
+      "calls",
+      totalOf(calls) > 0 ? countsText(calls) + (isMixed ? ` (ok: ${kinds.join(", ")})` : "") : null,
+    ],
+    [
+      "final",
+      totalOf(finalReads) > 0
+        ? `${counted(totalOf(finalReads), "read")}: ${countsText(finalReads)}`
+        : null,
+    ],
+    ...errors
+      .slice(0, MAX_ERRORS)
+      .map(
+        ({ error, count }, at) =>
+          [at === 0 ? "errors" : "", `${grouped(count)} × ${truncated(error, 76)}`] as const,
+      ),
+    [
+      "faults",
+      periods.map(([name, { length }]) => `${name} ${counted(length, "time")}`).join(", "),
+    ],
+    ["latency", latency && latenciesText(latency)],
+    ["stable", stableLatency && `${latenciesText(stableLatency)}, until all reads include a value`],
+    ["messages", messages && messages.all > 0 ? messagesText(messages) : null],
+    ...warnings.map((warning) => ["warning", warning] as const),
+  ];
+};
+
+const totalOf = ({ ok, failed, unknown }: CallCounts): number => ok + failed + unknown;
+
+export const countsText = ({ ok, failed, unknown }: CallCounts): string =>
+  [
+    `${grouped(ok)} ok`,
+    ...(failed > 0 ? [`${grouped(failed)} failed`] : []),
+    ...(unknown > 0 ? [`${grouped(unknown)} unknown`] : []),
+  ].join(", ");
+
+const latenciesText = ({ median, p95, p99, max }: Latencies): string =>
+  Object.entries({ median, p95, p99, max })
+    .map(([name, ms]) => `${name} ${ms < 10 ? ms.toFixed(1) : grouped(Math.round(ms))} ms`)
+    .join(", ");
+
+const messagesText = ({ all, servers, perOperation, lost }: ProgramReport["messages"]): string =>
+  `${grouped(servers)} between servers` +
+  (perOperation === null ? "" : `, ${perOperation.toFixed(2)} per operation`) +
+  `; ${grouped(all)} in all${lost > 0 ? `, ${grouped(lost)} lost` : ""}`;
+
+const percentText = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`;
