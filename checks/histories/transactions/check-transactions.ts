@@ -6,7 +6,14 @@ import { dependenciesOf } from "./dependencies.ts";
 import { type Finding, listText } from "./finding.ts";
 import { type Step, type Transaction, transactionsOf } from "./history.ts";
 import { internalFindings } from "./internal.ts";
-import { ANOMALIES, type AnomalyName, type Level, LEVELS } from "./levels.ts";
+import {
+  ANOMALIES,
+  type AnomalyName,
+  type Level,
+  LEVELS,
+  levelsFrom,
+  strengthOf,
+} from "./levels.ts";
 import { listsOf } from "./lists.ts";
 import { findingsInReads } from "./reads.ts";
 
@@ -66,14 +73,16 @@ export const transactions = (
   ];
   const cycles = findingsInCycles(dependenciesOf(history, lists), found);
   const anomalies = worstFirst([...found, ...cycles]).map((one) => anomalyOf(one, history));
-  const weakest = Math.min(...anomalies.map(({ excludes }) => LEVELS.indexOf(excludes)));
+  const excluded = new Set(
+    anomalies.flatMap(({ excludes }) => levelsFrom(...strengthOf(excludes))),
+  );
   const countOf = (wanted: Transaction["outcome"]): number =>
     history.filter(({ outcome }) => outcome === wanted).length;
   return {
     level,
-    isExcluded: LEVELS.indexOf(level) >= weakest,
-    possible: LEVELS.filter((_, at) => at < weakest),
-    excluded: LEVELS.filter((_, at) => at >= weakest),
+    isExcluded: excluded.has(level),
+    possible: LEVELS.filter((one) => !excluded.has(one)),
+    excluded: LEVELS.filter((one) => excluded.has(one)),
     committed: countOf("committed"),
     aborted: countOf("aborted"),
     unknown: countOf("unknown"),

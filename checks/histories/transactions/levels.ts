@@ -1,14 +1,47 @@
 /** Isolation levels, and the anomalies that each of them forbids. */
 
-/** Isolation levels, weakest first. Each forbids all anomalies that the weaker ones forbid. */
-export const LEVELS = [
-  "read-uncommitted",
-  "read-committed",
-  "snapshot-isolation",
-  "serializable",
-  "strict-serializable",
-] as const;
-export type Level = (typeof LEVELS)[number];
+/** What a level forbids among dependencies, weakest first: G0, G1, G-nonadjacent, G2. */
+export const ISOLATIONS = ["writes", "reads", "snapshots", "serial"] as const;
+export type Isolation = (typeof ISOLATIONS)[number];
+
+/** The order of transactions that a level must also respect, weakest first. */
+export const ORDERS = ["none", "process", "real-time"] as const;
+export type Order = (typeof ORDERS)[number];
+
+/**
+ * Levels are partially ordered: one implies another if it is at least as strong in both respects.
+ * Adya's repeatable read differs from serializability only in predicate reads, which histories of
+ * keys do not have.
+ */
+const STRENGTHS = {
+  "read-uncommitted": ["writes", "none"],
+  "strong-session-read-uncommitted": ["writes", "process"],
+  "strong-read-uncommitted": ["writes", "real-time"],
+  "read-committed": ["reads", "none"],
+  "strong-session-read-committed": ["reads", "process"],
+  "strong-read-committed": ["reads", "real-time"],
+  "snapshot-isolation": ["snapshots", "none"],
+  "strong-session-snapshot-isolation": ["snapshots", "process"],
+  "strong-snapshot-isolation": ["snapshots", "real-time"],
+  "repeatable-read": ["serial", "none"],
+  serializable: ["serial", "none"],
+  "strong-session-serializable": ["serial", "process"],
+  "strict-serializable": ["serial", "real-time"],
+} as const satisfies Readonly<Record<string, readonly [Isolation, Order]>>;
+export type Level = keyof typeof STRENGTHS;
+
+/** All isolation levels, each after the weaker ones that it implies. */
+export const LEVELS = Object.keys(STRENGTHS) as readonly Level[];
+
+export const strengthOf = (level: Level): readonly [Isolation, Order] => STRENGTHS[level];
+
+/** The levels that are at least as strong as the given isolation and order. */
+export const levelsFrom = (isolation: Isolation, order: Order): readonly Level[] =>
+  LEVELS.filter(
+    (level) =>
+      ISOLATIONS.indexOf(STRENGTHS[level][0]) >= ISOLATIONS.indexOf(isolation) &&
+      ORDERS.indexOf(STRENGTHS[level][1]) >= ORDERS.indexOf(order),
+  );
 
 interface Kind {
   /** The weakest isolation level that forbids this anomaly. */
