@@ -1,0 +1,129 @@
+/** Maelstrom's services: key-value stores of three consistency models, and a timestamp oracle. */
+import type { Random } from "../../base/random.ts";
+import { textOf } from "../../histories/linearizability/values.ts";
+import type { Json } from "../../results/trace.ts";
+import { type Body, KEY_DOES_NOT_EXIST, NOT_SUPPORTED, PRECONDITION_FAILED } from "./workloads.ts";
+
+/** Returns the body of the reply to a request, without `in_reply_to`. */
+type Service = (src: string, body: Body) => Body;
+
+/** @param now a clock in ms. */
+export const createServices = (
+  random: Pick<Random, "next" | "below">,
+  now = (): number => performance.now(),
+): Record<string, Service> => {
+  let timestamp = 0;
+  return {
+    "lin-kv": linearizable(),
+    "seq-kv": sequential(random),
+    "lww-kv": lastWriteWins(random, now),
+    "lin-tso": (_, { type }) =>
+      type === "ts" ? { type: "ts_ok", ts: timestamp++ } : unsupported(type, "ts"),
+  };
+};
+
+const error = (code: number, text: string): Body => ({ type: "error", code, text });
+
+const unsupported = (type: Json | undefined, known: string): Body =>
+  error(NOT_SUPPORTED, `this service takes ${known}, not ${textOf(type ?? null)}`);
+
+const keyOf = ({ key = null }: Body): string => textOf(key);
+
+/**
+ * Applies a request to the value of its key, which is undefined if the key does not exist.
+ * @returns the reply, and the value that was written, if any.
+ */
+const apply = (body: Body, current: Json | undefined): readonly [Body, Json?] => {
+  const { type, value = null, from = null, to = null } = body;
+  if (type === "write") return [{ type: "write_ok" }, value];
+  if (type !== "read" && type !== "cas") return [unsupported(type, "read, write and cas")];
+  if (current === undefined)
+    return type === "cas" && body["create_if_not_exists"] === true
+      ? [{ type: "cas_ok" }, to]
+      : [error(KEY_DOES_NOT_EXIST, "key does not exist")];
+  if (type === "read") return [{ type: "read_ok", value: current }];
+  return textOf(current) === textOf(from)
+    ? [{ type: "cas_ok" }, to]
+    : [error(PRECONDITION_FAILED, "the key has another value")];
+};
+
+const linearizable = (): Service => {
+  const values = new Map<string, Json>();
+  return (_, body) => {
+    const key = keyOf(body);
+    const [reply, written] = apply(body, values.get(key));
+    if (written !== undefined) values.set(key, written);
+    return reply;
+  };
+};
+
+/** The number of writes by which `seq-kv` may lag. */
+const MAX_LAG = 32;
+
+/**
+ * A request sees a random version of the store, but none older than its sender's last. If it would
+ * change that version, it is applied to the latest one instead.
+ */
+const sequential = (random: Pick<Random, "below">): Service => {
+  const values = new Map<string, Json>();
+  /** An undo log of the latest writes, the oldest first. */
+  const undo: { readonly key: string; readonly before: Json | undefined }[] = [];
+  const lastSeen = new Map<string, number>();
+  let version = 0;
+  return (src, body) => {
+    const key = keyOf(body);
+    const latest = values.get(key);
+    const lag = random.below(1 + Math.min(version - (lastSeen.get(src) ?? 0), undo.length));
+    const missed = undo.slice(undo.length - lag).find((write) => write.key === key);
+    const stale = missed === undefined ? latest : missed.before;
+    const [staleReply, change] = apply(body, stale);
+    if (change === undefined || (stale !== undefined && textOf(change) === textOf(stale))) {
+      lastSeen.set(src, version - lag);
+      return staleReply;
+    }
+    const [reply, written] = apply(body, latest);
+    if (written !== undefined) {
+      values.set(key, written);
+      if (undo.push({ key, before: latest }) > MAX_LAG) undo.shift();
+      version++;
+    }
+    lastSeen.set(src, version);
+    return reply;
+  };
+};
+
+const REPLICAS = 5;
+/** In ms: how far the clocks of replicas differ, and how long a write takes to reach them all. */
+const MAX_SKEW = 20;
+const MAX_DELAY = 500;
+
+interface Version {
+  readonly value: Json;
+  readonly timestamp: number;
+  /** When each replica learns of it. */
+  readonly arrivals: readonly number[];
+}
+
+/** A request goes to a random replica, which has the highest timestamp of those that reached it. */
+const lastWriteWins = (random: Pick<Random, "next" | "below">, now: () => number): Service => {
+  const skews = Array.from({ length: REPLICAS }, () => random.next() * MAX_SKEW);
+  /** The versions of each key, by ascending timestamp. */
+  const store = new Map<string, Version[]>();
+  return (_, body) => {
+    const [key, time, replica] = [keyOf(body), now(), random.below(REPLICAS)];
+    const versions = store.get(key) ?? [];
+    // A version that all replicas have hides the earlier ones for good.
+    const settled = versions.findLastIndex(({ arrivals }) => Math.max(...arrivals) <= time);
+    versions.splice(0, settled);
+    const current = versions.findLast(({ arrivals }) => arrivals[replica]! <= time);
+    const [reply, value] = apply(body, current?.value);
+    if (value === undefined) return reply;
+    // As with a hybrid logical clock, a write supersedes what its own replica has.
+    const timestamp = Math.max(time + skews[replica]!, current?.timestamp ?? 0);
+    const arrivals = skews.map((_, to) => time + (to === replica ? 0 : random.next() * MAX_DELAY));
+    const place = versions.findLastIndex((other) => other.timestamp <= timestamp) + 1;
+    versions.splice(place, 0, { value, timestamp, arrivals });
+    store.set(key, versions);
+    return reply;
+  };
+};

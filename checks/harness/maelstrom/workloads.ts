@@ -1,0 +1,258 @@
+/** Maelstrom's workloads: our generators, with their calls translated to and from its messages. */
+import { isRecord } from "../../base/records.ts";
+import { truncated } from "../../base/truncated.ts";
+import type { Json } from "../../results/trace.ts";
+import { Failed, type Request } from "../run/recorder.ts";
+import type { Workload } from "../run/workload.ts";
+import { counter } from "../workloads/counter.ts";
+import { echo } from "../workloads/echo.ts";
+import { keyValue } from "../workloads/key-value.ts";
+import { log } from "../workloads/log.ts";
+import { set } from "../workloads/set.ts";
+import { listAppend, rwRegister, type TransactionOptions } from "../workloads/transactions.ts";
+import { uniqueIds } from "../workloads/unique-ids.ts";
+import type { TopologyName, WorkloadName } from "./names.ts";
+import { TOPOLOGIES } from "./topologies.ts";
+
+export interface Body {
+  readonly [field: string]: Json;
+}
+
+/** By default, `levels` is strict-serializable. */
+export interface WorkloadOptions extends TransactionOptions {
+  readonly nodes: readonly string[];
+  /** Default: grid. */
+  readonly topology?: TopologyName | undefined;
+  /** The mean latency of the network, in ms. */
+  readonly latency?: number | undefined;
+}
+
+export interface WireWorkload {
+  readonly workload: Workload;
+  /** Seconds that a client waits for a reply. */
+  readonly timeout: number;
+  /** Sent to each node after `init`, also after a restart. */
+  readonly setup: readonly Body[];
+  /** The request's message, without `msg_id`. */
+  readonly bodyOf: (request: Request) => Body;
+  /** @throws Failed for a definite error, MalformedReply, or Error for an indefinite error. */
+  readonly answerOf: (request: Request, reply: Body) => unknown;
+}
+
+/** A reply of the wrong type or shape. */
+export class MalformedReply extends Error {
+  override readonly name = "MalformedReply";
+}
+
+export const NOT_SUPPORTED = 10;
+export const KEY_DOES_NOT_EXIST = 20;
+export const PRECONDITION_FAILED = 22;
+
+/** The errors after which a request has had no effect, and never will. All others are indefinite. */
+const DEFINITE = new Map([
+  [1, "node-not-found"],
+  [NOT_SUPPORTED, "not-supported"],
+  [11, "temporarily-unavailable"],
+  [12, "malformed-request"],
+  [14, "abort"],
+  [KEY_DOES_NOT_EXIST, "key-does-not-exist"],
+  [21, "key-already-exists"],
+  [PRECONDITION_FAILED, "precondition-failed"],
+  [30, "txn-conflict"],
+]);
+const INDEFINITE = new Map([
+  [0, "timeout"],
+  [13, "crash"],
+]);
+
+/** What the field of a reply must hold. */
+interface Shape {
+  readonly description: string;
+  /** Returns the answer, or undefined if the value does not fit. */
+  readonly parse: (value: Json, request: Request) => Json | undefined;
+}
+
+const ANY: Shape = { description: "a value", parse: (value) => value };
+
+const INTEGER: Shape = {
+  description: "an integer",
+  parse: (value) => (Number.isInteger(value) ? value : undefined),
+};
+
+/** Go encodes an empty slice or map as null. */
+const listOf = (value: Json, fits: (item: Json) => boolean): readonly Json[] | undefined =>
+  value === null ? [] : Array.isArray(value) && value.every(fits) ? value : undefined;
+
+const LIST: Shape = { description: "a list", parse: (value) => listOf(value, () => true) };
+
+const mapOf = (description: string, parse: (value: Json) => Json | undefined): Shape => ({
+  description: `an object with ${description} for each key`,
+  parse: (value) => {
+    if (value !== null && !isRecord(value)) return undefined;
+    const entries = Object.entries(value ?? {}).map(([key, item]) => [key, parse(item as Json)]);
+    return entries.some(([, item]) => item === undefined) ? undefined : Object.fromEntries(entries);
+  },
+});
+
+const OFFSETS = mapOf("an integer", (value) => (Number.isInteger(value) ? value : undefined));
+
+const MESSAGES = mapOf("a list of [offset, message]", (value) =>
+  listOf(value, (pair) => Array.isArray(pair) && pair.length === 2 && Number.isInteger(pair[0])),
+);
+
+const stepsOf = (read: string, parse: (value: Json) => Json | undefined): Shape => ({
+  description: `the steps of the request, with ${read} or null in each read`,
+  parse: (value, request) => {
+    const asked = request["value"] as readonly (readonly Json[])[];
+    if (!Array.isArray(value) || value.length !== asked.length) return undefined;
+    const steps = asked.map(([kind, key, written], index) => {
+      const step: unknown = value[index];
+      if (!Array.isArray(step) || step.length !== 3 || step[0] !== kind || step[1] !== key)
+        return undefined;
+      const result = kind === "r" ? parse(step[2]) : step[2] === written ? written : undefined;
+      return result === undefined ? undefined : [kind!, key!, result];
+    });
+    return steps.every((step) => step !== undefined) ? steps : undefined;
+  },
+});
+
+/** How one kind of call appears on the wire. */
+interface Rpc {
+  readonly type: string;
+  /** The fields of the call that have another name in the message. */
+  readonly renamed?: Readonly<Record<string, string>>;
+  /** The field of the reply that has the answer. Without it, the answer is `true`. */
+  readonly answer?: readonly [field: string, shape: Shape];
+  /** The error codes that are observations of the state, with the answer that each stands for. */
+  readonly observations?: Readonly<Record<number, Json>>;
+}
+
+const wire = (workload: Workload, rpcs: Readonly<Record<string, Rpc>>): WireWorkload => ({
+  workload,
+  timeout: 5,
+  setup: [],
+  bodyOf: ({ do: kind, ...fields }) => {
+    const { type, renamed } = rpcs[kind]!;
+    const entries = Object.entries(fields).map(([name, value]) => [renamed?.[name] ?? name, value]);
+    return { type, ...Object.fromEntries(entries) };
+  },
+  answerOf: (request, reply) => answerOf(rpcs[request.do]!, request, reply),
+});
+
+const answerOf = ({ type, answer, observations }: Rpc, request: Request, reply: Body): Json => {
+  if (reply["type"] === "error") {
+    const { code, text } = reply;
+    if (typeof code !== "number") throw malformed("error", "code", "an integer", code);
+    if (observations?.[code] !== undefined) return observations[code];
+    const name = DEFINITE.get(code) ?? INDEFINITE.get(code) ?? "error";
+    const detail = typeof text === "string" && text !== "" ? `: ${truncated(text, 200)}` : "";
+    throw new (DEFINITE.has(code) ? Failed : Error)(`${name} (${code})${detail}`);
+  }
+  if (reply["type"] !== `${type}_ok`)
+    throw malformed(`the reply to ${type}`, "type", `"${type}_ok" or "error"`, reply["type"]);
+  if (answer === undefined) return true;
+  const [field, { description, parse }] = answer;
+  const parsed = reply[field] === undefined ? undefined : parse(reply[field], request);
+  if (parsed === undefined) throw malformed(`${type}_ok`, field, description, reply[field]);
+  return parsed;
+};
+
+const malformed = (what: string, field: string, expected: string, actual?: Json): Error => {
+  const found =
+    actual === undefined ? "is missing" : `is ${truncated(JSON.stringify(actual), 200)}`;
+  return new MalformedReply(`"${field}" of ${what} ${found}: expected ${expected}`);
+};
+
+const counterOf = (name: WorkloadName, decrements: boolean): WireWorkload =>
+  wire(
+    { ...counter({ guarantee: "eventual", decrements }), name },
+    {
+      add: { type: "add", renamed: { amount: "delta" } },
+      read: { type: "read", answer: ["value", INTEGER] },
+    },
+  );
+
+const transactionsOf = (
+  create: (options: TransactionOptions) => Workload,
+  options: TransactionOptions,
+  steps: Shape,
+): WireWorkload => {
+  const workload = create({ ...options, levels: options.levels ?? ["strict-serializable"] });
+  return wire(
+    { ...workload, name: `txn-${workload.name}` },
+    { txn: { type: "txn", renamed: { value: "txn" }, answer: ["txn", steps] } },
+  );
+};
+
+export const MAELSTROM_WORKLOADS: Readonly<
+  Record<WorkloadName, (options: WorkloadOptions) => WireWorkload>
+> = {
+  echo: () =>
+    wire(echo(), { echo: { type: "echo", renamed: { value: "echo" }, answer: ["echo", ANY] } }),
+
+  "unique-ids": () => wire(uniqueIds(), { generate: { type: "generate", answer: ["id", ANY] } }),
+
+  broadcast: ({ nodes, topology = "grid" }) => ({
+    ...wire(
+      { ...set({ guarantee: "eventual" }), name: "broadcast" },
+      {
+        add: { type: "broadcast", renamed: { value: "message" } },
+        read: { type: "read", answer: ["messages", LIST] },
+      },
+    ),
+    setup: [{ type: "topology", topology: TOPOLOGIES[topology](nodes) }],
+  }),
+
+  "g-set": () =>
+    wire(
+      { ...set({ guarantee: "eventual" }), name: "g-set" },
+      {
+        add: { type: "add", renamed: { value: "element" } },
+        read: { type: "read", answer: ["value", LIST] },
+      },
+    ),
+
+  "g-counter": () => counterOf("g-counter", false),
+
+  "pn-counter": () => counterOf("pn-counter", true),
+
+  "lin-kv": (options) => ({
+    ...wire(
+      { ...keyValue(options), name: "lin-kv" },
+      {
+        get: { type: "read", answer: ["value", ANY], observations: { [KEY_DOES_NOT_EXIST]: null } },
+        put: { type: "write" },
+        "compare-and-set": {
+          type: "cas",
+          observations: { [KEY_DOES_NOT_EXIST]: false, [PRECONDITION_FAILED]: false },
+        },
+      },
+    ),
+    timeout: Math.max(1, (10 * (options.latency ?? 0)) / 1000),
+  }),
+
+  "txn-list-append": (options) =>
+    transactionsOf(
+      listAppend,
+      options,
+      stepsOf("a list of integers", (value) => listOf(value, Number.isInteger)),
+    ),
+
+  "txn-rw-register": (options) =>
+    transactionsOf(
+      rwRegister,
+      options,
+      stepsOf("an integer", (value) => (Number.isInteger(value ?? 0) ? value : undefined)),
+    ),
+
+  kafka: (options) =>
+    wire(
+      { ...log(options), name: "kafka" },
+      {
+        send: { type: "send", renamed: { value: "msg" }, answer: ["offset", INTEGER] },
+        poll: { type: "poll", answer: ["msgs", MESSAGES] },
+        "commit-offsets": { type: "commit_offsets" },
+        "list-committed-offsets": { type: "list_committed_offsets", answer: ["offsets", OFFSETS] },
+      },
+    ),
+};

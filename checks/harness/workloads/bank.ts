@@ -1,0 +1,30 @@
+/** The bank workload: clients transfer money between accounts, whose total must never change. */
+import type { Workload } from "../run/workload.ts";
+import { expectCounts } from "./keys.ts";
+
+export interface BankOptions {
+  /** The number of accounts, which are numbered from 0. Default: 5. */
+  readonly accounts?: number;
+  /** What each account holds before the run. Default: 20. */
+  readonly balance?: number;
+}
+
+/** The client must refuse a transfer that would overdraw an account, by throwing `Failed`. */
+export const bank = ({ accounts = 5, balance = 20 }: BankOptions = {}): Workload => {
+  expectCounts({ accounts }, 2);
+  expectCounts({ balance });
+  const initial = Object.fromEntries(Array.from({ length: accounts }, (_, id) => [id, balance]));
+  return {
+    name: "bank",
+    check: { object: "bank", initial },
+    start: (random) => ({
+      next: () => {
+        if (random.below(2) === 0) return { do: "read" };
+        const from = random.below(accounts);
+        const to = (from + 1 + random.below(accounts - 1)) % accounts;
+        return { do: "transfer", from, to, amount: 1 + random.below(Math.ceil(balance / 4)) };
+      },
+      finalReads: () => [[{ do: "read" }]],
+    }),
+  };
+};

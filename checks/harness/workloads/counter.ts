@@ -1,0 +1,27 @@
+/** The workload of a counter: clients add small amounts, and read the sum. */
+import type { Workload } from "../run/workload.ts";
+
+export interface CounterOptions {
+  /** With `eventual`, only the final reads must be possible sums. Default: linearizable. */
+  readonly guarantee?: "linearizable" | "eventual";
+  /** Whether amounts may be negative. Default: false. */
+  readonly decrements?: boolean;
+}
+
+export const counter = (options: CounterOptions = {}): Workload => {
+  const { guarantee = "linearizable", decrements = false } = options;
+  return {
+    name: "counter",
+    check: { object: "counter", guarantee },
+    isEventual: guarantee === "eventual",
+    start: (random) => ({
+      next: () => {
+        if (random.below(2) === 0) return { do: "read" };
+        // Never 0, whose loss nobody could see. Increments prevail, so that losses seldom cancel.
+        const sign = decrements && random.below(3) === 0 ? -1 : 1;
+        return { do: "add", amount: sign * (1 + random.below(5)) };
+      },
+      finalReads: () => [[{ do: "read" }]],
+    }),
+  };
+};

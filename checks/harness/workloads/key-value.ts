@@ -1,0 +1,47 @@
+/** The workload of a key-value store: `get`, `put` and `compare-and-set` of integers. */
+import type { Request } from "../run/recorder.ts";
+import type { Workload } from "../run/workload.ts";
+import { type KeyOptions, Keys } from "./keys.ts";
+
+export interface KeyValueOptions extends KeyOptions {
+  /** Default: linearizable. */
+  readonly guarantee?: "linearizable" | "sequential";
+  /** Whether clients also call `compare-and-set`. Default: true. */
+  readonly compareAndSet?: boolean;
+}
+
+export const keyValue = (options: KeyValueOptions = {}): Workload => {
+  const { guarantee = "linearizable", compareAndSet = true } = options;
+  return {
+    name: "key-value",
+    check: { object: "store", guarantee, initial: null },
+    start: (random) => {
+      const keys = new Keys(options, random);
+      /** The value that each key had in the latest response. */
+      const seen = new Map<unknown, number>();
+      /**
+       * Values are unique, so a random one would never match. Most often this is the value last
+       * seen; otherwise one of the last few written, or 0, which no key ever holds.
+       */
+      const expected = (key: number): number =>
+        (random.below(4) > 0 ? seen.get(key) : undefined) ??
+        keys.valuesOf(key).at(-2 - random.below(3)) ??
+        0;
+      return {
+        next: (): Request => {
+          if (random.below(2) === 0) return { do: "get", key: keys.read() };
+          const { key, value } = keys.write();
+          return compareAndSet && random.below(2) === 0
+            ? { do: "compare-and-set", key, from: expected(key), to: value }
+            : { do: "put", key, value };
+        },
+        observe: (_, request, completion) => {
+          if (completion.outcome !== "ok" || completion.answer === false) return;
+          const value = request["value"] ?? request["to"] ?? completion.answer;
+          if (typeof value === "number") seen.set(request["key"], value);
+        },
+        finalReads: () => keys.written.map((key) => [{ do: "get", key }]),
+      };
+    },
+  };
+};

@@ -1,0 +1,75 @@
+/**
+ * The keys of a workload. A few are active at a time, so that calls contend. Each is retired after
+ * some writes, so that its history stays short and cheap to check.
+ */
+import { UsageError } from "../../base/errors.ts";
+import type { Random } from "../../base/random.ts";
+
+export interface KeyOptions {
+  /** The number of active keys. Default: 4. */
+  readonly keyCount?: number | undefined;
+  /** The number of writes after which a new key replaces an active one. Default: 16. */
+  readonly maxWritesPerKey?: number | undefined;
+}
+
+/** @throws UsageError if an option is not an integer of at least `least`. */
+export const expectCounts = (options: Readonly<Record<string, number>>, least = 1): void => {
+  for (const [name, count] of Object.entries(options))
+    if (!Number.isInteger(count) || count < least)
+      throw new UsageError(`${name} must be an integer of at least ${least}, not ${count}`);
+};
+
+/** One in this many reads is of any written key, to notice early that old data is lost. */
+const REVISIT = 10;
+
+/** Keys are integers from 0. */
+export class Keys {
+  readonly #random: Pick<Random, "next" | "below">;
+  readonly #maxWrites: number;
+  readonly #active: number[];
+  /** The values written to each key, the latest last. */
+  readonly #values: number[][];
+  readonly #written: number[] = [];
+  #lastValue = 0;
+
+  constructor(options: KeyOptions, random: Pick<Random, "next" | "below">) {
+    const { keyCount = 4, maxWritesPerKey = 16 } = options;
+    expectCounts({ keyCount, maxWritesPerKey });
+    this.#random = random;
+    this.#maxWrites = maxWritesPerKey;
+    this.#active = Array.from({ length: keyCount }, (_, key) => key);
+    this.#values = this.#active.map(() => []);
+  }
+
+  /** Every key that a write was generated for. */
+  get written(): readonly number[] {
+    return this.#written;
+  }
+
+  valuesOf(key: number): readonly number[] {
+    return this.#values[key]!;
+  }
+
+  /** Picks a key to read. */
+  read(): number {
+    const [random, written] = [this.#random, this.#written];
+    return written.length > 0 && random.below(REVISIT) === 0
+      ? written[random.below(written.length)]!
+      : this.#active[this.#slot()]!;
+  }
+
+  /** Picks a key to write, and a positive integer that no other write has, whatever its key. */
+  write(): { readonly key: number; readonly value: number } {
+    const slot = this.#slot();
+    const [key, value] = [this.#active[slot]!, ++this.#lastValue];
+    const writes = this.#values[key]!.push(value);
+    if (writes === 1) this.#written.push(key);
+    if (writes === this.#maxWrites) this.#active[slot] = this.#values.push([]) - 1;
+    return { key, value };
+  }
+
+  /** Skewed: hot keys provoke races, and cold ones live through several faults. */
+  #slot(): number {
+    return Math.floor(this.#random.next() ** 2 * this.#active.length);
+  }
+}

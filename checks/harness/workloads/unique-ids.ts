@@ -1,0 +1,8 @@
+/** The workload of an id generator: no id may be returned twice. */
+import type { Workload } from "../run/workload.ts";
+
+export const uniqueIds = (): Workload => ({
+  name: "unique-ids",
+  check: { object: "ids" },
+  start: () => ({ next: () => ({ do: "generate" }) }),
+});
