@@ -21,6 +21,7 @@ export type {
   CheckHistoryOptions,
   ObjectKind,
   Operation,
+  OwnObject,
 } from "./histories/linearizability/history.ts";
 export { CannotHappen, InvalidModel, UsageError } from "./base/errors.ts";
 export { replay, type Replay } from "./replay.ts";

@@ -12,6 +12,7 @@ import type {
   ObjectKind,
   Operation,
 } from "../../histories/linearizability/history.ts";
+import { takesInitial } from "../../histories/linearizability/history.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
@@ -41,7 +42,7 @@ export interface LinearizeFlags extends OutFlags {
   readonly json?: true;
 }
 
-const STATUSES = { yes: 0, no: 1, unknown: 3 } as const;
+const STATUSES = { yes: 0, no: 1, vacuous: 1, unknown: 3 } as const;
 
 export const runLinearize = async (
   files: readonly string[],
@@ -82,7 +83,7 @@ const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefine
     const { operations, skipped } = readWithSkipped(text, flags);
     const object = flags.object ?? objectOf(operations);
     validateOperations(operations, object);
-    if (initial !== undefined && object !== "register" && object !== "store")
+    if (initial !== undefined && !takesInitial(object))
       throw new UsageError(`--initial is for a register or a store, actual ${object}`);
     const options = {
       object,

@@ -15,8 +15,12 @@ import {
   OBJECTS,
   type Operation,
   type HistorySpec,
+  takesInitial,
 } from "./history.ts";
-import { isSessionGuarantee, searchFor } from "./dispatch.ts";
+import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
+import type { Step } from "./multi-register.ts";
+import { normalFormOf } from "./normal-form.ts";
+import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
 import { byKey, findGarbageRead } from "./values.ts";
 
@@ -38,33 +42,63 @@ export const checkHistory = async (
   options: CheckHistoryOptions,
 ): Promise<CheckHistoryResult> => {
   const { object, guarantee = defaultGuarantee(object) } = options;
-  expectOne("object", object, OBJECTS);
+  if (typeof object === "string") expectOne("object", object, OBJECTS);
+  else validateOwnObject(object);
   expectOne("guarantee", guarantee, GUARANTEES);
   validateOperations(operations, object);
-  const checked = checkInvariants(operations, { ...options, guarantee });
-  if (checked !== null) return checked;
-  const { initial = defaultInitial(operations) } = options;
-  const result = await checkValidated(operations, { ...options, guarantee, initial });
-  return object === "register" || object === "store" ? { ...result, initial } : result;
+  const result =
+    checkInvariants(operations, { ...options, guarantee }) ??
+    (await checkOrder(operations, { ...options, guarantee }));
+  return result.verdict === "yes" && !operations.some(hasSucceeded)
+    ? { ...result, verdict: "vacuous", reason: "no call succeeded" }
+    : result;
 };
 
-/** The default initial value: `""` if there are appends and no read of null; otherwise null. */
-const defaultInitial = (operations: readonly Operation[]): Json =>
-  operations.some(({ call }) => call.do === "append") &&
-  !operations.some(({ call, answer }) => isRead(call.do) && answer === null)
-    ? ""
-    : null;
+/** A refused compare-and-set does not count, since some formats drop it and others keep it. */
+const hasSucceeded = ({ call, answer }: Operation): boolean =>
+  answer !== undefined && !(call.do === "compare-and-set" && answer === false);
 
-const checkValidated = async (
+const checkOrder = async (
+  operations: readonly Operation[],
+  options: CheckHistoryOptions & Pick<HistorySpec, "guarantee">,
+): Promise<CheckHistoryResult> => {
+  const hasInitial = takesInitial(options.object);
+  const { initial = hasInitial ? defaultInitial(operations) : null } = options;
+  const spec = { ...options, initial };
+  const normal = normalFormOf(operations, spec);
+  const result = await checkNormal(normal, spec, (one) => operations[normal.indexOf(one)]!.key);
+  const originals = result.conflict && new Map(normal.map((one, at) => [one, operations[at]!]));
+  const conflict = result.conflict?.map((one) => originals!.get(one)!) ?? null;
+  return { ...result, conflict, ...(hasInitial && { initial }) };
+};
+
+/** Null, unless no read returns it and the calls suggest that a missing value reads as "" or 0. */
+const defaultInitial = (operations: readonly Operation[]): Json => {
+  const has = (name: string): boolean => operations.some(({ call }) => call.do === name);
+  if (operations.some(readsNull)) return null;
+  if (has("append")) return "";
+  return has("increment") || has("txn") ? 0 : null;
+};
+
+const readsNull = ({ call, answer }: Operation): boolean =>
+  call.do === "txn"
+    ? ((answer ?? []) as readonly Step[]).some(([kind, , value]) => kind === "r" && value === null)
+    : isRead(call.do) && answer === null;
+
+/** @param keyOf the key that an operation had before it was put in normal form. */
+const checkNormal = async (
   operations: readonly Operation[],
   options: CheckHistoryOptions & HistorySpec,
+  keyOf: (operation: Operation) => string | null,
 ): Promise<CheckHistoryResult> => {
   const { object, guarantee, initial, signal, seconds = SECONDS, memory = MEMORY } = options;
   const unsupported = isSessionGuarantee(guarantee) ? unsupportedReason(operations, initial) : null;
   if (unsupported !== null) return { verdict: "unknown", conflict: null, reason: unsupported };
   const keys = byKey(operations);
   const [garbageRead] =
-    object === "counter" ? [] : keys.flatMap((part) => findGarbageRead(part, initial) ?? []);
+    object === "register" || object === "store" || object === "queue"
+      ? keys.flatMap((part) => findGarbageRead(part, initial) ?? [])
+      : [];
   if (garbageRead !== undefined)
     return { verdict: "no", conflict: [garbageRead], isFewest: true, reason: null };
   const limits = { pacer: new Pacer(host, { timeout: seconds, signal }), bytes: memory * 2 ** 20 };
@@ -74,12 +108,13 @@ const checkValidated = async (
   // Only linearizability is compositional, so only it can be checked key by key.
   const parts = guarantee === "linearizable" ? keys : [operations];
   const starts = parts.map((part) => () => searchFor(part, options));
-  const decision = await decide(starts, limits);
+  const decision = refuteWithoutSearch(parts, options) ?? (await decide(starts, limits));
   const { verdict } = decision;
   if (verdict === "yes") return { verdict, conflict: null, reason: null };
   if (verdict === "no")
     return { verdict, ...(await smallestConflict(parts, decision, options, limits)), reason: null };
-  const where = parts.length > 1 ? ` for key ${JSON.stringify(parts[decision.part]![0]!.key)}` : "";
+  const key = parts.length > 1 ? keyOf(parts[decision.part]![0]!) : null;
+  const where = key === null ? "" : ` for key ${JSON.stringify(key)}`;
   const reasons = {
     time: `${seconds} ${seconds === 1 ? "second was" : "seconds were"} not enough`,
     memory: `${memory} MiB were not enough`,

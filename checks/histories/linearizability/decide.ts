@@ -1,6 +1,7 @@
 /** Searches a history's partitions round-robin, so a hard one cannot hide another's violation. */
 import { OutOfMemory } from "../../base/errors.ts";
 import type { Pacer } from "../../base/pacer.ts";
+import type { Operation } from "./history.ts";
 
 /** A resumable search for a valid order of one partition of a history. */
 export interface ResumableSearch {
@@ -18,6 +19,8 @@ export interface ResumableSearch {
 export interface Refuted extends Pick<ResumableSearch, "reached"> {
   readonly verdict: "no";
   readonly part: number;
+  /** A conflict, if one is known already. */
+  readonly conflict?: readonly Operation[];
 }
 
 export interface Limits {

@@ -1,11 +1,14 @@
 /** Selects the checking algorithm for a history: a fast path, or the general search. */
 import { programOrder, realTimeOrder, type IsOptional } from "./precedence.ts";
-import type { ResumableSearch } from "./decide.ts";
+import type { Refuted, ResumableSearch } from "./decide.ts";
 import { isQueueLinearizable } from "./queue-fast-path.ts";
-import type { Guarantee, Operation, HistorySpec } from "./history.ts";
+import { type Guarantee, type HistorySpec, type Operation, takesInitial } from "./history.ts";
+import { findLostData } from "./lost-data.ts";
 import { Machine } from "./machine.ts";
+import { projectionsOf } from "./multi-register.ts";
 import { OrderSearch } from "./search.ts";
 import { sessionSearch } from "./sessions.ts";
+import { textOf } from "./values.ts";
 import { isRegisterLinearizable } from "./zones.ts";
 
 export const isSessionGuarantee = (guarantee: Guarantee): boolean =>
@@ -27,6 +30,7 @@ export const orderSearch = (
   const precedence = (spec.guarantee === "linearizable" ? realTimeOrder : programOrder)(
     part,
     isOptional,
+    spec.object === "lock",
   );
   return new OrderSearch(precedence, new Machine(part, spec));
 };
@@ -39,6 +43,31 @@ export const fastPathVerdict = (
   if (guarantee !== "linearizable") return null;
   if (object === "queue") return isQueueLinearizable(part);
   return object === "register" || object === "store" ? isRegisterLinearizable(part, initial) : null;
+};
+
+/** Looks for plain data loss in every partition; null if there is none, which proves nothing. */
+export const refuteWithoutSearch = (
+  parts: readonly (readonly Operation[])[],
+  spec: HistorySpec,
+): Refuted | null => {
+  for (const [part, operations] of parts.entries()) {
+    const conflict = lostDataIn(operations, spec);
+    if (conflict !== null) return { verdict: "no", part, reached: Infinity, conflict };
+  }
+  return null;
+};
+
+const lostDataIn = (
+  part: readonly Operation[],
+  { object, guarantee, initial }: HistorySpec,
+): readonly Operation[] | null => {
+  if (guarantee !== "linearizable" || !takesInitial(object)) return null;
+  if (object !== "multi-register") return findLostData(part, initial);
+  for (const origins of projectionsOf(part)) {
+    const conflict = findLostData([...origins.keys()], textOf(initial));
+    if (conflict !== null) return conflict.map((projected) => origins.get(projected)!);
+  }
+  return null;
 };
 
 /** Wraps a known verdict as an already finished search. */

@@ -1,14 +1,16 @@
 /** Adds an "unknown" state to sequential objects, so that the search can skip part of a history. */
-import type { Call, ObjectKind, Operation } from "./history.ts";
-import type { AnyObject } from "./objects.ts";
+import type { AnyObject } from "./any-object.ts";
+import type { Call, HistorySpec, Operation } from "./history.ts";
 import { observedBy } from "./values.ts";
 
 /** A synthetic havoc operation: it leaves a single-key object in an arbitrary state. */
 export const HAVOC: Call = { do: "anything" };
 
 /** Extends a single-key object with the `HAVOC` operation, which makes its state unknown. */
-export const withHavoc = (object: AnyObject, kind: ObjectKind): AnyObject =>
-  kind === "queue" ? withAnyElements(object) : withAnyState(object);
+export const withHavoc = (object: AnyObject, kind: HistorySpec["object"]): AnyObject => {
+  if (kind === "multi-register") return withAnyValues(object);
+  return kind === "queue" ? withAnyElements(object) : withAnyState(object, kind === "mutex");
+};
 
 const ANY_STATE = { is: "any" };
 
@@ -16,12 +18,14 @@ const ANY_STATE = { is: "any" };
  * After a `HAVOC` operation the object's state is unknown: every response is legal until an
  * operation determines the state.
  */
-const withAnyState = (object: AnyObject): AnyObject => ({
+const withAnyState = (object: AnyObject, isMutex: boolean): AnyObject => ({
   ...object,
   apply: (state, operation) => {
     const { call, answer } = operation;
     if (call === HAVOC) return { state: ANY_STATE, answer };
-    const before = state === ANY_STATE ? stateBefore(operation) : state;
+    if (state !== ANY_STATE) return object.apply(state, operation);
+    if (call.do === "increment") return { state: answer ?? state, answer };
+    const before = isMutex ? call.do === "release" : stateBefore(operation);
     return before === undefined ? { state, answer } : object.apply(before, operation);
   },
 });
@@ -35,6 +39,15 @@ const stateBefore = (operation: Operation): unknown => {
   if (call.do === "write" || call.do === "put" || call.do === "acquire") return null;
   return call.do === "release" ? client : observedBy(operation);
 };
+
+/** The registers of a multi-register become known again one by one. */
+const withAnyValues = (registers: AnyObject): AnyObject => ({
+  ...registers,
+  apply: (state, operation) =>
+    operation.call === HAVOC
+      ? { state: (state as readonly unknown[]).map(() => null), answer: null }
+      : registers.apply(state, operation),
+});
 
 /** Represents an unknown queue by a lower bound on its length. Once empty, it is known again. */
 const withAnyElements = (queue: AnyObject): AnyObject => ({

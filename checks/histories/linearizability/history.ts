@@ -1,4 +1,5 @@
 /** Types for histories of client operations, and for the options and result of checking them. */
+import type { SharedObject } from "../../../models/language/objects.ts";
 import type { Json } from "../../results/trace.ts";
 
 /** An operation in a history: a client's invocation and its response. */
@@ -9,14 +10,16 @@ export interface Operation {
   readonly key: string | null;
   /**
    * The function invoked, with its arguments. Register: `read`, `write` (value), `compare-and-set`
-   * (from, to). Store: `get`, `put` (value), `append` (value, a string), `compare-and-set`. Queue:
-   * `enqueue` (value), `dequeue`. Lock: `acquire`, `release`. Counter: `add` (amount), `read`.
+   * (from, to), `delete`, `increment` (amount). Store: the same with `get` and `put`, and `append`
+   * (value, a string). Queue: `enqueue` (value), `dequeue`. Lock and mutex: `acquire`, `release`.
+   * Counter: `add` (amount), `increment`, `read`. Multi-register: `txn` (value, a list of steps).
    */
   readonly call: Call;
   /**
    * The response: a value for `read`, `get` and `dequeue` (null if the queue was empty), success as
-   * a boolean for `compare-and-set`, otherwise null. Undefined if the operation is pending: it may
-   * take effect at any time after its invocation, or never.
+   * a boolean for `compare-and-set`, the new value for `increment`, the steps with the values read
+   * for `txn`, otherwise null. Undefined if the operation is pending: it may take effect at any
+   * time after its invocation, or never.
    */
   readonly answer: Json | undefined;
   /** Positions of the invocation and the response in the history; `end` is null if pending. */
@@ -42,10 +45,28 @@ export const byInvocation = (some: Iterable<Operation>): readonly Operation[] =>
   [...some].toSorted((one, other) => one.start - other.start);
 
 /** The objects whose histories are checked by searching for an order of the operations. */
-export const SEARCHED_OBJECTS = ["register", "store", "queue", "lock", "counter"] as const;
+export const SEARCHED_OBJECTS = [
+  "register",
+  "store",
+  "queue",
+  "lock",
+  "mutex",
+  "counter",
+  "multi-register",
+] as const;
 export const OBJECTS = [...SEARCHED_OBJECTS, "set", "bank", "log", "echo", "ids"] as const;
 export type ObjectKind = (typeof OBJECTS)[number];
 export type SearchedKind = (typeof SEARCHED_OBJECTS)[number];
+
+/**
+ * An object of the user's own, one for each key. States and responses are JSON, compared by value.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any -- accepts objects of all states and calls
+export type OwnObject = SharedObject<any, any, unknown>;
+
+/** Whether an object consists of registers, which start with the option `initial`. */
+export const takesInitial = (object: ObjectKind | OwnObject): boolean =>
+  object === "register" || object === "store" || object === "multi-register";
 
 /** The guarantees that demand an order of the operations. */
 export const ORDER_GUARANTEES = [
@@ -61,12 +82,14 @@ export const GUARANTEES = [...ORDER_GUARANTEES, "eventual", "invariants"] as con
 export type Guarantee = (typeof GUARANTEES)[number];
 
 export interface CheckHistoryOptions {
-  readonly object: ObjectKind;
+  /** A `mutex` is a `lock` without an owner: any client may release it. */
+  readonly object: ObjectKind | OwnObject;
   /** The consistency model to check. Default: `eventual` for a set, else the strongest. */
   readonly guarantee?: Guarantee;
   /**
-   * The initial value of a register, or of each key of a store. Default: null, or `""` if the
-   * history has appends and no read of null. For a bank: the total, or the balance of each account.
+   * The initial value of a register, or of each key of a store or multi-register. Default: null;
+   * but if no read returns null, `""` with appends, and 0 with increments or transactions.
+   * For a bank: the total, or the balance of each account.
    * Default: the total of most reads.
    */
   readonly initial?: Json;
@@ -85,7 +108,8 @@ export interface CheckHistoryOptions {
 export type HistorySpec = Required<Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">>;
 
 export interface CheckHistoryResult {
-  readonly verdict: "yes" | "no" | "unknown";
+  /** `vacuous`: there is no violation, but no operation succeeded. */
+  readonly verdict: "yes" | "no" | "unknown" | "vacuous";
   /**
    * If the history is inconsistent: the smallest set of operations found that has no valid order,
    * in invocation order. For linearizability, which is checked per key, they all have the same key.
@@ -94,13 +118,13 @@ export interface CheckHistoryResult {
   /** If the history is inconsistent: whether the counterexample is proved to be of minimum size. */
   readonly isFewest?: boolean;
   /**
-   * For a register or a store: the initial value that was assumed. Pass it when rechecking a
+   * For registers and stores: the initial value that was assumed. Pass it when rechecking a
    * sub-history, for which the default may differ.
    */
   readonly initial?: Json;
   /**
    * If the verdict is "unknown": the limit that was hit and on which key, or why the check does not
-   * apply.
+   * apply. If it is "vacuous": why.
    */
   readonly reason: string | null;
   /** For a check without search: the kinds of violation, the gravest first. */

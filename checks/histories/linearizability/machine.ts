@@ -3,9 +3,10 @@
  * history, and checks that the result matches the recorded response.
  */
 import type { Json } from "../../results/trace.ts";
+import type { AnyObject } from "./any-object.ts";
 import { HAVOC, withHavoc } from "./havoc.ts";
 import type { Operation, HistorySpec } from "./history.ts";
-import { objectOf, type AnyObject } from "./objects.ts";
+import { objectOf } from "./objects.ts";
 import { isCompound, textOf } from "./values.ts";
 
 /** No successor state: the operation is not enabled, or its recorded response does not match. */

@@ -1,14 +1,18 @@
-/** Sequential specifications of the supported objects: register, store, queue, lock, counter. */
-import { counter, queue, register, type SharedObject } from "../../../models/language/objects.ts";
+/** Sequential specifications of the supported objects: registers, queues, locks and counters. */
+import {
+  lock as mutex,
+  queue,
+  register,
+  type SharedObject,
+} from "../../../models/language/objects.ts";
 import { isPendingDequeue } from "./validate.ts";
+import type { AnyObject } from "./any-object.ts";
 import type { Call, Operation, HistorySpec } from "./history.ts";
+import { multiRegisterOf } from "./multi-register.ts";
+import { absentValue } from "./normal-form.ts";
+import { ownObjectOf } from "./own-object.ts";
 import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
 import { byKey } from "./values.ts";
-
-export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
-  /** Whether the object's states are arrays, which must be compared by content. */
-  readonly isList: boolean;
-}
 
 /** @param operations must have interned values, so that `===` compares by value. */
 export const objectOf = (operations: readonly Operation[], spec: HistorySpec): AnyObject => {
@@ -18,9 +22,12 @@ export const objectOf = (operations: readonly Operation[], spec: HistorySpec): A
 
 const objectOfKey = (part: readonly Operation[], spec: HistorySpec): AnyObject => {
   const { object, initial } = spec;
+  if (typeof object !== "string") return ownObjectOf(object);
+  if (object === "multi-register") return multiRegisterOf(part, initial);
+  if (object === "mutex") return anyOf(mutex);
   if (object === "queue") return queueOf(part, spec);
   if (object === "lock") return lock;
-  return object === "counter" ? anyOf(counter) : registerOf(initial, visibleIn(part));
+  return object === "counter" ? counter : registerOf(initial, visibleIn(part));
 };
 
 const queueOf = (part: readonly Operation[], { guarantee }: HistorySpec): AnyObject => {
@@ -52,6 +59,16 @@ const lock: AnyObject = {
   isList: false,
 };
 
+const counter: AnyObject = {
+  initial: 0,
+  apply: (count, { call }) => {
+    if (call.do === "read") return { state: count, answer: count };
+    const sum = (count as number) + (call["amount"] as number);
+    return { state: sum, answer: call.do === "add" ? null : sum };
+  },
+  isList: false,
+};
+
 /** Abstract value for all strings that no operation observes; merging them shrinks the search. */
 const UNSEEN_TEXT = { seen: "by nobody" };
 /** Abstract value for all non-strings that no operation observes. Appending to it is illegal. */
@@ -64,9 +81,11 @@ export const isAppendable = (value: unknown): value is string | null =>
 /** The sequential specification of a register, or of one key of a store, with append. */
 const registerOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyObject => {
   const { apply } = register(initial);
+  const absent = absentValue(initial);
   const effectOf = (value: unknown, call: Call): ReturnType<typeof apply> => {
     if (call.do === "get") return apply(value, { do: "read" });
     if (call.do === "put") return apply(value, { do: "write", value: call["value"] });
+    if (call.do === "increment") return incremented(value === absent ? 0 : (value ?? 0), call);
     if (call.do !== "append") return apply(value, call as Parameters<typeof apply>[1]);
     if (value === UNSEEN_TEXT) return { state: value, answer: null };
     if (!isAppendable(value)) return null;
@@ -83,11 +102,18 @@ const registerOf = (initial: unknown, isVisible: (value: unknown) => boolean): A
   };
 };
 
+const incremented = (value: unknown, call: Call) => {
+  if (typeof value !== "number") return null;
+  const sum = value + (call["amount"] as number);
+  return { state: sum, answer: sum };
+};
+
 /**
  * Returns a test for whether a value is observable: some operation reads it or expects it in a
- * compare-and-set, or it is a prefix of such a string.
+ * compare-and-set, or it is a prefix of such a string. An increment may observe any value.
  */
 const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boolean) => {
+  if (operations.some(({ call }) => call.do === "increment")) return () => true;
   const values = new Set<unknown>();
   for (const { call, answer = null } of operations)
     values.add(call.do === "compare-and-set" ? call["from"] : answer);

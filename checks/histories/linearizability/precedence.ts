@@ -1,6 +1,6 @@
 /** The precedence order of a history, which determines the operations that may linearize next. */
 import { groupedBy } from "../../base/grouped.ts";
-import { isReadOnly, dependsOnClient } from "./validate.ts";
+import { isReadOnly } from "./validate.ts";
 import type { Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
@@ -39,10 +39,14 @@ const MAX_GROUP_SIZE = 255;
 
 export type IsOptional = (operation: Operation) => boolean;
 
-/** Real-time order, for linearizability: an operation precedes all invoked after it completes. */
+/**
+ * Real-time order, for linearizability: an operation precedes all invoked after it completes.
+ * @param dependsOnClient whether equal calls of different clients differ, as on a lock.
+ */
 export const realTimeOrder = (
   operations: readonly Operation[],
   isOptional: IsOptional,
+  dependsOnClient: boolean,
 ): PrecedenceOrder => {
   const { completed, incomplete } = partsOf(operations);
   const chains: number[][] = [];
@@ -61,9 +65,8 @@ export const realTimeOrder = (
     starts: operations.map(({ start }) => start),
     ends: operations.map(({ end }) => end ?? Infinity),
     pending: groupIdentical(incomplete, (index) => {
-      const operation = operations[index]!;
-      const { client, call } = operation;
-      return textOf([dependsOnClient(operation) ? client : null, call]);
+      const { client, call } = operations[index]!;
+      return textOf([dependsOnClient ? client : null, call]);
     }).map((equal) => equal.map((operation) => ({ operation, chain: 0, position: 0 }))),
   };
 };

@@ -29,6 +29,8 @@ export const unsupportedReason = (
 ): string | null => {
   const writes = operations.filter(({ call }) => !isRead(call.do));
   const other = writes.find(({ call }) => call.do !== "write" && call.do !== "put");
+  if (other?.call.do === "query" || other?.call.do === "update")
+    return "this guarantee is for a register or a store";
   if (other !== undefined)
     return `line ${other.line}: this guarantee allows only reads and writes, not ${other.call.do}`;
   for (const same of groupedBy(writes, nameOf).values()) {

@@ -1,35 +1,44 @@
 /** Validates a history's operations against the object's interface before checking starts. */
+import { equal } from "../../../models/language/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import { isShape, SHAPES, type Shape } from "../invariants/shapes.ts";
-import type { ObjectKind, Operation } from "./history.ts";
+import type { ObjectKind, Operation, OwnObject } from "./history.ts";
 
 type Kind = "value" | "text" | "number" | "boolean" | "null" | Shape;
 
 interface Form {
   readonly fields: Readonly<Record<string, Kind>>;
   readonly answer: Kind;
+  /** Whether the response may also be a plain acknowledgement. */
+  readonly isAnswerOptional?: true;
 }
 
 const read: Form = { fields: {}, answer: "value" };
 const write: Form = { fields: { value: "value" }, answer: "null" };
 const swap: Form = { fields: { from: "value", to: "value" }, answer: "boolean" };
 const done: Form = { fields: {}, answer: "null" };
+const increment: Form = { fields: { amount: "number" }, answer: "number" };
 
 const FORMS: Readonly<Record<ObjectKind, Readonly<Record<string, Form>>>> = {
-  register: { read, write, "compare-and-set": swap },
+  register: { read, write, "compare-and-set": swap, delete: done, increment },
   store: {
     get: read,
     put: write,
     append: { fields: { value: "text" }, answer: "null" },
     "compare-and-set": swap,
+    delete: done,
+    increment,
   },
   queue: { enqueue: write, dequeue: read },
   lock: { acquire: done, release: done },
+  mutex: { acquire: done, release: done },
   counter: {
-    add: { fields: { amount: "number" }, answer: "null" },
+    add: { ...increment, isAnswerOptional: true },
     read: { fields: {}, answer: "number" },
+    increment,
   },
+  "multi-register": { txn: { fields: { value: "list" }, answer: "list" } },
   set: { add: write, read: { fields: {}, answer: "list" } },
   bank: {
     transfer: { fields: { from: "value", to: "value", amount: "number" }, answer: "null" },
@@ -52,6 +61,7 @@ export const isRead = (name: string): boolean => name === "read" || name === "ge
 /** Whether an operation is read-only, wherever it is linearized. */
 export const isReadOnly = ({ call, answer }: Operation): boolean =>
   isRead(call.do) ||
+  call.do === "query" ||
   (call.do === "dequeue" && answer === null) ||
   (call.do === "compare-and-set" && (answer === false || call["from"] === call["to"]));
 
@@ -59,15 +69,17 @@ export const isReadOnly = ({ call, answer }: Operation): boolean =>
 export const isPendingDequeue = ({ call, end }: Operation): boolean =>
   call.do === "dequeue" && end === null;
 
-/** Whether an operation's effect depends on the client: only a lock's holder can release it. */
-export const dependsOnClient = ({ call }: Operation): boolean =>
-  call.do === "acquire" || call.do === "release";
-
 /** @throws UsageError for the first operation that is invalid for this type of object. */
-export const validateOperations = (operations: readonly Operation[], object: ObjectKind): void => {
+export const validateOperations = (
+  operations: readonly Operation[],
+  object: ObjectKind | OwnObject,
+): void => {
   const isKeyed = operations.some(({ key }) => key !== null);
   for (const operation of operations) {
-    const error = keyErrorOf(operation, object, isKeyed) ?? errorOf(operation, object);
+    const error =
+      keyErrorOf(operation, object, isKeyed) ??
+      (typeof object === "string" ? callErrorOf(operation, object) : null) ??
+      timeErrorOf(operation);
     if (error !== null) throw new UsageError(`line ${operation.line}: ${error}`);
   }
 };
@@ -79,7 +91,7 @@ export const validateOperations = (operations: readonly Operation[], object: Obj
  */
 const keyErrorOf = (
   { key, call }: Operation,
-  object: ObjectKind,
+  object: ObjectKind | OwnObject,
   isKeyed: boolean,
 ): string | null => {
   if (key !== null) return null;
@@ -89,17 +101,38 @@ const keyErrorOf = (
   return `${call.do} without a "key": an object of one value has the calls read and write`;
 };
 
-const errorOf = ({ call, answer, start, end }: Operation, object: ObjectKind): string | null => {
+const callErrorOf = ({ call, answer }: Operation, object: ObjectKind): string | null => {
   const forms = FORMS[object];
   const form = Object.hasOwn(forms, call.do) ? forms[call.do] : undefined;
   if (form === undefined)
     return `a ${object} has no "${call.do}": expected ${Object.keys(forms).join(", ")}`;
-  for (const [field, kind] of Object.entries(form.fields))
+  for (const field in form.fields) {
+    const kind = form.fields[field]!;
     if (!fits(call[field], kind)) return `${call.do} without a ${kind} as "${field}"`;
-  if (answer !== undefined && !fits(answer, form.answer))
+  }
+  const isAcknowledged = answer === null && form.isAnswerOptional === true;
+  if (answer !== undefined && !isAcknowledged && !fits(answer, form.answer))
     return `${call.do} returned ${JSON.stringify(answer)}: ${adviceOn(answer, form.answer)}`;
   if (object === "queue" && call["value"] === null)
     return "enqueue of null, which is reserved for a dequeue from an empty queue";
+  return object === "multi-register"
+    ? stepsErrorOf(call["value"] as Json[], answer as Json[])
+    : null;
+};
+
+const isStep = (step: Json): step is readonly Json[] =>
+  Array.isArray(step) && step.length === 3 && (step[0] === "r" || step[0] === "w");
+
+const stepsErrorOf = (steps: readonly Json[], answered = steps): string | null => {
+  if (!steps.every(isStep) || !answered.every(isStep))
+    return 'txn on a multi-register: expected steps like ["r", KEY, VALUE] or ["w", KEY, VALUE]';
+  const [asked, given] = [steps, answered].map((all) =>
+    all.map((step) => (step[0] === "r" ? step.slice(0, 2) : step)),
+  );
+  return equal(asked, given) ? null : "txn returned other steps than it was invoked with";
+};
+
+const timeErrorOf = ({ call, answer, start, end }: Operation): string | null => {
   if ((answer === undefined) !== (end === null))
     return `${call.do} has ${end === null ? "an answer but no end" : "an end but no answer"}`;
   return end !== null && end < start ? `${call.do} ends before it starts` : null;

@@ -9,6 +9,12 @@ import type { Operation } from "./history.ts";
 export const textOf = (value: Json): string =>
   isCompound(value) ? JSON.stringify(value, withSortedFields) : JSON.stringify(value);
 
+/** A key for a `Map`, the same for equal values. Faster than `textOf`: most values are their own. */
+export const identityOf = (value: Json): unknown =>
+  isCompound(value) || (typeof value === "string" && value.startsWith("\0"))
+    ? `\0${textOf(value)}`
+    : value;
+
 export const isCompound = (value: unknown): value is object =>
   typeof value === "object" && value !== null;
 
@@ -23,7 +29,7 @@ const withSortedFields = (_: string, part: unknown): unknown =>
 
 /** The value that an operation writes, appends or enqueues; undefined if it has none. */
 export const writtenBy = ({ call }: Operation): Json | undefined => {
-  if (isRead(call.do) || call.do === "dequeue") return undefined;
+  if (isRead(call.do) || call.do === "dequeue" || call.do === "increment") return undefined;
   return call.do === "compare-and-set" ? call["to"] : call["value"];
 };
 
@@ -32,6 +38,10 @@ export const observedBy = ({ call, answer }: Operation): Json | undefined => {
   if (call.do === "compare-and-set") return answer === false ? undefined : call["from"];
   return isRead(call.do) || call.do === "dequeue" ? answer : undefined;
 };
+
+/** Whether an operation computes its value from the one before, rather than naming it. */
+export const isRelative = ({ call }: Operation): boolean =>
+  call.do === "append" || call.do === "increment";
 
 /** Partitions operations by key. Validation ensures that either all have a key or none has. */
 export const byKey = (all: readonly Operation[]): readonly (readonly Operation[])[] => [
@@ -46,8 +56,8 @@ export const findGarbageRead = (
   part: readonly Operation[],
   initial: Json,
 ): Operation | undefined => {
-  if (part.some(({ call }) => call.do === "append")) return undefined;
-  const known = new Set([textOf(initial), textOf(null)]);
-  for (const operation of part) known.add(textOf(writtenBy(operation) ?? null));
-  return part.find((one) => one.end !== null && !known.has(textOf(observedBy(one) ?? null)));
+  if (part.some(isRelative)) return undefined;
+  const known = new Set([identityOf(initial), null]);
+  for (const operation of part) known.add(identityOf(writtenBy(operation) ?? null));
+  return part.find((one) => one.end !== null && !known.has(identityOf(observedBy(one) ?? null)));
 };

@@ -7,7 +7,7 @@
 import type { Json } from "../../results/trace.ts";
 import { isRead } from "./validate.ts";
 import type { Operation } from "./history.ts";
-import { textOf } from "./values.ts";
+import { isRelative, identityOf } from "./values.ts";
 
 /** A Gibbons-Korach zone: the time interval determined by one value's write and its reads. */
 interface Zone {
@@ -23,23 +23,22 @@ export const isRegisterLinearizable = (
   operations: readonly Operation[],
   initial: Json,
 ): boolean | null => {
-  if (operations.some(({ call }) => call.do === "append" || call.do === "compare-and-set"))
-    return null;
-  const zones = new Map<string, Zone>([
-    [textOf(initial), { end: -Infinity, start: -Infinity, written: -Infinity }],
+  if (operations.some((one) => isRelative(one) || one.call.do === "compare-and-set")) return null;
+  const zones = new Map<unknown, Zone>([
+    [identityOf(initial), { end: -Infinity, start: -Infinity, written: -Infinity }],
   ]);
   const reads = operations.filter(({ call, end }) => isRead(call.do) && end !== null);
-  const read = new Set([textOf(initial), ...reads.map(({ answer }) => textOf(answer!))]);
+  const read = new Set([identityOf(initial), ...reads.map(({ answer }) => identityOf(answer!))]);
   for (const { call, start, end } of operations) {
     if (isRead(call.do)) continue;
-    const text = textOf(call["value"]!);
-    if (zones.has(text)) return null;
+    const value = identityOf(call["value"]!);
+    if (zones.has(value)) return null;
     // A pending write whose value is never read need not have taken effect.
-    if (end !== null || read.has(text))
-      zones.set(text, { end: end ?? Infinity, start, written: start });
+    if (end !== null || read.has(value))
+      zones.set(value, { end: end ?? Infinity, start, written: start });
   }
   for (const { answer, start, end } of reads) {
-    const zone = zones.get(textOf(answer!));
+    const zone = zones.get(identityOf(answer!));
     if (zone === undefined || end! < zone.written) return false;
     zone.end = Math.min(zone.end, end!);
     zone.start = Math.max(zone.start, start);

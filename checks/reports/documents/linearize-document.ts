@@ -41,14 +41,14 @@ export const LinearizeDocument = S.Struct({
         description:
           "Number of ambiguous responses that were ignored: see --failed-cas and --reads-of-nil.",
       }),
-      verdict: S.Literal("yes", "no", "unknown"),
+      verdict: S.Literal("yes", "no", "unknown", "vacuous"),
       conflict: S.NullOr(S.Array(Operation)).annotations({
         description: "For the verdict no: the smallest set of calls found that cannot be ordered.",
       }),
       isFewest: S.optionalWith(S.Boolean, { exact: true }).annotations({
         description: "For the verdict no: whether `conflict` is known to be of minimal size.",
       }),
-      reason: Text.annotations({ description: "Why the verdict is unknown." }),
+      reason: Text.annotations({ description: "Why the verdict is unknown or vacuous." }),
     }),
   ),
   unreadable: S.optionalWith(S.Array(S.String), { exact: true }).annotations({

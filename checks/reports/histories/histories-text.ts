@@ -11,10 +11,12 @@ import {
 import { timeAxisOf } from "./time-axis.ts";
 import { timeAxisText } from "./time-axis-text.ts";
 
-const STYLES = { yes: "good", no: "bad", unknown: "doubtful" } as const satisfies Record<
-  HistoryReport["verdict"],
-  Style
->;
+const STYLES = {
+  yes: "good",
+  no: "bad",
+  unknown: "doubtful",
+  vacuous: "bad",
+} as const satisfies Record<HistoryReport["verdict"], Style>;
 const INDENT = "  ";
 
 /** @param unreadable the number of history files that could not be read. */
@@ -57,5 +59,6 @@ const summaryText = (reports: readonly HistoryReport[]): string => {
   const numberOf = (verdict: HistoryReport["verdict"]): number =>
     reports.filter((report) => report.verdict === verdict).length;
   const parts = (["yes", "no", "unknown"] as const).map((one) => `${numberOf(one)} ${one}`);
+  if (numberOf("vacuous") > 0) parts.push(`${numberOf("vacuous")} vacuous`);
   return `${counted(reports.length, "history")}: ${parts.join(", ")}`;
 };

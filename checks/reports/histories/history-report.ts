@@ -73,7 +73,9 @@ const WORDS: Readonly<Record<Guarantee, Words>> = {
 /** Formats a verdict: `linearizable`, `not linearizable`, `unknown whether linearizable`. */
 export const verdictText = ({ verdict, guarantee }: HistoryReport): string => {
   const { yes, no } = WORDS[guarantee];
-  return verdict === "unknown" ? `unknown whether ${yes}` : { yes, no }[verdict];
+  return verdict === "unknown"
+    ? `unknown whether ${yes}`
+    : { yes, no, vacuous: "vacuous" }[verdict];
 };
 
 /** Summarises a history: `register, 85 calls of 5 clients`, plus any skipped responses. */

@@ -11,7 +11,7 @@ import { timeAxisOf } from "../histories/time-axis.ts";
 import { sanitize } from "../text/terminal.ts";
 import type { HistoriesPage, HistoryView } from "./document.ts";
 
-const TONES = { yes: "good", no: "bad", unknown: "doubtful" } as const;
+const TONES = { yes: "good", no: "bad", unknown: "doubtful", vacuous: "bad" } as const;
 
 /** @param command the command line that reproduces the reports. */
 export const pageOfHistories = (

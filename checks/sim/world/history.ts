@@ -5,7 +5,7 @@ import type { Life } from "../kernel/run.ts";
 import type { HistoryOptions, RecordedCall } from "./world.ts";
 
 /** The calls whose response has a value. That of any other call is ignored. */
-const ANSWERING = new Set(["read", "get", "dequeue", "compare-and-set"]);
+const ANSWERING = new Set(["read", "get", "dequeue", "compare-and-set", "increment", "txn"]);
 
 export class History {
   /** The property that checks this history; null if it is not declared, or not selected. */

@@ -1,7 +1,11 @@
 /** The definition of a world: hosts and properties. This module loads nothing of the simulator. */
 import { basename, extname } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import type { Call, CheckHistoryOptions } from "../../histories/linearizability/history.ts";
+import type {
+  Call,
+  CheckHistoryOptions,
+  SearchedKind,
+} from "../../histories/linearizability/history.ts";
 import type { WorldBounds } from "../../results/world-report.ts";
 import type { Disk, DiskContents } from "../disk/disk.ts";
 import { callerFile } from "./caller.ts";
@@ -42,7 +46,9 @@ export interface WorldBuilder {
   readonly record: <T>(client: string, call: RecordedCall, perform: () => T) => Promise<Awaited<T>>;
 }
 
-export type HistoryOptions = Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">;
+export type HistoryOptions = Pick<CheckHistoryOptions, "guarantee" | "initial"> & {
+  readonly object: SearchedKind;
+};
 
 /** A call such as `{ do: "put", key: "x", value: 1 }`. */
 export type RecordedCall = Call & { readonly key?: string };

@@ -25,7 +25,7 @@ export const smallestConflict = async (
   const subsets = parts.map((part) => new Subsets(part, spec));
   const steps = parts.reduce((sum, { length }) => sum + STEPS_PER_OPERATION * length, STEPS);
   const [part, budget] = [subsets[refuted.part]!, new Budget(limits, steps)];
-  const first = await firstConflict(part, refuted, spec, budget);
+  const first = refuted.conflict ?? (await firstConflict(part, refuted, spec, budget));
   const shown = await explained(first, part, budget);
   return minimumOf(subsets, new Set(shown), new Budget(limits, steps));
 };

@@ -6,6 +6,7 @@ import { groupedBy } from "../../../base/grouped.ts";
 import type { Json } from "../../../results/trace.ts";
 import { isReadOnly } from "../validate.ts";
 import type { Operation, HistorySpec } from "../history.ts";
+import { type Footprint, nameOf } from "../multi-register.ts";
 import { byKey, observedBy, textOf, writtenBy } from "../values.ts";
 
 export type Groups = readonly (readonly Operation[])[];
@@ -20,10 +21,15 @@ export const sourcesIn = (
   { object, initial }: HistorySpec,
   writersOf: GroupsOf,
 ): GroupsOf => {
-  if (object === "lock") return forEachKey(all, acquiresIn);
+  if (object === "lock" || object === "mutex")
+    return forEachKey(all, (part) => acquiresIn(part, object === "lock"));
+  if (object === "multi-register") return transactionsReadBy(all, textOf(initial));
+  // A number that increments may have produced has no single source.
+  const counted = new Set(all.filter(({ call }) => call.do === "increment").map(({ key }) => key));
   // Every observed value other than the initial one needs a write that produced it.
   return (operation) => {
     const observed = observedBy(operation);
+    if (typeof observed === "number" && counted.has(operation.key)) return [];
     return observed === undefined || textOf(observed) === textOf(initial)
       ? []
       : writersOf(operation);
@@ -64,11 +70,31 @@ export const closureOf = (some: Iterable<Operation>, groupsOf: GroupsOf): Set<Op
   return all;
 };
 
-/** A lock release depends on the same client's acquires, as a read depends on writes. */
-const acquiresIn = (part: readonly Operation[]): GroupsOf => {
-  const acquires = part.filter(({ call }) => call.do === "acquire");
-  const byClient = groupedBy(acquires, ({ client }) => client);
-  return ({ client, call }) => (call.do === "release" ? [byClient.get(client) ?? []] : []);
+/** A release depends on acquires (of its client, if locks are owned), as a read does on writes. */
+const acquiresIn = (part: readonly Operation[], isOwned: boolean): GroupsOf => {
+  const ownerOf = ({ client }: Operation): string => (isOwned ? client : "");
+  const byOwner = groupedBy(
+    part.filter(({ call }) => call.do === "acquire"),
+    ownerOf,
+  );
+  return (one) => (one.call.do === "release" ? [byOwner.get(ownerOf(one)) ?? []] : []);
+};
+
+/** For each read of a transaction on a multi-register, the writers of its value, unless exempt. */
+export const transactionsReadBy = (all: readonly Operation[], exempt?: string): GroupsOf => {
+  const writes = all.flatMap((writer) =>
+    (writer.call as Footprint).writes.map((write) => ({ name: nameOf(write), writer })),
+  );
+  const writers = new Map<string, readonly Operation[]>();
+  for (const [name, same] of groupedBy(writes, ({ name }) => name))
+    writers.set(
+      name,
+      same.map(({ writer }) => writer),
+    );
+  return ({ call }) =>
+    (call as Footprint).reads
+      .filter(([, value]) => value !== exempt)
+      .map((read) => writers.get(nameOf(read)) ?? []);
 };
 
 /** Indexes the writes of the value that an operation observed. It must have observed a value. */

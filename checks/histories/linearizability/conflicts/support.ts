@@ -9,7 +9,7 @@ import { isPendingDequeue, isReadOnly } from "../validate.ts";
 import type { Operation, HistorySpec } from "../history.ts";
 import { isAppendable } from "../objects.ts";
 import { observedBy, textOf, writtenBy } from "../values.ts";
-import { forEachKey, type GroupsOf } from "./sources.ts";
+import { forEachKey, type GroupsOf, transactionsReadBy } from "./sources.ts";
 
 export const supportIn = (
   all: readonly Operation[],
@@ -19,7 +19,11 @@ export const supportIn = (
   forEachKey(all, (part) => {
     if (object === "queue") return byElement(part);
     if (object === "lock") return byHolder(part);
-    return object === "counter" ? bySum(part) : byValue(part, initial, writersOf);
+    if (object === "multi-register") return transactionsReadBy(part);
+    const isByValue =
+      (object === "register" || object === "store") &&
+      !part.some(({ call }) => call.do === "increment");
+    return isByValue ? byValue(part, initial, writersOf) : byAnyChange(part);
   });
 
 const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf): GroupsOf => {
@@ -60,7 +64,8 @@ const byHolder = (part: readonly Operation[]): GroupsOf => {
   return ({ client }) => [byClient.get(client)!];
 };
 
-const bySum = (part: readonly Operation[]): GroupsOf => {
-  const added = part.filter(({ call }) => call.do === "add");
-  return ({ call }) => (call.do === "read" ? [added] : []);
+/** Any change may explain a response. Only a counter's plain `add` is always legal. */
+const byAnyChange = (part: readonly Operation[]): GroupsOf => {
+  const changes = part.filter((operation) => !isReadOnly(operation));
+  return ({ call }) => (call.do === "add" ? [] : [changes]);
 };

@@ -1,0 +1,131 @@
+/** Knossos's multi-register: registers that a transaction reads and writes atomically. */
+import type { Json } from "../../results/trace.ts";
+import type { AnyObject } from "./any-object.ts";
+import type { Call, Operation } from "./history.ts";
+import { textOf } from "./values.ts";
+
+export type Step = readonly [kind: "r" | "w", register: Json, value: Json];
+
+/** A register and a value, both as canonical JSON. */
+type Access = readonly [register: string, value: string];
+
+/** A transaction reduced to its reads of others' writes, and its last write to each register. */
+export interface Footprint extends Call {
+  readonly reads: readonly Access[];
+  readonly writes: readonly Access[];
+}
+
+/** No JSON text, so no register holds it: stands for a read that contradicts an own write. */
+const CONTRADICTION = "";
+/** Stands for all values that nobody reads; merging them shrinks the search. */
+const UNSEEN = "unseen";
+
+/**
+ * Replaces each transaction by its footprint, and its key by that of its connected component:
+ * registers that no chain of transactions links are independent objects.
+ */
+export const withFootprints = (operations: readonly Operation[]): readonly Operation[] => {
+  const footprints = operations.map(footprintOf);
+  const seen = new Set(footprints.flatMap(({ reads }) => reads.map(nameOf)));
+  const components = componentsOf(footprints);
+  return operations.map((operation, at) => {
+    const { reads, writes } = footprints[at]!;
+    const call: Footprint = {
+      do: writes.length === 0 ? "query" : "update",
+      reads,
+      writes: writes.map((write) => (seen.has(nameOf(write)) ? write : [write[0], UNSEEN])),
+    };
+    const answer = operation.end === null ? undefined : null;
+    return { ...operation, key: components[at]!, call, answer };
+  });
+};
+
+export const nameOf = ([register, value]: Access): string => `${register}=${value}`;
+
+type Accesses = Pick<Footprint, "reads" | "writes">;
+
+const footprintOf = ({ key, call, answer }: Operation): Accesses => {
+  const reads: Access[] = [];
+  const written = new Map<string, string>();
+  for (const [kind, name, value] of (answer ?? call["value"]) as readonly Step[]) {
+    const register = textOf(key === null ? name : [key, name]);
+    if (kind === "w") written.set(register, textOf(value));
+    else if (answer === undefined) continue;
+    else if (!written.has(register)) reads.push([register, textOf(value)]);
+    else if (written.get(register) !== textOf(value)) reads.push([register, CONTRADICTION]);
+  }
+  return { reads, writes: [...written] };
+};
+
+const registersOf = ({ reads, writes }: Accesses): readonly string[] =>
+  [...reads, ...writes].map(([register]) => register);
+
+/** Union-find with path halving. Names the component of each transaction by one of its registers. */
+const componentsOf = (footprints: readonly Accesses[]): readonly string[] => {
+  const parents = new Map<string, string>();
+  const rootOf = (register: string): string => {
+    let at = register;
+    for (let parent; (parent = parents.get(at)) !== undefined; at = parents.get(at)!)
+      parents.set(at, parents.get(parent) ?? parent);
+    return at;
+  };
+  const firsts = footprints.map((footprint) => {
+    const [first = "", ...others] = registersOf(footprint);
+    for (const other of others)
+      if (rootOf(other) !== rootOf(first)) parents.set(rootOf(other), rootOf(first));
+    return first;
+  });
+  return firsts.map(rootOf);
+};
+
+/** The state lists each register's value; null, which only a havoc operation sets, is any value. */
+export const multiRegisterOf = (part: readonly Operation[], initial: Json): AnyObject => {
+  const registers = new Set(
+    part.flatMap(({ call }) => ("reads" in call ? registersOf(call as Footprint) : [])),
+  );
+  const slots = new Map([...registers].map((register, slot) => [register, slot]));
+  return {
+    initial: Array.from(registers, () => textOf(initial)),
+    apply: (before, { call }) => {
+      const { reads, writes } = call as Footprint;
+      const values = before as readonly (string | null)[];
+      let state = values;
+      for (const [register, value] of reads) {
+        const slot = slots.get(register)!;
+        if (state[slot] === null) state = state.with(slot, value);
+        else if (state[slot] !== value) return null;
+      }
+      if (writes.length === 0) return { state, answer: null };
+      const after = [...state];
+      for (const [register, value] of writes) after[slots.get(register)!] = value;
+      return { state: after, answer: null };
+    },
+    isList: true,
+  };
+};
+
+/**
+ * The history of each register by itself, which is linearizable if the whole is. A transaction that
+ * reads and writes the register appears as a compare-and-set. Each maps to its transaction.
+ */
+export const projectionsOf = (
+  part: readonly Operation[],
+): readonly ReadonlyMap<Operation, Operation>[] => {
+  const projections = new Map<string, Map<Operation, Operation>>();
+  for (const operation of part) {
+    const footprint = operation.call as Footprint;
+    const [reads, writes] = [new Map(footprint.reads), new Map(footprint.writes)];
+    for (const register of new Set(registersOf(footprint))) {
+      const [from, to] = [reads.get(register), writes.get(register)];
+      const projected =
+        to === undefined
+          ? { call: { do: "read" }, answer: from }
+          : from === undefined
+            ? { call: { do: "write", value: to } }
+            : { call: { do: "compare-and-set", from, to }, answer: true };
+      if (!projections.has(register)) projections.set(register, new Map());
+      projections.get(register)!.set({ ...operation, ...projected }, operation);
+    }
+  }
+  return [...projections.values()];
+};
