@@ -1,12 +1,87 @@
-/** Shows one run against a real system. */
-import type { RunPage as Page } from "../../checks/reports/page/document.ts";
+/** Shows one run against a real system: verdict, conflict, messages, latencies and logs. */
+import type { ComponentChildren } from "preact";
+import type { LogView, RunPage as Page } from "../../checks/reports/page/document.ts";
 import { Head } from "../parts/head.tsx";
+import { Conflict } from "./conflict.tsx";
+import { Messages } from "./messages.tsx";
+import { Plot } from "./plot.tsx";
+import "./run.css";
 
 export const RunPage = ({ page }: { readonly page: Page }) => (
   <>
     <Head title={page.title} bounds={page.bounds} />
-    <main>
-      <strong class={`tone ${page.tone}`}>{page.headline}</strong> {page.sentences.join(" ")}
+    <main class="run">
+      <Verdict page={page} />
+      {page.conflict && (
+        <Part title="The conflict">
+          <Conflict conflict={page.conflict} />
+        </Part>
+      )}
+      {page.diagram && (
+        <Part title="Messages">
+          <Messages diagram={page.diagram} />
+        </Part>
+      )}
+      <Part title="The whole run">
+        <Figures figures={page.figures} />
+        {page.plot && <Plot plot={page.plot} />}
+      </Part>
+      {page.logs.length > 0 && (
+        <Part title="Standard error of each node">
+          {page.logs.map((log) => (
+            <Log key={log.node} log={log} />
+          ))}
+        </Part>
+      )}
+      <Part title="To repeat its faults (the timing of processes will differ)">
+        <pre>{page.command}</pre>
+      </Part>
     </main>
   </>
+);
+
+const Part = (props: { readonly title: string; readonly children: ComponentChildren }) => (
+  <section aria-label={props.title}>
+    <h2>{props.title}</h2>
+    {props.children}
+  </section>
+);
+
+const Verdict = ({ page: { tone, headline, sentences, stderr } }: { readonly page: Page }) => (
+  <section class="answer" aria-label="verdict">
+    <p>
+      <strong class={`tone ${tone}`}>{headline}</strong>
+    </p>
+    {sentences.map((sentence) => (
+      <p>{sentence}</p>
+    ))}
+    {stderr.length > 0 && (
+      <>
+        <h2>Its standard error ends with</h2>
+        <pre class="printed">{stderr.join("\n")}</pre>
+      </>
+    )}
+  </section>
+);
+
+const Figures = ({ figures }: Pick<Page, "figures">) => (
+  <dl>
+    {figures.map(([label, text]) => (
+      <>
+        {label !== "" && <dt class="faint">{label}</dt>}
+        <dd>{text}</dd>
+      </>
+    ))}
+  </dl>
+);
+
+const Log = ({ log: { node, extent, text } }: { readonly log: LogView }) => (
+  <details>
+    <summary>
+      <b>{node}</b> <span class="faint">{extent}</span>
+    </summary>
+    <div class="printed log" tabIndex={0} role="region" aria-label={`log of ${node}`}>
+      <pre>{text}</pre>
+    </div>
+  </details>
 );

@@ -55,7 +55,7 @@ const inTransactions = ({ report, calls }: AnyRun): Found => {
 /** Formats a time of the recorder in seconds, to the millisecond. */
 export const clockText = (ms: number): string => (ms / 1000).toFixed(3);
 
-const periodText = (from: number, to: number | null): string =>
+export const periodText = (from: number, to: number | null): string =>
   `${clockText(from)} ${to === null ? "s onwards" : `to ${clockText(to)} s`}`;
 
 const tableOf = (calls: readonly NamedCall[]): RunConflict["table"] => {

@@ -54,7 +54,7 @@ export const summaryOf = (report: AnyReport): RunSummary => {
     tone,
     headline: excerpt(headline, 200),
     sentences: [...sentences, ...reasons.map(sentence)].map((text) => excerpt(text, 600)),
-    stderr: (problem?.stderr ?? []).map((line) => excerpt(line.replaceAll("\t", "  "), 300)),
+    stderr: (problem?.stderr ?? []).map((line) => lineText(line, 300)),
     figures: figuresOf(report).flatMap(([label, text]) =>
       text ? [[label, excerpt(text, 400)] as const] : [],
     ),
@@ -64,6 +64,10 @@ export const summaryOf = (report: AnyReport): RunSummary => {
 /** Escapes and shortens a text that a program may have chosen. */
 export const excerpt = (text: string, most: number): string =>
   truncated(sanitize(text.slice(0, most + 1)), most);
+
+/** The same for a line of a log, in which a tab is only indentation. */
+export const lineText = (line: string, most: number): string =>
+  excerpt(line.replaceAll("\t", "  "), most);
 
 const sentence = (text: string): string => `${capitalised(text)}.`;
 

@@ -3,6 +3,8 @@ import { timeAxisText } from "../histories/time-axis-text.ts";
 import { anomalyText } from "../terminal/transactions-text.ts";
 import { paragraphs } from "../terminal/world-text.ts";
 import { aligned, folded, paint, sanitizeDeep, widthMax } from "../text/terminal.ts";
+import { diagramOf } from "./message-diagram.ts";
+import { diagramLines, TERMINAL_LIMITS } from "./message-diagram-text.ts";
 import { conflictOf, type RunConflict } from "./run-conflict.ts";
 import { summaryOf, type AnyRun, type Row } from "./run-summary.ts";
 
@@ -13,6 +15,7 @@ const LABEL_WIDTH = 10;
 export const runText = (run: AnyRun): string => {
   const { title, bounds, tone, headline, sentences, stderr, figures } = summaryOf(run.report);
   const conflict = conflictOf(run);
+  const diagram = diagramOf(run, conflict?.calls ?? [], TERMINAL_LIMITS);
   const parts = [
     [paint("strong", hanging("", title).join("\n")), ...rowLines(["bounds", bounds.join("; ")])],
     [
@@ -22,6 +25,7 @@ export const runText = (run: AnyRun): string => {
     stderr.length === 0 ? [] : ["its standard error ends with:", ...stderr.flatMap(quotedLines)],
     figures.flatMap(rowLines),
     ...(conflict === null ? [] : conflictParts(conflict)),
+    ...(diagram === null ? [] : [hanging("", `${diagram.caption}:`), diagramLines(diagram)]),
   ];
   return `${paragraphs(parts)}\n`;
 };

@@ -8,6 +8,8 @@ import type { Scene } from "../../results/scenes-report.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { MetricTable } from "../grid/metric-tables.ts";
 import type { Layout } from "../grid/layout.ts";
+import type { LatencyPlot } from "../harness/latency-plot.ts";
+import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
 import type { RunSummary } from "../harness/run-summary.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
@@ -224,7 +226,18 @@ export interface HistoryView {
 export interface RunPage extends RunSummary {
   readonly kind: "test";
   readonly conflict: Omit<RunConflict, "calls"> | null;
+  readonly diagram: MessageDiagram | null;
+  readonly plot: LatencyPlot | null;
+  readonly logs: readonly LogView[];
   readonly command: string;
+}
+
+/** The end of a node's standard error. */
+export interface LogView {
+  readonly node: string;
+  /** Such as `the last 120 lines of node-logs/n0.log`. */
+  readonly extent: string;
+  readonly text: string;
 }
 
 export interface PassageView {

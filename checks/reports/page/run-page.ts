@@ -1,13 +1,52 @@
 /** Builds the HTML page data for `test`: one run against a real system. */
+import { counted } from "../../base/counted.ts";
+import type { ProgramRun } from "../../harness/maelstrom/report.ts";
+import { plotOf } from "../harness/latency-plot.ts";
+import { diagramOf, type DiagramLimits } from "../harness/message-diagram.ts";
 import { conflictOf } from "../harness/run-conflict.ts";
-import { summaryOf, type AnyRun } from "../harness/run-summary.ts";
+import { lineText, summaryOf, type AnyRun } from "../harness/run-summary.ts";
 import { sanitize } from "../text/terminal.ts";
-import type { RunPage } from "./document.ts";
+import type { LogView, RunPage } from "./document.ts";
+
+const LIMITS: DiagramLimits = { lanes: 16, rows: 400, text: 400, isMerging: false };
+/** Characters of one log, and of all logs together. */
+const [MAX_LOG, MAX_LOGS] = [64_000, 640_000];
 
 /** @param command the command line that repeats the run's faults. */
-export const pageOfRun = (run: AnyRun, command: string): RunPage => ({
-  kind: "test",
-  ...summaryOf(run.report),
-  conflict: conflictOf(run),
-  command: sanitize(command),
-});
+export const pageOfRun = (run: AnyRun, command: string): RunPage => {
+  const { report, logs = [] } = run;
+  const conflict = conflictOf(run);
+  const calls = conflict?.calls ?? [];
+  return {
+    kind: "test",
+    ...summaryOf(report),
+    conflict: conflict && {
+      reason: conflict.reason,
+      table: conflict.table,
+      faults: conflict.faults,
+    },
+    diagram: diagramOf(run, calls, LIMITS),
+    plot: plotOf(run, calls),
+    logs: logs.map((log) => logViewOf(log, Math.min(MAX_LOG, Math.ceil(MAX_LOGS / logs.length)))),
+    command: sanitize(command),
+  };
+};
+
+const logViewOf = (
+  { node, file, text, isCut }: ProgramRun["logs"][number],
+  most: number,
+): LogView => {
+  const lines =
+    text === ""
+      ? []
+      : text
+          .slice(-most)
+          .replace(/\r?\n$/, "")
+          .split(/\r?\n/);
+  const part = isCut || text.length > most ? "the last " : "";
+  return {
+    node: sanitize(node),
+    extent: text === "" ? "empty" : `${part}${counted(lines.length, "line")} of ${sanitize(file)}`,
+    text: lines.map((line) => lineText(line, most)).join("\n"),
+  };
+};

@@ -101,6 +101,6 @@ const placeOf = ({ from, to, isLoop, flight, label }: Arrow) => {
   };
 };
 
-const Cross = ({ x, y }: { readonly x: number; readonly y: number }) => (
+export const Cross = ({ x, y }: { readonly x: number; readonly y: number }) => (
   <path class="cross" d={`M ${x - 5} ${y - 5} l 10 10 m 0 -10 l -10 10`} />
 );

@@ -37,6 +37,26 @@ export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): str
   return picture.join("");
 };
 
+/** Draws a dashed line across all lanes. */
+export const drawCut = (lanes: Lanes): string => {
+  const picture = emptyPicture(lanes, new Set());
+  drawAcross(picture, lanes, "╌", "╌");
+  return picture.join("");
+};
+
+/** Draws messages that one node sends at once. Nodes are given by the index of their lanes. */
+export const drawSends = (
+  lanes: Lanes,
+  from: number,
+  sends: readonly { readonly to: number; readonly isLost: boolean }[],
+): string => {
+  const picture = emptyPicture(lanes, new Set());
+  const sender = columnOf(from, lanes.gap);
+  for (const { to, isLost } of sends)
+    drawArrow(picture, sender, columnOf(to, lanes.gap), isLost ? "lost" : "reaches");
+  return picture.join("");
+};
+
 /**
  * Draws a step as a swimlane row.
  * @param down nodes that are down before the step.

@@ -1,0 +1,36 @@
+/** Draws the messages behind a conflict as a swimlane diagram. */
+import { paint, widthMax } from "../text/terminal.ts";
+import { headingOf, widthOf, type Lanes } from "../trace/swimlane/lanes.ts";
+import { drawCut, drawSends } from "../trace/swimlane/marks.ts";
+import type { DiagramLimits, MessageDiagram } from "./message-diagram.ts";
+import { clockText } from "./run-conflict.ts";
+import { excerpt } from "./run-summary.ts";
+
+const USUAL_GAP = 4;
+/** Lanes take at most this share of the width. */
+const LANES_WIDTH = Math.floor(widthMax * 0.42);
+
+export const TERMINAL_LIMITS: DiagramLimits = {
+  lanes: Math.floor((LANES_WIDTH - 2) / USUAL_GAP),
+  rows: 24,
+  text: widthMax,
+  isMerging: true,
+};
+
+export const diagramLines = ({ lanes: nodes, rows }: MessageDiagram): readonly string[] => {
+  const start = 2 + clockText(rows.at(-1)!.time).length + 3;
+  const roomy = Math.max(USUAL_GAP, ...nodes.map(({ length }) => length + 1));
+  const gap = widthOf(nodes, roomy) <= LANES_WIDTH ? roomy : USUAL_GAP;
+  const textWidth = widthMax - start - widthOf(nodes, gap);
+  const lanes: Lanes = { nodes, gap, start, textWidth, isBelow: false };
+  const lines = rows.map((row) => {
+    const time = `${clockText(row.time)} s `.padStart(start);
+    if ("fault" in row)
+      return time + paint("doubtful", drawCut(lanes) + excerpt(row.fault, textWidth - 1));
+    const { from, arrows, call, text } = row;
+    const sends = arrows.map(({ to, receivedAt }) => ({ to, isLost: receivedAt === null }));
+    const label = excerpt(call === null ? text : `[${call}] ${text}`, textWidth - 1);
+    return time + drawSends(lanes, from, sends) + (call === null ? label : paint("strong", label));
+  });
+  return [...headingOf(lanes, [], widthMax), ...lines];
+};

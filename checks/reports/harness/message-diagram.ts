@@ -1,0 +1,186 @@
+/** Lays out the messages behind a conflict as rows across lanes, for the terminal and for pages. */
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import type { JournalEntry } from "../../harness/maelstrom/report.ts";
+import { print } from "../../model/schema/print.ts";
+import { rangesOf } from "../trace/swimlane/lanes.ts";
+import { faultText, type NamedCall } from "./run-conflict.ts";
+import { excerpt, type AnyRun } from "./run-summary.ts";
+
+export interface MessageDiagram {
+  readonly caption: string;
+  /** Clients, then nodes, then services. The last may stand for all that got no lane. */
+  readonly lanes: readonly string[];
+  /** In the order of time. */
+  readonly rows: readonly (MessageRow | FaultRow)[];
+}
+
+export interface MessageRow {
+  readonly time: number;
+  /** The index of the sender's lane. */
+  readonly from: number;
+  /** Several if a node sends to several at once. `receivedAt` is null for a lost message. */
+  readonly arrows: readonly { readonly to: number; readonly receivedAt: number | null }[];
+  /** The name of the conflicting call, if this is its request or its response. */
+  readonly call: string | null;
+  readonly text: string;
+}
+
+/** The start or the end of a fault. */
+export interface FaultRow {
+  readonly time: number;
+  readonly fault: string;
+}
+
+export interface DiagramLimits {
+  readonly lanes: number;
+  readonly rows: number;
+  /** Characters of a row's text. */
+  readonly text: number;
+  /** Whether messages of one type that a node sends at once share a row. */
+  readonly isMerging: boolean;
+}
+
+/** The name of the lane that is shared by all who got none. */
+const OTHERS = "…";
+const MAX_NAME_LENGTH = 12;
+/** Messages of one sender within this many ms count as sent at once. */
+const AT_ONCE = 2;
+
+/** The messages of one row; never empty. */
+type Burst = readonly JournalEntry[];
+
+export const diagramOf = (
+  run: AnyRun,
+  calls: readonly NamedCall[],
+  limits: DiagramLimits,
+): MessageDiagram | null => {
+  const { messages = [], omitted = 0 } = run;
+  if (messages.length === 0) return null;
+  const callOf = ([message]: Burst): NamedCall | undefined =>
+    calls.findLast((call) => isPartOf(call, message!));
+  const all = limits.isMerging ? burstsOf(messages) : messages.map((message) => [message]);
+  const bursts = nearest(all, (burst) => callOf(burst) !== undefined, limits.rows);
+  const shown = bursts.flat();
+  const { own, others } = lanesOf(run, calls, shown, limits.lanes);
+  const laneOf = (name: string): number => (own.includes(name) ? own.indexOf(name) : own.length);
+  const rows = bursts.map((burst): MessageRow => {
+    const { from, sentAt } = burst[0]!;
+    const receivers = burst.map(({ to }) => to);
+    const isShared = [from, ...receivers].some((name) => !own.includes(name));
+    const route = isShared ? `${from} → ${rangesOf(receivers)}: ` : "";
+    return {
+      time: sentAt,
+      from: laneOf(from),
+      arrows: burst.map(({ to, receivedAt }) => ({ to: laneOf(to), receivedAt })),
+      call: callOf(burst)?.name ?? null,
+      text: excerpt(route + bodyText(burst, limits.text), limits.text),
+    };
+  });
+  const hidden = omitted + messages.length - shown.length;
+  return {
+    caption:
+      `${counted(shown.length, "message")} behind the conflict` +
+      (hidden > 0 ? `; messages.jsonl also has the other ${grouped(hidden)} of that time` : "") +
+      (others.length > 0
+        ? `; the lane ${OTHERS} stands for ${excerpt(rangesOf(others), 200)}`
+        : ""),
+    lanes: [
+      ...own.map((name) => excerpt(name, MAX_NAME_LENGTH)),
+      ...(others.length > 0 ? [OTHERS] : []),
+    ],
+    rows: [...faultRows(run, rows[0]!.time, rows.at(-1)!.time), ...rows].toSorted(
+      (one, other) => one.time - other.time,
+    ),
+  };
+};
+
+/** A response may come after the timeout; the client then has made no other call. */
+const isPartOf = (call: NamedCall, { from, to, sentAt }: JournalEntry): boolean =>
+  (from === call.client || to === call.client) &&
+  sentAt >= call.invokedAt &&
+  (call.completion?.outcome === "unknown" || sentAt <= (call.completedAt ?? Infinity));
+
+const burstsOf = (messages: readonly JournalEntry[]): readonly Burst[] => {
+  const bursts: JournalEntry[][] = [];
+  const latest = new Map<string, JournalEntry[]>();
+  for (const message of messages) {
+    const { from, to, body, sentAt } = message;
+    const burst = latest.get(from);
+    const joins = (other: JournalEntry): boolean =>
+      other.to !== to && other.body["type"] === body["type"] && sentAt - other.sentAt <= AT_ONCE;
+    if (body["in_reply_to"] === undefined && burst?.every(joins)) burst.push(message);
+    else latest.set(from, bursts[bursts.push([message]) - 1]!);
+  }
+  return bursts;
+};
+
+/** Keeps at most `most` items: the marked ones, and those nearest to them in the list. */
+const nearest = <T>(
+  items: readonly T[],
+  isMarked: (item: T) => boolean,
+  most: number,
+): readonly T[] => {
+  const marks = [...items.keys()].filter((at) => isMarked(items[at]!));
+  const ranked = items
+    .map((_, at) => ({
+      at,
+      distance: Math.min(items.length, ...marks.map((mark) => Math.abs(mark - at))),
+    }))
+    .toSorted((one, other) => one.distance - other.distance);
+  const kept = new Set(ranked.slice(0, most).map(({ at }) => at));
+  return items.filter((_, at) => kept.has(at));
+};
+
+/** If lanes are scarce, they go to the nodes and clients of the calls, then to the busiest. */
+const lanesOf = (
+  { report }: AnyRun,
+  calls: readonly NamedCall[],
+  messages: Burst,
+  most: number,
+) => {
+  const uses = groupedBy(
+    messages.flatMap(({ from, to }) => [from, to]),
+    (name) => name,
+  );
+  const [nodes, clients] = [calls.map(({ node }) => node), calls.map(({ client }) => client)];
+  const rankOf = (name: string): number =>
+    nodes.includes(name) ? 0 : clients.includes(name) ? 1 : 2;
+  const ranked = [...uses.keys()].toSorted(
+    (one, other) => rankOf(one) - rankOf(other) || uses.get(other)!.length - uses.get(one)!.length,
+  );
+  const kindOf = (name: string): number =>
+    report.bounds.nodes.includes(name) ? 1 : /^c\d+$/.test(name) ? 0 : 2;
+  const inOrder = (names: readonly string[]): readonly string[] =>
+    names.toSorted(
+      (one, other) =>
+        kindOf(one) - kindOf(other) || one.length - other.length || (one < other ? -1 : 1),
+    );
+  const count = ranked.length <= most ? most : most - 1;
+  return { own: inOrder(ranked.slice(0, count)), others: inOrder(ranked.slice(count)) };
+};
+
+/** Fields that only route a message. */
+const ROUTING = new Set(["type", "msg_id", "in_reply_to"]);
+
+/** The type and the fields of the first message, the shortest first, since the end may be cut. */
+const bodyText = ([first, ...rest]: Burst, most: number): string => {
+  const { body } = first!;
+  const fields = Object.entries(body).flatMap(([name, value]) => {
+    if (ROUTING.has(name)) return [];
+    const text = print(value);
+    const varies = rest.some((other) => print(other.body[name]) !== text);
+    return `${print(name)} ${varies ? "(varies)" : text.slice(0, most)}`;
+  });
+  const isLong = (field: string): number => Number(field.length > 24);
+  return `${print(body["type"] ?? null)} ${fields.toSorted((one, other) => isLong(one) - isLong(other)).join(", ")}`.trimEnd();
+};
+
+/** The starts and ends of the faults that overlap a period. */
+const faultRows = ({ report }: AnyRun, start: number, end: number): readonly FaultRow[] =>
+  report.faults
+    .filter(({ from, to }) => from <= end && to >= start)
+    .flatMap((fault) => [
+      { time: fault.from, fault: faultText(fault) },
+      ...(fault.to <= end ? [{ time: fault.to, fault: `end of ${excerpt(fault.name, 40)}` }] : []),
+    ]);
