@@ -21,6 +21,7 @@ import { ConformDocument } from "../../checks/reports/documents/conform-document
 import { SimulateDocument } from "../../checks/reports/documents/simulate-document.ts";
 import { CompareDocument } from "../../checks/reports/documents/compare-document.ts";
 import { SplitBrainDocument } from "../../checks/reports/documents/split-brain-document.ts";
+import { TestDocument } from "../../checks/reports/documents/test-document.ts";
 import { TransactionsDocument } from "../../checks/reports/documents/transactions-document.ts";
 import { WorldDocument } from "../../checks/reports/documents/world-document.ts";
 import { sized } from "../support/tiers.ts";
@@ -44,6 +45,7 @@ const published: readonly [string, Schema.Schema.AnyNoContext][] = [
   ["transactions", TransactionsDocument],
   ["linearize", LinearizeDocument],
   ["compare", CompareDocument],
+  ["test", TestDocument],
 ];
 
 describe("the published JSON Schemas", () => {
