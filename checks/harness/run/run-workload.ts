@@ -36,6 +36,8 @@ export interface RunOptions extends CheckRunOptions {
   readonly recorder?: Recorder;
   /** Ends the run early. What was recorded is still checked, but cannot pass. */
   readonly signal?: AbortSignal | undefined;
+  /** Called after the last call, such as to stop the servers while the history is checked. */
+  readonly beforeCheck?: () => unknown;
   /** Called a few times a second. */
   readonly onProgress?: (progress: RunProgress) => void;
 }
@@ -100,6 +102,7 @@ export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
       : silent.map((node) => `a final read got no response from ${node ?? "any node"}`);
 
     state.phase = "check";
+    await options.beforeCheck?.();
     const absent = names.filter((name) => !periods.some((period) => period.name === name));
     const limited = rate === Infinity ? null : rate;
     return {

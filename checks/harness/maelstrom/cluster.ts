@@ -1,0 +1,287 @@
+/** The nodes and services of a run, and the clients' calls to them. */
+import { grouped } from "../../base/counted.ts";
+import type { Random } from "../../base/random.ts";
+import { Failed } from "../run/recorder.ts";
+import { commandOf, whyCannotStart } from "./command.ts";
+import type { LatencyDist } from "./fault-names.ts";
+import { Journal, type Envelope } from "./journal.ts";
+import { MAX_BACKLOG, MAX_DEPTH, MAX_STRAYS, megabytes } from "./limits.ts";
+import {
+  excerptOf,
+  isTooDeep,
+  maskNumbers,
+  parseMessage,
+  quoteLargeIntegers,
+  unmaskNumbers,
+  type Message,
+} from "./message.ts";
+import { isClient, Network } from "./network.ts";
+import { ProgramNode } from "./node.ts";
+import type { JournalEntry, ProgramProblem } from "./report.ts";
+import { createServices } from "./services.ts";
+import { MalformedReply, type Body, type WireWorkload } from "./workloads.ts";
+
+export interface ClusterOptions {
+  /** The program and its arguments. */
+  readonly program: readonly string[];
+  /** Where the run's files go. It must exist. */
+  readonly folder: string;
+  /** The mean latency between nodes, and to services, in ms. Default: 0. */
+  readonly latency?: number | undefined;
+  readonly latencyDist?: LatencyDist | undefined;
+  /** Seconds after which a node that does not respond or read counts as hung. Default: 10. */
+  readonly patience?: number | undefined;
+  /** Gets each line of a node's standard error. */
+  readonly onLog?: ((node: string, line: string) => void) | undefined;
+  /** Gets each message when it is delivered or lost. */
+  readonly onMessage?: ((entry: JournalEntry) => void) | undefined;
+}
+
+interface Context {
+  readonly names: readonly string[];
+  readonly wire: WireWorkload;
+  readonly random: Random;
+  readonly now: () => number;
+  /** Called at the first problem, when all nodes have been killed. */
+  readonly onProblem: () => void;
+}
+
+interface PendingCall {
+  readonly node: ProgramNode;
+  readonly interpret: (reply: Body) => unknown;
+  readonly resolve: (answer: unknown) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** The client that sends `init` and the workload's setup. */
+const SETUP_CLIENT = "c0";
+
+export class Cluster {
+  readonly nodes: readonly ProgramNode[];
+  readonly network: Network;
+  readonly #options: ClusterOptions & Context;
+  readonly #journal: Journal;
+  readonly #services: ReturnType<typeof createServices>;
+  /** All names that a message may have as `src` and `dest`. */
+  readonly #addresses: Set<string>;
+  /** Each client's last `msg_id`, and its calls that have no reply yet. */
+  readonly #clients = new Map<string, { lastId: number; pending: Map<unknown, PendingCall> }>();
+  #calls = 0;
+  #repeatsAndStrays = 0;
+  /** The messages to clients that answered no call, and the first of them. */
+  #strays = 0;
+  #firstStray = "";
+  #isFaulty = false;
+  #problem: { node: ProgramNode; message: string; line: number | null } | null = null;
+  #stopped: Promise<void> | null = null;
+
+  constructor(options: ClusterOptions & Context) {
+    const { folder, names, random, now, latency = 0, latencyDist = "constant" } = options;
+    this.#options = options;
+    this.#journal = new Journal(folder, options.onMessage);
+    this.#services = createServices(random);
+    this.#addresses = new Set([...names, ...Object.keys(this.#services)]);
+    const command = commandOf(options.program);
+    this.nodes = names.map(
+      (name) =>
+        new ProgramNode(name, {
+          ...options,
+          command,
+          // A node may be silent while it waits for a few round trips.
+          patience: options.patience ?? Math.max(10, latency / 50),
+          onLine: (node, line, at) => this.#route(node, line, at),
+          onDrain: () => this.network.flushSoon(),
+          onProblem: (node, message, line) => this.#fail(node, message, line),
+        }),
+    );
+    const [nodes, journal] = [this.nodes, this.#journal];
+    const serve = (envelope: Envelope): void => this.#serve(envelope);
+    this.network = new Network({ nodes, journal, latency, latencyDist, random, now, serve });
+  }
+
+  get problem(): ProgramProblem | null {
+    if (this.#problem === null) return null;
+    const { node, line, message } = this.#problem;
+    return { node: node.name, line, message, stderr: node.log.lastLines };
+  }
+
+  get warnings(): readonly string[] {
+    const strays = `${grouped(this.#strays)} of the messages to clients answered no call`;
+    return [
+      ...(this.#strays === 0 ? [] : [`${strays}, such as ${this.#firstStray}`]),
+      ...this.#journal.warnings,
+      ...this.nodes.flatMap((node) => node.warnings),
+    ];
+  }
+
+  /** A fault excuses the silence of every node, since one may wait for another. */
+  setFaulty(isFaulty: boolean): void {
+    this.#isFaulty = isFaulty;
+    for (const node of this.nodes) node.excuse();
+  }
+
+  /** Starts nodes, and resolves once they are set up, or the cluster has stopped. */
+  async start(nodes = this.nodes): Promise<void> {
+    const why = whyCannotStart(this.#options.program[0] ?? "");
+    if (why !== null) this.#fail(nodes[0]!, `cannot start: ${why}`);
+    if (this.#stopped === null) await Promise.all(nodes.map((node) => this.#setUp(node)));
+  }
+
+  /** Kills nodes all at once. The calls that they have not answered get an unknown outcome. */
+  async crash(nodes: readonly ProgramNode[]): Promise<void> {
+    const killed = nodes.map((node) => node.kill());
+    for (const { pending } of this.#clients.values())
+      for (const [id, { node, reject }] of pending)
+        if (nodes.includes(node) && pending.delete(id)) reject(new Error("the node crashed"));
+    if (this.#stopped === null) for (const { name } of nodes) this.network.discard(name);
+    await Promise.all(killed);
+  }
+
+  /** Sends a client's request, and resolves to what `interpret` makes of the reply. */
+  async call(
+    client: string,
+    name: string,
+    body: Body,
+    interpret: PendingCall["interpret"],
+  ): Promise<unknown> {
+    const node = this.nodes.find((one) => one.name === name)!;
+    if (node.state === "down" || node.state === "starting") throw new Failed("the node is down");
+    if (!this.#isFaulty) node.expect(body.type as string);
+    return this.#request(client, node, body, interpret);
+  }
+
+  /** Kills all nodes, and completes the files. May be called repeatedly. */
+  stop(): Promise<void> {
+    return (this.#stopped ??= Promise.all(this.nodes.map((node) => node.kill())).then(async () => {
+      await this.crash(this.nodes);
+      this.network.close();
+      this.#journal.close();
+      for (const { log } of this.nodes) log.close();
+    }));
+  }
+
+  async #setUp(node: ProgramNode): Promise<void> {
+    const init = { type: "init", node_id: node.name, node_ids: this.#options.names };
+    await node.start();
+    for (const body of [init, ...this.#options.wire.setup]) {
+      if (node.state !== "starting") return;
+      const type = body.type as string;
+      node.expect(type);
+      await this.#request(SETUP_CLIENT, node, body, (reply) => {
+        if (reply.type === `${type}_ok`) return;
+        const found = excerptOf(JSON.stringify(reply));
+        throw new MalformedReply(`expected ${type}_ok, but got ${found}`);
+      }).catch(() => {});
+    }
+    if (node.state === "starting") node.serve();
+  }
+
+  #request(
+    src: string,
+    node: ProgramNode,
+    body: Body,
+    interpret: PendingCall["interpret"],
+  ): Promise<unknown> {
+    if (!this.#clients.has(src)) this.#clients.set(src, { lastId: 0, pending: new Map() });
+    this.#addresses.add(src);
+    this.#calls++;
+    const client = this.#clients.get(src)!;
+    const message = { src, dest: node.name, body: { ...body, msg_id: ++client.lastId } };
+    return new Promise((resolve, reject) => {
+      client.pending.set(client.lastId, { node, interpret, resolve, reject });
+      this.network.send(src, message, JSON.stringify(message), this.#options.now());
+    });
+  }
+
+  #route(node: ProgramNode, line: string, at: number): void {
+    const message = parseMessage(line);
+    if (typeof message === "string") return this.#refuse(node, message, line);
+    const { src, dest, body } = message;
+    for (const name of [src, dest])
+      if (!this.#addresses.has(name)) {
+        const address = `${name === src ? "from" : "to"} "${excerptOf(name)}"`;
+        return this.#refuse(
+          node,
+          `a message ${address}, which is no node, client or service`,
+          line,
+        );
+      }
+    if ((isClient(dest) || dest in this.#services) && isTooDeep(body))
+      return this.#refuse(node, `a message that is nested more than ${MAX_DEPTH} deep`, line);
+    this.network.send(node.name, message, line, at);
+    if (isClient(dest)) this.#complete(node, message, line);
+    else if (this.network.isFlooded) this.#blameFlood();
+  }
+
+  #complete(node: ProgramNode, { dest, body }: Message, line: string): void {
+    const { pending } = this.#clients.get(dest)!;
+    const call = pending.get(body.in_reply_to);
+    if (call === undefined) return this.#noteStray(node, dest, body, line);
+    pending.delete(body.in_reply_to);
+    const exact = quoteLargeIntegers(line);
+    try {
+      call.resolve(call.interpret(exact === line ? body : (JSON.parse(exact) as Message).body));
+    } catch (error) {
+      if (error instanceof MalformedReply)
+        this.#fail(node, `sent a malformed reply: ${error.message}`, node.lines);
+      call.reject(error);
+    }
+  }
+
+  /** As in Maelstrom, a client ignores a message that answers none of its calls. */
+  #noteStray(node: ProgramNode, client: string, body: Body, line: string): void {
+    const id = body.in_reply_to;
+    // A repeated reply is no mistake: the network may have repeated the request.
+    const isRepeat = typeof id === "number" && id >= 1 && id <= this.#clients.get(client)!.lastId;
+    const what = 'a reply whose "in_reply_to" is not the "msg_id" of the request';
+    if (!isRepeat && client === SETUP_CLIENT && node.state === "starting")
+      return this.#refuse(node, what, line);
+    if (++this.#repeatsAndStrays > MAX_STRAYS + 100 * this.#calls)
+      return this.#refuse(node, "a flood of messages to clients that answer no call", line);
+    if (isRepeat) return;
+    if (this.#strays++ === 0)
+      this.#firstStray = `line ${grouped(node.lines)} of ${node.name}: ${excerptOf(line)}`;
+  }
+
+  #serve({ to: service, line }: Envelope): void {
+    if (this.#stopped !== null) return;
+    const { src, body } = JSON.parse(maskNumbers(line)) as Message;
+    const id = body.msg_id === undefined ? {} : { in_reply_to: body.msg_id };
+    const reply = {
+      src: service,
+      dest: src,
+      body: { ...this.#services[service]!(src, body), ...id },
+    };
+    const text = unmaskNumbers(JSON.stringify(reply));
+    // A service that answered services would never stop.
+    if (src in this.#services) return;
+    this.network.send(service, reply, text, this.#options.now());
+    const requester = isClient(src) && this.#clients.get(src)!.pending.get(body.msg_id)?.node;
+    if (requester) this.#complete(requester, reply, text);
+    else if (this.network.isFlooded) this.#blameFlood();
+  }
+
+  #blameFlood(): void {
+    const link = this.network.busiestLink();
+    const { from, to, line } = link.at(-1)!;
+    const node = this.nodes.find(({ name }) => name === (from in this.#services ? to : from))!;
+    const backlog = `${megabytes(MAX_BACKLOG)} of messages are undelivered`;
+    const most = `${grouped(link.length)} of them from ${from} to ${to}`;
+    this.#fail(
+      node,
+      `floods the network: ${backlog}, ${most}, such as ${excerptOf(line)}`,
+      node.lines,
+    );
+  }
+
+  #refuse(node: ProgramNode, what: string, line: string): void {
+    this.#fail(node, `printed ${what}: ${excerptOf(line)}`, node.lines);
+  }
+
+  #fail(node: ProgramNode, message: string, line: number | null = null): void {
+    if (this.#stopped !== null) return;
+    this.#problem = { node, line, message };
+    void this.stop();
+    this.#options.onProblem();
+  }
+}

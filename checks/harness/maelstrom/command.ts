@@ -1,0 +1,64 @@
+/** Finds the user's program, and explains why it cannot start. */
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  readSync,
+  statSync,
+} from "node:fs";
+import { delimiter, resolve } from "node:path";
+
+/**
+ * Nodes run in folders of their own, so paths are made absolute: the program's, and each argument
+ * that names a file, or a folder by a path such as `.` or `./app`.
+ */
+export const commandOf = ([program = "", ...args]: readonly string[]): readonly string[] => [
+  locate(program) ?? program,
+  ...args.map((arg) =>
+    isFile(arg) || (/^\.|\//.test(arg) && existsSync(arg)) ? resolve(arg) : arg,
+  ),
+];
+
+/** Null if nothing is known against the program. */
+export const whyCannotStart = (program: string): string | null => {
+  const path = locate(program);
+  if (path === null)
+    return existsSync(program) ? `${program} is a folder` : `${program} was not found`;
+  if (!permits(path, constants.X_OK)) return `${program} is not executable; run chmod +x on it`;
+  const shebang = permits(path, constants.R_OK) ? /^#!(.*)(\r?)/.exec(headOf(path)) : null;
+  if (shebang === null) return null;
+  if (shebang[2] !== "") return `the #! line of ${program} ends in CRLF; save it with LF line ends`;
+  const [interpreter = "", argument = ""] = shebang[1]!.trim().split(/\s+/);
+  const isEnv = interpreter.endsWith("/env") && /^\w[^=]*$/.test(argument);
+  const missing = [interpreter, ...(isEnv ? [argument] : [])].find((name) => !locate(name));
+  return missing ? `the #! line of ${program} names ${missing}, which was not found` : null;
+};
+
+/** Prefers an executable in the current folder, as Maelstrom does, to one on the PATH. */
+const locate = (name: string): string | null => {
+  const folders = name.includes("/") ? [] : (process.env.PATH ?? "").split(delimiter);
+  const files = [".", ...folders].map((folder) => resolve(folder, name)).filter(isFile);
+  return files.find((file) => permits(file, constants.X_OK)) ?? files[0] ?? null;
+};
+
+const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
+
+const permits = (path: string, mode: number): boolean => {
+  try {
+    accessSync(path, mode);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+const headOf = (path: string): string => {
+  const [descriptor, bytes] = [openSync(path, "r"), Buffer.alloc(256)];
+  try {
+    return bytes.toString("utf8", 0, readSync(descriptor, bytes));
+  } finally {
+    closeSync(descriptor);
+  }
+};

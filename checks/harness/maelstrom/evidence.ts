@@ -1,0 +1,127 @@
+/** Picks from the journal the few messages that explain a conflict between calls. */
+import { truncated } from "../../base/truncated.ts";
+import type { Json } from "../../results/trace.ts";
+import type { RecordedCall } from "../run/recorder.ts";
+import { readJournal } from "./journal.ts";
+import { isTooDeep } from "./message.ts";
+import { isClient } from "./network.ts";
+import type { JournalEntry, ProgramRun } from "./report.ts";
+
+const MAX_MESSAGES = 60;
+/** Of a larger conflict, only the first and the last calls are explained. */
+const MAX_CALLS = 16;
+/** Heartbeats and retries look the same: this many of a kind, on one link, stand for a call's. */
+const MAX_REPEATS = 2;
+/** A field with longer JSON is replaced by the start of that text. */
+const MAX_FIELD = 2000;
+
+interface Suspect {
+  readonly call: RecordedCall;
+  /** When its effect ended; a call without a response may have one at any time. */
+  readonly until: number;
+  /** Sets of values. A message that has all of one set plausibly carries the call's data. */
+  readonly marks: readonly (readonly string[])[];
+  readonly repeats: Map<string, number>;
+}
+
+export const messagesBehind = async (
+  folder: string,
+  conflict: readonly RecordedCall[],
+): Promise<Pick<ProgramRun, "messages" | "omitted">> => {
+  if (conflict.length === 0) return { messages: [], omitted: 0 };
+  const end = conflict.reduce((last, call) => Math.max(last, call.completedAt ?? 0), 0);
+  const suspects = conflict
+    .filter((_, index) => index < MAX_CALLS / 2 || index >= conflict.length - MAX_CALLS / 2)
+    .map((call) => suspectOf(call, end));
+  const nodes = new Set(suspects.map(({ call }) => call.node));
+  const times: number[] = [];
+  let best: { entry: JournalEntry; score: number; place: number }[] = [];
+  await readJournal(folder, [conflict[0]!.invokedAt, end], (entry) => {
+    const place = times.push(entry.sentAt);
+    const values = new Set(valuesOf(entry.body));
+    const score = Math.max(...suspects.map((one) => relevanceOf(entry, values, one, nodes)));
+    if (score === 0 || (best.length === MAX_MESSAGES && score <= best.at(-1)!.score)) return;
+    best = [...best, { entry: shortened(entry), score, place }]
+      .toSorted((one, other) => other.score - one.score)
+      .slice(0, MAX_MESSAGES);
+  });
+  const messages = best
+    .toSorted((one, other) => one.entry.sentAt - other.entry.sentAt || one.place - other.place)
+    .map(({ entry }) => entry);
+  const [first = 0, last = -1] = [messages[0]?.sentAt, messages.at(-1)?.sentAt];
+  const between = times.filter((time) => time >= first && time <= last).length;
+  return { messages, omitted: between - messages.length };
+};
+
+const suspectOf = (call: RecordedCall, end: number): Suspect => {
+  const { do: _, ...fields } = call.request;
+  const isTransaction = call.request.do === "txn";
+  const marks = isTransaction
+    ? (fields.value as Json[][]).filter(([kind]) => kind !== "r").map((step) => step.slice(1))
+    : [Object.values(fields)];
+  return {
+    call,
+    until: call.completion?.outcome === "unknown" ? end : call.completedAt!,
+    marks: [[call.client], ...marks.map(valuesOf).filter(({ length }) => length > 0)],
+    repeats: new Map(),
+  };
+};
+
+/** Fields whose small integers would be mistaken for the data of calls. */
+const BOOKKEEPING = /^(?:msg_id|in_reply_to|code|id)$|term|index|commit/i;
+
+/** The scalars in a value, and the names of its fields, which may be keys of a store. */
+const valuesOf = (value: Json): string[] => {
+  const [values, stack] = [[] as string[], [value]];
+  for (let next = stack.pop(); next !== undefined; next = stack.pop())
+    if (Array.isArray(next)) for (const item of next) stack.push(item);
+    else if (typeof next === "object" && next !== null)
+      for (const [name, item] of Object.entries(next)) {
+        values.push(name);
+        if (typeof item !== "number" || !BOOKKEEPING.test(name)) stack.push(item);
+      }
+    else if (next !== null) values.push(String(next));
+  return values;
+};
+
+/** 0 if the message has nothing to do with the call. */
+const relevanceOf = (
+  { from, to, body, sentAt, receivedAt }: JournalEntry,
+  values: ReadonlySet<string>,
+  { call, until, marks, repeats }: Suspect,
+  nodes: ReadonlySet<string | null>,
+): number => {
+  if (sentAt < call.invokedAt) return 0;
+  if (isClient(from) || isClient(to))
+    return sentAt <= until && [from, to].includes(call.client) ? 100 : 0;
+  const carries = marks.some((mark) => mark.every((value) => values.has(value)));
+  const isDuring = sentAt <= call.completedAt! && [from, to].includes(call.node!);
+  // A read's data spreads no further once it has returned.
+  if (!isDuring && !(carries && (sentAt <= until || !isRead(call)))) return 0;
+  const isLost = receivedAt === null;
+  const kind = JSON.stringify([
+    from,
+    to,
+    typeof body.type === "string" && body.type,
+    isLost,
+    carries,
+  ]);
+  const count = (repeats.get(kind) ?? 0) + 1;
+  repeats.set(kind, count);
+  if (count > MAX_REPEATS) return 0;
+  const weights = [4 * +carries, 3 * +isDuring, +isLost, +nodes.has(from), +nodes.has(to)];
+  return weights.reduce((sum, weight) => sum + weight) / count;
+};
+
+const isRead = ({ request }: RecordedCall): boolean => /^(?:get|read|poll|list)/.test(request.do);
+
+const shortened = (entry: JournalEntry): JournalEntry => {
+  const fields = Object.entries(entry.body)
+    .slice(0, 100)
+    .map(([name, value]) => {
+      if (isTooDeep(value)) return [name, "…"];
+      const text = JSON.stringify(value);
+      return [name, text.length > MAX_FIELD ? truncated(text, MAX_FIELD) : value];
+    });
+  return { ...entry, body: Object.fromEntries(fields) };
+};

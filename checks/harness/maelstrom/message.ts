@@ -1,0 +1,64 @@
+/** Reads the messages that programs print, without rounding their numbers. */
+import { isRecord } from "../../base/records.ts";
+import { truncated } from "../../base/truncated.ts";
+import { MAX_DEPTH } from "./limits.ts";
+import type { JournalEntry } from "./report.ts";
+
+export interface Message {
+  readonly id?: unknown;
+  readonly src: string;
+  readonly dest: string;
+  readonly body: JournalEntry["body"];
+}
+
+/** Returns the message, or what is wrong with the line. */
+export const parseMessage = (line: string): Message | string => {
+  let value: unknown;
+  try {
+    value = JSON.parse(line);
+  } catch {
+    return line.startsWith("{")
+      ? "a line that is not JSON (each message takes exactly one line)"
+      : "a line that is not JSON (logs belong on standard error)";
+  }
+  if (!isRecord(value)) return "JSON that is not an object";
+  if (typeof value.src !== "string") return 'a message without a string "src"';
+  if (typeof value.dest !== "string") return 'a message without a string "dest"';
+  return isRecord(value.body)
+    ? (value as unknown as Message)
+    : 'a message without an object "body"';
+};
+
+export const excerptOf = (line: string): string => truncated(line, 200);
+
+/** Code that recurses over a value, such as `JSON.stringify`, overflows the stack on a deep one. */
+export const isTooDeep = (value: unknown, limit = MAX_DEPTH): boolean =>
+  typeof value === "object" &&
+  value !== null &&
+  (limit === 0 || Object.values(value).some((part) => isTooDeep(part, limit - 1)));
+
+/** Replaces each number of a JSON text. Scans, as a pattern for strings overflows on long ones. */
+const mapNumbers = (json: string, replace: (number: string) => string): string => {
+  let isInString = false;
+  return json.replaceAll(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
+    if (token === '"') isInString = !isInString;
+    return isInString || token === '"' ? token : replace(token);
+  });
+};
+
+const isUnsafe = (number: string): boolean =>
+  /^-?\d+$/.test(number) && !Number.isSafeInteger(Number(number));
+
+/** Turns integers beyond 2^53 into strings of their digits, so that they stay distinct. */
+export const quoteLargeIntegers = (json: string): string =>
+  /\d{16}/.test(json) ? mapNumbers(json, (text) => (isUnsafe(text) ? `"${text}"` : text)) : json;
+
+/** Hides each number that JavaScript would print differently in a string, behind a noncharacter. */
+export const maskNumbers = (json: string): string =>
+  /\d{16}|\d[.eE]/.test(json)
+    ? mapNumbers(json, (text) => (String(Number(text)) === text ? text : `"\uFDD0${text}"`))
+    : json;
+
+/** Also restores the numbers that the text of an error quotes. */
+export const unmaskNumbers = (json: string): string =>
+  json.replaceAll(/(\\?")\uFDD0(-?\d[\d.eE+-]*)\1/g, "$2");

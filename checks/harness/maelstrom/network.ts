@@ -1,0 +1,177 @@
+/** The network between nodes, services and clients: latency, faults, queues and counts. */
+import { groupedBy } from "../../base/grouped.ts";
+import type { Random } from "../../base/random.ts";
+import type { LatencyDist } from "./fault-names.ts";
+import type { Envelope, Journal } from "./journal.ts";
+import { MAX_BACKLOG } from "./limits.ts";
+import type { Message } from "./message.ts";
+import type { ProgramNode } from "./node.ts";
+
+/** A fault of the links between different nodes. Clients and services are always reachable. */
+export interface LinkFault {
+  /** Asked when a message arrives. */
+  readonly drops?: (from: string, to: string) => boolean;
+  /** The ms after a message at which a copy of it arrives; null for no copy. */
+  readonly repeats?: () => number | null;
+}
+
+export interface NetworkOptions {
+  readonly nodes: readonly ProgramNode[];
+  readonly journal: Journal;
+  /** The mean, in ms. */
+  readonly latency: number;
+  readonly latencyDist: LatencyDist;
+  readonly random: Random;
+  readonly now: () => number;
+  /** Hands a message to the service that it is addressed to. */
+  readonly serve: (envelope: Envelope) => void;
+}
+
+/** Maelstrom's rule; no node or service has such a name. */
+export const isClient = (name: string): boolean => name.startsWith("c");
+
+/** Whole ms, as in Maelstrom. */
+const DELAYS: Record<LatencyDist, (mean: number, random: Random) => number> = {
+  constant: (mean) => Math.floor(mean),
+  uniform: (mean, random) => random.below(2 * mean),
+  exponential: (mean, random) => Math.floor(-mean * Math.log(1 - random.next())),
+};
+
+/** The characters that are collected for one write to a node. */
+const BATCH = 65_536;
+/** Roughly the bytes that a queued message takes. */
+const sizeOf = ({ line }: Envelope): number => line.length + 200;
+
+export class Network {
+  readonly counts = { all: 0, servers: 0, lost: 0 };
+  /** Whether any message went from one node to another, where faults of links apply. */
+  hasUsedLinks = false;
+  fault: LinkFault | null = null;
+  readonly #options: NetworkOptions;
+  readonly #ports: ReadonlyMap<string, { node: ProgramNode; queue: Envelope[] }>;
+  /** Messages in flight, by the ms in which they arrive. */
+  readonly #delayed = new Map<number, { timer: NodeJS.Timeout; queue: Envelope[] }>();
+  #backlog = 0;
+  #flushing: NodeJS.Immediate | null = null;
+
+  constructor(options: NetworkOptions) {
+    this.#options = options;
+    this.#ports = new Map(options.nodes.map((node) => [node.name, { node, queue: [] }]));
+  }
+
+  get isFlooded(): boolean {
+    return this.#backlog > MAX_BACKLOG;
+  }
+
+  /** The undelivered messages of the link on which they take the most room. */
+  busiestLink(): readonly Envelope[] {
+    const links = [...groupedBy(this.#undelivered(), ({ from, to }) => `${from} ${to}`).values()];
+    const sizes = links.map((link) => link.reduce((sum, one) => sum + sizeOf(one), 0));
+    return links[sizes.indexOf(Math.max(...sizes))]!;
+  }
+
+  /**
+   * Counts and delays a message by its `src` and `dest`, as Maelstrom does. Faults go by `from`,
+   * who printed it, or a proxy that keeps a client's name would reach through a partition.
+   * @param text the message as one line of JSON.
+   */
+  send(from: string, { id, src, dest: to }: Message, text: string, sentAt: number): void {
+    const { latency, latencyDist, random } = this.#options;
+    // Maelstrom numbers messages, and some programs require the field.
+    const line = id === undefined ? `{"id":${this.counts.all},${text.slice(1)}` : text;
+    const envelope = { from, to, line, sentAt };
+    const isInternal = !isClient(src) && !isClient(to);
+    this.counts.all++;
+    if (isInternal) this.counts.servers++;
+    const delay = isInternal && latency > 0 ? DELAYS[latencyDist](latency, random) : 0;
+    this.#post(envelope, delay);
+    const later = this.fault?.repeats && this.#isLink(envelope) ? this.fault.repeats() : null;
+    if (later !== null) this.#post(envelope, delay + later);
+  }
+
+  /** Writes to the nodes once in this turn of the event loop, which saves system calls. */
+  flushSoon(): void {
+    this.#flushing ??= setImmediate(() => {
+      this.#flushing = null;
+      for (const { node, queue } of this.#ports.values())
+        if (queue.length > 0 && node.state === "up" && !node.isFull) this.#write(node, queue);
+    });
+  }
+
+  /** Loses the messages that wait for a node that has crashed. */
+  discard(node: string): void {
+    for (const envelope of this.#ports.get(node)!.queue.splice(0)) this.#lose(envelope);
+  }
+
+  /** Records what is undelivered as never received. */
+  close(): void {
+    for (const envelope of this.#undelivered()) this.#settle(envelope, null);
+    for (const { timer } of this.#delayed.values()) clearTimeout(timer);
+  }
+
+  #undelivered(): readonly Envelope[] {
+    return [...this.#ports.values(), ...this.#delayed.values()].flatMap(({ queue }) => queue);
+  }
+
+  #isLink({ from, to }: Envelope): boolean {
+    return from !== to && this.#ports.has(from) && this.#ports.has(to);
+  }
+
+  #post(envelope: Envelope, delay: number): void {
+    this.#backlog += sizeOf(envelope);
+    if (delay === 0) return this.#arrive(envelope);
+    const due = Math.floor(envelope.sentAt) + delay;
+    if (!this.#delayed.has(due)) {
+      const queue: Envelope[] = [];
+      const release = (): void => {
+        this.#delayed.delete(due);
+        for (const one of queue) this.#arrive(one);
+      };
+      this.#delayed.set(due, { timer: setTimeout(release, delay), queue });
+    }
+    this.#delayed.get(due)!.queue.push(envelope);
+  }
+
+  #arrive(envelope: Envelope): void {
+    const { from, to, sentAt } = envelope;
+    const port = this.#ports.get(to);
+    if (port === undefined) {
+      this.#settle(envelope, isClient(to) ? sentAt : this.#options.now());
+      if (!isClient(to)) this.#options.serve(envelope);
+      return;
+    }
+    const { node, queue } = port;
+    const isLink = this.#isLink(envelope);
+    this.hasUsedLinks ||= isLink;
+    if (node.state === "down" || sentAt < node.crashedAt) this.#lose(envelope);
+    else if (isLink && this.fault?.drops?.(from, to)) this.#lose(envelope);
+    else if (node.state === "starting" && !this.#ports.has(from) && !node.isFull)
+      this.#write(node, [envelope]);
+    else if (node.state !== "up" && isLink && this.#backlog > MAX_BACKLOG / 2) this.#lose(envelope);
+    else {
+      queue.push(envelope);
+      this.flushSoon();
+    }
+  }
+
+  #write(node: ProgramNode, queue: Envelope[]): void {
+    const now = this.#options.now();
+    let [text, count] = ["", 0];
+    for (; count < queue.length && text.length < BATCH; count++) {
+      text += `${queue[count]!.line}\n`;
+      this.#settle(queue[count]!, now);
+    }
+    queue.splice(0, count);
+    node.write(text);
+  }
+
+  #lose(envelope: Envelope): void {
+    this.counts.lost++;
+    this.#settle(envelope, null);
+  }
+
+  #settle(envelope: Envelope, receivedAt: number | null): void {
+    this.#backlog -= sizeOf(envelope);
+    this.#options.journal.add(envelope, receivedAt);
+  }
+}

@@ -1,0 +1,62 @@
+/** The standard error of one node, through all its restarts. */
+import { join } from "node:path";
+import { truncated } from "../../base/truncated.ts";
+import { CappedFile } from "./capped-file.ts";
+import { LOG_FLOOD, MAX_LOG } from "./limits.ts";
+import { Lines } from "./lines.ts";
+import type { ProgramRun } from "./report.ts";
+
+/** The bytes at the end of a log that reports show. */
+const TAIL = 32_768;
+
+export class NodeLog {
+  /** The bytes that the node has printed. */
+  size = 0;
+  readonly #node: string;
+  readonly #name: string;
+  readonly #file: CappedFile;
+  readonly #lines: Lines | undefined;
+  readonly #since = performance.now();
+  #tail: Buffer = Buffer.alloc(0);
+
+  constructor(folder: string, node: string, onLog?: (node: string, line: string) => void) {
+    this.#node = node;
+    this.#name = `node-logs/${node}.log`;
+    this.#file = new CappedFile(join(folder, this.#name), MAX_LOG);
+    this.#lines = onLog && new Lines(TAIL, (line) => onLog(node, line.trimEnd()));
+  }
+
+  get isFlooded(): boolean {
+    const seconds = (performance.now() - this.#since) / 1000;
+    return this.size > LOG_FLOOD.burst + LOG_FLOOD.perSecond * seconds;
+  }
+
+  get warnings(): readonly string[] {
+    const why = this.#file.whyCut;
+    return why === null ? [] : [`${this.#name} ${why}: it lacks a part before its end`];
+  }
+
+  get excerpt(): ProgramRun["logs"][number] {
+    const [text, isCut] = [this.#tail.toString(), this.size > TAIL];
+    const start = isCut ? text.trimEnd().indexOf("\n") + 1 : 0;
+    return { node: this.#node, file: this.#name, text: text.slice(start), isCut };
+  }
+
+  get lastLines(): readonly string[] {
+    const lines = this.excerpt.text.split(/\r?\n/).filter((line) => line.trim() !== "");
+    return lines.slice(-15).map((line) => truncated(line, 300));
+  }
+
+  write(chunk: Buffer): void {
+    this.size += chunk.length;
+    this.#tail = Buffer.concat([this.#tail, chunk.subarray(-TAIL)]).subarray(-TAIL);
+    this.#file.write(chunk);
+    if (this.#file.whyCut === null) this.#lines?.push(chunk);
+  }
+
+  close(): void {
+    this.#lines?.flush();
+    const why = this.#file.whyCut;
+    this.#file.close(why === null ? "" : `\n[This log ${why}. Its end:]\n${this.excerpt.text}`);
+  }
+}

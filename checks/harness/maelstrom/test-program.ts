@@ -1,0 +1,119 @@
+/** Tests a program that speaks Maelstrom's protocol: runs a workload on a cluster of it. */
+import { createWriteStream } from "node:fs";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { UsageError } from "../../base/errors.ts";
+import { Random } from "../../base/random.ts";
+import { stableLatencies } from "../../histories/invariants/stable-latencies.ts";
+import { Recorder } from "../run/recorder.ts";
+import type { RunReport } from "../run/report.ts";
+import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
+import { latenciesOf } from "../run/statistics.ts";
+import { Cluster, type ClusterOptions } from "./cluster.ts";
+import { messagesBehind } from "./evidence.ts";
+import type { FaultName } from "./fault-names.ts";
+import { faultOf, isLinkFault } from "./faults.ts";
+import type { WorkloadName } from "./names.ts";
+import type { ProgramReport, ProgramRun } from "./report.ts";
+import { MAELSTROM_WORKLOADS, type WorkloadOptions } from "./workloads.ts";
+
+export interface ProgramOptions
+  extends
+    ClusterOptions,
+    Omit<WorkloadOptions, "nodes">,
+    Omit<RunOptions, "workload" | "invoke" | "nodes" | "faults" | "recorder" | "beforeCheck"> {
+  readonly workload: WorkloadName;
+  readonly nodeCount: number;
+  readonly faults?: readonly FaultName[] | undefined;
+}
+
+/** Writes `history.jsonl`, `messages.jsonl`, `node-logs/n0.log` and `nodes/n0/` in the folder. */
+export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> => {
+  if (process.platform === "win32")
+    throw new UsageError("testing a program needs process groups, which Windows lacks: use WSL");
+  const { program, folder, nodeCount, seed = randomSeed() } = options;
+  const names = Array.from({ length: nodeCount }, (_, index) => `n${index}`);
+  const wire = MAELSTROM_WORKLOADS[options.workload]({ ...options, nodes: names });
+  const wanted = [...new Set(options.faults?.map((name) => (name === "kill" ? "crash" : name)))];
+  const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));
+
+  const [recorder, ending] = [new Recorder(), new AbortController()];
+  const cluster = new Cluster({
+    ...options,
+    names,
+    wire,
+    // A stream of the seed that the workload and the nemesis do not use.
+    random: new Random(seed, -1),
+    now: () => recorder.now(),
+    onProblem: () => ending.abort(),
+  });
+  const interrupt = (): void => (ending.abort(), void cluster.stop());
+  if (options.signal?.aborted) interrupt();
+  options.signal?.addEventListener("abort", interrupt);
+  let run: RunReport;
+  try {
+    await cluster.start();
+    run = await runWorkload({
+      ...options,
+      workload: wire.workload,
+      timeout: options.timeout ?? wire.timeout,
+      nodes: names,
+      faults: Object.fromEntries(faults.map((name) => [name, faultOf(cluster, name)])),
+      seed,
+      recorder,
+      signal: ending.signal,
+      invoke: (request, { client, node }) =>
+        cluster.call(client, node!, wire.bodyOf(request), (reply) => wire.answerOf(request, reply)),
+      beforeCheck: () => saveRun(cluster, recorder, folder),
+    });
+  } finally {
+    options.signal?.removeEventListener("abort", interrupt);
+    await cluster.stop();
+  }
+
+  const { calls } = recorder;
+  const { problem, network } = cluster;
+  const { all, servers, lost } = network.counts;
+  const idle = network.hasUsedLinks ? [] : wanted.filter(isLinkFault);
+  const why = nodeCount > 1 ? "no node sent a message to another" : "there is only one node";
+  const report: ProgramReport = {
+    ...run,
+    warnings: [
+      ...run.warnings,
+      ...idle.map((name) => `the fault ${name} had no effect: ${why}`),
+      ...cluster.warnings,
+    ],
+    // A problem cuts the run short, which explains all else that is amiss.
+    ...(problem !== null && { verdict: "invalid-model", reasons: [], warnings: [] }),
+    program,
+    problem,
+    messages: {
+      all,
+      servers,
+      perOperation: calls.length > 0 ? servers / calls.length : null,
+      lost,
+    },
+    stableLatency: run.history?.object === "set" ? stableLatencyOf(recorder) : null,
+  };
+  const starts = new Set(run.conflict);
+  const conflict = calls.filter(({ start }) => starts.has(start));
+  const logs = cluster.nodes.map(({ log }) => log.excerpt);
+  return { report, calls, ...(await messagesBehind(folder, conflict)), logs };
+};
+
+/** Precedes the check, which may take long, and which the nodes would slow down. */
+const saveRun = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
+  await cluster.stop();
+  await pipeline(
+    function* () {
+      for (const record of recorder.history()) yield `${JSON.stringify(record)}\n`;
+    },
+    createWriteStream(join(folder, "history.jsonl")),
+  );
+};
+
+const stableLatencyOf = (recorder: Recorder): ProgramReport["stableLatency"] => {
+  const history = recorder.history();
+  const timeOf = (position: number): number => history[position]!.time as number;
+  return latenciesOf(stableLatencies(recorder.operations(), timeOf));
+};
