@@ -7,14 +7,16 @@ import type { CallGenerator } from "./workload.ts";
 export interface Caller {
   /** `c1`, `c2`, ... A client gets a new name after a call with an unknown outcome. */
   readonly client: string;
-  /** The client's number from 0, which it keeps: an index for connections. */
+  /** The client's number from 0, which it keeps when it gets a new name. */
   readonly worker: number;
   /** The node to send the call to; null without the option `nodes`. */
   readonly node: string | null;
+  /** Aborted when the harness stops waiting for the response. */
+  readonly signal: AbortSignal;
 }
 
 /** Performs a call and returns its response. Throws `Failed` if it certainly had no effect. */
-export type Invoke = (request: Request, caller: Caller) => unknown;
+export type Invoke<R extends Request = Request> = (request: R, caller: Caller) => unknown;
 
 export interface ClientOptions {
   readonly invoke: Invoke;
@@ -22,10 +24,15 @@ export interface ClientOptions {
   readonly concurrency: number;
   /** Seconds after which the outcome of a call is unknown. */
   readonly timeout: number;
+  /** The calls that are only acknowledged: whatever `invoke` returns for them is ignored. */
+  readonly acknowledged: readonly string[];
 }
 
 /** The pause before a final read is repeated, in ms. */
 const RETRY = 100;
+
+/** By how many reads a sequence of final reads may be longer than the history before it. */
+const SPARE_READS = 1000;
 
 export class Clients {
   readonly #options: ClientOptions;
@@ -66,30 +73,42 @@ export class Clients {
   /**
    * Makes the final reads, each until it succeeds or has failed for `patience` seconds.
    * @param isOnEveryNode whether every node must answer them, or any one.
-   * @returns the nodes that left reads unanswered; null stands for all of them together.
+   * @returns why they are incomplete; empty if they are not.
    */
-  async readFinally(isOnEveryNode: boolean, patience: number): Promise<readonly (string | null)[]> {
+  async readFinally(isOnEveryNode: boolean, patience: number): Promise<readonly string[]> {
     const { nodes, concurrency } = this.#options;
+    const [recorder, signal] = [this.#recorder, this.#signal];
     const sequences = () => [...(this.#generator.finalReads?.() ?? [])].values();
     const isPinned = isOnEveryNode && nodes.length > 0;
     const shared = isPinned ? null : sequences();
-    const silent = new Set<string | null>();
+    // A sequence may depend on the responses, and a faulty server must not prolong it forever.
+    const limit = recorder.calls.length + SPARE_READS;
+    const reasons = new Set<string>();
     await this.#each(isPinned ? nodes.length : concurrency, async (worker) => {
       const call = this.#client(worker, true);
+      const from = isPinned ? nodes[worker] : "any node";
       let node = worker;
-      for (const sequence of shared ?? sequences())
-        for (const request of sequence) {
-          const deadline = this.#recorder.now() + patience * 1000;
-          while (!this.#signal.aborted && (await call(node, () => request)).outcome !== "ok") {
-            if (this.#recorder.now() >= deadline)
-              return void silent.add(isPinned ? nodes[worker]! : null);
-            if (!isPinned) node++;
-            await sleep(RETRY, this.#signal);
-          }
-          if (this.#signal.aborted) return;
+      const isAnswered = async (request: Request): Promise<boolean> => {
+        const deadline = recorder.now() + patience * 1000;
+        for (let untried = isPinned ? 0 : nodes.length - 1; !signal.aborted; untried--) {
+          if ((await call(node, () => request)).outcome === "ok") return true;
+          if (untried <= 0 && recorder.now() >= deadline) break;
+          if (!isPinned) node++;
+          await sleep(RETRY, signal);
         }
+        return false;
+      };
+      for (const sequence of shared ?? sequences()) {
+        let count = 0;
+        for (const request of sequence) {
+          if (++count > limit)
+            return void reasons.add(`the final reads had not ended after ${limit} responses`);
+          if (!(await isAnswered(request)))
+            return void reasons.add(`a final read got no response from ${from}`);
+        }
+      }
     });
-    return [...silent];
+    return [...reasons];
   }
 
   async #each(count: number, work: (worker: number) => Promise<void>): Promise<void> {
@@ -101,15 +120,31 @@ export class Clients {
     worker: number,
     isFinal: boolean,
   ): (node: number, next: (client: string) => Request) => Promise<Completion> {
-    const { invoke, nodes, timeout } = this.#options;
+    const { invoke, nodes, timeout, acknowledged } = this.#options;
     let name: string | null = null;
     return async (number, next) => {
       const client = (name ??= `c${++this.#named}`);
       const [node, request] = [nodes[number % nodes.length] ?? null, next(client)];
-      const perform = (): unknown => invoke(structuredClone(request), { client, worker, node });
+      const waiting = new AbortController();
+      const caller = {
+        client,
+        worker,
+        node,
+        // Node creates a signal on first use, which takes longer than the rest of a call.
+        get signal() {
+          return waiting.signal;
+        },
+      };
+      const perform = async (): Promise<unknown> => {
+        const answer = await invoke(structuredClone(request), caller);
+        return acknowledged.includes(request.do) ? null : answer;
+      };
       const options = { node, isFinal, timeout: timeout * 1000 };
       const completion = await this.#recorder.record(client, request, perform, options);
-      if (completion.outcome === "unknown") name = null;
+      if (completion.outcome === "unknown") {
+        name = null;
+        waiting.abort();
+      }
       this.#generator.observe?.(client, request, completion);
       return completion;
     };

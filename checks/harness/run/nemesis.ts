@@ -1,4 +1,5 @@
 /** The nemesis: injects faults one after another, on a schedule that a seed determines. */
+import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
 import type { Recorder } from "./recorder.ts";
 import { sleep } from "./sleep.ts";
@@ -27,6 +28,8 @@ export interface NemesisOptions {
   readonly seconds: number;
   /** The mean length, in seconds, of a fault and of the calm before it. */
   readonly interval: number;
+  /** Seconds that injecting a fault may take, and healing it. */
+  readonly faultTimeout: number;
 }
 
 /** An interval with which every kind of fault occurs in a run, and at most 10 seconds. */
@@ -34,7 +37,7 @@ export const defaultInterval = (seconds: number, kinds: number): number =>
   Math.min(10, seconds / (2.5 * kinds + 1.5));
 
 /** Planned periods in ms from the start. Kinds take turns, in a new order in each round. */
-export function* scheduleOf(options: NemesisOptions): Generator<Omit<FaultPeriod, "description">> {
+function* scheduleOf(options: NemesisOptions): Generator<Omit<FaultPeriod, "description">> {
   const random = new Random(options.seed, 1);
   const length = (): number => options.interval * 1000 * (0.75 + random.next() / 2);
   const [names, end] = [Object.keys(options.faults).toSorted(), options.seconds * 1000];
@@ -59,20 +62,50 @@ export const runNemesis = async (
 ): Promise<readonly FaultPeriod[]> => {
   const periods: FaultPeriod[] = [];
   const since = recorder.now();
+  const end = since + options.seconds * 1000;
   const until = (time: number): Promise<void> => sleep(since + time - recorder.now(), signal);
   for (const planned of scheduleOf(options)) {
     await until(planned.from);
     // Slow hooks delay the schedule, but do not extend the run.
-    if (signal.aborted || recorder.now() - since >= options.seconds * 1000) break;
+    if (signal.aborted || recorder.now() >= end) break;
     const [{ name }, from] = [planned, recorder.now()];
-    const injected = await options.faults[name]!(new Random(options.seed, 2 + periods.length));
-    const { description, heal } =
-      typeof injected === "function" ? { description: "", heal: injected } : injected;
+    const injecting = inject(
+      name,
+      options.faults[name]!,
+      new Random(options.seed, 2 + periods.length),
+    );
+    const { description, heal } = await within(
+      options.faultTimeout,
+      `injecting the fault "${name}"`,
+      injecting,
+    ).catch((error: unknown) => {
+      // An injection that was only slow must not leave its fault behind.
+      injecting.then((late) => late.heal()).catch(() => {});
+      throw error;
+    });
     onChange(name);
-    await sleep(planned.to - planned.from, signal);
-    await heal();
+    await sleep(Math.min(planned.to - planned.from, end - recorder.now()), signal);
+    await within(options.faultTimeout, `healing the fault "${name}"`, heal());
     onChange(null);
     periods.push({ name, description, from, to: recorder.now() });
   }
   return periods;
 };
+
+const inject = async (name: string, fault: Fault, random: Random) => {
+  const injected = await fault(random);
+  if (typeof injected === "function") return { description: "", heal: injected };
+  if (typeof injected?.heal !== "function")
+    throw new UsageError(`the fault "${name}" must return the function that heals it`);
+  return { description: injected.description ?? "", heal: () => injected.heal() };
+};
+
+/** Awaits a hook of the user, which may never settle. */
+const within = <T>(seconds: number, what: string, work: T): Promise<Awaited<T>> =>
+  new Promise((resolve, reject) => {
+    const message = `${what} took more than ${seconds} s (faultTimeout)`;
+    const timer = setTimeout(() => reject(new UsageError(message)), seconds * 1000);
+    void Promise.resolve(work)
+      .then(resolve, reject)
+      .finally(() => clearTimeout(timer));
+  });

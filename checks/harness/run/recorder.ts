@@ -1,4 +1,5 @@
 /** Records the calls of clients against a real system, as a history for the checkers. */
+import { shown } from "../../base/options.ts";
 import type { Operation } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
 
@@ -43,11 +44,6 @@ export interface RecordOptions {
 }
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
-
-/** The calls that are only acknowledged: whatever a client returns for them is ignored. */
-const ACKNOWLEDGED = new Set(
-  "write put append delete enqueue acquire release add transfer commit-offsets".split(" "),
-);
 
 export class Recorder {
   readonly #calls: Writable<RecordedCall>[] = [];
@@ -98,7 +94,7 @@ export class Recorder {
       };
       const timer = timeout === Infinity ? undefined : setTimeout(complete, timeout, TIMED_OUT);
       this.#pending.add(complete);
-      void completionOf(request, perform).then(complete);
+      void completionOf(perform).then(complete);
     });
   }
 
@@ -116,29 +112,42 @@ export class Recorder {
 
   /** The history in the native format: one record for each line of a `history.jsonl`. */
   history(): readonly { readonly [field: string]: Json }[] {
-    const lines = Array.from<{ readonly [field: string]: Json }>({ length: this.#position });
-    for (const call of this.#calls) {
-      const { client, node, request, completion, isFinal, start, end } = call;
-      const where = { ...(node !== null && { node }), ...(isFinal && { final: true }) };
-      lines[start] = { client, ...request, ...where, time: call.invokedAt };
-      if (completion === null) continue;
-      const result = completion.outcome === "ok" ? { answer: completion.answer } : completion;
-      lines[end!] = { client, ...result, time: call.completedAt };
-    }
-    return lines;
+    return historyOf(this.#calls);
   }
 }
 
+/** All calls of a recorder in the native format: one record for each line of a `history.jsonl`. */
+export const historyOf = (
+  calls: readonly RecordedCall[],
+): readonly { readonly [field: string]: Json }[] => {
+  const length = calls.reduce((sum, { end }) => sum + (end === null ? 1 : 2), 0);
+  const lines = Array.from<{ readonly [field: string]: Json }>({ length });
+  for (const call of calls) {
+    const { client, node, request, completion, isFinal, start, end } = call;
+    const where = { ...(node !== null && { node }), ...(isFinal && { final: true }) };
+    lines[start] = { client, ...request, ...where, time: call.invokedAt };
+    if (completion === null) continue;
+    const result = completion.outcome === "ok" ? { answer: completion.answer } : completion;
+    lines[end!] = { client, ...result, time: call.completedAt };
+  }
+  return lines;
+};
+
 const TIMED_OUT: Completion = { outcome: "unknown", error: "timeout" };
 
-const completionOf = async (request: Request, perform: () => unknown): Promise<Completion> => {
+const completionOf = async (perform: () => unknown): Promise<Completion> => {
   try {
-    const answer = await perform();
-    return { outcome: "ok", answer: ACKNOWLEDGED.has(request.do) ? null : jsonOf(answer) };
+    return { outcome: "ok", answer: jsonOf(await perform()) };
   } catch (error) {
-    const outcome = error instanceof Failed ? "failed" : "unknown";
-    return { outcome, error: error instanceof Error ? error.message : String(error) };
+    return { outcome: error instanceof Failed ? "failed" : "unknown", error: textOf(error) };
   }
+};
+
+/** An error with its cause, which is all that tells the errors of `fetch` apart. */
+const textOf = (error: unknown): string => {
+  if (!(error instanceof Error)) return typeof error === "string" ? error : shown(error);
+  const text = error.message || error.name;
+  return error.cause instanceof Error ? `${text}: ${error.cause.message}` : text;
 };
 
 /** A call as the checkers and the drawings of conflicts take it. */
@@ -159,4 +168,13 @@ export const operationOf = (call: RecordedCall): Operation => {
   };
 };
 
-const jsonOf = (value: unknown): Json => JSON.parse(JSON.stringify(value) ?? "null");
+const jsonOf = (value: unknown): Json => JSON.parse(JSON.stringify(value, lossless) ?? "null");
+
+/** Keeps values apart that JSON refuses, or would write as `null` or `{}`. */
+const lossless = (_: string, value: unknown): unknown => {
+  if (typeof value === "bigint")
+    return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (typeof value === "number") return Number.isFinite(value) ? value : String(value);
+  if (value instanceof Set) return [...value];
+  return value instanceof Map ? Object.fromEntries(value) : value;
+};

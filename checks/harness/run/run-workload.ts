@@ -4,13 +4,15 @@ import { Random } from "../../base/random.ts";
 import { checkRun, INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
 import { defaultInterval, runNemesis, type Fault } from "./nemesis.ts";
-import { Recorder } from "./recorder.ts";
+import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
 import type { CallCounts, RunReport } from "./report.ts";
 import { sleep } from "./sleep.ts";
 import { countsOf } from "./statistics.ts";
+import type { Workload } from "./workload.ts";
 
-export interface RunOptions extends CheckRunOptions {
-  readonly invoke: Invoke;
+export interface RunOptions<R extends Request = Request> extends CheckRunOptions {
+  readonly workload: Workload<R>;
+  readonly invoke: Invoke<R>;
   /** Names or addresses of the servers, among which the clients are spread. */
   readonly nodes?: readonly string[];
   /** How long clients make calls. Default: 10. */
@@ -25,12 +27,14 @@ export interface RunOptions extends CheckRunOptions {
   readonly faults?: Readonly<Record<string, Fault>>;
   /** The mean seconds of a fault, and of the calm before it. By default every fault occurs. */
   readonly interval?: number;
+  /** Seconds that injecting a fault may take, and healing it. Default: 60. */
+  readonly faultTimeout?: number;
   /**
    * Seconds for the system to recover after the last fault: the wait before the final reads of an
    * eventually consistent workload, and the time for which a final read is repeated. Default: 10.
    */
   readonly recovery?: number;
-  /** Determines the faults. Default: random. */
+  /** Determines the faults, and the choices of the generator. Default: random. */
   readonly seed?: number;
   /** Pass one to keep the history. */
   readonly recorder?: Recorder;
@@ -50,9 +54,14 @@ export interface RunProgress extends CallCounts {
 
 const PROGRESS_MS = 250;
 
+/** The calls of the built-in objects that have no result. */
+const ACKNOWLEDGED =
+  "write put append delete enqueue acquire release add transfer commit-offsets".split(" ");
+
+/** Rejects if a fault, the generator or `onProgress` throws, once the active fault is healed. */
 export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
   const { workload, invoke, nodes = [], faults = {}, recorder = new Recorder() } = options;
-  const { seconds = 10, rate = 100, timeout = 5, recovery = 10 } = options;
+  const { seconds = 10, rate = 100, timeout = 5, recovery = 10, faultTimeout = 60 } = options;
   const { concurrency = Math.max(4, 2 * nodes.length), seed = randomSeed() } = options;
   const names = Object.keys(faults);
   const { interval = defaultInterval(seconds, names.length) } = options;
@@ -61,6 +70,8 @@ export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
   const { signal } = stop;
   setMaxListeners(0, signal);
   const abort = (): void => (stop.abort(), recorder.abandon());
+  const errors: unknown[] = [];
+  const fail = (error: unknown): [] => (errors.push(error), abort(), []);
   if (options.signal?.aborted) abort();
   options.signal?.addEventListener("abort", abort);
 
@@ -69,37 +80,36 @@ export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
     phase: "calls",
     fault: null,
   };
-  const showProgress = (): void =>
+  const showProgress = async (): Promise<void> =>
     options.onProgress?.({
       ...state,
       ...countsOf(recorder.calls.filter(({ completion }) => completion !== null)),
       seconds: (recorder.now() - since) / 1000,
     });
-  const ticking = setInterval(showProgress, PROGRESS_MS);
+  const ticking = setInterval(() => void showProgress().catch(fail), PROGRESS_MS);
   try {
-    const random = new Random(seed);
-    const generator = workload.start(random);
+    const isOwnObject = "object" in workload.check && typeof workload.check.object !== "string";
+    const acknowledged = isOwnObject ? [] : ACKNOWLEDGED;
     const clients = new Clients(
-      { invoke, nodes, concurrency, timeout },
-      generator,
+      { invoke, nodes, concurrency, timeout, acknowledged },
+      workload.start(new Random(seed)),
       recorder,
       signal,
     );
-    const nemesis = { faults, seed, seconds, interval };
-    const injecting = runNemesis(nemesis, recorder, signal, (fault) => (state.fault = fault));
-    const calling = clients.run(seconds, rate, random);
-    // If either throws, the other stops, and an active fault is healed before the error surfaces.
-    await Promise.all([injecting, calling].map((work) => work.catch(abort)));
-    const [periods] = await Promise.all([injecting, calling]);
+    const nemesis = { faults, seed, seconds, interval, faultTimeout };
+    const [periods] = await Promise.all([
+      runNemesis(nemesis, recorder, signal, (fault) => (state.fault = fault)).catch(fail),
+      clients.run(seconds, rate, new Random(seed, -1)).catch(fail),
+    ]);
 
     const isEventual = workload.isEventual === true;
     state.phase = "recovery";
     if (isEventual) await sleep(recovery * 1000, signal);
     state.phase = "final reads";
-    const silent = await clients.readFinally(isEventual, recovery);
-    const unfinished = signal.aborted
-      ? [INTERRUPTED]
-      : silent.map((node) => `a final read got no response from ${node ?? "any node"}`);
+    const incomplete = await clients.readFinally(isEventual, recovery).catch(fail);
+    if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
+    if (errors.length > 0) throw errors[0];
+    const unfinished = signal.aborted ? [INTERRUPTED] : incomplete;
 
     state.phase = "check";
     await options.beforeCheck?.();
@@ -109,7 +119,10 @@ export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
       version: 1,
       workload: workload.name,
       ...(await checkRun(recorder, options, unfinished)),
-      warnings: absent.map((name) => `the run ended before any fault of the kind ${name}`),
+      warnings: [
+        ...absent.map((name) => `the run ended before any fault of the kind ${name}`),
+        ...unusedOf(nodes, recorder.calls).map((node) => `no call to ${node} succeeded`),
+      ],
       bounds: { seed, seconds, rate: limited, concurrency, nodes, faults: names, interval },
       faults: periods,
     };
@@ -117,6 +130,13 @@ export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
     clearInterval(ticking);
     options.signal?.removeEventListener("abort", abort);
   }
+};
+
+/** The nodes that answered no call, if others did: a wrong address must not go unnoticed. */
+const unusedOf = (nodes: readonly string[], calls: readonly RecordedCall[]): readonly string[] => {
+  const used = new Set<string | null>();
+  for (const { node, completion } of calls) if (completion?.outcome === "ok") used.add(node);
+  return used.size === 0 ? [] : nodes.filter((node) => !used.has(node));
 };
 
 export const randomSeed = (): number => 1 + Math.floor(Math.random() * 999_999);

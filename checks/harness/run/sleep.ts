@@ -1,7 +1,12 @@
-import { setImmediate, setTimeout } from "node:timers/promises";
-
 /** Waits, or resolves early on an abort. Always yields to the event loop, so that timers fire. */
-export const sleep = async (ms: number, signal: AbortSignal): Promise<void> => {
-  if (ms < 1) return setImmediate();
-  await setTimeout(ms, undefined, { signal }).catch(() => {});
-};
+export const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    if (!(ms >= 1) || signal.aborted) return void setImmediate(resolve);
+    const wake = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", wake);
+      resolve();
+    };
+    const timer = setTimeout(wake, ms);
+    signal.addEventListener("abort", wake);
+  });

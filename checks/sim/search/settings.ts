@@ -1,6 +1,19 @@
 /** Validates the options of a search, and merges them with the world's own. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import {
+  FUNCTION,
+  isListOf,
+  isPositive,
+  isText,
+  isWhole,
+  type Rule,
+  SECONDS,
+  shown,
+  SIGNAL,
+  validatedOptions,
+  whole,
+} from "../../base/options.ts";
 import { isRecord } from "../../base/records.ts";
 import { NO_UNCAUGHT_ERROR, WORLD_FAULTS } from "../../results/world-report.ts";
 import type { WorldFaults, WorldOptions } from "../../results/world-report.ts";
@@ -23,24 +36,10 @@ export interface Settings extends RunLimits {
   readonly stepTimeout: number;
 }
 
-type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
-
-const isPositive = (value: unknown): boolean =>
-  typeof value === "number" && value > 0 && value < 2 ** 31;
-const isWhole = (value: unknown, least: number): boolean =>
-  typeof value === "number" && Number.isInteger(value) && value >= least && value < 2 ** 32;
-const isListOf = (value: unknown, fits: (one: unknown) => boolean): boolean =>
-  Array.isArray(value) && value.every(fits);
-const isText = (value: unknown): boolean => typeof value === "string";
-
-const whole = (least: number): Rule => [
-  `a whole number of at least ${least}`,
-  (value) => isWhole(value, least),
-];
 const MILLISECONDS: Rule = ["a positive number of milliseconds", isPositive];
-const SECONDS: Rule = ["a positive number of seconds", isPositive];
 
-const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
+/** The options that a world may have itself. The others belong to one search. */
+const BOUNDS = {
   faults: ["budgets, as in { crash: 1 }", isRecord],
   duration: MILLISECONDS,
   settle: MILLISECONDS,
@@ -51,6 +50,10 @@ const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
   ],
   drift: ["a number between 0 and 1", (value) => isPositive(value) && Number(value) < 1],
   steps: whole(1),
+} satisfies Record<string, Rule>;
+
+const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
+  ...BOUNDS,
   properties: [
     "a list of names, not empty",
     (value) => isListOf(value, isText) && (value as unknown[]).length > 0,
@@ -61,18 +64,18 @@ const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
   replay: ["a token as a report prints it", isText],
   timeout: SECONDS,
   stepTimeout: SECONDS,
-  signal: ["an AbortSignal", (value) => value instanceof AbortSignal],
-  onRuns: ["a function", (value) => typeof value === "function"],
+  signal: SIGNAL,
+  onRuns: FUNCTION,
 };
-
-/** The options that a world may have itself. The others belong to one search. */
-const BOUNDS = ["faults", "duration", "settle", "delays", "outages", "drift", "steps"];
 
 const RUNS = 1_000;
 
 /** @throws UsageError for an unknown option or an invalid value. */
 export const settingsOf = (world: World, options: WorldOptions): Settings => {
-  const given = { ...validated(world.bounds, BOUNDS), ...validated(options, Object.keys(RULES)) };
+  const given = {
+    ...validatedOptions(world.bounds, "a world", BOUNDS),
+    ...validatedOptions(options, "a world", RULES),
+  };
   const { faults = {}, deviations = null, replay } = given;
   for (const [fault, budget] of Object.entries(faults)) validateBudget(fault, budget);
   const ignored = (["seed", "runs", "deviations"] as const).find((name) => name in given);
@@ -93,21 +96,6 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
     stepTimeout: given.stepTimeout ?? STEP_TIMEOUT,
   };
 };
-
-/** Returns the options without those that are undefined. */
-const validated = (options: WorldOptions, known: readonly string[]): WorldOptions => {
-  if (!isRecord(options)) throw new UsageError("the options of a world must be an object");
-  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
-  for (const [name, value] of entries) {
-    if (!known.includes(name)) throw new UsageError(unknownName("option", name, known));
-    const [expected, fits] = RULES[name as keyof WorldOptions];
-    if (!fits(value)) throw new UsageError(`${name}: expected ${expected}, actual ${shown(value)}`);
-  }
-  return Object.fromEntries(entries);
-};
-
-const shown = (value: unknown): string =>
-  typeof value === "number" || typeof value === "bigint" ? String(value) : JSON.stringify(value);
 
 const validateBudget = (fault: string, budget: unknown): void => {
   if (!WORLD_FAULTS.some((known) => known === fault))

@@ -1,0 +1,52 @@
+/** The rules for the options of `runWorkload`. */
+import {
+  FUNCTION,
+  isFunction,
+  isListOf,
+  isText,
+  type Rule,
+  SIGNAL,
+  whole,
+} from "../../base/options.ts";
+import { isRecord } from "../../base/records.ts";
+import type { RunOptions } from "./run-workload.ts";
+
+const isBetween = (value: unknown, least: number, most: number): boolean =>
+  typeof value === "number" && value >= least && value <= most;
+
+/** A timer of more than 2^31 ms fires at once. */
+const MAX_SECONDS = 1_000_000;
+
+const seconds = (least: number): Rule => [
+  `a number of seconds from ${least} to ${MAX_SECONDS}`,
+  (value) => isBetween(value, least, MAX_SECONDS),
+];
+
+export const RUN_RULES: Readonly<Record<Exclude<keyof RunOptions, "recorder">, Rule>> = {
+  workload: [
+    "a workload, such as listAppend()",
+    (value) =>
+      isRecord(value) &&
+      isText(value["name"]) &&
+      isRecord(value["check"]) &&
+      isFunction(value["start"]),
+  ],
+  invoke: ["a function that performs a call", isFunction],
+  nodes: ["a list of names or addresses", (value) => isListOf(value, isText)],
+  seconds: seconds(0.001),
+  rate: ["a number of calls a second", (value) => isBetween(value, 0, Infinity)],
+  concurrency: whole(1),
+  timeout: seconds(0.001),
+  faults: [
+    "functions by name, as in { pause }",
+    (value) => isRecord(value) && Object.values(value).every(isFunction),
+  ],
+  interval: seconds(0.001),
+  faultTimeout: seconds(0.001),
+  recovery: seconds(0),
+  seed: whole(0),
+  availability: ["a fraction from 0 to 1", (value) => isBetween(value, 0, 1)],
+  checkSeconds: seconds(0.001),
+  signal: SIGNAL,
+  onProgress: FUNCTION,
+};
