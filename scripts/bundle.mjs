@@ -16,6 +16,7 @@ const entries = [
   "checks/cli/watchdog-thread",
   "checks/index",
   "checks/sim",
+  "checks/harness",
   "checks/vitest",
   "checks/effect",
   "impl/adapter",

@@ -25,6 +25,7 @@ const sources: Readonly<Record<string, string>> = {
   "strategos/model": join(root, "models/language/protocol.ts"),
   "strategos/adapter": join(root, "impl/adapter.ts"),
   "strategos/sim": join(root, "checks/sim.ts"),
+  "strategos/harness": join(root, "checks/harness.ts"),
   "strategos/vitest": join(root, "checks/vitest.ts"),
   ...modelFiles(),
 };

@@ -20,6 +20,7 @@ export const provided = (): Provided => ({
     "strategos/model": moduleFile("models/language/protocol"),
     "strategos/adapter": moduleFile("impl/adapter"),
     "strategos/sim": moduleFile("checks/sim"),
+    "strategos/harness": moduleFile("checks/harness"),
     "strategos/vitest": moduleFile("checks/vitest"),
     "strategos/schemas": join(packageRoot, "docs/schemas"),
     "strategos/package.json": join(packageRoot, "package.json"),

@@ -18,8 +18,8 @@ export interface Caller {
 /** Performs a call and returns its response. Throws `Failed` if it certainly had no effect. */
 export type Invoke<R extends Request = Request> = (request: R, caller: Caller) => unknown;
 
-export interface ClientOptions {
-  readonly invoke: Invoke;
+export interface ClientOptions<R extends Request> {
+  readonly invoke: Invoke<R>;
   readonly nodes: readonly string[];
   readonly concurrency: number;
   /** Seconds after which the outcome of a call is unknown. */
@@ -34,16 +34,16 @@ const RETRY = 100;
 /** By how many reads a sequence of final reads may be longer than the history before it. */
 const SPARE_READS = 1000;
 
-export class Clients {
-  readonly #options: ClientOptions;
-  readonly #generator: CallGenerator;
+export class Clients<R extends Request> {
+  readonly #options: ClientOptions<R>;
+  readonly #generator: CallGenerator<R>;
   readonly #recorder: Recorder;
   readonly #signal: AbortSignal;
   #named = 0;
 
   constructor(
-    options: ClientOptions,
-    generator: CallGenerator,
+    options: ClientOptions<R>,
+    generator: CallGenerator<R>,
     recorder: Recorder,
     signal: AbortSignal,
   ) {
@@ -88,7 +88,7 @@ export class Clients {
       const call = this.#client(worker, true);
       const from = isPinned ? nodes[worker] : "any node";
       let node = worker;
-      const isAnswered = async (request: Request): Promise<boolean> => {
+      const isAnswered = async (request: R): Promise<boolean> => {
         const deadline = recorder.now() + patience * 1000;
         for (let untried = isPinned ? 0 : nodes.length - 1; !signal.aborted; untried--) {
           if ((await call(node, () => request)).outcome === "ok") return true;
@@ -119,7 +119,7 @@ export class Clients {
   #client(
     worker: number,
     isFinal: boolean,
-  ): (node: number, next: (client: string) => Request) => Promise<Completion> {
+  ): (node: number, next: (client: string) => R) => Promise<Completion> {
     const { invoke, nodes, timeout, acknowledged } = this.#options;
     let name: string | null = null;
     return async (number, next) => {

@@ -59,7 +59,9 @@ const ACKNOWLEDGED =
   "write put append delete enqueue acquire release add transfer commit-offsets".split(" ");
 
 /** Rejects if a fault, the generator or `onProgress` throws, once the active fault is healed. */
-export const runWorkload = async (options: RunOptions): Promise<RunReport> => {
+export const runWorkload = async <R extends Request>(
+  options: RunOptions<R>,
+): Promise<RunReport> => {
   const { workload, invoke, nodes = [], faults = {}, recorder = new Recorder() } = options;
   const { seconds = 10, rate = 100, timeout = 5, recovery = 10, faultTimeout = 60 } = options;
   const { concurrency = Math.max(4, 2 * nodes.length), seed = randomSeed() } = options;

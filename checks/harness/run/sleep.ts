@@ -1,7 +1,8 @@
-/** Waits, or resolves early on an abort. Always yields to the event loop, so that timers fire. */
+/** Waits, until an abort at most. Even for 0 ms it yields to the event loop, so that timers fire. */
 export const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
-    if (!(ms >= 1) || signal.aborted) return void setImmediate(resolve);
+    if (signal.aborted) return resolve();
+    if (!(ms >= 1)) return void setImmediate(resolve);
     const wake = (): void => {
       clearTimeout(timer);
       signal.removeEventListener("abort", wake);

@@ -9,8 +9,17 @@ export interface BankOptions {
   readonly balance?: number;
 }
 
+export type BankCall =
+  | { readonly do: "read" }
+  | {
+      readonly do: "transfer";
+      readonly from: number;
+      readonly to: number;
+      readonly amount: number;
+    };
+
 /** The client must refuse a transfer that would overdraw an account, by throwing `Failed`. */
-export const bank = ({ accounts = 5, balance = 20 }: BankOptions = {}): Workload => {
+export const bank = ({ accounts = 5, balance = 20 }: BankOptions = {}): Workload<BankCall> => {
   expectCounts({ accounts }, 2);
   expectCounts({ balance });
   const initial = Object.fromEntries(Array.from({ length: accounts }, (_, id) => [id, balance]));

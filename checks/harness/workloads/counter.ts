@@ -8,7 +8,9 @@ export interface CounterOptions {
   readonly decrements?: boolean;
 }
 
-export const counter = (options: CounterOptions = {}): Workload => {
+export type CounterCall = { readonly do: "read" } | { readonly do: "add"; readonly amount: number };
+
+export const counter = (options: CounterOptions = {}): Workload<CounterCall> => {
   const { guarantee = "linearizable", decrements = false } = options;
   return {
     name: "counter",

@@ -1,7 +1,9 @@
 /** The echo workload: every response must equal its request. */
 import type { Workload } from "../run/workload.ts";
 
-export const echo = (): Workload => ({
+export type EchoCall = { readonly do: "echo"; readonly value: string };
+
+export const echo = (): Workload<EchoCall> => ({
   name: "echo",
   check: { object: "echo" },
   start: () => {

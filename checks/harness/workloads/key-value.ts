@@ -1,5 +1,4 @@
 /** The workload of a key-value store: `get`, `put` and `compare-and-set` of integers. */
-import type { Request } from "../run/recorder.ts";
 import type { Workload } from "../run/workload.ts";
 import { type KeyOptions, Keys } from "./keys.ts";
 
@@ -10,7 +9,17 @@ export interface KeyValueOptions extends KeyOptions {
   readonly compareAndSet?: boolean;
 }
 
-export const keyValue = (options: KeyValueOptions = {}): Workload => {
+export type KeyValueCall =
+  | { readonly do: "get"; readonly key: number }
+  | { readonly do: "put"; readonly key: number; readonly value: number }
+  | {
+      readonly do: "compare-and-set";
+      readonly key: number;
+      readonly from: number;
+      readonly to: number;
+    };
+
+export const keyValue = (options: KeyValueOptions = {}): Workload<KeyValueCall> => {
   const { guarantee = "linearizable", compareAndSet = true } = options;
   return {
     name: "key-value",
@@ -28,7 +37,7 @@ export const keyValue = (options: KeyValueOptions = {}): Workload => {
         keys.valuesOf(key).at(-2 - random.below(3)) ??
         0;
       return {
-        next: (): Request => {
+        next: () => {
           if (random.below(2) === 0) return { do: "get", key: keys.read() };
           const { key, value } = keys.write();
           return compareAndSet && random.below(2) === 0
@@ -37,8 +46,13 @@ export const keyValue = (options: KeyValueOptions = {}): Workload => {
         },
         observe: (_, request, completion) => {
           if (completion.outcome !== "ok" || completion.answer === false) return;
-          const value = request["value"] ?? request["to"] ?? completion.answer;
-          if (typeof value === "number") seen.set(request["key"], value);
+          const value =
+            request.do === "get"
+              ? completion.answer
+              : request.do === "put"
+                ? request.value
+                : request.to;
+          if (typeof value === "number") seen.set(request.key, value);
         },
         finalReads: () => keys.written.map((key) => [{ do: "get", key }]),
       };

@@ -1,11 +1,16 @@
 /** The workload of Kafka-style logs: each client is both a producer and a consumer. */
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
-import type { Request } from "../run/recorder.ts";
 import type { Workload } from "../run/workload.ts";
 import { type KeyOptions, Keys } from "./keys.ts";
 
 type Offsets = Readonly<Record<string, number>>;
+
+export type LogCall =
+  | { readonly do: "send"; readonly key: string; readonly value: number }
+  | { readonly do: "poll"; readonly offsets: Offsets }
+  | { readonly do: "commit-offsets"; readonly offsets: Offsets }
+  | { readonly do: "list-committed-offsets"; readonly keys: readonly string[] };
 
 interface Consumer {
   /** Where the next poll of each key starts. Default: 0. */
@@ -15,7 +20,7 @@ interface Consumer {
 }
 
 /** Keys are strings of digits. A poll may lag behind the sends, until the final ones. */
-export const log = (options: KeyOptions = {}): Workload => ({
+export const log = (options: KeyOptions = {}): Workload<LogCall> => ({
   name: "log",
   check: { object: "log" },
   isEventual: true,
@@ -23,16 +28,16 @@ export const log = (options: KeyOptions = {}): Workload => ({
     const keys = new Keys(options, random);
     const consumers = new Map<string, Consumer>();
     /** The last offsets that each poll returned. */
-    const polled = new WeakMap<Request, Offsets>();
+    const polled = new WeakMap<LogCall, Offsets>();
     const someKeys = (): string[] => [
       ...new Set(Array.from({ length: 1 + random.below(3) }, () => String(keys.read()))),
     ];
 
     /** Polls until a response is empty. A server that invents messages cannot prolong this. */
-    function* drain(key: number): Generator<Request> {
+    function* drain(key: number): Generator<LogCall> {
       let offset = 0;
       for (let polls = 0; polls <= keys.valuesOf(key).length; polls++) {
-        const request = { do: "poll", offsets: { [key]: offset } };
+        const request: LogCall = { do: "poll", offsets: { [key]: offset } };
         yield request;
         const last = polled.get(request)?.[key];
         if (last === undefined || last < offset) return;
@@ -41,7 +46,7 @@ export const log = (options: KeyOptions = {}): Workload => ({
     }
 
     return {
-      next: (client): Request => {
+      next: (client) => {
         const consumer = consumers.get(client) ?? { positions: new Map(), uncommitted: {} };
         consumers.set(client, consumer);
         const { positions, uncommitted } = consumer;

@@ -6,13 +6,15 @@ export interface SetOptions {
   readonly guarantee?: "linearizable" | "eventual";
 }
 
+export type SetCall = { readonly do: "read" } | { readonly do: "add"; readonly value: number };
+
 /**
  * Up to this size of the set, half of the calls are reads. Then they become rarer, since otherwise
  * the history would grow with the square of the number of calls.
  */
 const SMALL = 3000;
 
-export const set = ({ guarantee = "linearizable" }: SetOptions = {}): Workload => ({
+export const set = ({ guarantee = "linearizable" }: SetOptions = {}): Workload<SetCall> => ({
   name: "set",
   check: { object: "set", guarantee },
   isEventual: guarantee === "eventual",

@@ -1,4 +1,4 @@
-/** The rules for the options of `runWorkload`. */
+/** `runWorkload` as users call it: with validated options, and with the calls beside the report. */
 import {
   FUNCTION,
   isFunction,
@@ -6,10 +6,33 @@ import {
   isText,
   type Rule,
   SIGNAL,
+  validatedOptions,
   whole,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/records.ts";
-import type { RunOptions } from "./run-workload.ts";
+import { type RecordedCall, Recorder, type Request } from "./recorder.ts";
+import type { RunReport } from "./report.ts";
+import * as internal from "./run-workload.ts";
+
+export type RunOptions<R extends Request = Request> = Omit<internal.RunOptions<R>, "recorder">;
+
+export interface WorkloadRun {
+  readonly report: RunReport;
+  /** In the order of invocation. */
+  readonly calls: readonly RecordedCall[];
+}
+
+/**
+ * Makes the workload's calls under faults, heals, reads everything, and checks the history.
+ * @throws UsageError for invalid options.
+ */
+export const runWorkload = async <R extends Request>(
+  options: RunOptions<R>,
+): Promise<WorkloadRun> => {
+  const valid = validatedOptions(options, "runWorkload", RULES, ["workload", "invoke"]);
+  const recorder = new Recorder();
+  return { report: await internal.runWorkload({ ...valid, recorder }), calls: recorder.calls };
+};
 
 const isBetween = (value: unknown, least: number, most: number): boolean =>
   typeof value === "number" && value >= least && value <= most;
@@ -22,7 +45,7 @@ const seconds = (least: number): Rule => [
   (value) => isBetween(value, least, MAX_SECONDS),
 ];
 
-export const RUN_RULES: Readonly<Record<Exclude<keyof RunOptions, "recorder">, Rule>> = {
+const RULES: Readonly<Record<keyof RunOptions, Rule>> = {
   workload: [
     "a workload, such as listAppend()",
     (value) =>

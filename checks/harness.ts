@@ -1,0 +1,36 @@
+/** The harness for real servers: runs a workload through the user's client, and checks the history. */
+export { runWorkload, type RunOptions, type WorkloadRun } from "./harness/run/library.ts";
+export type { Caller, Invoke } from "./harness/run/clients.ts";
+export type { Fault, FaultPeriod } from "./harness/run/nemesis.ts";
+export {
+  Failed,
+  Recorder,
+  type Completion,
+  type RecordedCall,
+  type RecordOptions,
+  type Request,
+} from "./harness/run/recorder.ts";
+export type { RunReport } from "./harness/run/report.ts";
+export type { RunProgress } from "./harness/run/run-workload.ts";
+export type { CallGenerator, Workload } from "./harness/run/workload.ts";
+export { bank, type BankCall, type BankOptions } from "./harness/workloads/bank.ts";
+export { counter, type CounterCall, type CounterOptions } from "./harness/workloads/counter.ts";
+export { echo, type EchoCall } from "./harness/workloads/echo.ts";
+export {
+  keyValue,
+  type KeyValueCall,
+  type KeyValueOptions,
+} from "./harness/workloads/key-value.ts";
+export type { KeyOptions } from "./harness/workloads/keys.ts";
+export { log, type LogCall } from "./harness/workloads/log.ts";
+export { set, type SetCall, type SetOptions } from "./harness/workloads/set.ts";
+export {
+  listAppend,
+  rwRegister,
+  type TransactionCall,
+  type TransactionOptions,
+} from "./harness/workloads/transactions.ts";
+export { uniqueIds } from "./harness/workloads/unique-ids.ts";
+export type { Level } from "./histories/transactions/levels.ts";
+export { assertPassed, saveRun } from "./reports/harness/run-outputs.ts";
+export { runText } from "./reports/harness/run-text.ts";

@@ -1,0 +1,28 @@
+/** What a test does with the run of a workload. */
+import { AssertionError } from "node:assert";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { WorkloadRun } from "../../harness/run/library.ts";
+import { historyOf } from "../../harness/run/recorder.ts";
+import { htmlOf } from "../page/html.ts";
+import { pageOfRun } from "../page/run-page.ts";
+import { runText } from "./run-text.ts";
+
+/** @throws AssertionError with the text of the report, unless its verdict is `nothing-found`. */
+export const assertPassed = (run: WorkloadRun): void => {
+  if (run.report.verdict === "nothing-found") return;
+  const error = new AssertionError({ message: runText(run), stackStartFn: assertPassed });
+  // Otherwise test runners append a diff of two undefined values.
+  throw Object.assign(error, { showDiff: false });
+};
+
+/** Writes `history.jsonl`, `report.json` and the page `report.html`, replacing earlier ones. */
+export const saveRun = (run: WorkloadRun, folder: string): void => {
+  const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+  const lines = historyOf(run.calls).map((line) => `${JSON.stringify(line)}\n`);
+  const command = `runWorkload({ ...options, seed: ${run.report.bounds.seed} })`;
+  mkdirSync(folder, { recursive: true });
+  write("history.jsonl", lines.join(""));
+  write("report.json", `${JSON.stringify(run.report, null, 2)}\n`);
+  write("report.html", htmlOf(pageOfRun(run, command)));
+};
