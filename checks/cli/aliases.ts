@@ -1,11 +1,12 @@
 /** Other tools' names for our commands and options, used in "did you mean" suggestions. */
 
 const COMMANDS: Readonly<Record<string, string>> = {
-  check: "verify run test model-check modelcheck mc explore search validate prove analyze analyse",
+  check: "verify run model-check modelcheck mc explore search validate prove analyze analyse",
   simulate: "simulation sim fuzz random",
   replay: "trace play reproduce rerun",
   witness: "reach cover find",
   conform: "conformance refine",
+  test: "maelstrom chaos",
   init: "new create generate scaffold",
   linearize: "linearise linearizable linearizability history histories jepsen knossos porcupine",
   list: "ls models catalog catalogue show info",
@@ -25,6 +26,8 @@ const OPTIONS: Readonly<Record<string, string>> = {
   "--param": "--parameter --params --constant --constants --const --define -D",
   "--scenario": "--config --cfg -c",
   "--timeout": "--time --time-limit --max-time",
+  "--time-limit": "--time --timeout --duration --seconds",
+  "--nemesis": "--faults --fault --chaos",
   "--max-states": "--states --state-limit",
   "--max-memory": "--memory --heap",
   "--out": "--output --out-dir --output-dir --trace -o",

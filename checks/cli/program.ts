@@ -16,6 +16,7 @@ import { addReplay } from "./commands/replay.ts";
 import { addScenes } from "./commands/scenes.ts";
 import { addSimulate } from "./commands/simulate.ts";
 import { addSplitBrain } from "./commands/split-brain.ts";
+import { addTest } from "./commands/test.ts";
 import { addTransactions } from "./commands/transactions.ts";
 import { addWitness } from "./commands/witness.ts";
 import { exampleText } from "./input/options.ts";
@@ -24,7 +25,7 @@ import { exampleText } from "./input/options.ts";
 const GROUPS = {
   "Checking a model:": [addCheck, addSimulate, addBounds],
   "Understanding a result:": [addReplay, addWitness, addScenes],
-  "Real code and recorded histories:": [addConform, addLinearize, addTransactions],
+  "Real code and recorded histories:": [addConform, addTest, addLinearize, addTransactions],
   "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
   "Projects and CI:": [addInit, addMerge],
 };

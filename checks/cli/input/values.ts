@@ -41,6 +41,13 @@ export const seconds =
     return value;
   };
 
+export const atLeastZero =
+  (option: string) =>
+  (text: string): number => {
+    if (!/^\d{1,9}(?:\.\d+)?$/.test(text)) throw wrong(option, "a number of at least 0", text);
+    return Number(text);
+  };
+
 export const oneOf =
   <T extends string>(option: string, choices: readonly T[]) =>
   (text: string): T => {

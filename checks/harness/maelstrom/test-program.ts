@@ -24,6 +24,8 @@ export interface ProgramOptions
     Omit<RunOptions, "workload" | "invoke" | "nodes" | "faults" | "recorder" | "beforeCheck"> {
   readonly workload: WorkloadName;
   readonly nodeCount: number;
+  /** One name for each node. Default: `n0`, `n1`, ... */
+  readonly names?: readonly string[];
   readonly faults?: readonly FaultName[] | undefined;
 }
 
@@ -32,7 +34,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   if (process.platform === "win32")
     throw new UsageError("testing a program needs process groups, which Windows lacks: use WSL");
   const { program, folder, nodeCount, seed = randomSeed() } = options;
-  const names = Array.from({ length: nodeCount }, (_, index) => `n${index}`);
+  const { names = Array.from({ length: nodeCount }, (_, index) => `n${index}`) } = options;
   const wire = MAELSTROM_WORKLOADS[options.workload]({ ...options, nodes: names });
   const wanted = [...new Set(options.faults?.map((name) => (name === "kill" ? "crash" : name)))];
   const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));

@@ -10,9 +10,9 @@ import type { Workload } from "./workload.ts";
 export interface CheckRunOptions {
   readonly workload: Workload;
   /** The fraction of calls that must succeed. */
-  readonly availability?: number;
+  readonly availability?: number | undefined;
   /** The time limit of the checker, in seconds. Default: 60. */
-  readonly checkSeconds?: number;
+  readonly checkSeconds?: number | undefined;
 }
 
 type Checked = Pick<RunReport, "history" | "transactions" | "conflict">;

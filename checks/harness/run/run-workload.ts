@@ -26,14 +26,14 @@ export interface RunOptions<R extends Request = Request> extends CheckRunOptions
   /** The faults to inject, by name, one at a time. */
   readonly faults?: Readonly<Record<string, Fault>>;
   /** The mean seconds of a fault, and of the calm before it. By default every fault occurs. */
-  readonly interval?: number;
+  readonly interval?: number | undefined;
   /** Seconds that injecting a fault may take, and healing it. Default: 60. */
   readonly faultTimeout?: number;
   /**
    * Seconds for the system to recover after the last fault: the wait before the final reads of an
    * eventually consistent workload, and the time for which a final read is repeated. Default: 10.
    */
-  readonly recovery?: number;
+  readonly recovery?: number | undefined;
   /** Determines the faults, and the choices of the generator. Default: random. */
   readonly seed?: number;
   /** Pass one to keep the history. */

@@ -1,0 +1,114 @@
+/** Turns the flags of `test` into the options of a run. */
+import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import {
+  FAULT_NAMES,
+  type FaultName,
+  type LatencyDist,
+} from "../../harness/maelstrom/fault-names.ts";
+import type { TopologyName, WorkloadName } from "../../harness/maelstrom/names.ts";
+import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
+import { randomSeed } from "../../harness/run/run-workload.ts";
+import { levelNamed } from "../../histories/transactions/level-names.ts";
+import { quote } from "../../model/schema/print.ts";
+import { randomGiven } from "./random-flags.ts";
+
+/** The flags that define a run, as parsed by `commander`. */
+export interface ProgramFlags {
+  readonly bin?: string;
+  readonly nodeCount?: number;
+  readonly nodes?: string;
+  readonly workload?: WorkloadName;
+  readonly timeLimit?: number;
+  readonly rate?: number;
+  readonly concurrency?: string;
+  readonly topology?: TopologyName;
+  readonly keyCount?: number;
+  readonly maxTxnLength?: number;
+  readonly maxWritesPerKey?: number;
+  readonly latency?: number;
+  readonly latencyDist?: LatencyDist;
+  readonly nemesis?: readonly string[];
+  readonly nemesisInterval?: number;
+  readonly seed?: number;
+  readonly recovery?: number;
+  readonly consistencyModels?: readonly string[];
+  readonly availability?: number;
+  readonly checkTimeout?: number;
+}
+
+/** Larger values are mistakes that would exhaust the machine's processes or memory. */
+const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 86_400 };
+
+/** @throws UsageError */
+export const programOptions = (
+  args: readonly string[],
+  flags: ProgramFlags,
+): Omit<ProgramOptions, "folder"> & { readonly seed: number } => {
+  const { bin, workload = "lin-kv", timeLimit = 60, rate = 50, seed = randomSeed() } = flags;
+  if (bin === undefined || bin === "")
+    throw new UsageError("name the program to test, as in --bin ./my-node");
+  if (flags.consistencyModels !== undefined && !workload.startsWith("txn-"))
+    throw new UsageError(`--consistency-models is for workloads of transactions, not ${workload}`);
+  randomGiven({ seed });
+  const names = namesOf(flags);
+  return {
+    program: [bin, ...args],
+    workload,
+    nodeCount: names.length,
+    names,
+    seconds: atMost("--time-limit", timeLimit, MAX.seconds),
+    rate,
+    concurrency: concurrencyOf(flags.concurrency ?? "2n", names.length),
+    topology: flags.topology,
+    keyCount: atMost("--key-count", flags.keyCount, MAX.keys),
+    maxTxnLength: atMost("--max-txn-length", flags.maxTxnLength, MAX.steps),
+    maxWritesPerKey: flags.maxWritesPerKey,
+    latency: atMost("--latency", flags.latency, MAX.seconds * 1000),
+    latencyDist: flags.latencyDist,
+    faults: flags.nemesis?.map(faultNamed),
+    interval: flags.nemesisInterval,
+    seed,
+    recovery: atMost("--recovery", flags.recovery, MAX.seconds),
+    levels: flags.consistencyModels?.map(levelNamed),
+    availability: flags.availability,
+    checkSeconds: flags.checkTimeout,
+  };
+};
+
+const atMost = <T extends number | undefined>(option: string, value: T, max: number): T => {
+  if (value === undefined || value <= max) return value;
+  throw new UsageError(`${option}: expected at most ${max}, actual ${value}`);
+};
+
+/** As in Maelstrom, `--node-count` overrides `--nodes`. */
+const namesOf = ({ nodeCount, nodes = "5" }: ProgramFlags): readonly string[] => {
+  if (nodeCount !== undefined || /^[1-9]\d*$/.test(nodes)) {
+    const option = nodeCount === undefined ? "--nodes" : "--node-count";
+    const length = atMost(option, nodeCount ?? Number(nodes), MAX.nodes);
+    return Array.from({ length }, (_, index) => `n${index}`);
+  }
+  const names = nodes.split(",").map((name) => name.trim());
+  if (names.some((name) => !/^n[a-z\d-]{0,30}$/.test(name)) || new Set(names).size < names.length)
+    throw new UsageError(
+      `--nodes: expected distinct names that begin with n, such as n1,n2; actual ${quote(nodes)}`,
+    );
+  atMost("--nodes", names.length, MAX.nodes);
+  return names;
+};
+
+const concurrencyOf = (typed: string, nodes: number): number => {
+  const [, count, perNode] = /^([1-9]\d{0,8})(n?)$/i.exec(typed) ?? [];
+  if (count === undefined)
+    throw new UsageError(
+      `--concurrency: expected a number of clients, such as 10 or 2n, actual ${quote(typed)}`,
+    );
+  return atMost("--concurrency", Number(count) * (perNode === "" ? 1 : nodes), MAX.clients);
+};
+
+const faultNamed = (name: string): FaultName => {
+  const fault = [...FAULT_NAMES, "kill" as const].find((known) => known === name);
+  if (fault === undefined)
+    throw new UsageError(`--nemesis: ${unknownName("fault", name, FAULT_NAMES)}`);
+  return fault;
+};
