@@ -21,6 +21,11 @@ export const whole = (least: number): Rule => [
 export const SECONDS: Rule = ["a positive number of seconds", isPositive];
 export const SIGNAL: Rule = ["an AbortSignal", (value) => value instanceof AbortSignal];
 export const FUNCTION: Rule = ["a function", isFunction];
+export const BOOLEAN: Rule = ["true or false", (value) => typeof value === "boolean"];
+export const oneOf = (known: readonly string[]): Rule => [
+  `one of ${known.join(", ")}`,
+  (value) => known.includes(value as string),
+];
 
 /**
  * Returns the options without those that are undefined.

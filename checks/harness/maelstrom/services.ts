@@ -96,12 +96,14 @@ const REPLICAS = 5;
 /** In ms: how far the clocks of replicas differ, and how long a write takes to reach them all. */
 const MAX_SKEW = 20;
 const MAX_DELAY = 500;
+/** To bound memory, the oldest of this many versions of a key reaches all replicas at once. */
+const MAX_VERSIONS = 8;
 
 interface Version {
   readonly value: Json;
   readonly timestamp: number;
   /** When each replica learns of it. */
-  readonly arrivals: readonly number[];
+  readonly arrivals: number[];
 }
 
 /** A request goes to a random replica, which has the highest timestamp of those that reached it. */
@@ -112,9 +114,6 @@ const lastWriteWins = (random: Pick<Random, "next" | "below">, now: () => number
   return (_, body) => {
     const [key, time, replica] = [keyOf(body), now(), random.below(REPLICAS)];
     const versions = store.get(key) ?? [];
-    // A version that all replicas have hides the earlier ones for good.
-    const settled = versions.findLastIndex(({ arrivals }) => Math.max(...arrivals) <= time);
-    versions.splice(0, settled);
     const current = versions.findLast(({ arrivals }) => arrivals[replica]! <= time);
     const [reply, value] = apply(body, current?.value);
     if (value === undefined) return reply;
@@ -123,6 +122,10 @@ const lastWriteWins = (random: Pick<Random, "next" | "below">, now: () => number
     const arrivals = skews.map((_, to) => time + (to === replica ? 0 : random.next() * MAX_DELAY));
     const place = versions.findLastIndex((other) => other.timestamp <= timestamp) + 1;
     versions.splice(place, 0, { value, timestamp, arrivals });
+    if (versions.length > MAX_VERSIONS) {
+      versions.shift();
+      versions[0]!.arrivals.fill(time);
+    }
     store.set(key, versions);
     return reply;
   };

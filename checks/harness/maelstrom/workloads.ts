@@ -89,7 +89,7 @@ const mapOf = (description: string, parse: (value: Json) => Json | undefined): S
   description: `an object with ${description} for each key`,
   parse: (value) => {
     if (value !== null && !isRecord(value)) return undefined;
-    const entries = Object.entries(value ?? {}).map(([key, item]) => [key, parse(item as Json)]);
+    const entries = Object.entries(value ?? {}).map(([key, item]) => [key, parse(item)]);
     return entries.some(([, item]) => item === undefined) ? undefined : Object.fromEntries(entries);
   },
 });
@@ -174,10 +174,10 @@ const counterOf = (name: WorkloadName, decrements: boolean): WireWorkload =>
 
 const transactionsOf = (
   create: (options: TransactionOptions) => Workload,
-  options: TransactionOptions,
+  { keyCount, maxWritesPerKey, maxTxnLength, levels = ["strict-serializable"] }: TransactionOptions,
   steps: Shape,
 ): WireWorkload => {
-  const workload = create({ ...options, levels: options.levels ?? ["strict-serializable"] });
+  const workload = create({ keyCount, maxWritesPerKey, maxTxnLength, levels });
   return wire(
     { ...workload, name: `txn-${workload.name}` },
     { txn: { type: "txn", renamed: { value: "txn" }, answer: ["txn", steps] } },
@@ -216,9 +216,9 @@ export const MAELSTROM_WORKLOADS: Readonly<
 
   "pn-counter": () => counterOf("pn-counter", true),
 
-  "lin-kv": (options) => ({
+  "lin-kv": ({ keyCount, maxWritesPerKey, latency = 0 }) => ({
     ...wire(
-      { ...keyValue(options), name: "lin-kv" },
+      { ...keyValue({ keyCount, maxWritesPerKey }), name: "lin-kv" },
       {
         get: { type: "read", answer: ["value", ANY], observations: { [KEY_DOES_NOT_EXIST]: null } },
         put: { type: "write" },
@@ -228,7 +228,7 @@ export const MAELSTROM_WORKLOADS: Readonly<
         },
       },
     ),
-    timeout: Math.max(1, (10 * (options.latency ?? 0)) / 1000),
+    timeout: Math.max(1, (10 * latency) / 1000),
   }),
 
   "txn-list-append": (options) =>
@@ -245,9 +245,9 @@ export const MAELSTROM_WORKLOADS: Readonly<
       stepsOf("an integer", (value) => (Number.isInteger(value ?? 0) ? value : undefined)),
     ),
 
-  kafka: (options) =>
+  kafka: ({ keyCount, maxWritesPerKey }) =>
     wire(
-      { ...log(options), name: "kafka" },
+      { ...log({ keyCount, maxWritesPerKey }), name: "kafka" },
       {
         send: { type: "send", renamed: { value: "msg" }, answer: ["offset", INTEGER] },
         poll: { type: "poll", answer: ["msgs", MESSAGES] },

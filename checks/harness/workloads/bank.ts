@@ -1,6 +1,6 @@
 /** The bank workload: clients transfer money between accounts, whose total must never change. */
+import { validatedOptions, whole } from "../../base/options.ts";
 import type { Workload } from "../run/workload.ts";
-import { expectCounts } from "./keys.ts";
 
 export interface BankOptions {
   /** The number of accounts, which are numbered from 0. Default: 5. */
@@ -9,19 +9,15 @@ export interface BankOptions {
   readonly balance?: number;
 }
 
+/** A transfer that would overdraw must throw `Failed`. `read` returns `{ [account]: balance }`. */
 export type BankCall =
-  | { readonly do: "read" }
-  | {
-      readonly do: "transfer";
-      readonly from: number;
-      readonly to: number;
-      readonly amount: number;
-    };
+  | { readonly do: "transfer"; readonly from: number; readonly to: number; readonly amount: number }
+  | { readonly do: "read" };
 
-/** The client must refuse a transfer that would overdraw an account, by throwing `Failed`. */
-export const bank = ({ accounts = 5, balance = 20 }: BankOptions = {}): Workload<BankCall> => {
-  expectCounts({ accounts }, 2);
-  expectCounts({ balance });
+const RULES = { accounts: whole(2), balance: whole(1) };
+
+export const bank = (options: BankOptions = {}): Workload<BankCall> => {
+  const { accounts = 5, balance = 20 } = validatedOptions(options, "a workload", RULES);
   const initial = Object.fromEntries(Array.from({ length: accounts }, (_, id) => [id, balance]));
   return {
     name: "bank",

@@ -1,4 +1,5 @@
 /** The workload of a counter: clients add small amounts, and read the sum. */
+import { BOOLEAN, oneOf, validatedOptions } from "../../base/options.ts";
 import type { Workload } from "../run/workload.ts";
 
 export interface CounterOptions {
@@ -8,9 +9,12 @@ export interface CounterOptions {
   readonly decrements?: boolean;
 }
 
-export type CounterCall = { readonly do: "read" } | { readonly do: "add"; readonly amount: number };
+export type CounterCall = { readonly do: "add"; readonly amount: number } | { readonly do: "read" };
+
+const RULES = { guarantee: oneOf(["linearizable", "eventual"]), decrements: BOOLEAN };
 
 export const counter = (options: CounterOptions = {}): Workload<CounterCall> => {
+  validatedOptions(options, "a workload", RULES);
   const { guarantee = "linearizable", decrements = false } = options;
   return {
     name: "counter",

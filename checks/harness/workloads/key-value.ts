@@ -1,6 +1,7 @@
 /** The workload of a key-value store: `get`, `put` and `compare-and-set` of integers. */
+import { BOOLEAN, oneOf, validatedOptions } from "../../base/options.ts";
 import type { Workload } from "../run/workload.ts";
-import { type KeyOptions, Keys } from "./keys.ts";
+import { KEY_RULES, type KeyOptions, Keys } from "./keys.ts";
 
 export interface KeyValueOptions extends KeyOptions {
   /** Default: linearizable. */
@@ -9,6 +10,7 @@ export interface KeyValueOptions extends KeyOptions {
   readonly compareAndSet?: boolean;
 }
 
+/** `get` returns null for a missing key, and `compare-and-set` whether it wrote. */
 export type KeyValueCall =
   | { readonly do: "get"; readonly key: number }
   | { readonly do: "put"; readonly key: number; readonly value: number }
@@ -19,7 +21,14 @@ export type KeyValueCall =
       readonly to: number;
     };
 
+const RULES = {
+  ...KEY_RULES,
+  guarantee: oneOf(["linearizable", "sequential"]),
+  compareAndSet: BOOLEAN,
+};
+
 export const keyValue = (options: KeyValueOptions = {}): Workload<KeyValueCall> => {
+  validatedOptions(options, "a workload", RULES);
   const { guarantee = "linearizable", compareAndSet = true } = options;
   return {
     name: "key-value",
@@ -27,7 +36,7 @@ export const keyValue = (options: KeyValueOptions = {}): Workload<KeyValueCall> 
     start: (random) => {
       const keys = new Keys(options, random);
       /** The value that each key had in the latest response. */
-      const seen = new Map<unknown, number>();
+      const seen = new Map<number, number>();
       /**
        * Values are unique, so a random one would never match. Most often this is the value last
        * seen; otherwise one of the last few written, or 0, which no key ever holds.
@@ -46,13 +55,9 @@ export const keyValue = (options: KeyValueOptions = {}): Workload<KeyValueCall> 
         },
         observe: (_, request, completion) => {
           if (completion.outcome !== "ok" || completion.answer === false) return;
-          const value =
-            request.do === "get"
-              ? completion.answer
-              : request.do === "put"
-                ? request.value
-                : request.to;
-          if (typeof value === "number") seen.set(request.key, value);
+          if (request.do === "put") seen.set(request.key, request.value);
+          else if (request.do === "compare-and-set") seen.set(request.key, request.to);
+          else if (typeof completion.answer === "number") seen.set(request.key, completion.answer);
         },
         finalReads: () => keys.written.map((key) => [{ do: "get", key }]),
       };

@@ -2,7 +2,7 @@
  * The keys of a workload. A few are active at a time, so that calls contend. Each is retired after
  * some writes, so that its history stays short and cheap to check.
  */
-import { UsageError } from "../../base/errors.ts";
+import { whole } from "../../base/options.ts";
 import type { Random } from "../../base/random.ts";
 
 export interface KeyOptions {
@@ -12,12 +12,7 @@ export interface KeyOptions {
   readonly maxWritesPerKey?: number | undefined;
 }
 
-/** @throws UsageError if an option is not an integer of at least `least`. */
-export const expectCounts = (options: Readonly<Record<string, number>>, least = 1): void => {
-  for (const [name, count] of Object.entries(options))
-    if (!Number.isInteger(count) || count < least)
-      throw new UsageError(`${name} must be an integer of at least ${least}, not ${count}`);
-};
+export const KEY_RULES = { keyCount: whole(1), maxWritesPerKey: whole(1) };
 
 /** One in this many reads is of any written key, to notice early that old data is lost. */
 const REVISIT = 10;
@@ -34,7 +29,6 @@ export class Keys {
 
   constructor(options: KeyOptions, random: Pick<Random, "next" | "below">) {
     const { keyCount = 4, maxWritesPerKey = 16 } = options;
-    expectCounts({ keyCount, maxWritesPerKey });
     this.#random = random;
     this.#maxWrites = maxWritesPerKey;
     this.#active = Array.from({ length: keyCount }, (_, key) => key);

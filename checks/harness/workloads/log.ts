@@ -1,11 +1,17 @@
 /** The workload of Kafka-style logs: each client is both a producer and a consumer. */
+import { validatedOptions } from "../../base/options.ts";
+import type { Random } from "../../base/random.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
-import type { Workload } from "../run/workload.ts";
-import { type KeyOptions, Keys } from "./keys.ts";
+import type { CallGenerator, Workload } from "../run/workload.ts";
+import { KEY_RULES, type KeyOptions, Keys } from "./keys.ts";
 
 type Offsets = Readonly<Record<string, number>>;
 
+/**
+ * Keys are strings of digits. `send` returns the offset, `poll` the messages from the given offsets
+ * on as `{ [key]: [[offset, value], ...] }`, and `list-committed-offsets` `{ [key]: offset }`.
+ */
 export type LogCall =
   | { readonly do: "send"; readonly key: string; readonly value: number }
   | { readonly do: "poll"; readonly offsets: Offsets }
@@ -19,68 +25,71 @@ interface Consumer {
   uncommitted: Offsets;
 }
 
-/** Keys are strings of digits. A poll may lag behind the sends, until the final ones. */
-export const log = (options: KeyOptions = {}): Workload<LogCall> => ({
-  name: "log",
-  check: { object: "log" },
-  isEventual: true,
-  start: (random) => {
-    const keys = new Keys(options, random);
-    const consumers = new Map<string, Consumer>();
-    /** The last offsets that each poll returned. */
-    const polled = new WeakMap<LogCall, Offsets>();
-    const someKeys = (): string[] => [
-      ...new Set(Array.from({ length: 1 + random.below(3) }, () => String(keys.read()))),
-    ];
+/** Polls may lag behind sends, except the final ones. */
+export const log = (options: KeyOptions = {}): Workload<LogCall> => {
+  validatedOptions(options, "a workload", KEY_RULES);
+  return {
+    name: "log",
+    check: { object: "log" },
+    isEventual: true,
+    start: (random) => generatorOf(new Keys(options, random), random),
+  };
+};
 
-    /** Polls until a response is empty. A server that invents messages cannot prolong this. */
-    function* drain(key: number): Generator<LogCall> {
-      let offset = 0;
-      for (let polls = 0; polls <= keys.valuesOf(key).length; polls++) {
-        const request: LogCall = { do: "poll", offsets: { [key]: offset } };
-        yield request;
-        const last = polled.get(request)?.[key];
-        if (last === undefined || last < offset) return;
-        offset = last + 1;
-      }
+const generatorOf = (keys: Keys, random: Pick<Random, "below">): CallGenerator<LogCall> => {
+  const consumers = new Map<string, Consumer>();
+  /** The last offsets that each poll returned. */
+  const polled = new WeakMap<LogCall, Offsets>();
+  const someKeys = (): string[] => [
+    ...new Set(Array.from({ length: 1 + random.below(3) }, () => String(keys.read()))),
+  ];
+
+  /** Polls a key from its start, until a response has nothing new. */
+  function* drain(key: number): Generator<LogCall> {
+    for (let offset = 0; ;) {
+      const request: LogCall = { do: "poll", offsets: { [key]: offset } };
+      yield request;
+      const last = polled.get(request)?.[key];
+      if (last === undefined || last < offset) return;
+      offset = last + 1;
     }
+  }
 
-    return {
-      next: (client) => {
-        const consumer = consumers.get(client) ?? { positions: new Map(), uncommitted: {} };
-        consumers.set(client, consumer);
-        const { positions, uncommitted } = consumer;
-        consumer.uncommitted = {};
-        if (Object.keys(uncommitted).length > 0)
-          return { do: "commit-offsets", offsets: uncommitted };
-        const choice = random.below(10);
-        if (choice === 0) return { do: "list-committed-offsets", keys: someKeys() };
-        if (choice < 5) {
-          const offsets = someKeys().map((key) => [key, positions.get(key) ?? 0]);
-          return { do: "poll", offsets: Object.fromEntries(offsets) };
-        }
-        const { key, value } = keys.write();
-        return { do: "send", key: String(key), value };
-      },
-      observe: (client, request, completion) => {
-        if (completion.outcome === "unknown") consumers.delete(client);
-        if (completion.outcome !== "ok") return;
-        const consumer = consumers.get(client);
-        // A consumer resumes from the committed offsets, as after a rebalance.
-        if (request.do === "list-committed-offsets")
-          for (const [key, offset] of entriesOf(completion.answer))
-            if (typeof offset === "number" && offset >= 0) consumer?.positions.set(key, offset);
-        if (request.do !== "poll") return;
-        const offsets = lastOffsetsOf(completion.answer);
-        polled.set(request, offsets);
-        if (consumer === undefined) return;
-        consumer.uncommitted = offsets;
-        for (const [key, last] of Object.entries(offsets)) consumer.positions.set(key, last + 1);
-      },
-      finalReads: () => keys.written.map(drain),
-    };
-  },
-});
+  return {
+    next: (client) => {
+      const consumer: Consumer = consumers.get(client) ?? { positions: new Map(), uncommitted: {} };
+      consumers.set(client, consumer);
+      const { positions, uncommitted } = consumer;
+      consumer.uncommitted = {};
+      if (Object.keys(uncommitted).length > 0)
+        return { do: "commit-offsets", offsets: uncommitted };
+      const choice = random.below(10);
+      if (choice === 0) return { do: "list-committed-offsets", keys: someKeys() };
+      if (choice < 5) {
+        const offsets = someKeys().map((key) => [key, positions.get(key) ?? 0]);
+        return { do: "poll", offsets: Object.fromEntries(offsets) };
+      }
+      const { key, value } = keys.write();
+      return { do: "send", key: String(key), value };
+    },
+    observe: (client, request, completion) => {
+      if (completion.outcome === "unknown") consumers.delete(client);
+      if (completion.outcome !== "ok") return;
+      const consumer = consumers.get(client);
+      // A consumer resumes from the committed offsets, as after a rebalance.
+      if (request.do === "list-committed-offsets")
+        for (const [key, offset] of entriesOf(completion.answer))
+          if (typeof offset === "number" && offset >= 0) consumer?.positions.set(key, offset);
+      if (request.do !== "poll") return;
+      const offsets = lastOffsetsOf(completion.answer);
+      polled.set(request, offsets);
+      if (consumer === undefined) return;
+      consumer.uncommitted = offsets;
+      for (const [key, last] of Object.entries(offsets)) consumer.positions.set(key, last + 1);
+    },
+    finalReads: () => keys.written.map(drain),
+  };
+};
 
 /** Ignores what has the wrong shape: the checker reports it. */
 const lastOffsetsOf = (answer: Json): Offsets =>

@@ -1,12 +1,16 @@
 /** The workload of a grow-only set: clients add distinct integers, and read the whole set. */
+import { oneOf, validatedOptions } from "../../base/options.ts";
 import type { Workload } from "../run/workload.ts";
 
 export interface SetOptions {
-  /** With `eventual`, only the final reads must have every acknowledged add. Default: linearizable. */
+  /** With `eventual`, replicas need only converge. Default: linearizable. */
   readonly guarantee?: "linearizable" | "eventual";
 }
 
-export type SetCall = { readonly do: "read" } | { readonly do: "add"; readonly value: number };
+/** `read` returns the elements, in any order. */
+export type SetCall = { readonly do: "add"; readonly value: number } | { readonly do: "read" };
+
+const RULES = { guarantee: oneOf(["linearizable", "eventual"]) };
 
 /**
  * Up to this size of the set, half of the calls are reads. Then they become rarer, since otherwise
@@ -14,18 +18,21 @@ export type SetCall = { readonly do: "read" } | { readonly do: "add"; readonly v
  */
 const SMALL = 3000;
 
-export const set = ({ guarantee = "linearizable" }: SetOptions = {}): Workload<SetCall> => ({
-  name: "set",
-  check: { object: "set", guarantee },
-  isEventual: guarantee === "eventual",
-  start: (random) => {
-    let size = 0;
-    return {
-      next: () =>
-        random.next() < Math.min(1, SMALL / size) ** 2 / 2
-          ? { do: "read" }
-          : { do: "add", value: ++size },
-      finalReads: () => [[{ do: "read" }]],
-    };
-  },
-});
+export const set = (options: SetOptions = {}): Workload<SetCall> => {
+  const { guarantee = "linearizable" } = validatedOptions(options, "a workload", RULES);
+  return {
+    name: "set",
+    check: { object: "set", guarantee },
+    isEventual: guarantee === "eventual",
+    start: (random) => {
+      let size = 0;
+      return {
+        next: () =>
+          random.next() < Math.min(1, SMALL / size) ** 2 / 2
+            ? { do: "read" }
+            : { do: "add", value: ++size },
+        finalReads: () => [[{ do: "read" }]],
+      };
+    },
+  };
+};

@@ -1,7 +1,8 @@
 /** Workloads of transactions, as Elle checks them: over lists, or over read-write registers. */
-import type { Level } from "../../histories/transactions/levels.ts";
+import { isListOf, oneOf, type Rule, validatedOptions, whole } from "../../base/options.ts";
+import { type Level, LEVELS } from "../../histories/transactions/levels.ts";
 import type { Workload } from "../run/workload.ts";
-import { expectCounts, type KeyOptions, Keys } from "./keys.ts";
+import { KEY_RULES, type KeyOptions, Keys } from "./keys.ts";
 
 export interface TransactionOptions extends KeyOptions {
   /** The isolation levels that must hold. Default: serializable. */
@@ -10,12 +11,24 @@ export interface TransactionOptions extends KeyOptions {
   readonly maxTxnLength?: number | undefined;
 }
 
-type Step<Write> = readonly ["r", key: number, null] | readonly [Write, key: number, value: number];
+type Step<Write> =
+  | readonly [kind: "r", key: number, value: null]
+  | readonly [kind: Write, key: number, value: number];
 
-/** Its response is the same list of steps, with the result of each read in place of its null. */
+/** Returns its steps, with what was read in the place of each null. */
 export type TransactionCall<Write extends string = "append"> = {
   readonly do: "txn";
   readonly value: readonly Step<Write>[];
+};
+
+const [ONE_LEVEL, isLevel] = oneOf(LEVELS);
+const RULES: Readonly<Record<string, Rule>> = {
+  ...KEY_RULES,
+  levels: [
+    `a list of at least ${ONE_LEVEL}`,
+    (value) => isListOf(value, isLevel) && (value as unknown[]).length > 0,
+  ],
+  maxTxnLength: whole(1),
 };
 
 /** Each read reveals the order of all appends before it, so this finds more than `rwRegister`. */
@@ -30,8 +43,8 @@ const workloadOf = <Write extends string>(
   write: Write,
   options: TransactionOptions,
 ): Workload<TransactionCall<Write>> => {
+  validatedOptions(options, "a workload", RULES);
   const { levels = ["serializable"], maxTxnLength = 4 } = options;
-  expectCounts({ maxTxnLength, "the number of levels": levels.length });
   return {
     name,
     check: { levels },
