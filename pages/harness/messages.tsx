@@ -11,7 +11,7 @@ export const Messages = ({ diagram }: { readonly diagram: MessageDiagram }) => {
   const { caption, lanes, rows } = diagram;
   return (
     <>
-      <p>{caption}. Time runs down; a cross marks a lost message.</p>
+      <p>{caption}. Time runs downwards.</p>
       <div class="messages" tabIndex={0} role="region" aria-label="message diagram">
         <table>
           <thead>

@@ -47,7 +47,7 @@ export const messagesBehind = async (
   });
   const messages = best
     .toSorted((one, other) => one.entry.sentAt - other.entry.sentAt || one.place - other.place)
-    .map(({ entry }) => entry);
+    .map(({ entry, score }) => ({ ...entry, relevance: score }));
   const [first = 0, last = -1] = [messages[0]?.sentAt, messages.at(-1)?.sentAt];
   const between = times.filter((time) => time >= first && time <= last).length;
   return { messages, omitted: between - messages.length };

@@ -43,12 +43,17 @@ export interface JournalEntry {
   readonly receivedAt: number | null;
 }
 
+export interface RankedMessage extends JournalEntry {
+  /** Higher for those that a short drawing should keep. */
+  readonly relevance: number;
+}
+
 /** The report, with the evidence that its text and its page draw. */
 export interface ProgramRun {
   readonly report: ProgramReport;
   readonly calls: readonly RecordedCall[];
   /** The messages behind the conflict, in the order of sending; empty without a conflict. */
-  readonly messages: readonly JournalEntry[];
+  readonly messages: readonly RankedMessage[];
   /** The number of other messages that were sent between the first and the last of those. */
   readonly omitted: number;
   /** The end of each node's standard error. */

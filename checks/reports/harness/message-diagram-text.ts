@@ -1,6 +1,6 @@
 /** Draws the messages behind a conflict as a swimlane diagram. */
 import { paint, widthMax } from "../text/terminal.ts";
-import { headingOf, widthOf, type Lanes } from "../trace/swimlane/lanes.ts";
+import { columnOf, widthOf, type Lanes } from "../trace/swimlane/lanes.ts";
 import { drawCut, drawSends } from "../trace/swimlane/marks.ts";
 import type { DiagramLimits, MessageDiagram } from "./message-diagram.ts";
 import { clockText } from "./run-conflict.ts";
@@ -19,7 +19,7 @@ export const TERMINAL_LIMITS: DiagramLimits = {
 
 export const diagramLines = ({ lanes: nodes, rows }: MessageDiagram): readonly string[] => {
   const start = 2 + clockText(rows.at(-1)!.time).length + 3;
-  const roomy = Math.max(USUAL_GAP, ...nodes.map(({ length }) => length + 1));
+  const roomy = Math.max(USUAL_GAP, ...nodes.slice(0, -1).map(({ length }) => length + 1));
   const gap = widthOf(nodes, roomy) <= LANES_WIDTH ? roomy : USUAL_GAP;
   const textWidth = widthMax - start - widthOf(nodes, gap);
   const lanes: Lanes = { nodes, gap, start, textWidth, isBelow: false };
@@ -32,5 +32,16 @@ export const diagramLines = ({ lanes: nodes, rows }: MessageDiagram): readonly s
     const label = excerpt(call === null ? text : `[${call}] ${text}`, textWidth - 1);
     return time + drawSends(lanes, from, sends) + (call === null ? label : paint("strong", label));
   });
-  return [...headingOf(lanes, [], widthMax), ...lines];
+  return [...headingOf(lanes), ...lines];
+};
+
+/** Puts each name above its lane, in the lowest line that has room for it. */
+const headingOf = ({ nodes, gap, start }: Lanes): readonly string[] => {
+  const lines: string[] = [];
+  for (const [at, name] of nodes.entries()) {
+    const column = start + columnOf(at, gap);
+    const line = [...lines, ""].findIndex(({ length }) => length < column);
+    lines[line] = (lines[line] ?? "").padEnd(column) + name;
+  }
+  return lines.toReversed();
 };

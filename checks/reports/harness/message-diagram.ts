@@ -1,10 +1,11 @@
 /** Lays out the messages behind a conflict as rows across lanes, for the terminal and for pages. */
 import { counted, grouped } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
-import type { JournalEntry } from "../../harness/maelstrom/report.ts";
+import type { RankedMessage } from "../../harness/maelstrom/report.ts";
+import type { FaultPeriod } from "../../harness/run/nemesis.ts";
 import { print } from "../../model/schema/print.ts";
 import { rangesOf } from "../trace/swimlane/lanes.ts";
-import { faultText, type NamedCall } from "./run-conflict.ts";
+import { clockText, faultText, type NamedCall } from "./run-conflict.ts";
 import { excerpt, type AnyRun } from "./run-summary.ts";
 
 export interface MessageDiagram {
@@ -44,11 +45,13 @@ export interface DiagramLimits {
 /** The name of the lane that is shared by all who got none. */
 const OTHERS = "…";
 const MAX_NAME_LENGTH = 12;
+/** Between two messages. */
+const MAX_FAULT_ROWS = 4;
 /** Messages of one sender within this many ms count as sent at once. */
 const AT_ONCE = 2;
 
 /** The messages of one row; never empty. */
-type Burst = readonly JournalEntry[];
+type Burst = readonly RankedMessage[];
 
 export const diagramOf = (
   run: AnyRun,
@@ -60,7 +63,7 @@ export const diagramOf = (
   const callOf = ([message]: Burst): NamedCall | undefined =>
     calls.findLast((call) => isPartOf(call, message!));
   const all = limits.isMerging ? burstsOf(messages) : messages.map((message) => [message]);
-  const bursts = nearest(all, (burst) => callOf(burst) !== undefined, limits.rows);
+  const bursts = mostRelevant(all, limits.rows);
   const shown = bursts.flat();
   const { own, others } = lanesOf(run, calls, shown, limits.lanes);
   const laneOf = (name: string): number => (own.includes(name) ? own.indexOf(name) : own.length);
@@ -77,37 +80,35 @@ export const diagramOf = (
       text: excerpt(route + bodyText(burst, limits.text), limits.text),
     };
   });
-  const hidden = omitted + messages.length - shown.length;
+  const total = omitted + messages.length;
   return {
-    caption:
+    caption: [
       `${counted(shown.length, "message")} behind the conflict` +
-      (hidden > 0 ? `; messages.jsonl also has the other ${grouped(hidden)} of that time` : "") +
-      (others.length > 0
-        ? `; the lane ${OTHERS} stands for ${excerpt(rangesOf(others), 200)}`
-        : ""),
+        (total > shown.length ? `, of ${grouped(total)} in messages.jsonl for that time` : ""),
+      ...(shown.some(({ receivedAt }) => receivedAt === null) ? ["× marks a lost one"] : []),
+      ...(others.length > 0 ? [`the lane ${OTHERS} is ${excerpt(rangesOf(others), 200)}`] : []),
+    ].join("; "),
     lanes: [
       ...own.map((name) => excerpt(name, MAX_NAME_LENGTH)),
       ...(others.length > 0 ? [OTHERS] : []),
     ],
-    rows: [...faultRows(run, rows[0]!.time, rows.at(-1)!.time), ...rows].toSorted(
-      (one, other) => one.time - other.time,
-    ),
+    rows: withFaults(rows, run.report.faults),
   };
 };
 
 /** A response may come after the timeout; the client then has made no other call. */
-const isPartOf = (call: NamedCall, { from, to, sentAt }: JournalEntry): boolean =>
+const isPartOf = (call: NamedCall, { from, to, sentAt }: RankedMessage): boolean =>
   (from === call.client || to === call.client) &&
   sentAt >= call.invokedAt &&
   (call.completion?.outcome === "unknown" || sentAt <= (call.completedAt ?? Infinity));
 
-const burstsOf = (messages: readonly JournalEntry[]): readonly Burst[] => {
-  const bursts: JournalEntry[][] = [];
-  const latest = new Map<string, JournalEntry[]>();
+const burstsOf = (messages: readonly RankedMessage[]): readonly Burst[] => {
+  const bursts: RankedMessage[][] = [];
+  const latest = new Map<string, RankedMessage[]>();
   for (const message of messages) {
     const { from, to, body, sentAt } = message;
     const burst = latest.get(from);
-    const joins = (other: JournalEntry): boolean =>
+    const joins = (other: RankedMessage): boolean =>
       other.to !== to && other.body["type"] === body["type"] && sentAt - other.sentAt <= AT_ONCE;
     if (body["in_reply_to"] === undefined && burst?.every(joins)) burst.push(message);
     else latest.set(from, bursts[bursts.push([message]) - 1]!);
@@ -115,21 +116,11 @@ const burstsOf = (messages: readonly JournalEntry[]): readonly Burst[] => {
   return bursts;
 };
 
-/** Keeps at most `most` items: the marked ones, and those nearest to them in the list. */
-const nearest = <T>(
-  items: readonly T[],
-  isMarked: (item: T) => boolean,
-  most: number,
-): readonly T[] => {
-  const marks = [...items.keys()].filter((at) => isMarked(items[at]!));
-  const ranked = items
-    .map((_, at) => ({
-      at,
-      distance: Math.min(items.length, ...marks.map((mark) => Math.abs(mark - at))),
-    }))
-    .toSorted((one, other) => one.distance - other.distance);
-  const kept = new Set(ranked.slice(0, most).map(({ at }) => at));
-  return items.filter((_, at) => kept.has(at));
+const mostRelevant = (bursts: readonly Burst[], most: number): readonly Burst[] => {
+  const relevanceOf = (burst: Burst): number => Math.max(...burst.map((one) => one.relevance));
+  const ranked = bursts.toSorted((one, other) => relevanceOf(other) - relevanceOf(one));
+  const kept = new Set(ranked.slice(0, most));
+  return bursts.filter((burst) => kept.has(burst));
 };
 
 /** If lanes are scarce, they go to the nodes and clients of the calls, then to the busiest. */
@@ -176,11 +167,24 @@ const bodyText = ([first, ...rest]: Burst, most: number): string => {
   return `${print(body["type"] ?? null)} ${fields.toSorted((one, other) => isLong(one) - isLong(other)).join(", ")}`.trimEnd();
 };
 
-/** The starts and ends of the faults that overlap a period. */
-const faultRows = ({ report }: AnyRun, start: number, end: number): readonly FaultRow[] =>
-  report.faults
-    .filter(({ from, to }) => from <= end && to >= start)
-    .flatMap((fault) => [
-      { time: fault.from, fault: faultText(fault) },
-      ...(fault.to <= end ? [{ time: fault.to, fault: `end of ${excerpt(fault.name, 40)}` }] : []),
-    ]);
+/** Puts above each message the faults that began or ended since the message before it. */
+const withFaults = (
+  rows: readonly MessageRow[],
+  faults: readonly FaultPeriod[],
+): MessageDiagram["rows"] =>
+  rows.flatMap((row, at) => {
+    const since = rows[at - 1]?.time ?? -Infinity;
+    const changes = faults.flatMap((fault): FaultRow[] => {
+      const { from, to } = fault;
+      const [hasBegun, hasEnded] = [from, to].map((time) => since < time && time <= row.time);
+      if (!hasBegun) return hasEnded ? [{ time: to, fault: `end of ${faultText(fault)}` }] : [];
+      if (!hasEnded) return [{ time: from, fault: faultText(fault) }];
+      return at === 0
+        ? []
+        : [{ time: from, fault: `${faultText(fault)}, until ${clockText(to)} s` }];
+    });
+    const surplus = changes.length - MAX_FAULT_ROWS + 1;
+    if (surplus < 2) return [...changes, row];
+    const rest = { time: changes[1]!.time, fault: counted(surplus, "further fault") };
+    return [...changes.toSpliced(1, surplus, rest), row];
+  });

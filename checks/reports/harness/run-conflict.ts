@@ -1,5 +1,5 @@
 /** The calls that violate a run's guarantee together: where they went, when, under which faults. */
-import { counted } from "../../base/counted.ts";
+import { grouped } from "../../base/counted.ts";
 import type { FaultPeriod } from "../../harness/run/nemesis.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
@@ -92,22 +92,32 @@ const faultsOf = ({ report }: AnyRun, some: readonly NamedCall[]): readonly stri
   if (begun.length === 0) return ["none until the end of these calls"];
   const first = begun.findLastIndex(({ from }) => from <= calls[0]!.invokedAt);
   const near = begun.slice(Math.max(0, first));
-  const lines = near
-    .slice(0, MAX_FAULTS)
+  const isBetween = (fault: FaultPeriod): number => Number(callsDuring(fault, calls).length === 0);
+  const kept = near
+    .toSorted((one, other) => isBetween(one) - isBetween(other))
+    .slice(0, MAX_FAULTS);
+  const lines = kept
+    .toSorted((one, other) => one.from - other.from)
     .map(
       (fault) =>
         `${faultText(fault)}, ${periodText(fault.from, fault.to)}: ${relationOf(fault, calls)}`,
     );
   const more = near.length - MAX_FAULTS;
-  return more > 0 ? [...lines, `and ${counted(more, "later fault")}`] : lines;
+  return more > 0 ? [...lines, `and ${grouped(more)} more in that time`] : lines;
 };
 
+const callsDuring = (
+  { from, to }: FaultPeriod,
+  calls: readonly NamedCall[],
+): readonly NamedCall[] =>
+  calls.filter((call) => call.invokedAt <= to && (call.completedAt ?? to) >= from);
+
 /** @param calls in the order of invocation. */
-const relationOf = ({ from, to }: FaultPeriod, calls: readonly NamedCall[]): string => {
-  const during = calls.filter((call) => call.invokedAt <= to && (call.completedAt ?? to) >= from);
+const relationOf = (fault: FaultPeriod, calls: readonly NamedCall[]): string => {
+  const during = callsDuring(fault, calls);
   if (during.length === calls.length && calls.length > 1) return "during all these calls";
   if (during.length > 0) return `during ${namesOf(during)}`;
-  const next = calls.findIndex(({ invokedAt }) => invokedAt > to);
+  const next = calls.findIndex(({ invokedAt }) => invokedAt > fault.to);
   return next === 0
     ? `before ${namesOf([calls[0]!])}`
     : `between ${namesOf(calls.slice(next - 1, next + 1))}`;

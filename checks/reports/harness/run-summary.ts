@@ -161,7 +161,7 @@ const figuresOf = (
     ],
     ["latency", latency && latenciesText(latency)],
     ["stable", stableLatency && `${latenciesText(stableLatency)}, until all reads include a value`],
-    ["messages", messages && messages.all > 0 ? messagesText(messages) : null],
+    ["messages", messages && messages.perOperation !== null ? messagesText(messages) : null],
     ...warnings.map((warning) => ["warning", warning] as const),
   ];
 };
@@ -181,8 +181,7 @@ const latenciesText = ({ median, p95, p99, max }: Latencies): string =>
     .join(", ");
 
 const messagesText = ({ all, servers, perOperation, lost }: ProgramReport["messages"]): string =>
-  `${grouped(servers)} between servers` +
-  (perOperation === null ? "" : `, ${perOperation.toFixed(2)} per operation`) +
+  `${grouped(servers)} between servers, ${perOperation!.toFixed(2)} per operation` +
   `; ${grouped(all)} in all${lost > 0 ? `, ${grouped(lost)} lost` : ""}`;
 
 const percentText = (fraction: number): string => `${Number((fraction * 100).toPrecision(6))}%`;

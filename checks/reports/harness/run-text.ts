@@ -11,19 +11,21 @@ import { summaryOf, type AnyRun, type Row } from "./run-summary.ts";
 const INDENT = "  ";
 const LABEL_WIDTH = 10;
 
-/** The bounds, the verdict and the figures of a run; after a violation also the conflict. */
+/** The bounds, the figures and the verdict of a run; after a violation also the conflict. */
 export const runText = (run: AnyRun): string => {
   const { title, bounds, tone, headline, sentences, stderr, figures } = summaryOf(run.report);
   const conflict = conflictOf(run);
   const diagram = diagramOf(run, conflict?.calls ?? [], TERMINAL_LIMITS);
   const parts = [
-    [paint("strong", hanging("", title).join("\n")), ...rowLines(["bounds", bounds.join("; ")])],
+    [
+      paint("strong", hanging("", title).join("\n")),
+      ...[["bounds", bounds.join("; ")] as const, ...figures].flatMap(rowLines),
+    ],
     [
       paint(tone, hanging("", headline).join("\n")),
       ...sentences.flatMap((text) => hanging(INDENT, text)),
     ],
     stderr.length === 0 ? [] : ["its standard error ends with:", ...stderr.flatMap(quotedLines)],
-    figures.flatMap(rowLines),
     ...(conflict === null ? [] : conflictParts(conflict)),
     ...(diagram === null ? [] : [hanging("", `${diagram.caption}:`), diagramLines(diagram)]),
   ];
