@@ -20,13 +20,18 @@ export const HistoriesPage = ({ page }: { readonly page: Page }) => (
 );
 
 const History = ({ view }: { readonly view: HistoryView }) => {
-  const { file, tone, verdict, details, conflict } = view;
+  const { file, tone, verdict, details, remarks, conflict } = view;
   return (
     <section aria-label={file}>
       <p>
         <code>{file}</code> <strong class={`tone ${tone}`}>{verdict}</strong>{" "}
         <span class="faint">{details.join("; ")}</span>
       </p>
+      {remarks.map((remark) => (
+        <p key={remark} class="faint">
+          {remark}
+        </p>
+      ))}
       {conflict === null ? null : (
         <>
           <p>{conflict.sentence}</p>

@@ -1,4 +1,5 @@
 /** Draws calls as bars from invocation to response, one row per client, and lists them below. */
+import { tableOf } from "../../checks/reports/histories/call-table.ts";
 import type { TimeAxis as Axis } from "../../checks/reports/histories/time-axis.ts";
 
 interface Props {
@@ -28,24 +29,29 @@ export const TimeAxis = ({ axis: { clients, calls, moments }, name }: Props) => 
   </div>
 );
 
-export const Calls = ({ axis: { calls }, name }: Props) => (
-  <table class="calls">
-    <caption class="unseen">{`calls of ${name}`}</caption>
-    <thead>
-      <tr>
-        <th scope="col">line</th>
-        <th scope="col">client</th>
-        <th scope="col">call</th>
-      </tr>
-    </thead>
-    <tbody>
-      {calls.map(({ client, text, line, from, hasResponse }) => (
-        <tr key={from}>
-          <td>{line}</td>
-          <td>{client}</td>
-          <td>{hasResponse ? text : `${text} (no response)`}</td>
+export const Calls = ({ axis, name }: Props) => {
+  const [heading, ...rows] = tableOf(axis);
+  return (
+    <table class="calls">
+      <caption class="unseen">{`calls of ${name}`}</caption>
+      <thead>
+        <tr>
+          {heading!.map((title) => (
+            <th key={title} scope="col">
+              {title}
+            </th>
+          ))}
         </tr>
-      ))}
-    </tbody>
-  </table>
-);
+      </thead>
+      <tbody>
+        {rows.map((row, at) => (
+          <tr key={at}>
+            {row.map((cell, column) => (
+              <td key={column}>{cell}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+};

@@ -1,4 +1,5 @@
 /** Checks the objects and guarantees that need no search, in about linear time. */
+import { UsageError } from "../../base/errors.ts";
 import type {
   CheckHistoryOptions,
   CheckHistoryResult,
@@ -6,23 +7,59 @@ import type {
   ObjectKind,
   Operation,
 } from "../linearizability/history.ts";
+import { bank } from "./bank.ts";
+import { counter } from "./counter.ts";
+import { Findings, type Checker } from "./findings.ts";
+import { log } from "./log/log.ts";
+import { echo, ids } from "./responses.ts";
+import { set } from "./set.ts";
 
-const DEFAULTS: Partial<Record<ObjectKind, Guarantee>> = {
-  set: "eventual",
-  bank: "invariants",
-  log: "invariants",
-  echo: "invariants",
-  ids: "invariants",
+type AnyObject = CheckHistoryOptions["object"];
+type Checkers = Partial<Record<Guarantee, Checker>>;
+
+/** The objects that only these checkers know, with all their guarantees, the default first. */
+const CHECKERS: Partial<Record<ObjectKind, Checkers>> = {
+  set: { eventual: set, linearizable: set },
+  bank: { invariants: bank },
+  log: { invariants: log },
+  echo: { invariants: echo },
+  ids: { invariants: ids },
 };
 
-export const defaultGuarantee = (object: CheckHistoryOptions["object"]): Guarantee =>
-  (typeof object === "string" ? DEFAULTS[object] : undefined) ?? "linearizable";
+const guaranteesOf = (object: AnyObject): readonly Guarantee[] =>
+  typeof object === "string" ? (Object.keys(CHECKERS[object] ?? {}) as Guarantee[]) : [];
+
+export const defaultGuarantee = (object: AnyObject): Guarantee =>
+  guaranteesOf(object)[0] ?? "linearizable";
+
+/**
+ * Null if the object and the guarantee need a search.
+ * @throws UsageError if the object cannot have the guarantee.
+ */
+export const checkerOf = (object: AnyObject, guarantee: Guarantee): Checker | null => {
+  if (object === "counter" && guarantee === "eventual") return counter;
+  const known = guaranteesOf(object);
+  if (known.includes(guarantee)) return CHECKERS[object as ObjectKind]![guarantee]!;
+  if (known.length > 0)
+    throw new UsageError(
+      `${guarantee} is not supported for the object ${object as string}: expected ${known.join(" or ")}`,
+    );
+  if (guarantee === "eventual")
+    throw new UsageError("eventual is supported only for the objects set and counter");
+  if (guarantee === "invariants")
+    throw new UsageError("invariants is supported only for the objects bank, log, echo and ids");
+  return null;
+};
 
 /** Null if the object and the guarantee need a search. */
 export const checkInvariants = (
-  _operations: readonly Operation[],
-  { object, guarantee }: CheckHistoryOptions,
-): CheckHistoryResult | null =>
-  defaultGuarantee(object) === "linearizable" && guarantee !== "eventual"
-    ? null
-    : { verdict: "unknown", conflict: null, reason: "no checker supports this yet" };
+  operations: readonly Operation[],
+  options: CheckHistoryOptions & { readonly guarantee: Guarantee },
+): CheckHistoryResult | null => {
+  const checker = checkerOf(options.object, options.guarantee);
+  if (checker === null) return null;
+  const findings = new Findings();
+  checker.check(operations, findings, options);
+  const { object, initial } = options;
+  return { ...findings.result(checker), ...(object === "bank" && initial !== undefined && { initial }) };
+};

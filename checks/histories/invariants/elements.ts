@@ -1,7 +1,7 @@
 /** Traces each element of a set through the adds and reads of a history. */
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
-import { textOf } from "../linearizability/values.ts";
+import { identityOf, type Identity } from "./writes.ts";
 
 export interface Element {
   readonly value: Json;
@@ -20,20 +20,18 @@ export interface Element {
   twice: Operation | null;
 }
 
+export type Elements = ReadonlyMap<Identity, Element>;
+
 /** The successful reads, in invocation order. */
 export const readsOf = (operations: readonly Operation[]): readonly Operation[] =>
   byInvocation(operations.filter(({ call, end }) => call.do === "read" && end !== null));
-
-/** A key for a `Map` that is equal for equal values. Numbers, the usual case, are not printed. */
-export const identityOf = (value: Json): string | number =>
-  typeof value === "number" ? value : textOf(value);
 
 /** Takes time linear in the size of the history, however many elements a read lacks. */
 export const elementsOf = (
   part: readonly Operation[],
   reads: readonly Operation[],
-): ReadonlyMap<string | number, Readonly<Element>> => {
-  const elements = new Map<string | number, Element>();
+): Elements => {
+  const elements = new Map<Identity, Element>();
   const elementOf = (value: Json): Element => {
     const identity = identityOf(value);
     let element = elements.get(identity);

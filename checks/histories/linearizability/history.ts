@@ -95,6 +95,11 @@ export interface CheckHistoryOptions {
   readonly initial?: Json;
   /** Whether a bank's balances may be negative. Default: false. */
   readonly negativeBalances?: boolean;
+  /**
+   * Whether only reads with `isFinal` are final, even if there is none. By default the last read of
+   * an eventually consistent object then counts as final.
+   */
+  readonly marksFinalReads?: boolean;
   /** The calls that failed. They change no verdict, but explain a read of what they wrote. */
   readonly failed?: readonly Operation[];
   /** The time limit in seconds. Default: 60. */
@@ -108,7 +113,7 @@ export interface CheckHistoryOptions {
 export type HistorySpec = Required<Pick<CheckHistoryOptions, "object" | "guarantee" | "initial">>;
 
 export interface CheckHistoryResult {
-  /** `vacuous`: there is no violation, but no operation succeeded. */
+  /** `vacuous`: there is no violation, but no operation succeeded that could have shown one. */
   readonly verdict: "yes" | "no" | "unknown" | "vacuous";
   /**
    * If the history is inconsistent: the smallest set of operations found that has no valid order,
@@ -118,7 +123,7 @@ export interface CheckHistoryResult {
   /** If the history is inconsistent: whether the counterexample is proved to be of minimum size. */
   readonly isFewest?: boolean;
   /**
-   * For registers and stores: the initial value that was assumed. Pass it when rechecking a
+   * For registers, stores and banks: the initial value that was assumed. Pass it when rechecking a
    * sub-history, for which the default may differ.
    */
   readonly initial?: Json;

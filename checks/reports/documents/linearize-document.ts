@@ -19,7 +19,23 @@ const Operation = S.Struct({
   }),
   end: S.NullOr(count),
   line: count.annotations({ description: "Line of the invocation in the history file." }),
+  node: S.optionalWith(S.String, { exact: true }).annotations({
+    description: "The server that the call was sent to, if the history says so.",
+  }),
+  isFinal: S.optionalWith(S.Boolean, { exact: true }).annotations({
+    description: "Whether it is a final read, made after the replicas had time to converge.",
+  }),
+  isFailed: S.optionalWith(S.Boolean, { exact: true }).annotations({
+    description: "Whether the call is known not to have taken effect.",
+  }),
 }).annotations({ identifier: "Operation" });
+
+const Anomaly = S.Struct({
+  name: S.String,
+  count,
+  explanation: S.String.annotations({ description: "Why the first case is a violation." }),
+  calls: S.Array(Operation).annotations({ description: "The calls of the first case." }),
+});
 
 /** JSON output of `linearize`, and the file that its `--out` writes. */
 export const LinearizeDocument = S.Struct({
@@ -31,7 +47,7 @@ export const LinearizeDocument = S.Struct({
       object: S.Literal(...OBJECTS),
       guarantee: S.Literal(...GUARANTEES),
       initial: S.optionalWith(JsonValue, { exact: true }).annotations({
-        description: "The assumed initial value of a register or key-value store.",
+        description: "The assumed initial value of a register, a key-value store or a bank.",
       }),
       calls: count.annotations({
         description: "Number of calls, excluding failed calls that did not take effect.",
@@ -49,6 +65,13 @@ export const LinearizeDocument = S.Struct({
         description: "For the verdict no: whether `conflict` is known to be of minimal size.",
       }),
       reason: Text.annotations({ description: "Why the verdict is unknown or vacuous." }),
+      anomalies: S.optionalWith(S.Array(Anomaly), { exact: true }).annotations({
+        description:
+          "For a check without search: the kinds of violation. `conflict` has the calls of the first.",
+      }),
+      notes: S.optionalWith(S.Array(S.String), { exact: true }).annotations({
+        description: "For a check without search: what was assumed, tolerated or left unchecked.",
+      }),
     }),
   ),
   unreadable: S.optionalWith(S.Array(S.String), { exact: true }).annotations({

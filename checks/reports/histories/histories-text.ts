@@ -1,13 +1,15 @@
 /** Renders the results of `linearize` for a terminal. */
 import { counted } from "../../base/counted.ts";
-import { aligned, sanitize, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
+import { aligned, nonBreaking, sanitize, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
 import {
   drawingText,
-  hintText,
+  remarksOf,
   subjectText,
   verdictText,
   type HistoryReport,
 } from "./history-report.ts";
+import { tableOf } from "./call-table.ts";
+import { sentenceText } from "./shortened.ts";
 import { timeAxisOf } from "./time-axis.ts";
 import { timeAxisText } from "./time-axis-text.ts";
 
@@ -29,28 +31,22 @@ export const historiesText = (reports: readonly HistoryReport[], unreadable: num
 
 const linesOf = (report: HistoryReport): readonly string[] => {
   const { file, verdict, conflict, reason } = report;
-  const start = `${sanitize(file)}: ${paint(STYLES[verdict], verdictText(report))}`;
-  const why = reason === null ? "" : `; ${reason}`;
+  const start = `${sanitize(file)}: ${paint(STYLES[verdict], nonBreaking(verdictText(report)))}`;
+  const why = reason === null ? "" : `; ${sentenceText(reason)}`;
   const heading = wrapped("", `${start} (${subjectText(report)})${why}`, INDENT.length);
-  const hint = hintText(report);
-  const hints = hint === null ? [] : [wrapped(INDENT, hint)];
-  if (conflict === null) return [heading, ...hints];
+  const remarks = remarksOf(report).map((remark) => wrapped(INDENT, remark));
+  if (conflict === null) return [heading, ...remarks];
   const axis = timeAxisOf(conflict);
-  const rows = axis.calls.map(({ line, client, text, hasResponse }, at) => [
-    String(at + 1),
-    String(line),
-    client,
-    hasResponse ? text : `${text} (no response)`,
-  ]);
+  const rows = tableOf(axis).map((row, at) => [at === 0 ? "" : String(at), ...row]);
   return [
     heading,
-    ...hints,
+    ...remarks,
     "",
     wrapped("", drawingText(report)),
     "",
     ...timeAxisText(axis, widthMax - INDENT.length).map((line) => `${INDENT}${line}`.trimEnd()),
     "",
-    ...aligned([["", "line", "client", "call"], ...rows]).map((line) => `${INDENT}${line}`),
+    ...aligned(rows).map((line) => `${INDENT}${line}`),
     "",
   ];
 };

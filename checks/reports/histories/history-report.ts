@@ -3,10 +3,11 @@ import type {
   Guarantee,
   CheckHistoryOptions,
   CheckHistoryResult,
+  HistoryAnomaly,
 } from "../../histories/linearizability/history.ts";
 import { observedBy } from "../../histories/linearizability/values.ts";
-import { print } from "../../model/schema/print.ts";
 import { counted } from "../../base/counted.ts";
+import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
 
 export interface HistoryReport extends CheckHistoryResult, Pick<CheckHistoryOptions, "object"> {
@@ -22,8 +23,8 @@ export interface HistoryReport extends CheckHistoryResult, Pick<CheckHistoryOpti
 interface Words {
   readonly yes: string;
   readonly no: string;
-  /** The consistency model's ordering requirement, worded to follow "cannot be ordered so that". */
-  readonly requirement: string;
+  /** The order that it demands, if any, worded to follow "cannot be ordered so that". */
+  readonly requirement?: string;
 }
 
 const WORDS: Readonly<Record<Guarantee, Words>> = {
@@ -61,61 +62,85 @@ const WORDS: Readonly<Record<Guarantee, Words>> = {
   eventual: {
     yes: "eventually consistent",
     no: "not eventually consistent",
-    requirement: "the final reads include every acknowledged update",
   },
   invariants: {
     yes: "satisfies its invariants",
     no: "violates its invariants",
-    requirement: "the invariants hold",
   },
 };
 
 /** Formats a verdict: `linearizable`, `not linearizable`, `unknown whether linearizable`. */
-export const verdictText = ({ verdict, guarantee }: HistoryReport): string => {
+export const verdictText = ({
+  verdict,
+  guarantee,
+}: Pick<HistoryReport, "verdict" | "guarantee">): string => {
   const { yes, no } = WORDS[guarantee];
-  return verdict === "unknown"
-    ? `unknown whether ${yes}`
-    : { yes, no, vacuous: "vacuous" }[verdict];
+  return { yes, no, unknown: `unknown whether ${yes}`, vacuous: "vacuous" }[verdict];
 };
 
 /** Summarises a history: `register, 85 calls of 5 clients`, plus any skipped responses. */
 export const subjectText = ({ object, calls, clients, skipped }: HistoryReport): string => {
-  const subject = `${object}, ${counted(calls, "call")} of ${counted(clients, "client")}`;
+  const name = typeof object === "string" ? object : "own object";
+  const subject = `${name}, ${counted(calls, "call")} of ${counted(clients, "client")}`;
   return skipped === 0 ? subject : `${subject}, ${counted(skipped, "ambiguous response")} skipped`;
 };
 
-/** Suggests a command-line option that may change the verdict; null if none is likely to. */
-export const hintText = ({ verdict, skipped, conflict, initial }: HistoryReport): string | null => {
-  if (verdict === "yes" && skipped > 0)
-    return (
-      "ambiguous responses can hide a lost write: " +
-      "--reads-of-nil observed and --failed-cas observed check them"
-    );
-  const found = conflict?.length === 1 ? observedBy(conflict[0]!) : undefined;
-  if (found === undefined || initial === undefined) return null;
-  return (
-    `no other call has written ${print(found)}; if that is the initial value, ` +
-    `pass it with --initial`
-  );
+/** What a reader should know besides the verdict and the conflict, escaped and of limited length. */
+export const remarksOf = (report: HistoryReport): readonly string[] => {
+  const { anomalies = [], notes = [] } = report;
+  const more = notes.length - MAX_NOTES;
+  return [
+    ...anomalies.slice(1).map((anomaly) => `also ${anomalyText(anomaly)}`),
+    ...notes.slice(0, MAX_NOTES).map(sentenceText),
+    ...(more > 0 ? [`--json lists ${counted(more, "further note")}`] : []),
+    ...hintsOf(report),
+  ];
 };
 
+const MAX_NOTES = 6;
+
+/** Suggests a command-line option that may change the verdict, if one is likely to. */
+const hintsOf = (report: HistoryReport): readonly string[] => {
+  const { verdict, skipped, conflict, initial, anomalies } = report;
+  if ((verdict === "yes" || verdict === "vacuous") && skipped > 0)
+    return [
+      "ambiguous responses can hide a lost write: " +
+        "--reads-of-nil observed and --failed-cas observed check them",
+    ];
+  const found = conflict?.length === 1 ? observedBy(conflict[0]!) : undefined;
+  if (found === undefined || initial === undefined || anomalies !== undefined) return [];
+  return [
+    `no other call has written ${valueText(found)}; if that is the initial value, ` +
+      `pass it with --initial`,
+  ];
+};
+
+type Violation = Pick<HistoryReport, "guarantee" | "conflict" | "isFewest" | "anomalies">;
+
 /** Returns the sentence above the timeline of conflicting calls. */
-export const drawingText = (report: HistoryReport): string =>
+export const drawingText = (report: Violation): string =>
   (report.conflict ?? []).length > MAX_DRAWN_CALLS
-    ? `${conflictText(report)}. Here are ${MAX_DRAWN_CALLS} of them; --json lists all:`
+    ? `${conflictText(report)}. Here are ${MAX_DRAWN_CALLS} of ${
+        report.anomalies === undefined ? "them" : `its ${counted(report.conflict!.length, "call")}`
+      }; --json lists all:`
     : `${conflictText(report)}:`;
 
-/** Describes the ordering requirement that a set of conflicting calls cannot meet. */
-export const conflictText = ({
-  guarantee,
-  conflict,
-  isFewest,
-}: Pick<HistoryReport, "guarantee" | "conflict" | "isFewest">): string => {
+/** Says why a set of calls conflicts: by their anomaly, or by the order that they cannot have. */
+export const conflictText = ({ guarantee, conflict, isFewest, anomalies }: Violation): string => {
+  if (anomalies?.[0] !== undefined) return anomalyText(anomalies[0]);
   const calls = conflict ?? [];
   const keys = new Set(calls.map(({ key }) => key));
   const [key = null] = keys;
-  const where = key === null || keys.size > 1 ? "" : ` on the key ${print(key)}`;
+  const where = key === null || keys.size > 1 ? "" : ` on the key ${valueText(key)}`;
   const these = calls.length === 1 ? "this call" : `these ${counted(calls.length, "call")}`;
   const caveat = isFewest === false ? "; this set may not be minimal" : "";
   return `${these}${where} cannot be ordered so that ${WORDS[guarantee].requirement}${caveat}`;
+};
+
+const anomalyText = ({ name, count, explanation, calls }: HistoryAnomaly): string => {
+  // A log's explanations name the key, since its polls have several.
+  const { key = null } = calls.find(({ call }) => call.do !== "send") ?? {};
+  const where = key === null ? "" : `on the key ${valueText(key)}, `;
+  const cases = count === 1 ? "" : ` (${counted(count, "case")})`;
+  return `${name}${cases}: ${where}${sentenceText(explanation)}`;
 };

@@ -18,12 +18,19 @@ export const historiesTestText = (reports: readonly HistoryReport[], command: st
 
 const testText = (report: HistoryReport): string => {
   const { file, object, guarantee, initial, conflict } = report;
-  const options = { object, guarantee, ...(initial !== undefined && { initial }) };
+  const failed = (conflict ?? []).filter(({ isFailed }) => isFailed);
+  const operations = (conflict ?? []).filter(({ isFailed }) => !isFailed);
+  const options = {
+    object,
+    guarantee,
+    ...(initial !== undefined && { initial }),
+    ...(failed.length > 0 && { failed }),
+  };
   return [
     ...comment(`In ${file}, ${conflictText(report)}.`),
     `it(${quoted(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
     "  const operations: readonly Operation[] = [",
-    ...(conflict ?? []).map((operation) => `    ${literal(operation, 4)},`),
+    ...operations.map((operation) => `    ${literal(operation, 4)},`),
     "  ];",
     `  const { verdict } = await judge(operations, ${literal(options, 2, 44)});`,
     '  expect(verdict).toBe("no");',

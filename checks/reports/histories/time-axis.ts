@@ -1,7 +1,6 @@
 /** Places calls on a time axis, for the terminal and for pages. */
-import type { Operation } from "../../histories/linearizability/history.ts";
-import { print } from "../../model/schema/print.ts";
-import { sanitize } from "../text/terminal.ts";
+import type { Call, Operation } from "../../histories/linearizability/history.ts";
+import { nameText, valueText } from "./shortened.ts";
 
 export interface TimeAxis {
   /** Client names, in the order of their first calls. */
@@ -18,6 +17,11 @@ export interface PlacedCall {
   readonly text: string;
   /** Line of the invocation in the history file. */
   readonly line: number;
+  /** The invocation's `:index`, if the history has them. */
+  readonly index?: number;
+  readonly node?: string;
+  /** Such as `no response`, for the table of calls. */
+  readonly remark?: string;
   /**
    * Axis positions of invocation and response. A pending call lasts until the client's next call.
    */
@@ -39,13 +43,16 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
   const positions = operations.flatMap(({ start, end }) => (end === null ? [start] : [start, end]));
   const moments = positions.toSorted((a, b) => a - b);
   const calls = operations.map((operation, at): PlacedCall => {
-    const { client, key, start, end, line } = operation;
+    const { client, key, start, end, line, node } = operation;
+    const remark = remarkOn(operation);
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
     return {
-      client: sanitize(client),
-      text: hasKeys ? `[${print(key)}] ${callText(operation)}` : callText(operation),
+      client: nameText(client),
+      text: (hasKeys && key !== null ? `[${valueText(key)}] ` : "") + callText(operation),
       line,
+      ...(node !== undefined && { node: nameText(node) }),
+      ...(remark !== null && { remark }),
       from: moments.indexOf(start),
       to: until === undefined ? moments.length : moments.indexOf(until),
       hasResponse: end !== null,
@@ -67,14 +74,29 @@ const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
   return conflict.filter((operation) => drawn.has(operation));
 };
 
+const remarkOn = ({ end, isFailed, isFinal }: Operation): string | null => {
+  if (isFailed) return "failed";
+  if (end === null) return "no response";
+  return isFinal ? "final read" : null;
+};
+
 /** Formats a call with its response. A bare acknowledgement, as for a write, is omitted. */
-const callText = ({ call: { do: name, ...fields }, answer }: Operation): string => {
-  const values = Object.values(fields).map(print);
-  const call =
-    `${sanitize(name)} ${values.join(name === "compare-and-set" ? " -> " : " ")}`.trimEnd();
-  const isBareAck = answer === undefined || (answer === null && !READ_OPERATIONS.has(name));
-  return isBareAck ? call : `${call}: ${print(answer)}`;
+const callText = ({ call, answer }: Operation): string => {
+  const name = nameText(call.do);
+  // The response to a transaction repeats its steps.
+  if (call.do === "txn") return `${name} ${valueText(answer ?? call["value"] ?? null)}`;
+  const invocation = `${name} ${argumentsText(call)}`.trimEnd();
+  const isBareAck = answer === undefined || (answer === null && !READ_OPERATIONS.has(call.do));
+  return isBareAck ? invocation : `${invocation}: ${valueText(answer)}`;
+};
+
+const argumentsText = ({ do: name, ...fields }: Call): string => {
+  const { from, to, amount } = fields;
+  const move = from === undefined || to === undefined ? null : [from, to].map(valueText).join(" -> ");
+  if (move !== null && name === "compare-and-set") return move;
+  if (move !== null && name === "transfer") return `${valueText(amount ?? null)}, ${move}`;
+  return Object.values(fields).map(valueText).join(" ");
 };
 
 /** Operations that return a value, so that a null response is meaningful. */
-const READ_OPERATIONS: ReadonlySet<string> = new Set(["read", "get", "dequeue"]);
+const READ_OPERATIONS: ReadonlySet<string> = new Set(["read", "get", "dequeue", "echo", "generate"]);

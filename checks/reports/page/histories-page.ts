@@ -2,11 +2,12 @@
 import { counted } from "../../base/counted.ts";
 import {
   drawingText,
+  remarksOf,
   subjectText,
   verdictText,
   type HistoryReport,
 } from "../histories/history-report.ts";
-import { print } from "../../model/schema/print.ts";
+import { sentenceText, valueText } from "../histories/shortened.ts";
 import { timeAxisOf } from "../histories/time-axis.ts";
 import { sanitize } from "../text/terminal.ts";
 import type { HistoriesPage, HistoryView } from "./document.ts";
@@ -33,9 +34,10 @@ const viewOf = (report: HistoryReport): HistoryView => {
     verdict: verdictText(report),
     details: [
       subjectText(report),
-      ...(initial === undefined ? [] : [`initially ${print(initial)}`]),
-      ...(reason === null ? [] : [reason]),
+      ...(initial === undefined ? [] : [`initially ${valueText(initial)}`]),
+      ...(reason === null ? [] : [sentenceText(reason)]),
     ],
+    remarks: remarksOf(report),
     conflict:
       conflict === null ? null : { sentence: drawingText(report), axis: timeAxisOf(conflict) },
   };

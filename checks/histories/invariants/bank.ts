@@ -1,0 +1,120 @@
+/** Checks Jepsen's bank: transfers only move money, so every read shows the same total. */
+import { UsageError } from "../../base/errors.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { isRecord } from "../../base/records.ts";
+import type { Json } from "../../results/trace.ts";
+import type { Operation } from "../linearizability/history.ts";
+import { byKey } from "../linearizability/values.ts";
+import { readsOf } from "./elements.ts";
+import { shown, type Checker, type Findings } from "./findings.ts";
+
+type Balances = Readonly<Record<string, number | null>>;
+
+const ANOMALIES = ["wrong-total", "wrong-accounts", "nil-balance", "negative-balance"] as const;
+type Name = (typeof ANOMALIES)[number];
+
+/** What every read must show, and the read from which that was inferred, if it was. */
+interface Expected<T> {
+  readonly value: T;
+  readonly reads: readonly Operation[];
+}
+
+export const bank: Checker<Name> = {
+  anomalies: ANOMALIES,
+  vacuity: "no read succeeded",
+  check(operations, findings, { initial, negativeBalances = false }) {
+    const given = givenBy(initial);
+    for (const part of byKey(operations)) {
+      const reads = readsOf(part);
+      if (reads.length === 0) continue;
+      findings.hasChecked = true;
+      const accounts = given.accounts ?? commonest(reads, (one) => Object.keys(one).toSorted());
+      const whole = reads.filter((read) => checkAccounts(read, accounts, findings));
+      if (whole.length === 0) continue;
+      const total = given.total ?? commonest(whole, totalOf);
+      if (given.total === undefined)
+        findings.note(`no initial total is given: ${total.value} was inferred from the reads`);
+      for (const read of whole) checkBalances(read, total, negativeBalances, findings);
+    }
+    if (!operations.some(({ call, end }) => call.do === "transfer" && end !== null))
+      findings.note("no transfer succeeded");
+  },
+};
+
+const givenBy = (
+  initial: Json | undefined,
+): { readonly total?: Expected<number>; readonly accounts?: Expected<readonly string[]> } => {
+  if (initial === undefined) return {};
+  if (typeof initial === "number") return { total: { value: initial, reads: [] } };
+  if (!isRecord(initial) || !Object.values(initial).every((one) => typeof one === "number"))
+    throw new UsageError(
+      `the initial value of a bank is a total or a map of balances, actual ${shown(initial)}`,
+    );
+  return {
+    total: { value: totalOf(initial as Balances), reads: [] },
+    accounts: { value: Object.keys(initial), reads: [] },
+  };
+};
+
+const balancesOf = ({ answer }: Operation): Balances => answer as Balances;
+
+/** Fractions are rounded, since their sum depends on their order. */
+const totalOf = (balances: Balances): number => {
+  const sum = Object.values(balances).reduce<number>((a, b) => a + b!, 0);
+  return Number.isInteger(sum) ? sum : Number(sum.toFixed(6));
+};
+
+/** What most reads show, so that the few others get the blame. A tie goes to the earliest. */
+const commonest = <T>(
+  reads: readonly Operation[],
+  measure: (balances: Balances) => T,
+): Expected<T> => {
+  const groups = groupedBy(reads, (read) => JSON.stringify(measure(balancesOf(read))));
+  const [read] = [...groups.values()].reduce((a, b) => (b.length > a.length ? b : a));
+  return { value: measure(balancesOf(read!)), reads: [read!] };
+};
+
+/** Whether a read has a balance for each account, and for no other. */
+const checkAccounts = (
+  read: Operation,
+  accounts: Expected<readonly string[]>,
+  findings: Findings<Name>,
+): boolean => {
+  const balances = balancesOf(read);
+  const names = Object.keys(balances);
+  const missing = accounts.value.find((name) => !Object.hasOwn(balances, name));
+  if (missing !== undefined || names.length > accounts.value.length) {
+    findings.report("wrong-accounts", () => {
+      const known = new Set(accounts.value);
+      const odd = missing ?? names.find((name) => !known.has(name))!;
+      const what = missing === undefined ? "has the unknown" : "lacks the";
+      return [`a read ${what} account ${shown(odd)}`, [...accounts.reads, read]];
+    });
+    return false;
+  }
+  const nil = names.find((name) => balances[name] === null);
+  if (nil !== undefined)
+    findings.report("nil-balance", () => [`the account ${shown(nil)} has no balance`, [read]]);
+  return nil === undefined;
+};
+
+const checkBalances = (
+  read: Operation,
+  total: Expected<number>,
+  mayBeNegative: boolean,
+  findings: Findings<Name>,
+): void => {
+  const balances = balancesOf(read);
+  const sum = totalOf(balances);
+  if (sum !== total.value)
+    findings.report("wrong-total", () => [
+      `the balances of a read sum to ${sum} instead of ${total.value}`,
+      [...total.reads, read],
+    ]);
+  const debtor = Object.keys(balances).find((name) => balances[name]! < 0);
+  if (debtor !== undefined && !mayBeNegative)
+    findings.report("negative-balance", () => [
+      `the account ${shown(debtor)} has the balance ${balances[debtor]}`,
+      [read],
+    ]);
+};

@@ -1,0 +1,75 @@
+/** Collects what a check without search finds, and turns it into a verdict. */
+import { counted } from "../../base/counted.ts";
+import { truncated } from "../../base/truncated.ts";
+import type { Json } from "../../results/trace.ts";
+import {
+  byInvocation,
+  type CheckHistoryOptions,
+  type CheckHistoryResult,
+  type HistoryAnomaly,
+  type Operation,
+} from "../linearizability/history.ts";
+
+export interface Checker<Name extends string = string> {
+  /** The kinds of violation, the gravest first. */
+  readonly anomalies: readonly Name[];
+  /** Why a history is vacuous if nothing in it was checked. */
+  readonly vacuity: string;
+  check(
+    operations: readonly Operation[],
+    findings: Findings<Name>,
+    options: CheckHistoryOptions,
+  ): void;
+}
+
+type Example = readonly [explanation: string, calls: readonly Operation[]];
+
+export class Findings<Name extends string> {
+  /** Whether some response could have shown a violation. */
+  hasChecked = false;
+  /** Why the history cannot pass, even without a violation. */
+  undecided: string | null = null;
+  readonly #anomalies = new Map<string, { count: number; readonly example: Example }>();
+  readonly #notes = new Set<string>();
+  readonly #tallies = new Map<string, { count: number; readonly noun: string }>();
+
+  /** Counts a violation. Only the first of its kind is described. */
+  report(name: Name, describe: () => Example): void {
+    const found = this.#anomalies.get(name);
+    if (found === undefined) this.#anomalies.set(name, { count: 1, example: describe() });
+    else found.count++;
+  }
+
+  note(text: string): void {
+    this.#notes.add(text);
+  }
+
+  /** Counts something that is no violation, for a note such as `3 elements that ...`. */
+  tally(noun: string, rest: string): void {
+    const tally = this.#tallies.get(rest);
+    if (tally === undefined) this.#tallies.set(rest, { count: 1, noun });
+    else tally.count++;
+  }
+
+  result(checker: Checker<Name>): CheckHistoryResult {
+    const anomalies = checker.anomalies.flatMap((name): HistoryAnomaly[] => {
+      const found = this.#anomalies.get(name);
+      if (found === undefined) return [];
+      const [explanation, calls] = found.example;
+      return [{ name, count: found.count, explanation, calls: byInvocation(new Set(calls)) }];
+    });
+    const tallies = Array.from(
+      this.#tallies,
+      ([rest, { count, noun }]) => `${counted(count, noun)} ${rest}`,
+    );
+    const found = { anomalies, notes: [...this.#notes, ...tallies] };
+    if (anomalies.length > 0)
+      return { verdict: "no", conflict: anomalies[0]!.calls, reason: null, ...found };
+    const reason = this.undecided ?? (this.hasChecked ? null : checker.vacuity);
+    const open = this.undecided === null ? "vacuous" : "unknown";
+    return { verdict: reason === null ? "yes" : open, conflict: null, reason, ...found };
+  }
+}
+
+/** A value as an explanation quotes it. */
+export const shown = (value: Json): string => truncated(JSON.stringify(value), 40);

@@ -1,0 +1,97 @@
+/** Reconstructs a log from the offsets that sends and polls report, which must all agree. */
+import { groupedBy } from "../../../base/grouped.ts";
+import type { Json } from "../../../results/trace.ts";
+import type { Operation } from "../../linearizability/history.ts";
+import { textOf } from "../../linearizability/values.ts";
+import { shown } from "../findings.ts";
+import { identityOf, type FailedWriteOf } from "../writes.ts";
+import type { LogFindings } from "./anomalies.ts";
+import { placeText, type Partition } from "./partitions.ts";
+
+/** A message that is known to be at an offset. */
+export interface Entry {
+  readonly offset: number;
+  readonly value: Json;
+  /** The acknowledged send of the message; without one, the first poll to return it. */
+  readonly witness: Operation;
+  /** The first poll with the message to end. */
+  poll: Operation | null;
+  isInFinalPoll: boolean;
+}
+
+/** The entries in the order of their offsets, which may be sparse. */
+export const contentsOf = (partition: Partition, findings: LogFindings): readonly Entry[] => {
+  const entries = new Map<number, Entry>();
+  const disputed = new Set<number>();
+  const place = (offset: number, value: Json, witness: Operation): Entry | null => {
+    const entry = entries.get(offset) ?? { offset, value, witness, poll: null, isInFinalPoll: false };
+    entries.set(offset, entry);
+    const isSecondSend = witness.call.do === "send" && witness !== entry.witness;
+    if (!isSecondSend && identityOf(entry.value) === identityOf(value)) return entry;
+    if (!disputed.has(offset))
+      findings.report("inconsistent-offsets", () => [
+        `${placeText(partition, offset)} holds both ${shown(entry.value)} and ${shown(value)}`,
+        [entry.witness, witness],
+      ]);
+    disputed.add(offset);
+    return null;
+  };
+  for (const send of partition.sends)
+    if (send.end !== null) place(send.answer as number, send.call["value"]!, send);
+  for (const { operation, messages } of partition.polls)
+    for (const [offset, value] of messages) {
+      const entry = place(offset, value, operation);
+      if (entry === null) continue;
+      if (entry.poll === null || operation.end! < entry.poll.end!) entry.poll = operation;
+      if (operation.isFinal) entry.isInFinalPoll = true;
+    }
+  return [...entries.values()].toSorted((a, b) => a.offset - b.offset);
+};
+
+/** Checks that each entry has a send of its own, which began before the entry was polled. */
+export const checkOrigins = (
+  partition: Partition,
+  entries: readonly Entry[],
+  failedSend: FailedWriteOf,
+  findings: LogFindings,
+): void => {
+  const sendsOf = groupedBy(partition.sends, ({ call }) => textOf(call["value"]!));
+  for (const [text, copies] of groupedBy(entries, ({ value }) => textOf(value))) {
+    const sends = sendsOf.get(text) ?? [];
+    if (sends.length > 0 && copies.length > sends.length) {
+      const excess = copies.slice(0, sends.length + 1);
+      findings.report("duplicate", () => [
+        `${shown(excess[0]!.value)} is at ${placeText(partition, excess[0]!.offset)}, and again ` +
+          `at ${excess.at(-1)!.offset}: more often than it was sent`,
+        [...sends, ...excess.map(({ witness }) => witness)],
+      ]);
+    }
+    for (const { offset, value, witness, poll } of copies) {
+      const send = witness.call.do === "send" ? witness : sends[0];
+      if (poll === null || (send !== undefined && send.start <= poll.end!)) continue;
+      const failed = failedSend(partition.key, value);
+      const polled = `${shown(value)} was polled at ${placeText(partition, offset)}`;
+      if (failed !== undefined)
+        findings.report("aborted-read", () => [`${polled}, but its send failed`, [failed, poll]]);
+      else if (send === undefined)
+        findings.report("garbage-read", () => [`${polled}, but never sent`, [poll]]);
+      else findings.report("garbage-read", () => [`${polled} before it was sent`, [poll, send]]);
+    }
+  }
+};
+
+/** Checks that the sends of each client get ascending offsets. */
+export const checkSendOrder = (partition: Partition, findings: LogFindings): void => {
+  const latest = new Map<string, Operation>();
+  for (const send of partition.sends) {
+    if (send.end === null) continue;
+    const before = latest.get(send.client);
+    latest.set(send.client, send);
+    const [offset, earlier] = [send.answer as number, before?.answer as number];
+    if (before !== undefined && offset < earlier)
+      findings.report("nonmonotonic-send", () => [
+        `a client's send got ${placeText(partition, offset)} after its previous one got ${earlier}`,
+        [before, send],
+      ]);
+  }
+};

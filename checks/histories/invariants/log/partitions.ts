@@ -1,0 +1,69 @@
+/** Splits the history of Kafka-style logs by key: one call may poll or commit several keys. */
+import type { Json } from "../../../results/trace.ts";
+import { byInvocation, type Operation } from "../../linearizability/history.ts";
+import { shown } from "../findings.ts";
+
+export type Message = readonly [offset: number, value: Json];
+
+export interface Poll {
+  readonly operation: Operation;
+  /** The offset that it asked for; null if the key came unasked. */
+  readonly from: number | null;
+  readonly messages: readonly Message[];
+}
+
+/** A commit of an offset, or a listing of the committed one. */
+export interface OffsetCall {
+  readonly operation: Operation;
+  readonly offset: number;
+}
+
+/** The calls on one key, each kind in invocation order. */
+export interface Partition {
+  readonly key: string;
+  readonly sends: Operation[];
+  /** Only the successful ones. */
+  readonly polls: Poll[];
+  /** Commits and successful listings. A listing without the key counts as one of 0. */
+  readonly offsets: OffsetCall[];
+}
+
+export const isCommit = ({ operation }: OffsetCall): boolean =>
+  operation.call.do === "commit-offsets";
+
+/** Names a place in a log, for explanations. */
+export const placeText = ({ key }: Partition, offset: number): string =>
+  `offset ${offset} of the key ${shown(key)}`;
+
+const mapOf = <T>(record: Json | undefined): ReadonlyMap<string, T> =>
+  new Map(Object.entries(record as Record<string, T>));
+
+export const partitionsOf = (operations: readonly Operation[]): Iterable<Partition> => {
+  const partitions = new Map<string, Partition>();
+  const partition = (key: string): Partition => {
+    if (!partitions.has(key)) partitions.set(key, { key, sends: [], polls: [], offsets: [] });
+    return partitions.get(key)!;
+  };
+  for (const operation of byInvocation(operations)) {
+    const { key, call, answer } = operation;
+    if (call.do === "send") partition(key!).sends.push(operation);
+    else if (call.do === "commit-offsets")
+      for (const [name, offset] of mapOf<number>(call["offsets"]))
+        partition(name).offsets.push({ operation, offset });
+    else if (answer === undefined) continue;
+    else if (call.do === "poll") {
+      const [asked, got] = [mapOf<number>(call["offsets"]), mapOf<Message[]>(answer)];
+      for (const name of new Set([...asked.keys(), ...got.keys()])) {
+        const [from = null, messages = []] = [asked.get(name), got.get(name)];
+        partition(name).polls.push({ operation, from, messages });
+      }
+    } else {
+      const [asked, got] = [(call["keys"] as readonly Json[]).map(nameOf), mapOf<number>(answer)];
+      for (const name of new Set([...asked, ...got.keys()]))
+        partition(name).offsets.push({ operation, offset: Math.max(0, got.get(name) ?? 0) });
+    }
+  }
+  return partitions.values();
+};
+
+const nameOf = (key: Json): string => (typeof key === "string" ? key : JSON.stringify(key));

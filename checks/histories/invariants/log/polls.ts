@@ -1,0 +1,80 @@
+/** Checks that polls return runs of consecutive messages, and that together they miss none. */
+import { shown } from "../findings.ts";
+import type { LogFindings } from "./anomalies.ts";
+import type { CommittedBy } from "./commits.ts";
+import type { Entry } from "./contents.ts";
+import { placeText, type Partition, type Poll } from "./partitions.ts";
+import { firstIndex, runningBest } from "./sorted.ts";
+
+/** A poll may lag and may stop early, but what it returns starts where it asked, without gaps. */
+export const checkPolls = (
+  partition: Partition,
+  entries: readonly Entry[],
+  committedBy: CommittedBy,
+  findings: LogFindings,
+): void => {
+  const positions = new Map<string, number>();
+  for (const { operation, from, messages } of partition.polls) {
+    if (messages.length === 0) continue;
+    findings.hasChecked = true;
+    const first = messages[0]![0];
+    let next = from ?? first;
+    // A log may discard what was committed, except under a consumer that is still reading it.
+    if (positions.get(operation.client) !== from)
+      next = Math.max(next, Math.min(first, committedBy(operation.end!) + 1));
+    positions.set(operation.client, messages.at(-1)![0] + 1);
+    let at = firstIndex(entries, ({ offset }) => offset >= next);
+    for (const [index, [offset]] of messages.entries()) {
+      const expected = entries[at++];
+      if (offset === expected?.offset) continue;
+      const returned = `a poll returned ${placeText(partition, offset)}`;
+      const before = index === 0 ? null : messages[index - 1]![0];
+      if (offset < (before === null ? next : before + 1))
+        findings.report("nonmonotonic-poll", () => [
+          `${returned} ${before === null ? `when asked to start at ${from}` : `after ${before}`}`,
+          [operation],
+        ]);
+      else
+        findings.report("poll-skip", () => [
+          `${returned}, but skipped ${shown(expected!.value)} at ${expected!.offset}`,
+          [expected!.witness, operation],
+        ]);
+      break;
+    }
+  }
+};
+
+/** Checks that every message was polled, unless no poll could have returned it. */
+export const checkDelivery = (
+  partition: Partition,
+  entries: readonly Entry[],
+  committedBy: CommittedBy,
+  findings: LogFindings,
+): void => {
+  const fromOf = ({ from }: Poll): number => from ?? -Infinity;
+  const lastOf = ({ messages }: Poll): number => messages.at(-1)?.[0] ?? -Infinity;
+  const furthest = runningBest(partition.polls, fromOf, lastOf);
+  const drained = partition.polls.filter(
+    ({ operation, from, messages }) => operation.isFinal && from !== null && messages.length === 0,
+  );
+  const latestEmpty = runningBest(drained, fromOf, ({ operation }) => operation.start);
+  for (const { offset, value, witness, poll, isInFinalPoll } of entries) {
+    if (isInFinalPoll) continue;
+    const message = (): string => `${shown(value)} at ${placeText(partition, offset)}`;
+    const [passing, empty] = [furthest(offset), latestEmpty(offset)?.operation];
+    const isDiscardable = poll !== null && offset <= committedBy(empty?.end ?? -Infinity);
+    if (poll === null && passing !== undefined && lastOf(passing) > offset)
+      findings.report("lost-write", () => [
+        `${message()} was acknowledged, but never polled, although later offsets were`,
+        [witness, passing.operation],
+      ]);
+    else if (empty !== undefined && witness.end! < empty.start && !isDiscardable)
+      findings.report("unseen", () => [
+        `${message()} is in no final poll, although one that asked for it came back empty`,
+        [witness, empty],
+      ]);
+    else if (poll === null) findings.tally("message", "not checked: no poll reached them");
+    else if (empty !== undefined && isDiscardable)
+      findings.tally("committed message", "in no final poll, which a log with retention allows");
+  }
+};

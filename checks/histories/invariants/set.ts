@@ -1,0 +1,137 @@
+/** Checks a grow-only set, as Jepsen's `set-full` does: no element is lost or invented. */
+import type { Json } from "../../results/trace.ts";
+import type { Operation } from "../linearizability/history.ts";
+import { byKey } from "../linearizability/values.ts";
+import { elementsOf, readsOf, type Element, type Elements } from "./elements.ts";
+import { hasFinalMarks, UNMARKED } from "./final-reads.ts";
+import { shown, type Checker, type Findings } from "./findings.ts";
+import { failedWriteOf, identityOf, type FailedWriteOf } from "./writes.ts";
+
+const ANOMALIES = [
+  "lost",
+  "aborted-read",
+  "unexpected",
+  "duplicate",
+  "stale",
+  "incompatible-reads",
+  "reordered",
+] as const;
+type Name = (typeof ANOMALIES)[number];
+
+export const set: Checker<Name> = {
+  anomalies: ANOMALIES,
+  vacuity: "no final read came after a successful add",
+  check(operations, findings, options) {
+    const isLinearizable = options.guarantee === "linearizable";
+    const isMarked = !isLinearizable && hasFinalMarks(operations, findings, options);
+    const failedAdd = failedWriteOf(options);
+    for (const part of byKey(operations)) {
+      const reads = readsOf(part);
+      const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
+      if (!isLinearizable && !isMarked && reads.length > 0) findings.note(UNMARKED);
+      const [elements, atEnd] = [elementsOf(part, reads), elementsOf(part, finals)];
+      let isSound = true;
+      for (const [identity, element] of elements) {
+        if (element.known === null) continue;
+        // An element that `atEnd` lacks was never added, which `checkOrigin` reports.
+        const absent = atEnd.get(identity)?.lastAbsent ?? null;
+        const hasOrigin = checkOrigin(element, failedAdd, findings);
+        const isKept = checkPresence(element, finals, absent, isLinearizable, findings);
+        isSound &&= hasOrigin && isKept;
+      }
+      if (isLinearizable && isSound) checkOrder(reads, elements, findings);
+    }
+  },
+};
+
+/** Whether every read of an element is explained by an add. */
+const checkOrigin = (
+  { value, add, seen, twice }: Element,
+  failedAdd: FailedWriteOf,
+  findings: Findings<Name>,
+): boolean => {
+  if (twice !== null)
+    findings.report("duplicate", () => [`a read has ${shown(value)} twice`, [twice]]);
+  if (seen === null || (add !== null && add.start <= seen.end!)) return twice === null;
+  const failed = failedAdd(seen.key, value);
+  const read = `${shown(value)} was read`;
+  if (failed !== undefined)
+    findings.report("aborted-read", () => [`${read}, although its add failed`, [failed, seen]]);
+  else if (add === null) findings.report("unexpected", () => [`${read}, but never added`, [seen]]);
+  else findings.report("unexpected", () => [`${read} before its add began`, [seen, add]]);
+  return false;
+};
+
+/**
+ * Whether the reads that must have an existing element have it.
+ * @param absent the last of the final reads to lack it.
+ */
+const checkPresence = (
+  element: Element,
+  finals: readonly Operation[],
+  absent: Operation | null,
+  isLinearizable: boolean,
+  findings: Findings<Name>,
+): boolean => {
+  const { value, add, lastAbsent } = element;
+  const known = element.known!;
+  const isAfter = (read: Operation | null): read is Operation =>
+    read !== null && known.end! < read.start;
+  const report = (name: Name, which: string, read: Operation): false => {
+    const how = known.call.do === "add" ? "acknowledged" : "read";
+    findings.report(name, () => [
+      `${shown(value)} was ${how}, but ${which} that began later lacks it`,
+      [known.call.do === "add" ? known : (add ?? known), known, read],
+    ]);
+    return false;
+  };
+  if (isAfter(absent)) return report("lost", absent.isFinal ? "a final read" : "the last read", absent);
+  if (isAfter(lastAbsent)) {
+    if (isLinearizable) return report("stale", "a read", lastAbsent);
+    findings.tally("element", "stale for a time, which this guarantee allows");
+  }
+  if (finals.length > 0 && absent === null) findings.hasChecked = true;
+  else findings.tally("element", "not checked: no final read that began later confirms them");
+  return true;
+};
+
+/**
+ * Completes the check of linearizability, for a set without stale or unexpected elements: the reads
+ * must form a chain of subsets, in which elements appear in the real-time order of their adds.
+ */
+const checkOrder = (
+  reads: readonly Operation[],
+  elements: Elements,
+  findings: Findings<Name>,
+): void => {
+  const valuesOf = ({ answer }: Operation) => answer as readonly Json[];
+  const unread = new Map(elements);
+  let previous: Operation | null = null;
+  /** Of the elements that `previous` has, the one whose add began last. */
+  let latest: Element | null = null;
+  const checkAddedLater = ({ value, acknowledged }: Element): void => {
+    if (latest === null || acknowledged === null || acknowledged.end! >= latest.add!.start) return;
+    findings.report("reordered", () => [
+      `a read has ${shown(latest!.value)}, but lacks ${shown(value)}, which was added before it`,
+      [acknowledged, latest!.add!, previous!],
+    ]);
+  };
+  for (const read of reads.toSorted((a, b) => valuesOf(a).length - valuesOf(b).length)) {
+    const fresh = valuesOf(read).flatMap((value) => unread.get(identityOf(value)) ?? []);
+    if (valuesOf(read).length - fresh.length < elements.size - unread.size) {
+      const has = new Set(valuesOf(read).map(identityOf));
+      const missing = valuesOf(previous!).find((value) => !has.has(identityOf(value)))!;
+      return findings.report("incompatible-reads", () => [
+        `one read has ${shown(missing)} without ${shown(fresh[0]!.value)}, and another the reverse`,
+        [elements.get(identityOf(missing))!.add!, fresh[0]!.add!, previous!, read],
+      ]);
+    }
+    for (const element of fresh) checkAddedLater(element);
+    for (const element of fresh) {
+      unread.delete(identityOf(element.value));
+      if (latest === null || element.add!.start > latest.add!.start) latest = element;
+    }
+    previous = read;
+  }
+  for (const element of unread.values()) checkAddedLater(element);
+};

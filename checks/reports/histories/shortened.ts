@@ -1,0 +1,29 @@
+/** Escapes and shortens the values, names and sentences that come from a history. */
+import { counted } from "../../base/counted.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Json } from "../../results/trace.ts";
+import { sanitize } from "../text/terminal.ts";
+
+/** Keeps both ends, since long values that differ often share a prefix. */
+const shortened = (text: string, most: number): string => {
+  if (text.length <= most) return sanitize(text);
+  const tail = Math.floor(most / 3);
+  // A cut must not leave half of a surrogate pair.
+  const ends = [text.slice(0, most - tail - 1), text.slice(-tail)];
+  return sanitize(ends.join("…").replace(/\p{Cs}/gu, ""));
+};
+
+const MAX_VALUE_LENGTH = 72;
+
+export const valueText = (value: Json): string => {
+  const text = print(value);
+  if (text.length <= MAX_VALUE_LENGTH) return text;
+  const size = Array.isArray(value)
+    ? counted(value.length, "element")
+    : counted((typeof value === "string" ? value : text).length, "character");
+  return `${shortened(text, (MAX_VALUE_LENGTH * 2) / 3)} (${size})`;
+};
+
+export const nameText = (name: string): string => shortened(name, 48);
+
+export const sentenceText = (sentence: string): string => shortened(sentence, 300);
