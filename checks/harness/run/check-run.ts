@@ -1,8 +1,9 @@
 /** Checks the history of a finished run, and decides its verdict. */
 import { counted } from "../../base/counted.ts";
+import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import { transactions } from "../../histories/transactions/check-transactions.ts";
-import type { Recorder } from "./recorder.ts";
+import { operationOf, type Recorder } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import { statisticsOf } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
@@ -41,6 +42,8 @@ export const checkRun = async (
       : Object.entries(byKind).flatMap(([kind, counts]) =>
           counts.ok === 0 ? [`no ${kind} succeeded`] : [],
         );
+  if (vacuous.length === 0 && checked.history?.verdict === "vacuous")
+    vacuous.push(checked.history.reason!);
   const verdicts = [
     ["violated", checked.conflict.length > 0 || unavailable.length > 0],
     ["budget-exceeded", unfinished.includes(INTERRUPTED)],
@@ -65,9 +68,12 @@ const checkCalls = async (
   { workload: { check }, checkSeconds = 60 }: CheckRunOptions,
 ): Promise<Checked> => {
   if (!("levels" in check)) {
-    const result = await checkHistory(recorder.operations(), { ...check, seconds: checkSeconds });
+    const failed = recorder.calls.map(operationOf).filter(({ isFailed }) => isFailed);
+    const { guarantee = defaultGuarantee(check.object) } = check;
+    const options = { ...check, failed, marksFinalReads: true, seconds: checkSeconds };
+    const result = await checkHistory(recorder.operations(), options);
     const conflict = (result.conflict ?? []).map(({ start }) => start);
-    return { ...UNCHECKED, history: { ...check, ...result }, conflict };
+    return { ...UNCHECKED, history: { ...check, guarantee, ...result }, conflict };
   }
   const history = recorder.history();
   const reports = check.levels.map((level) => transactions(history, { level }));

@@ -155,16 +155,18 @@ export const operationOf = (call: RecordedCall): Operation => {
   const { client, node, completion, isFinal, start, end } = call;
   const { key = null, ...fields } = call.request;
   const isOk = completion?.outcome === "ok";
+  const isFailed = completion?.outcome === "failed";
   return {
     client,
     key: key === null || typeof key === "string" ? key : JSON.stringify(key),
     call: fields,
     answer: isOk ? completion.answer : undefined,
     start,
-    end: isOk ? end : null,
+    end: isOk || isFailed ? end : null,
     line: start + 1,
     ...(node !== null && { node }),
     ...(isFinal && { isFinal }),
+    ...(isFailed && { isFailed }),
   };
 };
 

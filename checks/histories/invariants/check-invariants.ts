@@ -61,5 +61,8 @@ export const checkInvariants = (
   const findings = new Findings();
   checker.check(operations, findings, options);
   const { object, initial } = options;
-  return { ...findings.result(checker), ...(object === "bank" && initial !== undefined && { initial }) };
+  return {
+    ...findings.result(checker),
+    ...(object === "bank" && initial !== undefined && { initial }),
+  };
 };

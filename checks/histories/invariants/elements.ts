@@ -27,10 +27,7 @@ export const readsOf = (operations: readonly Operation[]): readonly Operation[] 
   byInvocation(operations.filter(({ call, end }) => call.do === "read" && end !== null));
 
 /** Takes time linear in the size of the history, however many elements a read lacks. */
-export const elementsOf = (
-  part: readonly Operation[],
-  reads: readonly Operation[],
-): Elements => {
+export const elementsOf = (part: readonly Operation[], reads: readonly Operation[]): Elements => {
   const elements = new Map<Identity, Element>();
   const elementOf = (value: Json): Element => {
     const identity = identityOf(value);

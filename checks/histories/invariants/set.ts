@@ -85,7 +85,8 @@ const checkPresence = (
     ]);
     return false;
   };
-  if (isAfter(absent)) return report("lost", absent.isFinal ? "a final read" : "the last read", absent);
+  if (isAfter(absent))
+    return report("lost", absent.isFinal ? "a final read" : "the last read", absent);
   if (isAfter(lastAbsent)) {
     if (isLinearizable) return report("stale", "a read", lastAbsent);
     findings.tally("element", "stale for a time, which this guarantee allows");

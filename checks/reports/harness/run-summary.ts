@@ -6,7 +6,7 @@ import { quoted } from "../../base/command-line.ts";
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { CallCounts, Latencies, RunReport } from "../../harness/run/report.ts";
-import { verdictText, type HistoryReport } from "../histories/history-report.ts";
+import { notesOf, verdictText, type HistoryReport } from "../histories/history-report.ts";
 import { capitalised, listed } from "../text/listed.ts";
 import { sanitize } from "../text/terminal.ts";
 
@@ -163,6 +163,7 @@ const figuresOf = (
     ["stable", stableLatency && `${latenciesText(stableLatency)}, until all reads include a value`],
     ["messages", messages && messages.perOperation !== null ? messagesText(messages) : null],
     ...warnings.map((warning) => ["warning", warning] as const),
+    ...(report.history ? notesOf(report.history) : []).map((note) => ["note", note] as const),
   ];
 };
 

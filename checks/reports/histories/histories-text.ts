@@ -1,6 +1,14 @@
 /** Renders the results of `linearize` for a terminal. */
 import { counted } from "../../base/counted.ts";
-import { aligned, nonBreaking, sanitize, paint, widthMax, wrapped, type Style } from "../text/terminal.ts";
+import {
+  aligned,
+  nonBreaking,
+  sanitize,
+  paint,
+  widthMax,
+  wrapped,
+  type Style,
+} from "../text/terminal.ts";
 import {
   drawingText,
   remarksOf,

@@ -86,14 +86,18 @@ export const subjectText = ({ object, calls, clients, skipped }: HistoryReport):
 };
 
 /** What a reader should know besides the verdict and the conflict, escaped and of limited length. */
-export const remarksOf = (report: HistoryReport): readonly string[] => {
-  const { anomalies = [], notes = [] } = report;
+export const remarksOf = (report: HistoryReport): readonly string[] => [
+  ...notesOf(report),
+  ...hintsOf(report),
+];
+
+/** The anomalies besides that of the conflict, and the checker's notes. */
+export const notesOf = ({ anomalies = [], notes = [] }: CheckHistoryResult): readonly string[] => {
   const more = notes.length - MAX_NOTES;
   return [
     ...anomalies.slice(1).map((anomaly) => `also ${anomalyText(anomaly)}`),
     ...notes.slice(0, MAX_NOTES).map(sentenceText),
     ...(more > 0 ? [`--json lists ${counted(more, "further note")}`] : []),
-    ...hintsOf(report),
   ];
 };
 

@@ -92,11 +92,18 @@ const callText = ({ call, answer }: Operation): string => {
 
 const argumentsText = ({ do: name, ...fields }: Call): string => {
   const { from, to, amount } = fields;
-  const move = from === undefined || to === undefined ? null : [from, to].map(valueText).join(" -> ");
+  const move =
+    from === undefined || to === undefined ? null : [from, to].map(valueText).join(" -> ");
   if (move !== null && name === "compare-and-set") return move;
   if (move !== null && name === "transfer") return `${valueText(amount ?? null)}, ${move}`;
   return Object.values(fields).map(valueText).join(" ");
 };
 
 /** Operations that return a value, so that a null response is meaningful. */
-const READ_OPERATIONS: ReadonlySet<string> = new Set(["read", "get", "dequeue", "echo", "generate"]);
+const READ_OPERATIONS: ReadonlySet<string> = new Set([
+  "read",
+  "get",
+  "dequeue",
+  "echo",
+  "generate",
+]);

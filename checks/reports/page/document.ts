@@ -218,6 +218,8 @@ export interface HistoryView {
   readonly verdict: string;
   /** Summary such as `register, 85 calls of 5 clients`, and the reason for an unknown verdict. */
   readonly details: readonly string[];
+  /** Further anomalies, what was skipped or not checked, and options that may change the verdict. */
+  readonly remarks: readonly string[];
   /** Calls that cannot be ordered, with an explanatory sentence; null if there are none. */
   readonly conflict: { readonly sentence: string; readonly axis: TimeAxis } | null;
 }

@@ -24,7 +24,13 @@ export const contentsOf = (partition: Partition, findings: LogFindings): readonl
   const entries = new Map<number, Entry>();
   const disputed = new Set<number>();
   const place = (offset: number, value: Json, witness: Operation): Entry | null => {
-    const entry = entries.get(offset) ?? { offset, value, witness, poll: null, isInFinalPoll: false };
+    const entry = entries.get(offset) ?? {
+      offset,
+      value,
+      witness,
+      poll: null,
+      isInFinalPoll: false,
+    };
     entries.set(offset, entry);
     const isSecondSend = witness.call.do === "send" && witness !== entry.witness;
     if (!isSecondSend && identityOf(entry.value) === identityOf(value)) return entry;

@@ -1,0 +1,90 @@
+/** Tests the checker of banks. */
+import { describe, expect, it } from "vitest";
+import { Random } from "../../../checks/base/random.ts";
+import {
+  checkAll,
+  inTurn,
+  outcomeOf,
+  outcomesOf,
+  pending,
+  read,
+  simulate,
+  type Step,
+} from "./histories.ts";
+
+const BANK = { object: "bank" } as const;
+
+const transfer: Step = { call: { do: "transfer", from: "a", to: "b", amount: 1 }, answer: null };
+const balances = (a: number | null, b: number | null): Step => read({ a, b });
+
+describe("a bank", () => {
+  it.each<[string, string, ...Step[]]>([
+    ["a constant total", "yes", balances(5, 5), transfer, read({ b: 6, a: 4 })],
+    ["fractions", "yes", balances(0.1, 0.2), balances(0.3, 0)],
+    ["half of a transfer", "wrong-total 1 3", balances(5, 5), transfer, balances(4, 5)],
+    ["an odd first read", "wrong-total 1 2", balances(4, 5), balances(5, 5), balances(4, 6)],
+    ["a missing account", "wrong-accounts 1 2", balances(5, 0), read({ a: 5 })],
+    ["another account", "wrong-accounts 1 2", balances(5, 0), read({ a: 5, b: 0, c: 0 })],
+    ["a balance of nil", "nil-balance 2", balances(5, 0), balances(5, null)],
+    ["a debt", "negative-balance 2", balances(5, 5), balances(-1, 11)],
+    ["no read", "vacuous", transfer, pending(read({}))],
+  ])("judges %s: %s", async (_, outcome, ...steps) => {
+    expect(await outcomeOf(BANK, ...steps)).toBe(outcome);
+  });
+
+  it("says that it inferred the total, which is that of most reads", async () => {
+    const history = inTurn(balances(4, 5), balances(5, 5), balances(4, 6));
+    expect(await checkAll(history, BANK)).toMatchObject({
+      anomalies: [{ count: 1, explanation: "the balances of a read sum to 9 instead of 10" }],
+      notes: ["no initial total is given: 10 was inferred from the reads", "no transfer succeeded"],
+    });
+  });
+
+  it("takes the total, the accounts and leave for debts from its options", async () => {
+    expect(await outcomeOf({ ...BANK, initial: 11 }, balances(5, 5))).toBe("wrong-total 1");
+    expect(await outcomeOf({ ...BANK, initial: { a: 0, b: 10 } }, balances(5, 5))).toBe("yes");
+    expect(await outcomeOf({ ...BANK, initial: { a: 10 } }, balances(5, 5))).toBe(
+      "wrong-accounts 1",
+    );
+    expect(await outcomeOf({ ...BANK, negativeBalances: true }, balances(-5, 5))).toBe("yes");
+    await expect(outcomeOf({ ...BANK, initial: "ten" }, transfer)).rejects.toThrow(
+      'the initial value of a bank is a total or a map of balances, actual "ten"',
+    );
+  });
+
+  it.each([
+    ["none", "yes"],
+    ["read skew", "wrong-total"],
+    ["overdraft", "negative-balance"],
+  ])("with the defect %s is judged %s", async (defect, outcome) => {
+    const runOf = (seed: number) => {
+      const random = new Random(seed);
+      const versions = [[3, 3, 3]];
+      return simulate(
+        {
+          next: () =>
+            random.below(2) === 0
+              ? { do: "read" }
+              : { do: "transfer", from: random.below(3), to: random.below(3), amount: 2 },
+          apply: (call) => {
+            const now = [...versions.at(-1)!];
+            if (call.do === "read")
+              return {
+                ...now,
+                ...(defect === "read skew" && { 0: (versions.at(-2) ?? now)[0]! }),
+              } as {};
+            if (now[call["from"] as number]! < 2 && defect !== "overdraft") return null;
+            now[call["from"] as number]! -= 2;
+            now[call["to"] as number]! += 2;
+            versions.push(now);
+            return null;
+          },
+          *finalReads() {},
+        },
+        random,
+        300,
+      );
+    };
+    expect(await outcomesOf(runOf, BANK)).toEqual([outcome]);
+  });
+});
