@@ -22,7 +22,7 @@ export const counter: Checker<"impossible-sum"> = {
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
       const amounts = adds.map(amountOf);
       if (amounts.every(Number.isInteger) && Number.isSafeInteger(sumOf(amounts.map(Math.abs))))
-        for (const read of finals) checkRead(read, adds, findings, budget);
+        checkReads(finals, adds, findings, budget);
       else findings.undecided = "sums are exact only for whole amounts with a total below 2^53";
       for (const { end } of adds)
         if (end !== null && !(end < (finals.at(-1)?.start ?? -Infinity)))
@@ -39,32 +39,56 @@ const amountOf = ({ call }: Operation): number => call["amount"] as number;
 
 const sumOf = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
 
-const checkRead = (
-  read: Operation,
+/** What the adds allow a read to return. */
+interface Sums {
+  /** The adds that began before the read ended. */
+  readonly adds: readonly Operation[];
+  /** Those that were acknowledged before it began, as their number and their sum. */
+  readonly done: number;
+  readonly sum: number;
+  readonly allows: (value: number) => boolean;
+}
+
+/** Null if the budget runs out. */
+const sumsFor = (read: Operation, all: readonly Operation[], budget: Budget): Sums | null => {
+  budget.steps -= all.length;
+  if (budget.steps < 0) return null;
+  const adds = all.filter(({ start }) => start <= read.end!);
+  const isDone = ({ end }: Operation): boolean => end !== null && end < read.start;
+  const done = adds.filter(isDone).map(amountOf);
+  const isSum = subsetSums(adds.filter((add) => !isDone(add)).map(amountOf), budget);
+  const sum = sumOf(done);
+  return isSum && { adds, done: done.length, sum, allows: (value) => isSum(value - sum) };
+};
+
+const checkReads = (
+  reads: readonly Operation[],
   all: readonly Operation[],
   findings: Findings<"impossible-sum">,
   budget: Budget,
 ): void => {
-  const value = read.answer as number;
-  budget.steps -= all.length;
-  const adds = budget.steps < 0 ? [] : all.filter(({ start }) => start <= read.end!);
-  const isDone = ({ end }: Operation): boolean => end !== null && end < read.start;
-  const sum = sumOf(adds.filter(isDone).map(amountOf));
-  const open = adds.filter((add) => !isDone(add)).map(amountOf);
-  const isSum = subsetSums(open, budget);
-  if (isSum === null) {
-    findings.undecided = "the adds of unknown outcome have too many possible sums";
-    return;
+  const quiet = all.reduce((latest, { start, end }) => Math.max(latest, end ?? start), -Infinity);
+  // Usually all final reads follow all adds, and so have the same possible sums.
+  let shared: Sums | null = null;
+  for (const read of reads) {
+    const sums: Sums | null =
+      read.start > quiet ? (shared ??= sumsFor(read, all, budget)) : sumsFor(read, all, budget);
+    if (sums === null) {
+      findings.undecided = "the adds of unknown outcome have too many possible sums";
+      return;
+    }
+    const [value, { adds, done, sum }] = [read.answer as number, sums];
+    if (!read.isFinal) findings.note(UNMARKED);
+    if (done > 0) findings.hasChecked = true;
+    if (sums.allows(value)) continue;
+    const open = adds.length - done;
+    const why =
+      `${read.isFinal ? "a final" : "the last"} read returned ${value}, ` +
+      `but the acknowledged adds sum to ${sum}` +
+      (open === 0 ? "" : `, and no choice of ${counted(open, "other add")} explains it`);
+    // Only a mark says that the replicas had converged; an unmarked read may lack any of the adds.
+    if (!read.isFinal && subsetSums(adds.map(amountOf), budget)?.(value) !== false)
+      findings.undecided = `${why}; it may be stale, since it is not marked as final`;
+    else findings.report("impossible-sum", () => [why, [...adds, read]]);
   }
-  if (!read.isFinal) findings.note(UNMARKED);
-  if (open.length < adds.length) findings.hasChecked = true;
-  if (isSum(value - sum)) return;
-  const others =
-    open.length === 0 ? "" : `, and no choice of ${counted(open.length, "other add")} explains it`;
-  const which = read.isFinal ? "a final read" : "the last read";
-  const why = `${which} returned ${value}, but the acknowledged adds sum to ${sum}${others}`;
-  // Only a mark says that the replicas had converged; an unmarked read may lack any of the adds.
-  if (!read.isFinal && subsetSums(adds.map(amountOf), budget)?.(value) !== false)
-    findings.undecided = `${why}; it may be stale, since it is not marked as final`;
-  else findings.report("impossible-sum", () => [why, [...adds, read]]);
 };
