@@ -64,8 +64,8 @@ const WORDS: Readonly<Record<Guarantee, Words>> = {
     no: "not eventually consistent",
   },
   invariants: {
-    yes: "satisfies its invariants",
-    no: "violates its invariants",
+    yes: "valid",
+    no: "not valid",
   },
 };
 

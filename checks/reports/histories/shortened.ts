@@ -8,8 +8,11 @@ import { sanitize } from "../text/terminal.ts";
 const shortened = (text: string, most: number): string => {
   if (text.length <= most) return sanitize(text);
   const tail = Math.floor(most / 3);
-  // A cut must not leave half of a surrogate pair.
-  const ends = [text.slice(0, most - tail - 1), text.slice(-tail)];
+  // A cut must not leave half of a number, which would read as another, or of a surrogate pair.
+  const ends = [
+    text.slice(0, most - tail - 1).replace(/(?<=[ ,[{])-?[\d.]+$/, ""),
+    text.slice(-tail).replace(/^[\d.]+(?=,)/, ""),
+  ];
   return sanitize(ends.join("…").replace(/\p{Cs}/gu, ""));
 };
 
