@@ -5,6 +5,9 @@ import { Cross, Heads } from "../trace/diagram/arrow-mark.tsx";
 /** The height of a row, which run.css repeats, and the gap between lanes, in pixels. */
 const [ROW, LANE] = [22, 52];
 
+/** Below more rows than this, the names of the lanes are repeated. */
+const SCREENFUL = 20;
+
 const xOf = (lane: number): number => (lane + 0.5) * LANE;
 
 export const Messages = ({ diagram }: { readonly diagram: MessageDiagram }) => {
@@ -15,17 +18,7 @@ export const Messages = ({ diagram }: { readonly diagram: MessageDiagram }) => {
       <div class="messages" tabIndex={0} role="region" aria-label="message diagram">
         <table>
           <thead>
-            <tr>
-              <th scope="col">sent</th>
-              <th scope="col">
-                {lanes.map((lane) => (
-                  <span style={{ width: LANE }} title={lane}>
-                    {lane}
-                  </span>
-                ))}
-              </th>
-              <th scope="col">message</th>
-            </tr>
+            <Lanes lanes={lanes} />
           </thead>
           <tbody>
             {rows.map((row, at) => (
@@ -42,11 +35,30 @@ export const Messages = ({ diagram }: { readonly diagram: MessageDiagram }) => {
               </tr>
             ))}
           </tbody>
+          {rows.length > SCREENFUL && (
+            <tfoot>
+              <Lanes lanes={lanes} />
+            </tfoot>
+          )}
         </table>
       </div>
     </>
   );
 };
+
+const Lanes = ({ lanes }: Pick<MessageDiagram, "lanes">) => (
+  <tr>
+    <th scope="col">sent</th>
+    <th scope="col">
+      {lanes.map((lane) => (
+        <span style={{ width: LANE }} title={lane}>
+          {lane}
+        </span>
+      ))}
+    </th>
+    <th scope="col">message</th>
+  </tr>
+);
 
 const routeText = ({ from, arrows }: MessageRow, lanes: readonly string[]): string =>
   arrows

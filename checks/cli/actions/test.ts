@@ -53,7 +53,7 @@ export const runTest = async (args: readonly string[], flags: TestFlags): Promis
     const what = options.workload + (testCount > 1 ? `, run ${count} of ${testCount}` : "");
     const run = await withProgress(what, flags, { ...options, seed, folder, signal });
     const command = commandLine("test", ...flagWords({ ...flags, seed }), ...argumentWords(args));
-    const junit = runJunit(run.report, run);
+    const junit = runJunit(run);
     destinationIn(folder, REPORT_FILES, true).write([
       published("test", run.report, folder),
       htmlOf(pageOfRun(run, command)),

@@ -14,7 +14,7 @@ export const TERMINAL_LIMITS: DiagramLimits = {
   lanes: Math.floor((LANES_WIDTH - 2) / USUAL_GAP),
   rows: 24,
   text: widthMax,
-  isMerging: true,
+  isCompact: true,
 };
 
 export const diagramLines = ({ lanes: nodes, rows }: MessageDiagram): readonly string[] => {

@@ -38,8 +38,8 @@ export interface DiagramLimits {
   readonly rows: number;
   /** Characters of a row's text. */
   readonly text: number;
-  /** Whether messages of one type that a node sends at once share a row. */
-  readonly isMerging: boolean;
+  /** Whether messages that a node sends at once share a row, and long lists are only counted. */
+  readonly isCompact: boolean;
 }
 
 /** The name of the lane that is shared by all who got none. */
@@ -62,7 +62,7 @@ export const diagramOf = (
   if (messages.length === 0) return null;
   const callOf = ([message]: Burst): NamedCall | undefined =>
     calls.findLast((call) => isPartOf(call, message!));
-  const all = limits.isMerging ? burstsOf(messages) : messages.map((message) => [message]);
+  const all = limits.isCompact ? burstsOf(messages) : messages.map((message) => [message]);
   const bursts = mostRelevant(all, limits.rows);
   const shown = bursts.flat();
   const { own, others } = lanesOf(run, calls, shown, limits.lanes);
@@ -77,7 +77,7 @@ export const diagramOf = (
       from: laneOf(from),
       arrows: burst.map(({ to, receivedAt }) => ({ to: laneOf(to), receivedAt })),
       call: callOf(burst)?.name ?? null,
-      text: excerpt(route + bodyText(burst, limits.text), limits.text),
+      text: excerpt(route + bodyText(burst, limits.isCompact), limits.text),
     };
   });
   const total = omitted + messages.length;
@@ -154,17 +154,25 @@ const lanesOf = (
 /** Fields that only route a message. */
 const ROUTING = new Set(["type", "msg_id", "in_reply_to"]);
 
-/** The type and the fields of the first message, the shortest first, since the end may be cut. */
-const bodyText = ([first, ...rest]: Burst, most: number): string => {
+/** A field with a longer text hides those after it, where a row is cut. */
+const LONG_FIELD = 24;
+
+/** The type and the fields of the messages of one row. */
+const bodyText = ([first, ...rest]: Burst, isCompact: boolean): string => {
   const { body } = first!;
-  const fields = Object.entries(body).flatMap(([name, value]) => {
-    if (ROUTING.has(name)) return [];
+  const names = Object.keys(body).filter((name) => !ROUTING.has(name));
+  const fields = names.map((name) => {
+    const [value, label] = [body[name], print(name)];
     const text = print(value);
-    const varies = rest.some((other) => print(other.body[name]) !== text);
-    return `${print(name)} ${varies ? "(varies)" : text.slice(0, most)}`;
+    if (rest.some((other) => print(other.body[name]) !== text))
+      return { rank: 1, text: `${label} varies` };
+    if (text.length <= LONG_FIELD) return { rank: 0, text: `${label} ${text}` };
+    return isCompact && names.length > 2 && Array.isArray(value)
+      ? { rank: -1, text: `${label} [${counted(value.length, "item")}]` }
+      : { rank: 1, text: `${label} ${text}` };
   });
-  const isLong = (field: string): number => Number(field.length > 24);
-  return `${print(body["type"] ?? null)} ${fields.toSorted((one, other) => isLong(one) - isLong(other)).join(", ")}`.trimEnd();
+  const texts = fields.toSorted((one, other) => one.rank - other.rank).map(({ text }) => text);
+  return `${print(body["type"] ?? null)} ${texts.join(", ")}`.trimEnd();
 };
 
 /** Puts above each message the faults that began or ended since the message before it. */

@@ -1,16 +1,13 @@
 /** Renders a run as JUnit's XML: one test case, which passes only if nothing was found. */
 import { attributes, escaped, XML_DECLARATION } from "../reporters/junit.ts";
 import { plain } from "../text/terminal.ts";
-import { excerpt, summaryOf, type AnyReport, type AnyRun } from "./run-summary.ts";
+import { excerpt, summaryOf, type AnyRun } from "./run-summary.ts";
 import { runText } from "./run-text.ts";
 
 const SUITE = "strategos test";
 
-/** @param evidence the rest of the run, with which a failure also shows times and messages. */
-export const runJunit = (
-  report: AnyReport,
-  evidence: Omit<AnyRun, "report"> = { calls: [] },
-): string => {
+export const runJunit = (run: AnyRun): string => {
+  const { report } = run;
   const { verdict, workload, bounds } = report;
   const { title, headline, sentences } = summaryOf(report);
   // As for models, a run without a verdict is an error and not a failure.
@@ -28,7 +25,7 @@ export const runJunit = (
     `<testsuites${attributes({ name: SUITE, ...counts })}>`,
     `  <testsuite${attributes({ name, ...counts, skipped: 0 })}>`,
     `    <testcase${attributes({ classname: name, name: title, time })}>`,
-    `      <${element}${about}>${escaped(plain(runText({ ...evidence, report })))}</${element}>`,
+    `      <${element}${about}>${escaped(plain(runText(run)))}</${element}>`,
     "    </testcase>",
     "  </testsuite>",
     "</testsuites>",

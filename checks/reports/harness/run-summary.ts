@@ -16,7 +16,7 @@ export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" 
   readonly calls: readonly RecordedCall[];
 }
 
-export type AnyReport = RunReport & Partial<Omit<ProgramReport, keyof RunReport>>;
+type AnyReport = RunReport & Partial<Omit<ProgramReport, keyof RunReport>>;
 
 export type Row = readonly [label: string, text: string];
 
@@ -40,9 +40,10 @@ export const summaryOf = (report: AnyReport): RunSummary => {
   const [tone, headline, ...sentences] = verdictOf(report);
   const more = report.reasons.length - MAX_REASONS;
   const reasons = [
+    // Beside a conflict, they must not read as its explanation.
     ...report.reasons
       .slice(0, MAX_REASONS)
-      .filter((reason) => !problem || !reason.includes(problem.message)),
+      .map((reason) => (report.conflict.length > 0 ? `besides, ${reason}` : reason)),
     ...(more > 0 ? [`--json lists ${counted(more, "further reason")}`] : []),
   ];
   return {
@@ -86,14 +87,17 @@ const boundsOf = ({ bounds, availability: { required } }: AnyReport): readonly s
 const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...string[]] => {
   const { verdict, problem, transactions } = report;
   const history = historyOf(report);
-  const levels = (isExcluded: boolean): string =>
-    listed(transactions.filter((one) => one.isExcluded === isExcluded).map(({ level }) => level));
+  const levels = (isExcluded: boolean, joint?: string): string =>
+    listed(
+      transactions.filter((one) => one.isExcluded === isExcluded).map(({ level }) => level),
+      joint,
+    );
   switch (verdict) {
     case "nothing-found":
       return [
         "good",
         "nothing found",
-        `The history of this run: ${history === null ? `no anomaly that ${levels(false)} forbids` : verdictText(history)}. ` +
+        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}. ` +
           "This is a test, not a proof: another run may fail.",
       ];
     case "violated":
@@ -117,6 +121,9 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
     }
   }
 };
+
+const claimOf = (history: HistoryReport): string =>
+  verdictText(history).replace(/^(?!satisfies)/, "is ");
 
 /** The result of `checkHistory`, as the wording of `linearize` takes it. */
 export const historyOf = ({ history, workload, calls, bounds }: RunReport): HistoryReport | null =>

@@ -8,7 +8,7 @@ import { lineText, summaryOf, type AnyRun } from "../harness/run-summary.ts";
 import { sanitize } from "../text/terminal.ts";
 import type { LogView, RunPage } from "./document.ts";
 
-const LIMITS: DiagramLimits = { lanes: 16, rows: 400, text: 400, isMerging: false };
+const LIMITS: DiagramLimits = { lanes: 16, rows: 400, text: 400, isCompact: false };
 /** Characters of one log, and of all logs together. */
 const [MAX_LOG, MAX_LOGS] = [64_000, 640_000];
 
