@@ -92,7 +92,7 @@ const checkPresence = (
     findings.tally("element", "stale for a time, which this guarantee allows");
   }
   if (finals.length > 0 && absent === null) findings.hasChecked = true;
-  else findings.tally("element", "not checked: no final read that began later confirms them");
+  else findings.tally("element", "not checked: no final read began late enough");
   return true;
 };
 

@@ -102,7 +102,8 @@ describe("a log", () => {
     ["another client's commit that does", "yes", ...POLLED, bob(commit(1)), commit(5), list(1)],
     ["a pending commit that does", "yes", ...POLLED, pending(commit(1)), commit(5), list(1)],
     ["a stale offset for another client", "yes", ...POLLED, commit(5), bob(list())],
-    ["no message in any poll", "vacuous", ...SENT, poll(0)],
+    ["no message in any poll", "vacuous", poll(0), ...SENT],
+    ["an empty last poll that is not marked as final", "unknown", ...SENT, poll(0, A), poll(2)],
   ])("judges %s: %s", async (_, outcome, ...steps) => {
     expect(await outcomeOf(LOG, ...steps)).toBe(outcome);
   });
@@ -110,7 +111,7 @@ describe("a log", () => {
   it("counts the messages that it could not check", async () => {
     expect(await checkAll(inTurn(...SENT, poll(0, A)), LOG)).toMatchObject({
       verdict: "yes",
-      notes: ["2 messages not checked: no poll reached them"],
+      notes: ["2 messages not checked: no poll reached that far"],
     });
   });
 

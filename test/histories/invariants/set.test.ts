@@ -59,7 +59,7 @@ describe("an eventually consistent set", () => {
       verdict: "yes",
       notes: [
         "1 element stale for a time, which this guarantee allows",
-        "2 elements not checked: no final read that began later confirms them",
+        "2 elements not checked: no final read began late enough",
       ],
     });
   });

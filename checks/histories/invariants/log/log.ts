@@ -1,4 +1,5 @@
 /** Checks Kafka-style logs: one append-only log of messages for each key. */
+import { hasFinalMarks } from "../final-reads.ts";
 import type { Checker } from "../findings.ts";
 import { failedWriteOf } from "../writes.ts";
 import { ANOMALIES, type LogAnomaly } from "./anomalies.ts";
@@ -11,6 +12,7 @@ export const log: Checker<LogAnomaly> = {
   anomalies: ANOMALIES,
   vacuity: "no poll returned a message",
   check(operations, findings, options) {
+    const isMarked = hasFinalMarks(operations, findings, options);
     const failedSend = failedWriteOf(options);
     for (const partition of partitionsOf(operations)) {
       const entries = contentsOf(partition, findings);
@@ -18,7 +20,7 @@ export const log: Checker<LogAnomaly> = {
       checkOrigins(partition, entries, failedSend, findings);
       checkSendOrder(partition, findings);
       checkPolls(partition, entries, committedBy, findings);
-      checkDelivery(partition, entries, committedBy, findings);
+      checkDelivery(partition, entries, committedBy, isMarked, findings);
       checkCommits(partition, committedBy, findings);
     }
   },

@@ -44,37 +44,45 @@ export const checkPolls = (
   }
 };
 
-/** Checks that every message was polled, unless no poll could have returned it. */
+/**
+ * Checks that every message was polled, unless no poll could have returned it.
+ * @param isMarked whether the history says which polls are final. If not, the last one may be.
+ */
 export const checkDelivery = (
   partition: Partition,
   entries: readonly Entry[],
   committedBy: CommittedBy,
+  isMarked: boolean,
   findings: LogFindings,
 ): void => {
+  const { polls } = partition;
   const fromOf = ({ from }: Poll): number => from ?? -Infinity;
   const lastOf = ({ messages }: Poll): number => messages.at(-1)?.[0] ?? -Infinity;
-  const furthest = runningBest(partition.polls, fromOf, lastOf);
-  const drained = partition.polls.filter(
-    ({ operation, from, messages }) => operation.isFinal && from !== null && messages.length === 0,
-  );
+  const furthest = runningBest(polls, fromOf, lastOf);
+  const finals = isMarked ? polls.filter(({ operation }) => operation.isFinal) : polls.slice(-1);
+  const drained = finals.filter(({ from, messages }) => from !== null && messages.length === 0);
   const latestEmpty = runningBest(drained, fromOf, ({ operation }) => operation.start);
   for (const { offset, value, witness, poll, isInFinalPoll } of entries) {
-    if (isInFinalPoll) continue;
+    if (isMarked ? isInFinalPoll : poll !== null) continue;
     const message = (): string => `${shown(value)} at ${placeText(partition, offset)}`;
     const [passing, empty] = [furthest(offset), latestEmpty(offset)?.operation];
-    const isDiscardable = poll !== null && offset <= committedBy(empty?.end ?? -Infinity);
     if (poll === null && passing !== undefined && lastOf(passing) > offset)
       findings.report("lost-write", () => [
         `${message()} was acknowledged, but never polled, although later offsets were`,
         [witness, passing.operation],
       ]);
-    else if (empty !== undefined && witness.end! < empty.start && !isDiscardable)
+    else if (empty === undefined || empty.start <= witness.end!) {
+      if (poll === null) findings.tally("message", "not checked: no poll reached that far");
+    } else if (!isMarked)
+      findings.undecided ??=
+        `${message()} was never polled; the last poll came back empty, ` +
+        "but it may lag, since it is not marked as final";
+    else if (poll !== null && offset <= committedBy(empty.end!))
+      findings.tally("committed message", "in no final poll, which a log with retention allows");
+    else
       findings.report("unseen", () => [
         `${message()} is in no final poll, although one that asked for it came back empty`,
         [witness, empty],
       ]);
-    else if (poll === null) findings.tally("message", "not checked: no poll reached them");
-    else if (empty !== undefined && isDiscardable)
-      findings.tally("committed message", "in no final poll, which a log with retention allows");
   }
 };
