@@ -27,6 +27,8 @@ export interface Operation {
   readonly end: number | null;
   /** The line of the invocation in the history file, for messages. */
   readonly line: number;
+  /** Jepsen's `:index` of the invocation, if the history has one. */
+  readonly index?: number;
   /** The server that the call was sent to, if the history says so. */
   readonly node?: string;
   /** Whether it is a final read: one made after all faults were healed and replicas converged. */

@@ -19,6 +19,9 @@ const Operation = S.Struct({
   }),
   end: S.NullOr(count),
   line: count.annotations({ description: "Line of the invocation in the history file." }),
+  index: S.optionalWith(S.Number, { exact: true }).annotations({
+    description: "Jepsen's index of the invocation, if the history has one.",
+  }),
   node: S.optionalWith(S.String, { exact: true }).annotations({
     description: "The server that the call was sent to, if the history says so.",
   }),

@@ -45,7 +45,10 @@ const linesOf = (report: HistoryReport): readonly string[] => {
   const remarks = remarksOf(report).map((remark) => wrapped(INDENT, remark));
   if (conflict === null) return [heading, ...remarks];
   const axis = timeAxisOf(conflict);
-  const rows = tableOf(axis).map((row, at) => [at === 0 ? "" : String(at), ...row]);
+  const table = tableOf(axis);
+  const rows = axis.calls.every(({ index }) => index !== undefined)
+    ? table
+    : table.map((row, at) => [at === 0 ? "" : String(at), ...row]);
   return [
     heading,
     ...remarks,

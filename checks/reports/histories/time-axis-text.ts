@@ -17,7 +17,7 @@ export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] =
   const available = width - nameWidth - MIN_GAP;
   const drawings = [
     drawingOf(axis, ({ text }) => widened(text)),
-    drawingOf(axis, (call) => String(calls.indexOf(call) + 1)),
+    drawingOf(axis, (call) => String(call.index ?? calls.indexOf(call) + 1)),
   ] as const;
   const { lanes, columns } =
     drawings.find((drawing) => drawing.columns <= available) ?? drawings[1];

@@ -43,7 +43,7 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
   const positions = operations.flatMap(({ start, end }) => (end === null ? [start] : [start, end]));
   const moments = positions.toSorted((a, b) => a - b);
   const calls = operations.map((operation, at): PlacedCall => {
-    const { client, key, start, end, line, node } = operation;
+    const { client, key, start, end, line, index, node } = operation;
     const remark = remarkOn(operation);
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
@@ -51,6 +51,7 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
       client: nameText(client),
       text: (hasKeys && key !== null ? `[${valueText(key)}] ` : "") + callText(operation),
       line,
+      ...(index !== undefined && { index }),
       ...(node !== undefined && { node: nameText(node) }),
       ...(remark !== null && { remark }),
       from: moments.indexOf(start),
