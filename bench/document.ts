@@ -1,6 +1,7 @@
 /** The results of all benchmarks, as a JSON document and as a table. */
 import { aimsOf, type Aim } from "./aims.ts";
 import type { EdgePassTiming } from "./edges.ts";
+import type { HarnessTiming } from "./harness.ts";
 import type { HistoryTiming } from "./histories.ts";
 import type { Phases } from "./phases.ts";
 import type { LivenessTiming } from "./liveness.ts";
@@ -38,6 +39,8 @@ export interface Document {
   readonly simulation: SimulationTimings | null;
   /** The speed and the heap of the simulator; empty if skipped. */
   readonly worlds: readonly WorldTiming[];
+  /** The speed at which `strategos test` routes messages; null if skipped. */
+  readonly harness: HarnessTiming | null;
   readonly aims: readonly Aim[];
   /** Notes on benchmarks that could not run on this machine. */
   readonly notMeasured: readonly string[];
@@ -47,7 +50,7 @@ export const documentOf = (
   measured: Pick<
     Document,
     | ("baseline" | "read" | "results" | "phases" | "edges" | "promises")
-    | ("histories" | "starts" | "simulation" | "worlds" | "notMeasured")
+    | ("histories" | "starts" | "simulation" | "worlds" | "harness" | "notMeasured")
   >,
   node: string,
 ): Document => ({ version: 3, node, ...measured, aims: aimsOf(measured.results) });
@@ -140,5 +143,14 @@ export const worldText = (timing: WorldTiming): string => {
     `${name}: ${rate(runs)} runs, ${rate(steps)} steps and ${rate(simulatedSeconds)} simulated ` +
     `seconds in a CPU second; the heap goes from ${early} to ${late} MiB in ` +
     `${runs.toLocaleString("en")} runs`
+  );
+};
+
+export const harnessText = ({ harness, pipes }: HarnessTiming): string => {
+  const rate = harness.messages / harness.seconds;
+  return (
+    `harness: ${Math.round(rate).toLocaleString("en")} messages a second are routed and ` +
+    `journalled, ${(rate / (pipes.messages / pipes.seconds)).toFixed(2)} of the rate of bare ` +
+    `pipes, with ${((harness.cpuSeconds / harness.messages) * 1e6).toFixed(1)} µs of CPU each`
   );
 };

@@ -15,6 +15,7 @@
  *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
+ *     npm run bench -- --only harness  messages a second that `strategos test` routes
  *     npm run bench -- --only worlds  speed and heap of the simulator
  *
  * Compare only numbers from one run. Cases are interleaved and repeated, so that other load on the
@@ -29,6 +30,7 @@ import { abortOnSignals, compile, runJsonScript } from "./command.ts";
 import {
   documentOf,
   edgesText,
+  harnessText,
   heading,
   historyText,
   phaseTexts,
@@ -40,6 +42,7 @@ import {
 } from "./document.ts";
 import { LARGE, MIDDLE, TINY } from "./cases.ts";
 import type { EdgePassTiming } from "./edges.ts";
+import type { HarnessTiming } from "./harness.ts";
 import type { Phases } from "./phases.ts";
 import type { LivenessTiming } from "./liveness.ts";
 import { type HistoryTiming, measureHistories } from "./histories.ts";
@@ -123,6 +126,7 @@ const measureOthers = async (options: Options) => ({
   histories: await historiesOf(options),
   simulation: await measureSimulation(options, COMPILED),
   worlds: await worldsOf(options),
+  harness: await harnessOf(options),
 });
 const NO_OTHERS = {
   starts: [],
@@ -132,6 +136,7 @@ const NO_OTHERS = {
   histories: [],
   simulation: null,
   worlds: [],
+  harness: null,
 };
 
 const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
@@ -160,6 +165,11 @@ const worldsOf = async ({ quick, smoke, only }: Options): Promise<readonly World
   return (await runJsonScript(`${COMPILED}/worlds.js`, args)) as readonly WorldTiming[];
 };
 
+const harnessOf = async ({ quick, smoke, only }: Options): Promise<HarnessTiming | null> => {
+  if (quick || !"harness".includes(only.toLowerCase())) return null;
+  return (await runJsonScript(`${COMPILED}/harness.js`, smoke ? ["--smoke"] : [])) as HarnessTiming;
+};
+
 const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryTiming[]> =>
   "histories".includes(only.toLowerCase())
     ? measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000)
@@ -176,6 +186,7 @@ const textOf = ({
   starts,
   simulation,
   worlds,
+  harness,
   aims,
   notMeasured,
 }: Document): string =>
@@ -190,6 +201,7 @@ const textOf = ({
     ...promises.map(livenessText),
     ...histories.map(historyText),
     ...worlds.map(worldText),
+    ...(harness === null ? [] : [harnessText(harness)]),
     ...(results.length === 0 ? [] : aims.map(aimText)),
   ].join("\n");
 

@@ -1,9 +1,8 @@
 /** Picks from the journal the few messages that explain a conflict between calls. */
-import { truncated } from "../../base/truncated.ts";
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall } from "../run/recorder.ts";
 import { readJournal } from "./journal.ts";
-import { isTooDeep } from "./message.ts";
+import { shortened } from "./message.ts";
 import { isClient } from "./network.ts";
 import type { JournalEntry, ProgramRun } from "./report.ts";
 
@@ -12,8 +11,6 @@ const MAX_MESSAGES = 60;
 const MAX_CALLS = 16;
 /** Heartbeats and retries look the same: this many of a kind, on one link, stand for a call's. */
 const MAX_REPEATS = 2;
-/** A field with longer JSON is replaced by the start of that text. */
-const MAX_FIELD = 2000;
 
 interface Suspect {
   readonly call: RecordedCall;
@@ -114,14 +111,3 @@ const relevanceOf = (
 };
 
 const isRead = ({ request }: RecordedCall): boolean => /^(?:get|read|poll|list)/.test(request.do);
-
-const shortened = (entry: JournalEntry): JournalEntry => {
-  const fields = Object.entries(entry.body)
-    .slice(0, 100)
-    .map(([name, value]) => {
-      if (isTooDeep(value)) return [name, "…"];
-      const text = JSON.stringify(value);
-      return [name, text.length > MAX_FIELD ? truncated(text, MAX_FIELD) : value];
-    });
-  return { ...entry, body: Object.fromEntries(fields) };
-};

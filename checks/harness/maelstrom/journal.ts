@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CappedFile } from "./capped-file.ts";
 import { MAX_JOURNAL } from "./limits.ts";
 import { Lines } from "./lines.ts";
-import { quoteLargeIntegers, type Message } from "./message.ts";
+import { quoteLargeIntegers, shortened, type Message } from "./message.ts";
 import type { JournalEntry } from "./report.ts";
 
 /** A message in flight. Its line is passed on as it was printed, so that numbers survive. */
@@ -34,7 +34,7 @@ export class Journal {
   add({ from, sentAt, line }: Envelope, receivedAt: number | null): void {
     if (this.#file.whyCut !== null) return;
     const text = `{"sentAt":${sentAt},"receivedAt":${receivedAt},"from":"${from}","message":${line}}\n`;
-    this.#onMessage?.(entryOf(text));
+    this.#onMessage?.(shortened(entryOf(text)));
     this.#batch += text;
     if (this.#batch.length > BATCH) this.#flush();
   }

@@ -37,6 +37,21 @@ export const isTooDeep = (value: unknown, limit = MAX_DEPTH): boolean =>
   value !== null &&
   (limit === 0 || Object.values(value).some((part) => isTooDeep(part, limit - 1)));
 
+const MAX_FIELDS = 100;
+const MAX_FIELD_LENGTH = 2000;
+
+/** For display: replaces a long field by the start of its JSON, and omits a deep one. */
+export const shortened = (entry: JournalEntry): JournalEntry => {
+  const fields = Object.entries(entry.body)
+    .slice(0, MAX_FIELDS)
+    .map(([name, value]) => {
+      if (isTooDeep(value)) return [name, "…"];
+      const text = JSON.stringify(value);
+      return [name, text.length > MAX_FIELD_LENGTH ? truncated(text, MAX_FIELD_LENGTH) : value];
+    });
+  return { ...entry, body: Object.fromEntries(fields) };
+};
+
 /** Replaces each number of a JSON text. Scans, as a pattern for strings overflows on long ones. */
 const mapNumbers = (json: string, replace: (number: string) => string): string => {
   let isInString = false;

@@ -27,6 +27,14 @@ export interface NetworkOptions {
   readonly serve: (envelope: Envelope) => void;
 }
 
+/** The messages that have arrived at a node, but are not yet written to it. */
+interface Port {
+  readonly node: ProgramNode;
+  readonly queue: Envelope[];
+  /** What other nodes sent while it was starting, which must follow `init` and the setup. */
+  readonly held: Envelope[];
+}
+
 /** Maelstrom's rule; no node or service has such a name. */
 export const isClient = (name: string): boolean => name.startsWith("c");
 
@@ -48,7 +56,7 @@ export class Network {
   hasUsedLinks = false;
   fault: LinkFault | null = null;
   readonly #options: NetworkOptions;
-  readonly #ports: ReadonlyMap<string, { node: ProgramNode; queue: Envelope[] }>;
+  readonly #ports: ReadonlyMap<string, Port>;
   /** Messages in flight, by the ms in which they arrive. */
   readonly #delayed = new Map<number, { timer: NodeJS.Timeout; queue: Envelope[] }>();
   #backlog = 0;
@@ -56,7 +64,7 @@ export class Network {
 
   constructor(options: NetworkOptions) {
     this.#options = options;
-    this.#ports = new Map(options.nodes.map((node) => [node.name, { node, queue: [] }]));
+    this.#ports = new Map(options.nodes.map((node) => [node.name, { node, queue: [], held: [] }]));
   }
 
   get isFlooded(): boolean {
@@ -93,14 +101,17 @@ export class Network {
   flushSoon(): void {
     this.#flushing ??= setImmediate(() => {
       this.#flushing = null;
-      for (const { node, queue } of this.#ports.values())
-        if (queue.length > 0 && node.state === "up" && !node.isFull) this.#write(node, queue);
+      for (const { node, queue, held } of this.#ports.values()) {
+        const next = node.state === "up" && held.length > 0 ? held : queue;
+        if (next.length > 0 && node.takesInput) this.#write(node, next);
+      }
     });
   }
 
   /** Loses the messages that wait for a node that has crashed. */
   discard(node: string): void {
-    for (const envelope of this.#ports.get(node)!.queue.splice(0)) this.#lose(envelope);
+    const { queue, held } = this.#ports.get(node)!;
+    for (const envelope of [...held.splice(0), ...queue.splice(0)]) this.#lose(envelope);
   }
 
   /** Records what is undelivered as never received. */
@@ -110,7 +121,8 @@ export class Network {
   }
 
   #undelivered(): readonly Envelope[] {
-    return [...this.#ports.values(), ...this.#delayed.values()].flatMap(({ queue }) => queue);
+    const arrived = [...this.#ports.values()].flatMap(({ queue, held }) => [held, queue]);
+    return [...arrived, ...[...this.#delayed.values()].map(({ queue }) => queue)].flat();
   }
 
   #isLink({ from, to }: Envelope): boolean {
@@ -140,18 +152,14 @@ export class Network {
       if (!isClient(to)) this.#options.serve(envelope);
       return;
     }
-    const { node, queue } = port;
+    const { node, queue, held } = port;
     const isLink = this.#isLink(envelope);
     this.hasUsedLinks ||= isLink;
-    if (node.state === "down" || sentAt < node.crashedAt) this.#lose(envelope);
-    else if (isLink && this.fault?.drops?.(from, to)) this.#lose(envelope);
-    else if (node.state === "starting" && !this.#ports.has(from) && !node.isFull)
-      this.#write(node, [envelope]);
-    else if (node.state !== "up" && isLink && this.#backlog > MAX_BACKLOG / 2) this.#lose(envelope);
-    else {
-      queue.push(envelope);
-      this.flushSoon();
-    }
+    if (node.state === "down" || sentAt < node.crashedAt) return this.#lose(envelope);
+    const overflows = node.state !== "up" && this.#backlog > MAX_BACKLOG / 2;
+    if (isLink && (overflows || this.fault?.drops?.(from, to))) return this.#lose(envelope);
+    (isLink && node.state === "starting" ? held : queue).push(envelope);
+    this.flushSoon();
   }
 
   #write(node: ProgramNode, queue: Envelope[]): void {

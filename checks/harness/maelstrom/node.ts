@@ -50,9 +50,9 @@ export class ProgramNode {
     this.log = new NodeLog(options.folder, name, options.onLog);
   }
 
-  /** Whether the pipe to the node has yet to take an earlier write. */
-  get isFull(): boolean {
-    return (this.#group?.stdin.writableLength ?? 0) > 0;
+  /** Whether the process runs, and its pipe has taken all earlier writes. */
+  get takesInput(): boolean {
+    return this.state !== "paused" && this.#group?.stdin.writableLength === 0;
   }
 
   /** Includes a hang that the run was too short to confirm. */
@@ -153,7 +153,7 @@ export class ProgramNode {
   #watch(): void {
     if (this.state === "paused" || this.state === "down") return;
     const { patience, onProblem } = this.#options;
-    if (this.isFull && ++this.#blockedTicks > TICKS)
+    if (!this.takesInput && ++this.#blockedTicks > TICKS)
       onProblem(this, `has not read its standard input for ${patience} s`);
     if (this.#awaited === null || ++this.#awaited.ticks <= TICKS) return;
     const { type } = this.#awaited;

@@ -2,8 +2,12 @@
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 
-/** Learns a group's id, and kills it once the pipe closes: the kernel does that even on kill -9. */
-const REAPER = 'read group || exit; read _; kill -s KILL -- "-$group"';
+/**
+ * Learns a group's id, and kills the group once the pipe closes: the kernel does that even on
+ * kill -9. On Linux it also kills the other groups of the session, such as `timeout` creates.
+ */
+const REAPER = String.raw`read group || exit; read _; kill -s KILL -- "-$group"
+kill -s KILL -- $(cat /proc/[0-9]*/stat | sed -n "s/.*) . [0-9]* \([0-9]*\) $group .*/-\1/p")`;
 /** Holds that pipe open until it has sent its id, so that no process ever runs unregistered. */
 const LAUNCHER = 'echo $$ >&3 && exec "$@" 3>&-';
 /** How long output is awaited after an exit, in ms: a process outside the group may hold a pipe. */
@@ -36,7 +40,7 @@ export const startGroup = async (
       stdio: ["pipe", "pipe", "pipe", reaper.stdin],
     }) as ChildProcessWithoutNullStreams;
     await once(child, "spawn");
-    const group = groupOf(child, () => reaper.kill("SIGKILL"));
+    const group = groupOf(child, () => reaper.stdin.destroy());
     return { ...group, ended: reaped.then(() => group.ended) };
   } catch (error) {
     reaper.stdin.destroy();
@@ -44,7 +48,7 @@ export const startGroup = async (
   }
 };
 
-const groupOf = (child: ChildProcessWithoutNullStreams, onKilled: () => void): ProcessGroup => {
+const groupOf = (child: ChildProcessWithoutNullStreams, onExit: () => void): ProcessGroup => {
   const { stdin, stdout, stderr } = child;
   // After the exit, the system may give the id to another group.
   let isGone = false;
@@ -59,9 +63,8 @@ const groupOf = (child: ChildProcessWithoutNullStreams, onKilled: () => void): P
   stdin.on("error", () => {});
   const ended = new Promise<string>((resolve) =>
     child.on("exit", (status, killer) => {
-      signal("SIGKILL");
       isGone = true;
-      onKilled();
+      onExit();
       const timer = setTimeout(() => (stdout.destroy(), stderr.destroy()), DRAIN);
       child.on("close", () => {
         clearTimeout(timer);
