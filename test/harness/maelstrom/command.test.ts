@@ -1,0 +1,33 @@
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, it } from "vitest";
+import { commandOf, whyCannotStart } from "../../../checks/harness/maelstrom/command.ts";
+import { newFolder } from "./programs.ts";
+
+it.each([
+  ["#!/bin/sh\n", 0o644, "chmod +x"],
+  ["#!/bin/sh\r\n", 0o755, "CRLF"],
+  ["#!/no/such/python\n", 0o755, "names /no/such/python, which was not found"],
+  ["#!/usr/bin/env no-such-python\n", 0o755, "names no-such-python, which was not found"],
+  ["#!/usr/bin/env -S sh -e\n", 0o755, null],
+  ["#! /usr/bin/env sh\n", 0o755, null],
+])("knows whether a script with %j and the mode %d can start", (text, mode, why) => {
+  const file = join(newFolder(), "node");
+  writeFileSync(file, text, { mode });
+  expect(whyCannotStart(file)).toEqual(why && expect.stringContaining(why));
+});
+
+it("tells a missing program from a folder", () => {
+  expect(whyCannotStart("./absent")).toBe("./absent was not found");
+  expect(whyCannotStart("checks")).toBe("checks is a folder");
+});
+
+it("makes paths absolute, but not a word that happens to name a folder", () => {
+  expect(commandOf(["sh", "package.json", ".", "./checks", "test", "-v", "a/b"])).toEqual([
+    expect.stringMatching(/^\/.*\/sh$/),
+    ...["package.json", ".", "checks"].map((path) => resolve(path)),
+    "test",
+    "-v",
+    "a/b",
+  ]);
+});
