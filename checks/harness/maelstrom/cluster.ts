@@ -5,7 +5,7 @@ import { Failed } from "../run/recorder.ts";
 import { commandOf, whyCannotStart } from "./command.ts";
 import type { LatencyDist } from "./fault-names.ts";
 import { Journal, type Envelope } from "./journal.ts";
-import { MAX_BACKLOG, MAX_DEPTH, MAX_STRAYS, megabytes } from "./limits.ts";
+import { MAX_BACKLOG, MAX_DEPTH, MAX_STORM, MAX_STRAYS, megabytes } from "./limits.ts";
 import {
   excerptOf,
   isTooDeep,
@@ -19,6 +19,7 @@ import { isClient, Network } from "./network.ts";
 import { ProgramNode } from "./node.ts";
 import type { JournalEntry, ProgramProblem } from "./report.ts";
 import { createServices } from "./services.ts";
+import { StormDetector } from "./storm.ts";
 import { MalformedReply, type Body, type WireWorkload } from "./workloads.ts";
 
 export interface ClusterOptions {
@@ -66,6 +67,7 @@ export class Cluster {
   readonly #addresses: Set<string>;
   /** Each client's last `msg_id`, and its calls that have no reply yet. */
   readonly #clients = new Map<string, { lastId: number; pending: Map<unknown, PendingCall> }>();
+  readonly #storm = new StormDetector();
   #calls = 0;
   #repeatsAndStrays = 0;
   /** The messages to clients that answered no call, and the first of them. */
@@ -117,7 +119,10 @@ export class Cluster {
   /** A fault excuses the silence of every node, since one may wait for another. */
   setFaulty(isFaulty: boolean): void {
     this.#isFaulty = isFaulty;
-    for (const node of this.nodes) node.excuse();
+    for (const node of this.nodes) {
+      node.excuse();
+      this.#storm.excuse(node.name);
+    }
   }
 
   /** Starts nodes, and resolves once they are set up, or the cluster has stopped. */
@@ -146,7 +151,10 @@ export class Cluster {
   ): Promise<unknown> {
     const node = this.nodes.find((one) => one.name === name)!;
     if (node.state === "down" || node.state === "starting") throw new Failed("the node is down");
-    if (!this.#isFaulty) node.expect(body.type as string);
+    if (!this.#isFaulty) {
+      node.expect(body.type as string);
+      this.#storm.called(name);
+    }
     return this.#request(client, node, body, interpret);
   }
 
@@ -211,6 +219,8 @@ export class Cluster {
     this.network.send(node.name, message, line, at);
     if (isClient(dest)) this.#complete(node, message, line);
     else if (this.network.isFlooded) this.#blameFlood();
+    else if (this.#storm.overflows(node.name, line))
+      this.#failFlood(node, MAX_STORM, "were printed while calls waited for a reply", line);
   }
 
   #complete(node: ProgramNode, { dest, body }: Message, line: string): void {
@@ -218,6 +228,7 @@ export class Cluster {
     const call = pending.get(body.in_reply_to);
     if (call === undefined) return this.#noteStray(node, dest, body, line);
     pending.delete(body.in_reply_to);
+    this.#storm.excuse(call.node.name);
     const exact = quoteLargeIntegers(line);
     try {
       call.resolve(call.interpret(exact === line ? body : (JSON.parse(exact) as Message).body));
@@ -230,12 +241,19 @@ export class Cluster {
 
   /** As in Maelstrom, a client ignores a message that answers none of its calls. */
   #noteStray(node: ProgramNode, client: string, body: Body, line: string): void {
-    const id = body.in_reply_to;
+    const [id, { lastId, pending }] = [body.in_reply_to, this.#clients.get(client)!];
     // A repeated reply is no mistake: the network may have repeated the request.
-    const isRepeat = typeof id === "number" && id >= 1 && id <= this.#clients.get(client)!.lastId;
-    const what = 'a reply whose "in_reply_to" is not the "msg_id" of the request';
-    if (!isRepeat && client === SETUP_CLIENT && node.state === "starting")
-      return this.#refuse(node, what, line);
+    const isRepeat = typeof id === "number" && id >= 1 && id <= lastId;
+    if (
+      !isRepeat &&
+      client === SETUP_CLIENT &&
+      [...pending.values()].some((call) => call.node === node)
+    )
+      return this.#refuse(
+        node,
+        'a reply whose "in_reply_to" is not the "msg_id" of the request',
+        line,
+      );
     if (++this.#repeatsAndStrays > MAX_STRAYS + 100 * this.#calls)
       return this.#refuse(node, "a flood of messages to clients that answer no call", line);
     if (isRepeat) return;
@@ -265,13 +283,12 @@ export class Cluster {
     const link = this.network.busiestLink();
     const { from, to, line } = link.at(-1)!;
     const node = this.nodes.find(({ name }) => name === (from in this.#services ? to : from))!;
-    const backlog = `${megabytes(MAX_BACKLOG)} of messages are undelivered`;
-    const most = `${grouped(link.length)} of them from ${from} to ${to}`;
-    this.#fail(
-      node,
-      `floods the network: ${backlog}, ${most}, such as ${excerptOf(line)}`,
-      node.lines,
-    );
+    this.#failFlood(node, MAX_BACKLOG, `are undelivered, the most from ${from} to ${to}`, line);
+  }
+
+  #failFlood(node: ProgramNode, limit: number, what: string, example: string): void {
+    const evidence = `${megabytes(limit)} of messages ${what}, such as ${excerptOf(example)}`;
+    this.#fail(node, `floods the network: ${evidence}`, node.lines);
   }
 
   #refuse(node: ProgramNode, what: string, line: string): void {

@@ -3,7 +3,7 @@ import { groupedBy } from "../../base/grouped.ts";
 import type { Random } from "../../base/random.ts";
 import type { LatencyDist } from "./fault-names.ts";
 import type { Envelope, Journal } from "./journal.ts";
-import { MAX_BACKLOG } from "./limits.ts";
+import { MAX_BACKLOG, sizeOf } from "./limits.ts";
 import type { Message } from "./message.ts";
 import type { ProgramNode } from "./node.ts";
 
@@ -47,8 +47,6 @@ const DELAYS: Record<LatencyDist, (mean: number, random: Random) => number> = {
 
 /** The characters that are collected for one write to a node. */
 const BATCH = 65_536;
-/** Roughly the bytes that a queued message takes. */
-const sizeOf = ({ line }: Envelope): number => line.length + 200;
 
 export class Network {
   readonly counts = { all: 0, servers: 0, lost: 0 };
@@ -60,7 +58,7 @@ export class Network {
   /** Messages in flight, by the ms in which they arrive. */
   readonly #delayed = new Map<number, { timer: NodeJS.Timeout; queue: Envelope[] }>();
   #backlog = 0;
-  #flushing: NodeJS.Immediate | null = null;
+  #willFlush = false;
 
   constructor(options: NetworkOptions) {
     this.#options = options;
@@ -74,7 +72,7 @@ export class Network {
   /** The undelivered messages of the link on which they take the most room. */
   busiestLink(): readonly Envelope[] {
     const links = [...groupedBy(this.#undelivered(), ({ from, to }) => `${from} ${to}`).values()];
-    const sizes = links.map((link) => link.reduce((sum, one) => sum + sizeOf(one), 0));
+    const sizes = links.map((link) => link.reduce((sum, one) => sum + sizeOf(one.line), 0));
     return links[sizes.indexOf(Math.max(...sizes))]!;
   }
 
@@ -99,8 +97,10 @@ export class Network {
 
   /** Writes to the nodes once in this turn of the event loop, which saves system calls. */
   flushSoon(): void {
-    this.#flushing ??= setImmediate(() => {
-      this.#flushing = null;
+    if (this.#willFlush) return;
+    this.#willFlush = true;
+    setImmediate(() => {
+      this.#willFlush = false;
       for (const { node, queue, held } of this.#ports.values()) {
         const next = node.state === "up" && held.length > 0 ? held : queue;
         if (next.length > 0 && node.takesInput) this.#write(node, next);
@@ -130,7 +130,7 @@ export class Network {
   }
 
   #post(envelope: Envelope, delay: number): void {
-    this.#backlog += sizeOf(envelope);
+    this.#backlog += sizeOf(envelope.line);
     if (delay === 0) return this.#arrive(envelope);
     const due = Math.floor(envelope.sentAt) + delay;
     if (!this.#delayed.has(due)) {
@@ -179,7 +179,7 @@ export class Network {
   }
 
   #settle(envelope: Envelope, receivedAt: number | null): void {
-    this.#backlog -= sizeOf(envelope);
+    this.#backlog -= sizeOf(envelope.line);
     this.#options.journal.add(envelope, receivedAt);
   }
 }

@@ -45,7 +45,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
     names,
     wire,
     // A stream of the seed that the workload and the nemesis do not use.
-    random: new Random(seed, -1),
+    random: new Random(seed, -2),
     now: () => recorder.now(),
     onProblem: () => ending.abort(),
   });

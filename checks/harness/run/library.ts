@@ -14,7 +14,10 @@ import { type RecordedCall, Recorder, type Request } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import * as internal from "./run-workload.ts";
 
-export type RunOptions<R extends Request = Request> = Omit<internal.RunOptions<R>, "recorder">;
+export type RunOptions<R extends Request = Request> = Omit<
+  internal.RunOptions<R>,
+  "recorder" | "beforeCheck"
+>;
 
 export interface WorkloadRun {
   readonly report: RunReport;

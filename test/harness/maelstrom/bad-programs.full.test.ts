@@ -50,16 +50,18 @@ const BAD: Record<string, readonly [readonly string[], number | null, string]> =
   ],
   "floods a node": [shellThat(`yes ${messageTo("n0", PADDED)}`), SOME_LINE, "floods the network"],
   "answers each message twice": [
-    nodeThat(`for (const _ of [1, 2]) send(me, ${PADDED})`),
+    nodeThat(
+      `if (body.echo) reply({ echo: body.echo }); for (const _ of "12") send(me, ${PADDED})`,
+    ),
     SOME_LINE,
-    "from n0 to n0",
+    "floods the network",
   ],
 };
 
 it.concurrent.for(Object.entries(BAD))(
   "reports a program that %s",
   async ([, [program, line, message]], { expect }) => {
-    const { report, folder, calls } = await run(program);
+    const { report, folder, calls } = await run(program, { concurrency: 1 });
     expect(report).toMatchObject({ verdict: "invalid-model", reasons: [] });
     expect(report.problem).toMatchObject({
       node: "n0",

@@ -7,7 +7,7 @@ import { MAELSTROM_WORKLOADS } from "../../../checks/harness/maelstrom/workloads
 import { Failed } from "../../../checks/harness/run/recorder.ts";
 import { newFolder, nodeThat } from "./programs.ts";
 
-const PUPPET = nodeThat("if (body.code) reply({ value: eval(body.code) });");
+const PUPPET = nodeThat('if (body.type === "eval") reply({ value: eval(body.code) });');
 const PATIENTLY = { timeout: 60_000, interval: 5 };
 
 /** Two nodes that evaluate the code that a client sends them. */

@@ -39,7 +39,7 @@ const explain = async (others: readonly Sent[]) => {
   }
   journal.close();
   const { messages, omitted } = await messagesBehind(folder, CONFLICT);
-  return { types: messages.map(({ body }) => body.type), omitted };
+  return { types: messages.map(({ body }) => body.type as string), omitted };
 };
 
 it("picks the calls' own messages and the lost one that had the value, but no others", async () => {
@@ -70,6 +70,6 @@ it("keeps few of many retries, and the most relevant of many links", async () =>
   ]);
   expect([types.length, omitted]).toEqual([60, 344]);
   expect(types.filter((type) => type !== "gossip").join(" ")).toBe(
-    "write write_ok retry retry read read_ok",
+    "write write_ok retry read read_ok",
   );
 });

@@ -56,7 +56,7 @@ it("shows the requests and replies of a conflict", async () => {
     ...until(10),
   });
   expect(report.verdict).toBe("violated");
-  expect(messages.map(({ body }) => body.type).join(" ")).toBe(
+  expect(messages.map(({ body }) => body.type as string).join(" ")).toBe(
     "generate generate_ok generate generate_ok",
   );
 });
