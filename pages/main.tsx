@@ -7,6 +7,7 @@ import { RunPage } from "./harness/run-page.tsx";
 import { HistoriesPage } from "./histories/histories-page.tsx";
 import { ScenesPage } from "./scenes/scenes-page.tsx";
 import { TracePage } from "./trace/trace-page.tsx";
+import { TransactionsPage } from "./transactions/transactions-page.tsx";
 import "./style.css";
 
 /** Parses the embedded report data. Large reports are deflated and base64-encoded. */
@@ -28,6 +29,8 @@ const Page = ({ shown }: { readonly shown: PageDocument }) => {
       return <GalleryPage page={shown} />;
     case "linearize":
       return <HistoriesPage page={shown} />;
+    case "transactions":
+      return <TransactionsPage page={shown} />;
     case "test":
       return <RunPage page={shown} />;
     case "scenes":

@@ -1,6 +1,7 @@
 /** Shows why some calls conflict, where and when each was made, and the faults around them. */
 import type { RunPage } from "../../checks/reports/page/document.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
+import { Anomaly } from "../transactions/anomaly.tsx";
 
 export const Conflict = ({ conflict }: { readonly conflict: NonNullable<RunPage["conflict"]> }) => {
   const {
@@ -16,7 +17,7 @@ export const Conflict = ({ conflict }: { readonly conflict: NonNullable<RunPage[
           <TimeAxis axis={reason.axis} name="the conflict" />
         </>
       ) : (
-        <p>{reason.why.join(" ")}</p>
+        <Anomaly anomaly={reason} />
       )}
       <table class="calls">
         <caption class="unseen">the conflicting calls</caption>

@@ -1,29 +1,112 @@
 /** `strategos transactions FILE...`: reports which isolation levels a recorded history violates. */
-import { transactionsText } from "../../reports/terminal/transactions-text.ts";
+import { runInNewContext } from "node:vm";
+import { commandLine } from "../../base/command-line.ts";
+import { counted } from "../../base/counted.ts";
+import { Interrupted } from "../../base/errors.ts";
+import { levelNamed } from "../../histories/transactions/level-names.ts";
+import type { Level } from "../../histories/transactions/levels.ts";
+import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/limited-check.ts";
+import { pageOfTransactions } from "../../reports/page/transactions-page.ts";
+import { progressLine } from "../../reports/terminal/progress.ts";
+import { secondsText } from "../../reports/text/numbers.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { type Level, LEVELS } from "../../histories/transactions/levels.ts";
-import { transactions } from "../../histories/transactions/check-transactions.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { withFileName, readEach, readOperations } from "../input/history-file.ts";
-import { oneOf } from "../input/values.ts";
+import type { FileReport } from "../../reports/transactions/transactions-summary.ts";
+import { transactionsText } from "../../reports/transactions/transactions-text.ts";
+import { type ExitStatus, worstOf } from "../exit-status.ts";
+import { onInterrupt } from "../explore.ts";
+import { readAll, readTransactionFile, withFileName } from "../input/history-file.ts";
+import { discardingOnError } from "../output/destination.ts";
+import {
+  assertForceHasOut,
+  destinationOf,
+  type OutFlags,
+  writePage,
+} from "../output/page-files.ts";
+import { writtenText } from "../output/trace-folder.ts";
 
-export interface TransactionsFlags {
+/** The flags of `transactions`, as parsed by `commander`. */
+export interface TransactionsFlags extends OutFlags {
   readonly level?: string;
+  readonly encoding?: string;
+  readonly timeout?: number;
+  readonly maxMemory?: number;
   readonly json?: true;
 }
 
-export const runTransactions = (
+const STATUSES = { possible: 0, excluded: 1, vacuous: 1, unknown: 3 } as const;
+
+export const runTransactions = async (
   files: readonly string[],
-  { level: typed = "serializable", json }: TransactionsFlags,
-): ExitStatus => {
-  const level: Level = oneOf("--level", LEVELS)(typed);
-  const histories = readEach(files, (file) => {
-    const operations = readOperations(file);
-    return { file, ...withFileName(file, () => transactions(operations, { level })) };
+  flags: TransactionsFlags,
+): Promise<ExitStatus> => {
+  assertForceHasOut(flags);
+  const level = levelNamed(flags.level ?? "serializable");
+  const folder = destinationOf("transactions", flags);
+  const histories = await discardingOnError(folder, () => checkFiles(files, level, flags));
+  if (histories.length === 0) return (folder?.discard(), 2);
+  const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
+  const document = { version: 1, histories, ...(unreadable.length > 0 && { unreadable }) };
+  const encoding = flags.encoding === undefined ? [] : ["--encoding", flags.encoding];
+  const command = commandLine("transactions", ...files, "--level", level, ...encoding);
+  if (folder !== null) writePage(folder, document, pageOfTransactions(histories, command));
+  const text = (): string =>
+    histories.map(transactionsText).join("\n") + (folder === null ? "" : writtenText(folder));
+  process.stdout.write(flags.json ? jsonText(document) : text());
+  const statuses = histories.map(({ verdict = "unknown" }) => STATUSES[verdict]);
+  return unreadable.length > 0 ? 2 : worstOf(statuses);
+};
+
+/** Holds one history at a time. After Ctrl-C the remaining files are unknown too. */
+const checkFiles = (
+  files: readonly string[],
+  level: Level,
+  { timeout: seconds, maxMemory: memory }: TransactionsFlags,
+): Promise<readonly FileReport[]> => {
+  let isInterrupted = false;
+  return readAll(files, async (file) => {
+    const progress = progressLine(file);
+    const check = new LimitedCheck({
+      seconds,
+      memory,
+      onProgress: (phase, count, elapsed) =>
+        progress.showText?.(
+          `${phase} ${counted(count, "transaction")}, ${secondsText(elapsed)}`,
+          elapsed,
+        ),
+    });
+    try {
+      await check.read((consume) => {
+        if (isInterrupted) throw new Interrupted(INTERRUPTED);
+        return readTransactionFile(file, (events) => untilCtrlC(() => consume(events)));
+      });
+      await analyse(check, file);
+    } finally {
+      progress.clear();
+    }
+    const report = check.reportFor(level);
+    isInterrupted = report.reason === INTERRUPTED;
+    return { file, ...report };
   });
-  if (histories.length === 0) return 2;
-  const text = (): string => histories.map(transactionsText).join("\n");
-  process.stdout.write(json ? jsonText({ version: 1, histories }) : text());
-  if (histories.length < files.length) return 2;
-  return histories.some(({ isExcluded }) => isExcluded) ? 1 : 0;
+};
+
+const analyse = async (check: LimitedCheck, file: string): Promise<void> => {
+  const { signal, stopListening } = onInterrupt();
+  await check
+    .analyse(signal)
+    .catch((error: unknown) =>
+      withFileName(file, () => {
+        throw error;
+      }),
+    )
+    .finally(stopListening);
+};
+
+/** Lets Ctrl-C end synchronous work, during which no signal handler could run. */
+const untilCtrlC = (work: () => unknown): unknown => {
+  try {
+    return runInNewContext("work()", { work }, { breakOnSigint: true, displayErrors: false });
+  } catch (error) {
+    const isCtrlC = (error as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
+    throw isCtrlC ? new Interrupted(INTERRUPTED) : error;
+  }
 };

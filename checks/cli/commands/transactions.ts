@@ -1,15 +1,16 @@
 /** The command-line options of `transactions`. */
 import type { Command } from "commander";
 import type { TransactionsFlags } from "../actions/transactions.ts";
-import { exampleText } from "../input/options.ts";
-import { asTyped, once } from "../input/values.ts";
+import { exampleText, wholeOnce } from "../input/options.ts";
+import { asTyped, once, seconds } from "../input/values.ts";
 
 const note = `
-Reads Jepsen's list-append histories, in EDN or JSON. Each transaction appends to lists and reads
-them: {:type :ok, :f :txn, :process 0, :value [[:append "x" 1] [:r "y" [1 2]]]}.
+Each file is a history in a format of linearize, a run's folder, or - for standard input. Its
+transactions append to lists, or write registers, and read them (see docs/TRANSACTIONS.md):
+{:type :ok, :f :txn, :process 0, :value [[:append "x" 1] [:r "y" [1 2]]]}.
 
-Exit status: 0 if no history violates the isolation level, 1 if one does, 2 if a file is not a valid
-history.
+Exit status: 0 if no history violates the isolation level, 1 if one does or committed nothing, 3 if
+a limit left one undecided, 2 if a file is not a valid history.
 `;
 
 export const addTransactions = (program: Command, done: (status: number) => void): void => {
@@ -20,13 +21,30 @@ export const addTransactions = (program: Command, done: (status: number) => void
     .option(
       "--level <L>",
       "the required isolation level: read-uncommitted, read-committed, snapshot-isolation, " +
-        "serializable (default) or strict-serializable",
+        "repeatable-read, serializable (default), strict-serializable, or a variant such as " +
+        "strong-session-serializable or strong-snapshot-isolation",
       once("--level", asTyped),
     )
+    .option(
+      "--timeout <SECONDS>",
+      "time limit per history (default: none)",
+      once("--timeout", seconds("--timeout")),
+    )
+    .option(
+      "--max-memory <MiB>",
+      "memory limit per history (default: the free memory)",
+      wholeOnce("--max-memory", 1),
+    )
+    .option(
+      "--out <DIR>",
+      "write the result to DIR: transactions.json, and transactions.html with drawn cycles",
+      once("--out", asTyped),
+    )
+    .option("--force", "let --out replace files")
     .option("--json", "print the result as JSON")
-    .addHelpText("after", exampleText("strategos transactions history.edn", note))
+    .addHelpText("after", exampleText("strategos transactions history.edn --out answer", note))
     .action(async (files: readonly string[], flags: TransactionsFlags) => {
       const { runTransactions } = await import("../actions/transactions.ts");
-      done(runTransactions(files, flags));
+      done(await runTransactions(files, flags));
     });
 };

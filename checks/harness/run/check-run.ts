@@ -1,8 +1,9 @@
 /** Checks the history of a finished run, and decides its verdict. */
 import { counted } from "../../base/counted.ts";
+import { readTransactionRecords } from "../../histories/formats/read-events.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
-import { transactions } from "../../histories/transactions/check-transactions.ts";
+import { LimitedCheck } from "../../histories/transactions/limited-check.ts";
 import { operationOf, type Recorder } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import { statisticsOf } from "./statistics.ts";
@@ -44,15 +45,21 @@ export const checkRun = async (
         );
   if (vacuous.length === 0 && checked.history?.verdict === "vacuous")
     vacuous.push(checked.history.reason!);
+  const reasonFor = (wanted: string): readonly string[] =>
+    checked.transactions
+      .flatMap(({ verdict, reason }) => (verdict === wanted ? reason! : []))
+      .slice(0, 1);
+  const incomplete = [...unfinished, ...reasonFor("unknown")];
+  if (vacuous.length === 0) vacuous.push(...reasonFor("vacuous"));
   const verdicts = [
     ["violated", checked.conflict.length > 0 || unavailable.length > 0],
     ["budget-exceeded", unfinished.includes(INTERRUPTED)],
     ["vacuous", vacuous.length > 0],
-    ["budget-exceeded", unfinished.length > 0 || checked.history?.verdict === "unknown"],
+    ["budget-exceeded", incomplete.length > 0 || checked.history?.verdict === "unknown"],
   ] as const;
   return {
     verdict: verdicts.find(([, applies]) => applies)?.[0] ?? "nothing-found",
-    reasons: [...unavailable, ...vacuous, ...unfinished],
+    reasons: [...unavailable, ...vacuous, ...incomplete],
     ...statistics,
     availability,
     ...checked,
@@ -75,8 +82,10 @@ const checkCalls = async (
     const conflict = (result.conflict ?? []).map(({ start }) => start);
     return { ...UNCHECKED, history: { ...check, guarantee, ...result }, conflict };
   }
-  const history = recorder.history();
-  const reports = check.levels.map((level) => transactions(history, { level }));
+  const limited = new LimitedCheck({ seconds: checkSeconds });
+  await limited.read((consume) => readTransactionRecords(recorder.history(), consume));
+  await limited.analyse();
+  const reports = check.levels.map((level) => limited.reportFor(level));
   const violated = reports.find(({ isExcluded }) => isExcluded);
   const ends = new Set(violated?.anomalies[0]!.transactions.map(({ operation }) => operation));
   const calls = recorder.calls.filter(({ start, end }) => ends.has(end ?? start));

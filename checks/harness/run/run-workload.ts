@@ -117,13 +117,15 @@ export const runWorkload = async <R extends Request>(
     await options.beforeCheck?.();
     const absent = names.filter((name) => !periods.some((period) => period.name === name));
     const limited = rate === Infinity ? null : rate;
+    const checked = await checkRun(recorder, options, unfinished);
     return {
       version: 1,
       workload: workload.name,
-      ...(await checkRun(recorder, options, unfinished)),
+      ...checked,
       warnings: [
         ...absent.map((name) => `the run ended before any fault of the kind ${name}`),
         ...unusedOf(nodes, recorder.calls).map((node) => `no call to ${node} succeeded`),
+        ...new Set(checked.transactions.flatMap(({ notes = [] }) => notes)),
       ],
       bounds: { seed, seconds, rate: limited, concurrency, nodes, faults: names, interval },
       faults: periods,

@@ -1,99 +1,149 @@
 /** Finds anomalies that are dependency cycles: G0, G1c, G-single, G2 and their variants. */
-import { type Cycle, hasCycle, type Pattern, shortestCycle } from "./cycles.ts";
-import type { Dependencies, Edge } from "./dependencies.ts";
-import { type Finding, listText } from "./finding.ts";
-import type { Name } from "./history.ts";
-import type { Move } from "./layers.ts";
-import type { AnomalyName } from "./levels.ts";
-import type { List } from "./lists.ts";
+import { type Cycle, type Pattern, shortestCycle } from "./cycles.ts";
+import type { Dependencies, Edge, Explain, Kind } from "./dependencies.ts";
+import type { Dependency, Finding, Findings } from "./finding.ts";
+import { type History, NONE } from "./history.ts";
+import { cyclicPart, type Move, type Subgraph, wholeOf } from "./layers.ts";
+import { type AnomalyName, type Isolation, levelsFrom, type Order } from "./levels.ts";
+import type { Work } from "./work.ts";
 
-const ww: Move = { from: 0, kind: "ww", to: 0 };
-const wr: Move = { from: 0, kind: "wr", to: 0 };
-const rw: Move = { from: 0, kind: "rw", to: 0 };
-const time: Move = { from: 0, kind: "time", to: 0 };
+const moves = (from: number, to: number, ...kinds: readonly Kind[]): readonly Move[] =>
+  kinds.map((kind) => ({ from, kind, to }));
 
-const WRITES: Pattern = { first: ww, others: [] };
-const INFORMATION: Pattern = { first: wr, others: [ww] };
+/** Matches the cycles that have an edge of the first kind, and otherwise any of these kinds. */
+const anyOf = (first: Kind, ...others: readonly Kind[]): Pattern => ({
+  first: { from: 0, kind: first, to: 0 },
+  others: moves(0, 0, ...others),
+});
+
+const NOT_RW = ["ww", "wr", "snapshot", "order"] as const;
 /** Matches dependency cycles with no two adjacent `rw` edges (G-single, G-nonadjacent). */
 const NONADJACENT: Pattern = {
   first: { from: 0, kind: "rw", to: 1 },
-  others: (["ww", "wr", "update"] as const).flatMap((kind) => [
-    { from: 0, kind, to: 0 },
-    { from: 1, kind, to: 0 },
-  ]),
+  others: [...moves(0, 0, ...NOT_RW), ...moves(1, 0, ...NOT_RW)],
 };
 /** Matches dependency cycles with two adjacent `rw` edges (G2, write skew). */
 const ADJACENT: Pattern = {
   first: { from: 0, kind: "rw", to: 1 },
-  others: [ww, wr, rw, { from: 1, kind: "rw", to: 0 }],
+  others: [...moves(0, 0, "rw", ...NOT_RW), ...moves(1, 0, "rw")],
 };
-const REAL_TIME: Pattern = { first: time, others: [ww, wr, rw] };
+const SNAPSHOTS = anyOf("snapshot", "ww", "wr", "order");
 
-/**
- * Returns a shortest dependency cycle of each kind. Cycles with real-time edges violate only strict
- * serializability, so they are searched for only if there is no other anomaly.
- * @param others the non-cycle anomalies already found
- */
-export const findingsInCycles = (
-  dependencies: Dependencies,
-  others: readonly Finding[],
-): readonly Finding[] => {
-  if (!hasCycle(dependencies, REAL_TIME)) return [];
-  const found = [WRITES, INFORMATION, NONADJACENT, ADJACENT].flatMap((pattern) =>
-    findingsBy(pattern, dependencies),
-  );
-  return found.length + others.length > 0 ? found : findingsBy(REAL_TIME, dependencies);
-};
+/** The cycles that each isolation forbids together with an order, beyond the weaker ones. */
+const WITH_ORDER: readonly (readonly [Isolation, Pattern])[] = [
+  ["writes", anyOf("order", "ww")],
+  ["reads", anyOf("order", "ww", "wr")],
+  ["snapshots", NONADJACENT],
+  ["snapshots", SNAPSHOTS],
+  ["serial", ADJACENT],
+];
 
-const findingsBy = (pattern: Pattern, dependencies: Dependencies): readonly Finding[] => {
-  const cycle = shortestCycle(dependencies, pattern, isNotLostUpdate);
-  return cycle === null ? [] : [findingOf(cycle)];
-};
+interface Context {
+  readonly history: History;
+  readonly explain: Explain;
+  /** The anomalies so far, to which the cycles are added. */
+  readonly findings: Findings;
+}
+
+/** Finds a shortest dependency cycle of each kind. */
+export function* findCycles(graph: Dependencies, context: Context): Work {
+  const inRealTime = cyclicPart(wholeOf(graph), "real-time");
+  if (inRealTime.edges.length === 0) return;
+  yield;
+  const inProcesses = cyclicPart(inRealTime, "process");
+  yield;
+  yield* findWithoutOrder(cyclicPart(inProcesses, "none"), context);
+  const isOpen = WITH_ORDER.filter(([isolation]) => !isExcluded(isolation, context));
+  yield* findWithOrder(inProcesses, "process", isOpen, context);
+  if (context.history.hasInvocations)
+    yield* findWithOrder(inRealTime, "real-time", isOpen, context);
+}
+
+const isExcluded = (isolation: Isolation, { findings }: Context): boolean =>
+  findings.excludes(levelsFrom(isolation, "none")[0]!);
+
+function* findWithoutOrder(subgraph: Subgraph, context: Context): Work {
+  const { history, findings } = context;
+  const isWanted = findings.has("lost-update") ? isNotLostUpdate : undefined;
+  for (const [isolation, pattern] of [
+    ["writes", anyOf("ww")],
+    ["reads", anyOf("wr", "ww")],
+    ["snapshots", NONADJACENT],
+    ["snapshots", SNAPSHOTS],
+    ["serial", ADJACENT],
+  ] as const) {
+    const mayGiveUp = isExcluded(isolation, context);
+    // Such a cycle is mostly another view of one that was found already.
+    if (subgraph.edges.length === 0 || (pattern === SNAPSHOTS && mayGiveUp)) continue;
+    const cycle = yield* shortestCycle(subgraph, pattern, { mayGiveUp, isWanted });
+    if (cycle !== null) findings.add(findingOf(nameOf(cycle.edges, history), cycle, context));
+    yield;
+  }
+}
+
+/** Finds a cycle that the weakest possible isolation forbids if it also respects an order. */
+function* findWithOrder(
+  subgraph: Subgraph,
+  order: Order,
+  patterns: typeof WITH_ORDER,
+  context: Context,
+): Work {
+  for (const [isolation, pattern] of subgraph.edges.length === 0 ? [] : patterns) {
+    const cycle = yield* shortestCycle(subgraph, pattern, { mayGiveUp: false });
+    yield;
+    if (cycle === null) continue;
+    const finding = findingOf(order === "process" ? "session" : "real-time", cycle, context);
+    return context.findings.add({ ...finding, forbiddenBy: levelsFrom(isolation, order) });
+  }
+}
 
 const isRw = ({ kind }: Edge): boolean => kind === "rw";
 
-/** False for a cycle of two anti-dependencies on one list: that is reported as a lost update. */
+/** False for a cycle of two anti-dependencies on one key: that is reported as a lost update. */
 const isNotLostUpdate = (edges: readonly Edge[]): boolean =>
   edges.length > 2 ||
-  edges.some(({ kind }) => kind !== "rw" && kind !== "update") ||
-  edges[0]!.list !== edges[1]!.list;
+  edges.some(({ kind }) => kind !== "rw" && kind !== "snapshot") ||
+  edges[0]!.key !== edges[1]!.key;
 
-const nameOf = (edges: readonly Edge[]): AnomalyName => {
-  const has = (kind: Edge["kind"]): boolean => edges.some((edge) => edge.kind === kind);
-  if (has("time")) return "real-time";
+const nameOf = (edges: readonly Edge[], { writes }: History): AnomalyName => {
+  if (writes === null) return "long-fork";
+  const has = (kind: Kind): boolean => edges.some((edge) => edge.kind === kind);
   const overwritten = edges.filter(isRw).length;
-  if (overwritten === 0) return has("wr") ? "G1c" : "G0";
-  if (overwritten === 1) return "G-single";
+  if (overwritten === 0 && !has("snapshot")) return has("wr") ? "G1c" : "G0";
+  if (overwritten <= 1) return "G-single";
   const isAdjacent = edges.some((edge, at) => isRw(edge) && isRw(edges.at(at - 1)!));
   if (!isAdjacent) return "G-nonadjacent";
   return edges.length === 2 ? "write-skew" : "G2";
 };
 
-const findingOf = ({ edges, isShortest }: Cycle): Finding => {
+const findingOf = (
+  name: AnomalyName,
+  { edges, isShortest }: Cycle,
+  { history, explain }: Context,
+): Finding => {
+  // Transactions that only serve as evidence are numbered after those of the cycle.
+  const numbers = new Map(edges.map(({ from }, at) => [from, at + 1]));
+  const call = (by: number): string =>
+    `T${numbers.get(by) ?? numbers.set(by, numbers.size + 1).size}`;
+  const cycle = edges.map((edge) => dependencyOf(edge, name, history));
   const why = edges.map((edge, at) => {
-    const [before, after] = [`T${at + 1}`, `T${((at + 1) % edges.length) + 1}`];
-    return `${before} before ${after}: ${reasonOf(edge, before, after)}`;
+    const [before, after, { kind, key }] = [call(edge.from), call(edge.to), cycle[at]!];
+    const inOrder =
+      kind === "process"
+        ? `the same process ran ${before} and then ${after}`
+        : `${before} had ended when ${after} began`;
+    return `${before} before ${after}: ${key === null ? inOrder : explain(edge, call)}`;
   });
-  return {
-    name: nameOf(edges),
-    transactions: edges.map(({ from }) => from),
-    why: isShortest ? why : [...why, "There may be a shorter cycle: the search hit its limit."],
-  };
+  if (!isShortest) why.push("There may be a shorter cycle: the search hit its limit.");
+  return { name, transactions: [...numbers.keys()], why, cycle };
 };
 
-const reasonOf = ({ kind, list, seen, to }: Edge, before: string, after: string): string => {
-  if (list === null) return `${before} had ended when ${after} began`;
-  const { name, versions } = list;
-  const last = versions[seen - 1]?.element;
-  if (kind === "wr") return `${after} read ${last} in ${name}, which ${before} had appended`;
-  const next = versions[seen]?.element ?? unseenOf(list, to);
-  if (kind === "ww")
-    return `${after} appended ${next} to ${name} after ${before} had appended ${last}`;
-  const also = kind === "update" ? " and appended to it" : "";
-  const read = listText(versions.slice(0, seen).map(({ element }) => element));
-  return `${before} read ${read} in ${name}${also}, without ${next}, which ${after} appended`;
+const dependencyOf = (edge: Edge, name: AnomalyName, history: History): Dependency => {
+  const { kind, key, from, to } = edge;
+  if (kind === "order" || kind === "junction") {
+    const isTimed = history.starts.get(from) !== NONE && history.starts.get(to) !== NONE;
+    return { kind: name === "real-time" && isTimed ? name : "process", key: null };
+  }
+  const ofSnapshot = history.writes === null ? "rw" : "ww";
+  return { kind: kind === "snapshot" ? ofSnapshot : kind, key: history.keyText(key) };
 };
-
-/** An element that the given transaction appended and that no read observed. */
-const unseenOf = ({ appenders, positionOf }: List, appender: number): Name | undefined =>
-  [...appenders].find(([element, by]) => by === appender && !positionOf.has(element))?.[0];

@@ -1,7 +1,8 @@
 /** Finds a shortest dependency cycle that matches a pattern of edge kinds. */
 import { componentsOf } from "../../base/scc.ts";
-import type { Dependencies, Edge } from "./dependencies.ts";
-import { type Layers, layersOf, type Move } from "./layers.ts";
+import { type Dependencies, type Edge, KINDS } from "./dependencies.ts";
+import { type Layers, layersOf, type Move, type Subgraph } from "./layers.ts";
+import type { Work } from "./work.ts";
 
 /** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {
@@ -20,31 +21,30 @@ export interface Cycle {
 /** Work limit for a cycle search: the number of edges followed. Takes about a second. */
 const MAX_FOLLOWED = 50_000_000;
 
-/** Whether the dependency graph has any cycle made of the pattern's edge kinds. */
-export const hasCycle = (dependencies: Dependencies, { first, others }: Pattern): boolean => {
-  const components = componentsOf(layersOf(dependencies, [first, ...others]));
-  return new Set(components).size < components.length;
-};
+interface SearchOptions {
+  /** Whether the search may end at its work limit without a cycle, since no verdict depends on it. */
+  readonly mayGiveUp: boolean;
+  readonly isWanted?: ((edges: readonly Edge[]) => boolean) | undefined;
+}
 
-/**
- * A shortest cycle that matches a pattern; null if there is none, which takes linear time.
- * @param isWanted filters the cycles found
- */
-export const shortestCycle = (
-  dependencies: Dependencies,
+/** A shortest cycle that matches a pattern; null if there is none, which takes linear time. */
+export function* shortestCycle(
+  subgraph: Subgraph,
   pattern: Pattern,
-  isWanted: (edges: readonly Edge[]) => boolean = () => true,
-): Cycle | null => {
-  const search = new CycleSearch(dependencies, pattern);
+  { mayGiveUp, isWanted = () => true }: SearchOptions,
+): Work<Cycle | null> {
+  const search = new CycleSearch(subgraph, pattern);
   let shortest: readonly Edge[] | null = null;
-  for (const start of search.starts()) {
-    if (shortest?.length === 2 || search.followed > MAX_FOLLOWED) break;
-    const found = search.from(start, shortest === null ? Infinity : shortest.length - 1);
+  for (let by = 0; by < subgraph.graph.transactions && shortest?.length !== 2; by++) {
+    if (search.followed > MAX_FOLLOWED && (mayGiveUp || shortest !== null))
+      return shortest && { edges: shortest, isShortest: false };
+    const { followed } = search;
+    const found = search.from(by, shortest === null ? Infinity : shortest.length - 1);
     if (found !== null && isSimple(found) && isWanted(found)) shortest = found;
+    if (search.followed > followed) yield;
   }
-  if (shortest === null) return null;
-  return { edges: shortest, isShortest: search.followed <= MAX_FOLLOWED };
-};
+  return shortest && { edges: shortest, isShortest: true };
+}
 
 /** Whether a cycle visits no transaction twice. Otherwise it splits into shorter, clearer ones. */
 const isSimple = (edges: readonly Edge[]): boolean =>
@@ -63,9 +63,9 @@ class CycleSearch {
   readonly #edges: Int32Array;
   #search = 0;
 
-  constructor(dependencies: Dependencies, { first, others }: Pattern) {
-    this.#dependencies = dependencies;
-    this.#layers = layersOf(dependencies, [first, ...others]);
+  constructor(subgraph: Subgraph, { first, others }: Pattern) {
+    this.#dependencies = subgraph.graph;
+    this.#layers = layersOf(subgraph, [first, ...others]);
     this.#components = componentsOf(this.#layers);
     this.#first = first;
     const { size } = this.#layers;
@@ -75,51 +75,34 @@ class CycleSearch {
   }
 
   /**
-   * The vertices where a cycle that matches the pattern can start: those with an outgoing edge,
-   * within their SCC, of the kind that the pattern begins with.
+   * The edges of a shortest cycle that begins at a transaction with the pattern's first kind of
+   * edge; null if it would have more than `limit`.
    */
-  starts(): readonly number[] {
-    const { width } = this.#layers;
-    const offset = this.#first.from * width;
-    return Array.from({ length: this.#dependencies.transactions }, (_, by) => offset + by).filter(
-      (vertex) => this.#edgesOf(vertex).some((edge) => this.#isFirst(edge)),
-    );
-  }
-
-  /** The edges of a shortest cycle through `start`; null if it would have more than `limit`. */
-  from(start: number, limit: number): readonly Edge[] | null {
+  from(by: number, limit: number): readonly Edge[] | null {
+    const { begins, width } = this.#layers;
+    const start = this.#first.from * width + by;
     this.#search++;
     let level: number[] = [];
-    for (const edge of this.#edgesOf(start))
+    for (let edge = begins[start]!; edge < begins[start + 1]!; edge++)
       if (this.#isFirst(edge)) this.#follow(start, edge, level);
     for (let length = 1; level.length > 0 && length <= limit; length++) {
       // Edges out of a vertex that is not a transaction have length 0, so their targets join the
       // current BFS level.
-      for (const vertex of level)
-        if (this.#isJunction(vertex))
-          for (const edge of this.#edgesOf(vertex)) this.#follow(vertex, edge, level);
-      if (this.#searches[start] === this.#search) return this.#cycleTo(start);
+      for (const vertex of level) {
+        if (this.#searches[start] === this.#search) return this.#cycleTo(start);
+        if (this.#isJunction(vertex)) this.#followAll(vertex, level);
+      }
+      if (length === limit) break;
       const next: number[] = [];
-      for (const vertex of level)
-        if (!this.#isJunction(vertex))
-          for (const edge of this.#edgesOf(vertex)) this.#follow(vertex, edge, next);
+      for (const vertex of level) if (!this.#isJunction(vertex)) this.#followAll(vertex, next);
       level = next;
     }
     return null;
   }
 
-  /** The indices of a vertex's outgoing edges that stay within its SCC. */
-  #edgesOf(vertex: number): readonly number[] {
-    const { begins, to } = this.#layers;
-    const edges: number[] = [];
-    for (let edge = begins[vertex]!; edge < begins[vertex + 1]!; edge++)
-      if (this.#components[to[edge]!] === this.#components[vertex]) edges.push(edge);
-    return edges;
-  }
-
   #isFirst(edge: number): boolean {
     const { to, origins, width } = this.#layers;
-    const { kind } = this.#dependencies.edges[origins[edge]!]!;
+    const kind = KINDS[this.#dependencies.kindAt(origins[edge]!)];
     return kind === this.#first.kind && Math.floor(to[edge]! / width) === this.#first.to;
   }
 
@@ -127,9 +110,16 @@ class CycleSearch {
     return vertex % this.#layers.width >= this.#dependencies.transactions;
   }
 
+  #followAll(vertex: number, reached: number[]): void {
+    const { begins } = this.#layers;
+    for (let edge = begins[vertex]!; edge < begins[vertex + 1]!; edge++)
+      this.#follow(vertex, edge, reached);
+  }
+
   #follow(vertex: number, edge: number, reached: number[]): void {
-    this.followed++;
     const target = this.#layers.to[edge]!;
+    if (this.#components[target] !== this.#components[vertex]) return;
+    this.followed++;
     if (this.#searches[target] === this.#search) return;
     this.#searches[target] = this.#search;
     this.#previous[target] = vertex;
@@ -142,7 +132,7 @@ class CycleSearch {
     let to = start % this.#layers.width;
     let vertex = start;
     do {
-      const edge = this.#dependencies.edges[this.#layers.origins[this.#edges[vertex]!]!]!;
+      const edge = this.#dependencies.edgeAt(this.#layers.origins[this.#edges[vertex]!]!);
       vertex = this.#previous[vertex]!;
       if (edge.kind === "junction") continue;
       edges.push({ ...edge, to });

@@ -1,163 +1,175 @@
 /**
- * Builds the transaction dependency graph (Adya's serialization graph, as in Elle).
+ * The transaction dependency graph (Adya's serialization graph, as in Elle).
  *
  * The vertices are the transactions, followed by junctions: auxiliary vertices that keep the number
  * of edges linear where many transactions all precede many others.
  */
-import type { Transaction } from "./history.ts";
-import type { List } from "./lists.ts";
+import { Column } from "./column.ts";
+import { type History, NONE } from "./history.ts";
+import { type Order, ORDERS } from "./levels.ts";
 
 /**
  * The kinds of edge from transaction T1 to T2:
- * - `ww`: write dependency. T2 appended to a list directly after T1.
- * - `wr`: read dependency. T2 read a list whose last element T1 appended.
- * - `rw`: anti-dependency. T1 read a list before T2 appended to it.
- * - `update`: an `rw` where T1 also appended to the list, in unknown order. If T1's append came
- *   second, an update was lost; so at levels that forbid lost updates this is a `ww`.
- * - `time`: real-time order. T1 completed before T2 was invoked.
+ * - `ww`: write dependency. T2 wrote a key after T1.
+ * - `wr`: read dependency. T2 read a version that T1 wrote.
+ * - `rw`: anti-dependency. T1 read a version that T2 overwrote.
+ * - `snapshot`: T1 must precede T2 if transactions run on snapshots. For example, T1 wrote a key
+ *   after reading a version that T2 overwrote: if T1's write came second, an update was lost.
+ * - `order`: T1 completed before T2 began, in its process or in real time.
  * - `junction`: leaves an auxiliary vertex, and adds no dependency itself.
  */
-export type Kind = "ww" | "wr" | "rw" | "update" | "time" | "junction";
+export const KINDS = ["ww", "wr", "rw", "snapshot", "order", "junction"] as const;
+export type Kind = (typeof KINDS)[number];
 
-export interface Edge {
+/** Why an edge exists. */
+export interface Cause {
+  /** The edge holds only at levels that respect this order. */
+  readonly order: Order;
+  /** The key, and a number by which the key's data type knows the version that T1 saw. */
+  readonly key: number;
+  readonly version: number;
+}
+
+export interface Edge extends Cause {
   readonly from: number;
   readonly to: number;
   readonly kind: Kind;
-  /**
-   * The list (key) that causes this dependency edge, if any; `seen` counts the versions of it that
-   * the source transaction read or wrote.
-   */
-  readonly list: List | null;
-  readonly seen: number;
 }
 
-export interface Dependencies {
+/** Explains an edge that a key causes. `call` gives a transaction's name, such as `T1`. */
+export type Explain = (edge: Edge, call: (by: number) => string) => string;
+
+const NO_CAUSE: Cause = { order: "none", key: NONE, version: NONE };
+
+/** Edges to or from at most this many transactions are added one by one, without junctions. */
+const FEW = 4;
+
+export class Dependencies {
   /** The number of transactions. They are the lowest-numbered vertices of the graph. */
   readonly transactions: number;
-  readonly size: number;
-  readonly edges: readonly Edge[];
-}
-
-/** Infers the dependency graph from the transactions' reads, appends and real-time order. */
-export const dependenciesOf = (
-  transactions: readonly Transaction[],
-  lists: readonly List[],
-): Dependencies => {
-  const graph = new Graph(transactions.length);
-  const observed = new Set(lists.flatMap(({ versions }) => versions.map(({ by }) => by)));
-  const isCommitted = (by: number): boolean =>
-    transactions[by]!.outcome === "committed" || observed.has(by);
-  for (const list of lists) addList(graph, list, isCommitted);
-  addRealTimeEdges(graph, transactions, isCommitted);
-  return graph;
-};
-
-class Graph implements Dependencies {
-  readonly transactions: number;
   size: number;
-  readonly edges: Edge[] = [];
+  /** For each edge; kinds and orders as indices of `KINDS` and `ORDERS`. */
+  readonly froms = new Column();
+  readonly tos = new Column();
+  readonly #labels = new Column();
+  readonly #keys = new Column();
+  readonly #versions = new Column();
+  readonly #history: History;
+  readonly #observed = new Set<number>();
 
-  constructor(transactions: number) {
-    this.transactions = transactions;
-    this.size = transactions;
+  constructor(history: History) {
+    this.#history = history;
+    this.size = this.transactions = history.size;
   }
 
-  add(from: number, to: number, kind: Kind, list: List | null = null, seen = 0): void {
-    if (from !== to) this.edges.push({ from, to, kind, list, seen });
+  /** Notes that a write of a transaction was read, which proves an unknown outcome a commit. */
+  observe(by: number): void {
+    if (this.#history.outcomes[by] === "unknown") this.#observed.add(by);
   }
 
-  junction(): number {
-    return this.size++;
-  }
-}
-
-const addList = (graph: Graph, list: List, isCommitted: (by: number) => boolean): void => {
-  const { versions, positionOf, reads, appenders, lastOf } = list;
-  const unseen = new Set<number>();
-  for (const [element, by] of appenders)
-    if (!positionOf.has(element) && isCommitted(by)) unseen.add(by);
-  const later = new Group(graph, [...unseen]);
-  const addNext = (from: number, kind: Kind, seen: number): void => {
-    const next = versions[seen];
-    if (next === undefined) later.addEdges(from, kind, list, seen);
-    else graph.add(from, next.by, kind, list, seen);
-  };
-  for (const [at, { by }] of versions.entries()) addNext(by, "ww", at + 1);
-  for (const { by, elements, isPrefix, isOwn } of reads) {
-    const last = elements.at(-1);
-    const position = last === undefined ? -1 : positionOf.get(last);
-    if (position === undefined || !isPrefix || isOwn) continue;
-    if (position >= 0) graph.add(versions[position]!.by, by, "wr", list, position + 1);
-    addNext(by, "rw", position + 1);
-    const isLatest = position + 1 === versions.length;
-    if (isLatest && lastOf.has(by)) addNext(by, "update", position + 1);
-  }
-};
-
-/** Transactions whose appends follow a list's last observed version, in unknown order. */
-class Group {
-  readonly #graph: Graph;
-  readonly #positions: ReadonlyMap<number, number>;
-  /**
-   * Auxiliary vertices of the dependency graph that reach each suffix (`#after`) and prefix
-   * (`#before`) of a group of transactions.
-   */
-  readonly #after: readonly number[];
-  readonly #before: readonly number[];
-
-  constructor(graph: Graph, members: readonly number[]) {
-    this.#graph = graph;
-    this.#positions = new Map(members.map((member, position) => [member, position]));
-    this.#after = this.#chain(members.toReversed()).toReversed();
-    this.#before = this.#chain(members);
+  isCommitted(by: number): boolean {
+    return this.#history.outcomes[by] === "committed" || this.#observed.has(by);
   }
 
-  /** Adds a dependency edge from a transaction to every other transaction in this group. */
-  addEdges(from: number, kind: Kind, list: List, seen: number): void {
-    const position = this.#positions.get(from);
-    const junctions =
-      position === undefined
-        ? [this.#after[0]]
-        : [this.#before[position - 1], this.#after[position + 1]];
-    for (const junction of junctions)
-      if (junction !== undefined) this.#graph.add(from, junction, kind, list, seen);
+  add(from: number, to: number, kind: Kind, { order, key, version }: Cause = NO_CAUSE): void {
+    if (from === to) return;
+    this.#history.poll();
+    this.froms.push(from);
+    this.tos.push(to);
+    this.#labels.push((KINDS.indexOf(kind) << 2) | ORDERS.indexOf(order));
+    this.#keys.push(key);
+    this.#versions.push(version);
+  }
+
+  kindAt(edge: number): number {
+    return this.#labels.get(edge) >> 2;
+  }
+
+  orderAt(edge: number): number {
+    return this.#labels.get(edge) & 3;
+  }
+
+  edgeAt(edge: number): Edge {
+    return {
+      from: this.froms.get(edge),
+      to: this.tos.get(edge),
+      kind: KINDS[this.kindAt(edge)]!,
+      order: ORDERS[this.orderAt(edge)]!,
+      key: this.#keys.get(edge),
+      version: this.#versions.get(edge),
+    };
   }
 
   /**
-   * Builds a chain of auxiliary vertices, each with an edge to one transaction and an edge to the
-   * previous auxiliary vertex.
+   * Returns a function that adds edges from a transaction to all the other `members`.
+   * @param uses about how often it will be called.
    */
+  fanTo(members: readonly number[], uses: number): (from: number, kind: Kind, of: Cause) => void {
+    if (members.length <= FEW || uses <= FEW)
+      return (from, kind, cause) => {
+        for (const member of members) this.add(from, member, kind, cause);
+      };
+    const positions = new Map(members.map((member, position) => [member, position]));
+    const suffixes = this.#chain(members.toReversed()).toReversed();
+    const prefixes = this.#chain(members);
+    return (from, kind, cause) => {
+      const position = positions.get(from) ?? NONE;
+      for (const junction of [prefixes[position - 1], suffixes[position + 1]])
+        if (junction !== undefined) this.add(from, junction, kind, cause);
+    };
+  }
+
+  /** Adds process order. A transaction with an unknown outcome may take effect after later ones. */
+  addProcessOrder(): void {
+    const { processes, outcomes } = this.#history;
+    const cause = { ...NO_CAUSE, order: "process" } as const;
+    const latest = new Map<number, number>();
+    for (let by = 0; by < this.transactions; by++) {
+      const process = processes.get(by);
+      if (process === NONE || !this.isCommitted(by)) continue;
+      if (latest.has(process)) this.add(latest.get(process)!, by, "order", cause);
+      if (outcomes[by] === "committed") latest.set(process, by);
+    }
+  }
+
+  /**
+   * Adds real-time order in linear size: one junction per commit, with edges to the next such
+   * junction and to the transactions invoked in between.
+   */
+  addRealTimeOrder(): void {
+    const { starts, ends, outcomes } = this.#history;
+    const cause = { ...NO_CAUSE, order: "real-time" } as const;
+    const [first, commits] = [this.size, [] as number[]];
+    for (let by = 0; by < this.transactions; by++) {
+      if (starts.get(by) === NONE || !this.isCommitted(by)) continue;
+      const earlier = countBelow(commits, starts.get(by));
+      if (earlier > 0) this.add(first + earlier - 1, by, "junction");
+      if (outcomes[by] !== "committed") continue;
+      const junction = this.size++;
+      if (junction > first) this.add(junction - 1, junction, "junction");
+      this.add(by, junction, "order", cause);
+      commits.push(ends.get(by));
+    }
+  }
+
+  /** Adds a junction for each member, with edges to that member and to the previous junction. */
   #chain(members: readonly number[]): readonly number[] {
     return members.map((member, position) => {
-      const junction = this.#graph.junction();
-      this.#graph.add(junction, member, "junction");
-      if (position > 0) this.#graph.add(junction, junction - 1, "junction");
+      const junction = this.size++;
+      this.add(junction, member, "junction");
+      if (position > 0) this.add(junction, junction - 1, "junction");
       return junction;
     });
   }
 }
 
-/**
- * Adds real-time edges in linear size: one auxiliary vertex per commit, with edges to the next such
- * vertex and to the transactions invoked in between.
- */
-const addRealTimeEdges = (
-  graph: Graph,
-  transactions: readonly Transaction[],
-  isCommitted: (by: number) => boolean,
-): void => {
-  const moments = transactions.flatMap(({ start, operation, outcome }, by) => {
-    if (start === null || !isCommitted(by)) return [];
-    const began = { at: start, by, isEnd: false };
-    return outcome === "committed" ? [began, { at: operation, by, isEnd: true }] : [began];
-  });
-  let last: number | null = null;
-  for (const { by, isEnd } of moments.toSorted((a, b) => a.at - b.at)) {
-    if (!isEnd && last !== null) graph.add(last, by, "junction");
-    if (!isEnd) continue;
-    const junction = graph.junction();
-    if (last !== null) graph.add(last, junction, "junction");
-    graph.add(by, junction, "time");
-    last = junction;
+/** How many numbers of an ascending list are below a limit, by binary search. */
+export const countBelow = (sorted: readonly number[], limit: number): number => {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < limit) low = middle + 1;
+    else high = middle;
   }
+  return low;
 };

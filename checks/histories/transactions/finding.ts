@@ -1,18 +1,55 @@
-/** An isolation anomaly that was found, with its explanation. */
-import type { Name } from "./history.ts";
-import type { AnomalyName } from "./levels.ts";
+/** The isolation anomalies that were found, with their explanations. */
+import { ANOMALIES, type AnomalyName, type Level, levelsFrom, strengthOf } from "./levels.ts";
+
+export const DEPENDENCIES = ["ww", "wr", "rw", "process", "real-time"] as const;
+
+/** An edge of a dependency cycle. */
+export interface Dependency {
+  readonly kind: (typeof DEPENDENCIES)[number];
+  /** The key that causes it; null for process and real-time order. */
+  readonly key: string | null;
+}
 
 export interface Finding {
   readonly name: AnomalyName;
-  /** Indices of the transactions involved, which `why` calls T1, T2 and so on. */
+  /** The numbers of the transactions involved, which `why` calls T1, T2 and so on. */
   readonly transactions: readonly number[];
   readonly why: readonly string[];
+  readonly cycle?: readonly Dependency[];
+  /** Present if the name alone does not tell which levels forbid this anomaly. */
+  readonly forbiddenBy?: readonly Level[];
 }
 
-const SHOWN = 8;
+export const forbiddenBy = (finding: Finding): readonly Level[] =>
+  finding.forbiddenBy ?? levelsFrom(...strengthOf(ANOMALIES[finding.name].excludes));
 
-/** Formats a list as `[1, 2, 3]`. Shows only the tail of a long list, where reads differ. */
-export const listText = (elements: readonly Name[]): string =>
-  elements.length > SHOWN
-    ? `[..., ${elements.slice(-SHOWN).join(", ")}]`
-    : `[${elements.join(", ")}]`;
+/** Keeps the anomaly with the shortest explanation of each kind. */
+export class Findings {
+  /** What limits the meaning of `possible` for this history. */
+  readonly notes: string[] = [];
+  readonly #briefest = new Map<AnomalyName, { finding: Finding; length: number }>();
+
+  add(finding: Finding): void {
+    const { length } = finding.why.join();
+    if (length < (this.#briefest.get(finding.name)?.length ?? Infinity))
+      this.#briefest.set(finding.name, { finding, length });
+  }
+
+  addAll(findings: Iterable<Finding>): void {
+    for (const finding of findings) this.add(finding);
+  }
+
+  has(name: AnomalyName): boolean {
+    return this.#briefest.has(name);
+  }
+
+  excludes(level: Level): boolean {
+    return this.all().some((finding) => forbiddenBy(finding).includes(level));
+  }
+
+  /** The most severe kind comes first. */
+  all(): readonly Finding[] {
+    const names = Object.keys(ANOMALIES) as AnomalyName[];
+    return names.flatMap((name) => this.#briefest.get(name)?.finding ?? []);
+  }
+}

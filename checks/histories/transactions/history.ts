@@ -1,87 +1,219 @@
-/** Parses Jepsen's list-append transactions: `[["append", "x", 1], ["r", "x", [1]]]`. */
+/** A history of transactions, stored in columns so that millions of them fit in memory. */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
-import { pairsOf } from "../pairing.ts";
+import { truncated } from "../../base/truncated.ts";
+import type { Event } from "../formats/event.ts";
+import { type Pair, pairsOf } from "../pairing.ts";
+import { Column } from "./column.ts";
+import { jsonOf, listText, type Name, nameOf, nameText, type Step } from "./steps.ts";
 
-/** The key of a list, or an element of a list. */
-export type Name = number | string;
+/** `unknown` is Jepsen's `info`: the transaction may or may not have committed. */
+type Outcome = "committed" | "aborted" | "unknown";
+const OUTCOMES = { answered: "committed", failed: "aborted", unknown: "unknown" } as const;
 
-export type Step =
-  | { readonly do: "append"; readonly list: Name; readonly element: Name }
-  | { readonly do: "read"; readonly list: Name; readonly elements: readonly Name[] };
+/** The position of a transaction, step or event that does not exist. */
+export const NONE = -1;
 
-export interface Transaction {
-  /** The zero-based history index of the transaction's completion, or else of its invocation. */
-  readonly operation: number;
-  /** `unknown` is Jepsen's `info`: the transaction may or may not have committed. */
-  readonly outcome: "committed" | "aborted" | "unknown";
-  /** The transaction's appends and reads. Reads are omitted unless it committed. */
-  readonly steps: readonly Step[];
-  /** The history index of the invocation; null if the history records only completions. */
-  readonly start: number | null;
+interface Key {
+  readonly name: Name;
+  /** The first and the last of its steps, which are linked through `#nextOfKey`. */
+  readonly first: number;
+  last: number;
+  /** The longest read of a list, and its transaction. */
+  longest: Name[];
+  longestBy: number;
 }
 
-type Event = {
-  readonly client: unknown;
-  /** The zero-based history index, which also counts skipped operations. */
-  readonly operation: number;
-  readonly value: unknown;
-} & ({ readonly kind: "call" } | { readonly kind: Transaction["outcome"] });
+/** In place of the length of the list that a step read. */
+const [WRITE, SCALAR] = [-2, -1];
+const EMPTY: readonly Name[] = [];
 
-/**
- * Pairs invocations with completions. Each has the fields `type` (`invoke`, `ok`, `fail` or
- * `info`), `process`, `f` and `value`. Operations whose `f` is not `txn`, such as faults, are
- * skipped. The outcome of a transaction without a completion is unknown.
- * @throws UsageError that names the invalid operation
- */
-export const transactionsOf = (operations: readonly unknown[]): readonly Transaction[] =>
-  Array.from(pairsOf(eventsOf(operations)), ({ invoked, completed }) => {
-    const { operation, value } = (completed ?? invoked).event;
-    const outcome = completed?.event.kind ?? "unknown";
-    const isCommitted = outcome === "committed";
-    const written = isCommitted ? value : (value ?? invoked?.event.value);
-    const steps = stepsOf(written, operation, isCommitted);
-    return { operation, outcome, steps, start: invoked?.event.operation ?? null };
-  });
+/** Transactions are numbered in the order in which they end. Only committed ones have reads. */
+export class History {
+  readonly counts: Record<Outcome, number> = { committed: 0, aborted: 0, unknown: 0 };
+  /** For each transaction, the index of its completion, or else of its invocation. */
+  readonly operations: number[] = [];
+  readonly outcomes: Outcome[] = [];
+  /** For each transaction, the positions of its invocation and its completion among the events. */
+  readonly starts = new Column();
+  readonly ends = new Column();
+  /** For each transaction, the number of its process. */
+  readonly processes = new Column();
+  readonly keys: Key[] = [];
+  /** How transactions write; null if none does. */
+  writes: "append" | "w" | null = null;
+  hasInvocations = false;
+  hasReads = false;
+  /** Called often by all work on this history. Throws to end that work at a limit. */
+  readonly poll: () => void;
 
-function* eventsOf(operations: readonly unknown[]): Generator<Event> {
-  for (let at = 0; at < operations.length; at++) {
-    const operation = operations[at];
-    if (!isRecord(operation)) throw syntaxError(at, "a map", operation);
-    const { type, process, f, value } = operation;
-    if ((f ?? "txn") !== "txn") continue;
-    const kind = KINDS.get(type);
-    if (kind === undefined) throw syntaxError(at, "type invoke, ok, fail or info", type);
-    yield { client: process, kind, operation: at, value };
+  readonly #firstSteps = new Column();
+  readonly #bys = new Column();
+  readonly #keysOfSteps = new Column();
+  readonly #nextOfKey = new Column();
+  readonly #lengths = new Column();
+  readonly #values: (Name | null | readonly Name[])[] = [];
+  readonly #keyNumbers = new Map<Name, number>();
+  readonly #processNumbers = new Map<string, number>();
+  /** The error for the first read that returned no list, in case the keys turn out to be lists. */
+  #notAList: UsageError | null = null;
+
+  constructor(poll: () => void) {
+    this.poll = poll;
+  }
+
+  get size(): number {
+    return this.operations.length;
+  }
+
+  get steps(): number {
+    return this.#values.length;
+  }
+
+  get hasRegisters(): boolean {
+    return this.writes === "w" || this.#notAList !== null;
+  }
+
+  /** @throws UsageError that names the invalid operation */
+  read(events: Iterable<Event>): this {
+    for (const pair of pairsOf(events)) this.#add(pair);
+    if (this.writes === "append" && this.#notAList !== null) throw this.#notAList;
+    return this;
+  }
+
+  *stepsOfKey(key: number): Generator<Step> {
+    for (let at = this.keys[key]!.first; at !== NONE; at = this.#nextOfKey.get(at))
+      yield this.stepAt(at);
+  }
+
+  /** The position of a transaction's first step, and the position after its last. */
+  rangeOf(by: number): readonly [number, number] {
+    const end = by + 1 < this.size ? this.#firstSteps.get(by + 1) : this.steps;
+    return [this.#firstSteps.get(by), end];
+  }
+
+  stepsOf(by: number): readonly Step[] {
+    const [first, end] = this.rangeOf(by);
+    return Array.from({ length: end - first }, (_, at) => this.stepAt(first + at));
+  }
+
+  stepAt(at: number): Step {
+    this.poll();
+    return this.#stepAt(at);
+  }
+
+  keyText(key: number): string {
+    return nameText(this.keys[key]!.name);
+  }
+
+  /** Describes the steps of a transaction. Works after a limit was reached, too. */
+  stepTexts(by: number): readonly string[] {
+    const [first, end] = this.rangeOf(by);
+    return Array.from({ length: end - first }, (_, at) => {
+      const step = this.#stepAt(first + at);
+      const [key, value] = [this.keyText(step.key), nameText(step.value)];
+      if (step.isWrite) return `${this.hasRegisters ? "write" : "append"} ${value} to ${key}`;
+      return `read ${this.hasRegisters ? value : listText(step)} in ${key}`;
+    });
+  }
+
+  #stepAt(at: number): Step {
+    const [stored, length] = [this.#values[at]!, this.#lengths.get(at)];
+    const source = length < 0 ? EMPTY : (stored as readonly Name[]);
+    let value = length < 0 ? (stored as Name | null) : null;
+    if (length >= 0 && this.hasRegisters) value = jsonOf(source.slice(0, length));
+    const [by, key] = [this.#bys.get(at), this.#keysOfSteps.get(at)];
+    return { at, by, key, isWrite: length === WRITE, value, source, length: Math.max(0, length) };
+  }
+
+  #add({ invoked, completed }: Pair<Event>): void {
+    const { index, client } = (completed ?? invoked).event;
+    const outcome = OUTCOMES[completed?.event.kind ?? "unknown"];
+    const answer = completed?.event.answer ?? null;
+    const steps = outcome === "committed" ? answer : (answer ?? invoked?.event.call["value"]);
+    if (!Array.isArray(steps)) throw syntaxError(index, "a list of writes and reads", steps);
+    if (!this.#processNumbers.has(client))
+      this.#processNumbers.set(client, this.#processNumbers.size);
+    this.poll();
+    this.counts[outcome]++;
+    this.operations.push(index);
+    this.outcomes.push(outcome);
+    this.starts.push(invoked?.at ?? NONE);
+    this.ends.push(completed?.at ?? NONE);
+    this.processes.push(client === "null" ? NONE : this.#processNumbers.get(client)!);
+    this.hasInvocations ||= invoked !== null;
+    this.#firstSteps.push(this.steps);
+    for (const step of steps) this.#addStep(step, index, outcome === "committed");
+  }
+
+  #addStep(step: unknown, index: number, isCommitted: boolean): void {
+    const [does, key, value = null] = Array.isArray(step) ? (step as readonly unknown[]) : [];
+    const isRead = does === "r" || does === "read";
+    if (key === undefined || !(isRead || does === "append" || does === "w" || does === "write"))
+      throw syntaxError(index, STEP, step);
+    if (!isRead) return this.#addWrite(does === "append" ? does : "w", key, value, index);
+    if (!isCommitted) return;
+    this.hasReads = true;
+    if (Array.isArray(value)) return this.#addListRead(this.#link(key), value);
+    // Databases return null for an empty list that has no row yet.
+    if (value !== null) this.#notAList ??= syntaxError(index, "a read of a list", step);
+    this.#link(key);
+    this.#store(value === null ? null : nameOf(value), SCALAR);
+  }
+
+  #addWrite(how: "append" | "w", key: unknown, value: unknown, index: number): void {
+    if ((this.writes ??= how) !== how)
+      throw new UsageError(
+        `operation ${index}: appends to lists and writes to registers in one history are not supported`,
+      );
+    if (how === "w" && value === null)
+      throw new UsageError(
+        `operation ${index}: a write of null to ${nameText(nameOf(key))} is not supported, ` +
+          "since reads could not tell it from the initial value",
+      );
+    this.#link(key);
+    // A list in a register gets the name that `#stepAt` gives to a read of it.
+    this.#store(nameOf(how === "w" && Array.isArray(value) ? value.map(nameOf) : value), WRITE);
+  }
+
+  /** Stores a read as a prefix of the longest one. Only a read that contradicts it is copied. */
+  #addListRead(key: Key, elements: readonly unknown[]): void {
+    const { longest } = key;
+    const isLongest = elements.length > longest.length;
+    const common = Math.min(elements.length, longest.length);
+    let same = 0;
+    while (same < common && nameOf(elements[same]) === longest[same]) same++;
+    const source = same === common ? longest : elements.map(nameOf);
+    while (source.length < elements.length) source.push(nameOf(elements[source.length]));
+    if (isLongest) [key.longest, key.longestBy] = [source, this.size - 1];
+    this.#store(source, elements.length);
+  }
+
+  /** Begins a step of the newest transaction. */
+  #link(written: unknown): Key {
+    this.poll();
+    const [name, at] = [nameOf(written), this.steps];
+    let number = this.#keyNumbers.get(name);
+    if (number === undefined) {
+      this.#keyNumbers.set(name, (number = this.keys.length));
+      this.keys.push({ name, first: at, last: at, longest: [], longestBy: NONE });
+    } else this.#nextOfKey.set(this.keys[number]!.last, at);
+    const key = this.keys[number]!;
+    key.last = at;
+    this.#nextOfKey.push(NONE);
+    this.#keysOfSteps.push(number);
+    this.#bys.push(this.size - 1);
+    return key;
+  }
+
+  #store(value: Name | null | readonly Name[], length: number): void {
+    this.#values.push(value);
+    this.#lengths.push(length);
   }
 }
 
-const KINDS: ReadonlyMap<unknown, Event["kind"]> = new Map([
-  ["invoke", "call"],
-  ["ok", "committed"],
-  ["fail", "aborted"],
-  ["info", "unknown"],
-]);
+const STEP = `["append", LIST, ELEMENT], ["w", REGISTER, VALUE] or ["r", KEY, VALUE]`;
 
-const stepsOf = (value: unknown, at: number, isCommitted: boolean): readonly Step[] => {
-  if (!Array.isArray(value)) throw syntaxError(at, "a list of appends and reads", value);
-  return value.flatMap((step: unknown): readonly Step[] => {
-    const [name, list, written] = Array.isArray(step) ? (step as readonly unknown[]) : [];
-    if (name === "append") return [{ do: "append", list: nameOf(list), element: nameOf(written) }];
-    // Databases return null for an empty list that has no row yet.
-    const elements = written ?? [];
-    if ((name !== "r" && name !== "read") || !Array.isArray(elements))
-      throw syntaxError(at, `["append", LIST, ELEMENT] or ["r", LIST, ELEMENTS]`, step);
-    return isCommitted ? [{ do: "read", list: nameOf(list), elements: elements.map(nameOf) }] : [];
-  });
-};
-
-const nameOf = (value: unknown): Name =>
-  typeof value === "number" || typeof value === "string" ? value : textOf(value);
-
-const textOf = (value: unknown): string =>
-  JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ??
-  "nothing";
-
-const syntaxError = (at: number, expected: string, actual: unknown): UsageError =>
-  new UsageError(`operation ${at}: expected ${expected}; actual ${textOf(actual)}`);
+const syntaxError = (index: number, expected: string, actual: unknown): UsageError =>
+  new UsageError(
+    `operation ${index}: expected ${expected}; actual ${truncated(jsonOf(actual), 200)}`,
+  );

@@ -1,55 +1,62 @@
-/** Checks internal consistency: a transaction's reads must agree with its own earlier steps. */
-import { type Finding, listText } from "./finding.ts";
-import type { Name, Step, Transaction } from "./history.ts";
+/** Checks internal consistency: a transaction's reads of a list must agree with its own steps. */
+import type { Finding } from "./finding.ts";
+import { haveSameStart, type List } from "./lists.ts";
+import { listText, type Name, nameText, type Prefix, type Step, whole } from "./steps.ts";
 
-/**
- * A transaction's view of a list: all of it after a read, otherwise just the suffix it appended.
- */
-interface Known {
-  readonly elements: readonly Name[];
-  readonly isWhole: boolean;
+export function* internalFindings(list: List): Generator<Finding> {
+  /** The current transaction's last read, and what it has appended since. */
+  let read: Step | null = null;
+  let appended: Name[] = [];
+  const early = new Set<Name | null>();
+  for (const [at, step] of list.steps.entries()) {
+    const { by, value } = step;
+    if (by !== list.steps[at - 1]?.by) [read, appended] = [null, []];
+    if (step.isWrite) {
+      appended.push(value!);
+      if (!early.has(value)) continue;
+      const why = [`T1 read ${nameText(value)} in ${list.name} before it appended it`];
+      yield { name: "future-read", transactions: [by], why };
+    } else {
+      if (!agrees(step, read, appended)) yield inconsistentRead(step, read, appended, list);
+      if (step.at < (list.lastOf.get(by)?.at ?? 0)) addLaterAppends(step, list, early);
+      [read, appended] = [step, []];
+    }
+  }
 }
 
-export const internalFindings = ({ steps }: Transaction, by: number): readonly Finding[] => {
-  const lists = new Map<Name, Known>();
-  return steps.flatMap((step, at): readonly Finding[] => {
-    const known = lists.get(step.list);
-    if (step.do === "append") {
-      const elements = [...(known?.elements ?? []), step.element];
-      lists.set(step.list, { elements, isWhole: known?.isWhole ?? false });
-      return steps.slice(0, at).some((read) => contains(read, step)) ? [futureRead(step, by)] : [];
-    }
-    lists.set(step.list, { elements: step.elements, isWhole: true });
-    return known === undefined || agrees(step.elements, known)
-      ? []
-      : [inconsistentRead(step, known, by)];
-  });
+/** Collects the elements of a read that its own transaction appends only later. */
+const addLaterAppends = (read: Step, { writeOf }: List, found: Set<Name | null>): void => {
+  for (let at = 0; at < read.length; at++) {
+    const append = writeOf.get(read.source[at]!);
+    if (append?.by === read.by && append.at > read.at) found.add(append.value);
+  }
 };
 
-const contains = (read: Step, { list, element }: Append): boolean =>
-  read.do === "read" && read.list === list && read.elements.includes(element);
-
-const agrees = (elements: readonly Name[], { elements: known, isWhole }: Known): boolean => {
-  const before = elements.length - known.length;
-  const isLongEnough = isWhole ? before === 0 : before >= 0;
-  return isLongEnough && known.every((element, at) => element === elements[before + at]);
+const agrees = (
+  { source, length }: Prefix,
+  read: Prefix | null,
+  appended: readonly Name[],
+): boolean => {
+  const before = length - appended.length;
+  const startsRight =
+    read === null
+      ? before >= 0
+      : before === read.length && haveSameStart(source, read.source, before);
+  return startsRight && appended.every((element, at) => element === source[before + at]);
 };
 
-type Append = Extract<Step, { readonly do: "append" }>;
-type Read = Extract<Step, { readonly do: "read" }>;
-
-const futureRead = ({ list, element }: Append, by: number): Finding => ({
-  name: "future-read",
-  transactions: [by],
-  why: [`T1 read ${element} in ${list} before it appended it`],
-});
-
-const inconsistentRead = ({ list, elements }: Read, known: Known, by: number): Finding => {
-  const expected = known.isWhole
-    ? `it had to be ${listText(known.elements)}`
-    : `it had to end with its own ${known.elements.join(", ")}`;
+const inconsistentRead = (
+  step: Step,
+  read: Prefix | null,
+  appended: readonly Name[],
+  { name }: List,
+): Finding => {
+  const expected =
+    read === null
+      ? `it had to end with its own ${listText(whole(appended)).slice(1, -1)}`
+      : `it had to be ${listText(whole([...read.source.slice(0, read.length), ...appended]))}`;
   const why = [
-    `T1 read ${listText(elements)} in ${list}, but by its own reads and appends ${expected}`,
+    `T1 read ${listText(step)} in ${name}, but by its own reads and appends ${expected}`,
   ];
-  return { name: "internal", transactions: [by], why };
+  return { name: "internal", transactions: [step.by], why };
 };

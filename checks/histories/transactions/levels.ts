@@ -44,7 +44,7 @@ export const levelsFrom = (isolation: Isolation, order: Order): readonly Level[]
   );
 
 interface Kind {
-  /** The weakest isolation level that forbids this anomaly. */
+  /** The weakest isolation level that forbids every anomaly of this kind. */
   readonly excludes: Level;
   readonly title: string;
 }
@@ -59,7 +59,7 @@ interface Kind {
 export const ANOMALIES = {
   "garbage-read": {
     excludes: "read-uncommitted",
-    title: "a read of an element that was never appended",
+    title: "a read of something that was never written",
   },
   "repeated-element": {
     excludes: "read-uncommitted",
@@ -72,20 +72,24 @@ export const ANOMALIES = {
   },
   "future-read": {
     excludes: "read-committed",
-    title: "a read of the transaction's own later append",
+    title: "a read of the transaction's own later write",
   },
   G1a: { excludes: "read-committed", title: "aborted read" },
   G1b: { excludes: "read-committed", title: "intermediate read" },
   G1c: { excludes: "read-committed", title: "circular information flow" },
   internal: {
     excludes: "snapshot-isolation",
-    title: "a read that contradicts the transaction's own reads and appends",
+    title: "a read that contradicts the transaction's own reads and writes",
   },
   "lost-update": { excludes: "snapshot-isolation", title: "two updates of the same version" },
   "G-single": { excludes: "snapshot-isolation", title: "read skew" },
   "G-nonadjacent": {
     excludes: "snapshot-isolation",
     title: "snapshots that contradict each other",
+  },
+  "long-fork": {
+    excludes: "snapshot-isolation",
+    title: "reads that see writes in contradictory orders",
   },
   "write-skew": {
     excludes: "serializable",
@@ -95,6 +99,10 @@ export const ANOMALIES = {
   "real-time": {
     excludes: "strict-serializable",
     title: "a dependency cycle that violates real-time order",
+  },
+  session: {
+    excludes: "strong-session-serializable",
+    title: "a dependency cycle that violates the order of a process",
   },
 } as const satisfies Readonly<Record<string, Kind>>;
 export type AnomalyName = keyof typeof ANOMALIES;

@@ -1,29 +1,22 @@
 /** Finds non-cycle anomalies, which show in a single read or in two reads of the same list. */
-import { type Finding, listText } from "./finding.ts";
-import type { Name, Transaction } from "./history.ts";
+import type { Finding } from "./finding.ts";
+import type { History } from "./history.ts";
 import type { List, Read } from "./lists.ts";
+import { listText, type Name, nameText, type Prefix, type Step } from "./steps.ts";
 
 /** Finds the non-cycle anomalies in the reads of one list. */
-export const findingsInReads = (
-  list: List,
-  transactions: readonly Transaction[],
-): readonly Finding[] => {
-  const inLongest = invalidElements(list.longest, list, transactions);
-  return [
-    ...list.reads.flatMap((read) => {
-      const invalid = read.isPrefix
-        ? inLongest.filter(({ at }) => at < read.elements.length)
-        : invalidElements(read.elements, list, transactions);
-      return [
-        ...invalid.map((element) => findingOf(element, read, list)),
-        ...intermediate(read, list),
-        ...(read.isPrefix ? [] : [incompatible(read, list)]),
-      ];
-    }),
-    ...disordered(list),
-    ...lostUpdates(list),
-  ];
-};
+export function* findingsInReads(list: List, history: History): Generator<Finding> {
+  const inLongest = invalidElements(list.longest, list, history);
+  for (const read of list.reads) {
+    history.poll();
+    for (const invalid of read.isPrefix ? inLongest : invalidElements(read, list, history))
+      if (invalid.at < read.length) yield findingOf(invalid, read, list);
+    yield* intermediate(read, list);
+    if (!read.isPrefix) yield incompatible(read, list);
+  }
+  yield* disordered(list);
+  yield* lostUpdates(list);
+}
 
 interface InvalidElement {
   readonly name: "garbage-read" | "repeated-element" | "G1a";
@@ -36,15 +29,15 @@ interface InvalidElement {
  * appended by an aborted transaction.
  */
 const invalidElements = (
-  elements: readonly Name[],
-  { appenders }: List,
-  transactions: readonly Transaction[],
+  { source, length }: Prefix,
+  { writeOf }: List,
+  { outcomes }: History,
 ): readonly InvalidElement[] => {
   const found = new Map<InvalidElement["name"], InvalidElement>();
   const seen = new Set<Name>();
-  for (const [at, element] of elements.entries()) {
-    const by = appenders.get(element);
-    const isAborted = by !== undefined && transactions[by]!.outcome === "aborted";
+  for (const [at, element] of source.slice(0, length).entries()) {
+    const by = writeOf.get(element)?.by;
+    const isAborted = by !== undefined && outcomes[by] === "aborted";
     const invalid = seen.has(element) ? "repeated-element" : isAborted ? "G1a" : null;
     const name = by === undefined ? "garbage-read" : invalid;
     if (name !== null && !found.has(name)) found.set(name, { name, at, element });
@@ -53,70 +46,66 @@ const invalidElements = (
   return [...found.values()];
 };
 
-const findingOf = (
-  { name, element }: InvalidElement,
-  { by, elements }: Read,
-  list: List,
-): Finding => {
-  const read = `T1 read ${listText(elements)} in ${list.name}`;
+const findingOf = ({ name, element }: InvalidElement, read: Read, list: List): Finding => {
+  const [{ by }, shown] = [read, nameText(element)];
+  const start = `T1 read ${listText(read)} in ${list.name}`;
   if (name === "garbage-read")
-    return { name, transactions: [by], why: [`${read}, but ${element} was never appended`] };
+    return { name, transactions: [by], why: [`${start}, but ${shown} was never appended`] };
   if (name === "repeated-element")
-    return { name, transactions: [by], why: [`${read}, but ${element} was appended only once`] };
-  const why = [`${read}, although T2, which appended ${element}, was aborted`];
-  return { name, transactions: [by, list.appenders.get(element)!], why };
+    return { name, transactions: [by], why: [`${start}, but ${shown} was appended only once`] };
+  const why = [`${start}, although T2, which appended ${shown}, was aborted`];
+  return { name, transactions: [by, list.writeOf.get(element)!.by], why };
 };
 
 /** G1b (intermediate read): a read ends with an element that was not its writer's final append. */
 const intermediate = (read: Read, list: List): readonly Finding[] => {
-  const last = read.elements.at(-1);
-  if (last === undefined || read.isOwn) return [];
-  const by = list.appenders.get(last);
-  const final = by === undefined ? undefined : list.lastOf.get(by);
-  if (by === undefined || final === last) return [];
+  const append = read.last === undefined || read.isOwn ? undefined : list.writeOf.get(read.last);
+  const final = append && list.lastOf.get(append.by)!;
+  if (append === undefined || final === append) return [];
   const why = [
-    `T1 read ${listText(read.elements)} in ${list.name}, although T2, which appended ${last}, ` +
-      `later appended ${final}`,
+    `T1 read ${listText(read)} in ${list.name}, although T2, which appended ` +
+      `${nameText(append.value)}, later appended ${nameText(final!.value)}`,
   ];
-  return [{ name: "G1b", transactions: [read.by, by], why }];
+  return [{ name: "G1b", transactions: [read.by, append.by], why }];
 };
 
-const incompatible = ({ by, elements }: Read, { name, longest, longestBy }: List): Finding => {
+const incompatible = (read: Read, { name, longest, longestBy }: List): Finding => {
   const why = [
-    `T1 read ${listText(elements)} in ${name}, and T2 read ${listText(longest)}: ` +
+    `T1 read ${listText(read)} in ${name}, and T2 read ${listText(longest)}: ` +
       "neither is a prefix of the other",
   ];
-  return { name: "incompatible-orders", transactions: [by, longestBy], why };
+  return { name: "incompatible-orders", transactions: [read.by, longestBy], why };
 };
 
 /** Finds appends of one transaction that were read out of order, or with an earlier one missing. */
-const disordered = ({ name, appenders, positionOf, longest }: List): readonly Finding[] => {
-  const before = new Map<number, { readonly element: Name; readonly place: number }>();
-  return [...appenders].flatMap(([element, by]): readonly Finding[] => {
-    const place = positionOf.get(element) ?? Infinity;
-    const last = before.get(by);
-    before.set(by, { element, place });
-    if (last === undefined || last.place <= place) return [];
-    const why = [
-      `T1 appended ${last.element} to ${name} before ${element}, but ${listText(longest)} was read`,
-    ];
-    return [{ name: "incompatible-orders", transactions: [by], why }];
-  });
-};
+function* disordered({ name, writeOf, positionOf, longest }: List): Generator<Finding> {
+  const placeOf = ({ value }: Step): number => positionOf.get(value) ?? Infinity;
+  let last: Step | null = null;
+  for (const append of writeOf.values()) {
+    if (last?.by === append.by && placeOf(last) > placeOf(append)) {
+      const why = [
+        `T1 appended ${nameText(last.value)} to ${name} before ${nameText(append.value)}, ` +
+          `but ${listText(longest)} was read`,
+      ];
+      yield { name: "incompatible-orders", transactions: [append.by], why };
+    }
+    last = append;
+  }
+}
 
 /** Lost update: two transactions read the same version of a list, and both appended to it. */
-const lostUpdates = (list: List): readonly Finding[] => {
+function* lostUpdates(list: List): Generator<Finding> {
   const updaters = new Map<number, number>();
-  return list.reads.flatMap((read): readonly Finding[] => {
-    const { by, elements, isOwn, isPrefix } = read;
-    if (!list.lastOf.has(by) || isOwn || !isPrefix) return [];
-    const other = updaters.get(elements.length);
-    updaters.set(elements.length, other ?? by);
-    if (other === undefined || other === by) return [];
+  for (const read of list.reads) {
+    const { by, length, isOwn, isPrefix } = read;
+    if (!list.lastOf.has(by) || isOwn || !isPrefix) continue;
+    const other = updaters.get(length) ?? by;
+    updaters.set(length, other);
+    if (other === by) continue;
     const why = [
-      `T1 and T2 both read ${listText(elements)} in ${list.name}, and then both appended to it: ` +
+      `T1 and T2 both read ${listText(read)} in ${list.name}, and then both appended to it: ` +
         "one of them did not see what the other did",
     ];
-    return [{ name: "lost-update", transactions: [other, by], why }];
-  });
-};
+    yield { name: "lost-update", transactions: [other, by], why };
+  }
+}

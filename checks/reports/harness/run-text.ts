@@ -1,8 +1,8 @@
 /** Renders a run against a real system for a terminal. */
 import { timeAxisText } from "../histories/time-axis-text.ts";
-import { anomalyText } from "../terminal/transactions-text.ts";
+import { anomalyText } from "../transactions/transactions-text.ts";
 import { paragraphs } from "../terminal/world-text.ts";
-import { aligned, folded, paint, sanitizeDeep, widthMax } from "../text/terminal.ts";
+import { aligned, folded, paint, widthMax } from "../text/terminal.ts";
 import { diagramOf } from "./message-diagram.ts";
 import { diagramLines, TERMINAL_LIMITS } from "./message-diagram-text.ts";
 import { conflictOf, type RunConflict } from "./run-conflict.ts";
@@ -57,7 +57,7 @@ const conflictParts = ({ reason, table, faults }: RunConflict): readonly (readon
             `${INDENT}${line}`.trimEnd(),
           ),
         ]
-      : [anomalyText(sanitizeDeep(reason))]),
+      : [anomalyText(reason)]),
     table.flatMap((row, at) => hanging(INDENT + starts[at]!.slice(0, -1), row.at(-1)!)),
     faults.flatMap((text, at) => hanging(INDENT + (at === 0 ? "faults  " : "        "), text)),
   ];

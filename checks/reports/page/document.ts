@@ -2,6 +2,7 @@
  * Data of an HTML report. It is embedded as JSON and rendered by `pages/` in the browser, so it
  * consists of plain values. Its sentences are the same as in the terminal output.
  */
+import type { AnomalyView } from "../transactions/anomaly-view.ts";
 import type { Flight } from "../../semantics/explanation/flight.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Scene } from "../../results/scenes-report.ts";
@@ -20,6 +21,7 @@ export type PageDocument =
   | ScenesPage
   | GalleryPage
   | HistoriesPage
+  | TransactionsPage
   | RunPage;
 
 interface Page {
@@ -224,10 +226,30 @@ export interface HistoryView {
   readonly conflict: { readonly sentence: string; readonly axis: TimeAxis } | null;
 }
 
+/** Data of the HTML report of `transactions`: the isolation levels that each history excludes. */
+export interface TransactionsPage extends Page {
+  readonly kind: "transactions";
+  readonly histories: readonly TransactionsView[];
+  readonly command: string;
+}
+
+export interface TransactionsView extends Pick<HistoryView, "file" | "tone" | "verdict"> {
+  /** Such as `85 transactions committed, 3 aborted`. */
+  readonly counts: string;
+  readonly possible: readonly string[];
+  readonly excluded: readonly string[];
+  readonly notes: readonly string[];
+  readonly anomalies: readonly AnomalyView[];
+}
+
 /** Data of the HTML report of `test`: one run against a real system. */
 export interface RunPage extends RunSummary {
   readonly kind: "test";
-  readonly conflict: Omit<RunConflict, "calls"> | null;
+  readonly conflict:
+    | (Omit<RunConflict, "calls" | "reason"> & {
+        readonly reason: NonNullable<HistoryView["conflict"]> | AnomalyView;
+      })
+    | null;
   readonly diagram: MessageDiagram | null;
   readonly plot: LatencyPlot | null;
   readonly logs: readonly LogView[];

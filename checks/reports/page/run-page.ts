@@ -6,6 +6,7 @@ import { diagramOf, type DiagramLimits } from "../harness/message-diagram.ts";
 import { conflictOf } from "../harness/run-conflict.ts";
 import { lineText, summaryOf, type AnyRun } from "../harness/run-summary.ts";
 import { sanitize } from "../text/terminal.ts";
+import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import type { LogView, RunPage } from "./document.ts";
 
 const LIMITS: DiagramLimits = { lanes: 16, rows: 400, text: 400, isCompact: false };
@@ -21,7 +22,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
     kind: "test",
     ...summaryOf(report),
     conflict: conflict && {
-      reason: conflict.reason,
+      reason: "axis" in conflict.reason ? conflict.reason : anomalyViewOf(conflict.reason),
       table: conflict.table,
       faults: conflict.faults,
     },

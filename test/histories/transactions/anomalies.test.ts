@@ -3,6 +3,7 @@
  * (jepsen-io/elle).
  */
 import { describe, expect, it } from "vitest";
+import { LEVELS } from "../../../checks/histories/transactions/levels.ts";
 import { transactions } from "../../../checks/index.ts";
 import { committed, inTurn, operation, type Operation } from "./notation.ts";
 
@@ -53,12 +54,12 @@ describe("a history", () => {
     [
       "in which two transactions overwrite what the other has read",
       committed("x+1 y=", "y+1 x="),
-      ["serializable", "write-skew"],
+      ["repeatable-read", "write-skew"],
     ],
     [
       "with an anti-dependency cycle of three transactions",
       committed("x= y+1", "y= z+1", "z= x+1"),
-      ["serializable", "G2"],
+      ["repeatable-read", "G2"],
     ],
     [
       "with two reads of which neither is a prefix of the other",
@@ -98,7 +99,7 @@ describe("a history", () => {
     [
       "with a stale read",
       inTurn("x+1", "x+2", "x=1", "x=12"),
-      ["strict-serializable", "real-time"],
+      ["strong-snapshot-isolation", "real-time"],
     ],
   ])("%s has the expected anomalies", (_, history, found) => {
     expect(foundIn(history)).toEqual(found);
@@ -128,6 +129,11 @@ describe("an anomaly", () => {
       name: "G-single",
       title: "read skew",
       excludes: "snapshot-isolation",
+      forbiddenBy: LEVELS.slice(LEVELS.indexOf("snapshot-isolation")),
+      cycle: [
+        { kind: "rw", key: "y" },
+        { kind: "ww", key: "x" },
+      ],
       transactions: [
         { operation: 3, steps: ["append 2 to x", "read [] in y"] },
         { operation: 1, steps: ["append 1 to x", "append 1 to y"] },

@@ -6,7 +6,7 @@ import { sized } from "../../support/tiers.ts";
 type Step = readonly [does: "append" | "r", list: string, elements: number | readonly number[]];
 
 const upTo = (end: number): readonly number[] => Array.from({ length: end }, (_, at) => at);
-const committed = (value: readonly Step[], process = 0) => ({ type: "ok", process, value });
+const committed = (value: readonly Step[], process?: number) => ({ type: "ok", process, value });
 
 const found = ({ anomalies }: TransactionsReport): readonly (readonly [string, number])[] =>
   anomalies.map(({ name, transactions: { length } }) => [name, length]);

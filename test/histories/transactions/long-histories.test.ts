@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { transactions } from "../../../checks/index.ts";
 import { sized } from "../../support/tiers.ts";
+import { simulated } from "./simulated.ts";
 
 const CLIENTS = 10;
 const LONGEST = 50;
@@ -27,7 +28,7 @@ const historyOf = (length: number, isStale: (at: number) => boolean): readonly u
 };
 
 describe("a long history", () => {
-  const length = sized(20_000, 200_000);
+  const length = sized(4_000, 200_000);
 
   it("satisfies all isolation levels if its transactions take effect serially", () => {
     const { committed, excluded } = transactions(historyOf(length, () => false));
@@ -39,5 +40,25 @@ describe("a long history", () => {
     const { anomalies } = transactions(historyOf(length, (at) => at === stale));
     const found = anomalies.map(({ name, transactions: { length: size } }) => [name, size]);
     expect(found).toContainEqual(["G-single", 2]);
+  });
+});
+
+describe.each(["append", "w"] as const)("a simulated database with %s", (writes) => {
+  it.each([
+    ["serial", "strict-serializable", undefined],
+    ["snapshots", "strong-snapshot-isolation", "repeatable-read"],
+    ["stale", "strong-read-committed", "snapshot-isolation"],
+  ] as const)("of the kind %s satisfies %s and no more", (store, level, weakestExcluded) => {
+    const history = [...simulated({ writes, store, transactions: sized(1_000, 50_000) })];
+    const { verdict, excluded } = transactions(history, { level });
+    expect([verdict, excluded[0]]).toEqual(["possible", weakestExcluded]);
+  });
+
+  it("checks one very long transaction", () => {
+    const value = Array.from({ length: sized(10_000, 200_000) }, (_, at) => [
+      [writes, "x", at],
+      ["r", `key ${at}`, null],
+    ]).flat();
+    expect(transactions([{ type: "ok", value }]).verdict).toBe("possible");
   });
 });

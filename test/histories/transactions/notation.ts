@@ -1,6 +1,6 @@
 /**
  * Compact notation for transactions: `x+1` appends 1 to the list x, `x=12` reads [1, 2] from it,
- * and `x=` reads it as empty.
+ * and `x=` reads it as empty. `x<1` writes 1 to the register x, `x>1` reads 1, and `x>` null.
  */
 export interface Operation {
   readonly type: "invoke" | "ok" | "fail" | "info";
@@ -19,14 +19,16 @@ export const operation = (
   process,
   value: text.split(" ").map((step) => {
     const [list = "", how, ...elements] = step;
+    if (how === "<") return ["w", list, Number(elements.join(""))];
+    if (how === ">") return ["r", list, type === "ok" && elements[0] ? Number(elements[0]) : null];
     const read = type === "ok" ? elements.map(Number) : null;
     return how === "+" ? ["append", list, Number(elements.join(""))] : ["r", list, read];
   }),
 });
 
-/** Committed transactions without invocations, and so without real-time order. */
+/** Committed transactions of separate processes without invocations, and so without any order. */
 export const committed = (...texts: readonly string[]): readonly Operation[] =>
-  texts.map((text) => operation(text));
+  texts.map((text, process) => operation(text, "ok", process));
 
 /** Transactions that are invoked and committed sequentially. */
 export const inTurn = (...texts: readonly string[]): readonly Operation[] =>
@@ -34,3 +36,7 @@ export const inTurn = (...texts: readonly string[]): readonly Operation[] =>
     operation(text, "invoke", process),
     operation(text, "ok", process),
   ]);
+
+/** Committed transactions of one process, without invocations. */
+export const inSession = (...texts: readonly string[]): readonly Operation[] =>
+  texts.map((text) => operation(text, "ok", 99));

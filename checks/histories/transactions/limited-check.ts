@@ -1,0 +1,103 @@
+/** Checks a history of transactions within limits of time and memory, once for all levels. */
+import { Interrupted, OutOfMemory } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
+import type { Consumed, Consumer, Ignored } from "../formats/event.ts";
+import { analyse } from "./analysis.ts";
+import { Findings } from "./finding.ts";
+import { History } from "./history.ts";
+import type { Level } from "./levels.ts";
+import { reportOf, type TransactionsReport } from "./report.ts";
+
+export interface Limits {
+  /** For reading and checking together. Default: unlimited. */
+  readonly seconds?: number | undefined;
+  /** The MiB by which the process may grow. Default: the memory that is free. */
+  readonly memory?: number | undefined;
+  /** Called often, with the number of transactions that were read and the seconds so far. */
+  readonly onProgress?: (phase: "read" | "checking", transactions: number, seconds: number) => void;
+}
+
+/** The number of small steps of work between two looks at the limits. */
+const POLL_INTERVAL = 2 ** 12;
+
+export class LimitedCheck {
+  readonly #limits: Limits;
+  readonly #pacer: Pacer;
+  readonly #findings = new Findings();
+  #history = new History(() => this.#poll());
+  #phase: "read" | "checking" = "read";
+  #ignored: Ignored = {};
+  #stopped: string | null = null;
+  #polls = 0;
+
+  constructor(limits: Limits) {
+    const { seconds: timeout = Infinity, memory } = limits;
+    const maxMemory = host.memory() + (memory === undefined ? host.freeMemory() : memory * 2 ** 20);
+    this.#limits = limits;
+    this.#pacer = new Pacer(host, { timeout, maxMemory });
+  }
+
+  /** @throws UsageError if the history is malformed */
+  async read(
+    source: (consume: Consumer<unknown>) => Consumed<unknown> | Promise<Consumed<unknown>>,
+  ): Promise<void> {
+    await this.#untilLimit(async () => {
+      const { ignored } = await source((events) =>
+        (this.#history = new History(() => this.#poll())).read(events),
+      );
+      this.#ignored = ignored;
+    });
+  }
+
+  /** @throws UsageError if the history is empty, or writes a value twice */
+  async analyse(signal?: AbortSignal): Promise<void> {
+    this.#phase = "checking";
+    await this.#untilLimit(async () => {
+      for (const _ of analyse(this.#history, this.#findings)) {
+        if (!this.#pacer.shouldYield) continue;
+        await host.pause();
+        this.#pacer.begin();
+        if (signal?.aborted) throw new Interrupted(INTERRUPTED);
+        this.#assertWithinLimits();
+      }
+    });
+  }
+
+  /** An anomaly that was found before a limit still excludes its levels. */
+  reportFor(level: Level): TransactionsReport {
+    const [history, findings] = [this.#history, this.#findings];
+    return reportOf({ history, findings, ignored: this.#ignored, stopped: this.#stopped }, level);
+  }
+
+  async #untilLimit(work: () => Promise<void>): Promise<void> {
+    try {
+      if (this.#stopped === null) await work();
+    } catch (error) {
+      if (error instanceof Interrupted) this.#stopped = error.message;
+      else if (error instanceof OutOfMemory) this.#stopped = OUT_OF_MEMORY;
+      else throw error;
+    }
+  }
+
+  #poll(): void {
+    if (++this.#polls % POLL_INTERVAL === 0) this.#assertWithinLimits();
+  }
+
+  #assertWithinLimits(): void {
+    const { seconds, memory, onProgress } = this.#limits;
+    onProgress?.(this.#phase, this.#history.size, this.#pacer.seconds);
+    const exhausted = this.#pacer.exhausted(true);
+    if (exhausted === null) return;
+    const reasons = {
+      time: `the time limit of ${seconds} s was reached`,
+      memory:
+        memory === undefined ? OUT_OF_MEMORY : `the memory limit of ${memory} MiB was reached`,
+      heap: "Node's heap is full; NODE_OPTIONS=--max-old-space-size=MiB enlarges it",
+    };
+    throw new Interrupted(reasons[exhausted]);
+  }
+}
+
+export const INTERRUPTED = "the check was interrupted";
+const OUT_OF_MEMORY = "out of memory";

@@ -1,0 +1,77 @@
+/** Analyses a list-append history: the anomalies within each list, and the edges that it causes. */
+import type { Dependencies, Edge, Explain, Kind } from "./dependencies.ts";
+import type { Findings } from "./finding.ts";
+import type { History } from "./history.ts";
+import { internalFindings } from "./internal.ts";
+import { type List, listOf } from "./lists.ts";
+import { findingsInReads } from "./reads.ts";
+import { listText, nameText, whole } from "./steps.ts";
+import { memoised, type Work } from "./work.ts";
+
+/** Holds the index of only one list at a time. */
+export function* analyseLists(
+  history: History,
+  graph: Dependencies,
+  findings: Findings,
+): Work<Explain> {
+  const uncertain = new Set<number>();
+  for (const [by, outcome] of history.outcomes.entries())
+    if (outcome === "unknown") for (const { key } of history.stepsOf(by)) uncertain.add(key);
+  for (const key of uncertain) {
+    for (const { by } of listOf(history, key).versions) graph.observe(by);
+    yield;
+  }
+  for (const key of history.keys.keys()) {
+    const list = listOf(history, key);
+    findings.addAll(internalFindings(list));
+    findings.addAll(findingsInReads(list, history));
+    addEdges(graph, list, key);
+    yield;
+  }
+  const listAt = memoised((key) => listOf(history, key));
+  return (edge, call) => reasonOf(edge, listAt(edge.key), call(edge.from), call(edge.to));
+}
+
+/** The `version` of an edge counts the versions that its source read or wrote. */
+const addEdges = (graph: Dependencies, list: List, key: number): void => {
+  const { versions, positionOf, reads, writeOf, lastOf } = list;
+  // Appends that no read observed follow the last observed version, in unknown order.
+  const unseen = new Set<number>();
+  for (const { value, by } of writeOf.values())
+    if (!positionOf.has(value) && graph.isCommitted(by)) unseen.add(by);
+  const addToUnseen = graph.fanTo([...unseen], reads.length);
+  const addNext = (from: number, kind: Kind, version: number): void => {
+    const [next, cause] = [versions[version], { order: "none", key, version } as const];
+    if (next === undefined) addToUnseen(from, kind, cause);
+    else graph.add(from, next.by, kind, cause);
+  };
+  for (const [at, { by }] of versions.entries()) addNext(by, "ww", at + 1);
+  for (const { by, last, isPrefix, isOwn } of reads) {
+    const position = last === undefined ? -1 : positionOf.get(last);
+    if (position === undefined || !isPrefix || isOwn) continue;
+    const version = position + 1;
+    if (version > 0) graph.add(versions[position]!.by, by, "wr", { order: "none", key, version });
+    addNext(by, "rw", version);
+    if (version === versions.length && lastOf.has(by)) addNext(by, "snapshot", version);
+  }
+};
+
+const reasonOf = (
+  { kind, version, to }: Edge,
+  list: List,
+  before: string,
+  after: string,
+): string => {
+  const { name, versions, writeOf, positionOf } = list;
+  const last = nameText(versions[version - 1]?.value ?? null);
+  if (kind === "wr") return `${after} read ${last} in ${name}, which ${before} had appended`;
+  const append =
+    versions[version] ??
+    [...writeOf.values()].find(({ by, value }) => by === to && !positionOf.has(value))!;
+  const next = nameText(append.value);
+  if (kind === "ww")
+    return `${after} appended ${next} to ${name} after ${before} had appended ${last}`;
+  const also = kind === "snapshot" ? " and appended to it" : "";
+  const read = listText(whole(versions.slice(0, version).map(({ value }) => value!)));
+  return `${before} read ${read} in ${name}${also}, without ${next}, which ${after} appended`;
+};

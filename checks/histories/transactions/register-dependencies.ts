@@ -1,0 +1,158 @@
+/** Analyses a history of registers: the anomalies within each, and the edges that it causes. */
+import type { Dependencies, Edge, Explain } from "./dependencies.ts";
+import type { Findings } from "./finding.ts";
+import { type History, NONE } from "./history.ts";
+import { type Order, ORDERS } from "./levels.ts";
+import { findingsInRegister, type Register } from "./registers.ts";
+import { type Name, nameText } from "./steps.ts";
+import { INITIAL, type Succession, type VersionOrder, versionOrderOf } from "./version-order.ts";
+import { memoised, type Work } from "./work.ts";
+import { writesOf } from "./writes.ts";
+
+/** Holds the index of only one register at a time. */
+export function* analyseRegisters(
+  history: History,
+  graph: Dependencies,
+  findings: Findings,
+): Work<Explain> {
+  const { writers, initial } = yield* traceReads(history, graph);
+  const evidence = { history, graph, writers };
+  const registerAt = (key: number): Register => ({ ...writesOf(history, key), initial });
+  findings.notes.push(history.writes === null ? ONLY_READS : INEXACT);
+  if (initial !== null)
+    findings.notes.push(
+      `${nameText(initial)} was read but never written, and no read returned null: ` +
+        "it is taken for the initial value",
+    );
+  for (const key of history.keys.keys()) {
+    const register = registerAt(key);
+    findings.addAll(findingsInRegister(register, history));
+    if (history.writes === null) addEdgesOfReads(graph, register, key);
+    else addEdges(graph, register, versionOrderOf(register, evidence), key);
+    yield;
+  }
+  const indexed = memoised(registerAt);
+  const ordered = memoised((key) => versionOrderOf(indexed(key), evidence));
+  return (edge, call) =>
+    history.writes === null
+      ? reasonOfReads(edge, history, call)
+      : reasonOf(edge, indexed(edge.key), ordered(edge.key), call);
+}
+
+const INEXACT =
+  "reads of registers reveal only part of the order of writes, so an anomaly can be missed";
+const ONLY_READS = "this history has no writes, so its reads are compared only with each other";
+
+/**
+ * Finds the writer of each read, and the initial value. That is null, unless a single other value
+ * stands in for it throughout, as 0 does in a store that has no null.
+ */
+function* traceReads(
+  history: History,
+  graph: Dependencies,
+): Work<{ readonly writers: Int32Array; readonly initial: Name | null }> {
+  const writers = new Int32Array(history.steps).fill(NONE);
+  const unwritten = new Set<Name | null>();
+  for (const key of history.keys.keys()) {
+    const { steps, writeOf } = writesOf(history, key);
+    for (const { at, value, isWrite } of steps) {
+      if (isWrite) continue;
+      const write = writeOf.get(value);
+      if (write !== undefined) graph.observe((writers[at] = write.by));
+      else if (unwritten.size < 2) unwritten.add(value);
+    }
+    yield;
+  }
+  const [initial = null] = unwritten.size === 1 && history.writes !== null ? unwritten : [];
+  for (let at = 0; initial !== null && at < history.steps; at++) {
+    const { isWrite, value } = history.stepAt(at);
+    if (isWrite && value === initial) return { writers, initial: null };
+  }
+  return { writers, initial };
+}
+
+const addEdges = (
+  graph: Dependencies,
+  { lastOf }: Register,
+  { readers, successors }: VersionOrder,
+  key: number,
+): void => {
+  const addOverwrites = (version: number, order: Order, newer: readonly number[]): void => {
+    const some = readers.get(version);
+    if (some === undefined || newer.length === 0) return;
+    const [addToNewer, cause] = [graph.fanTo(newer, some.size), { order, key, version }];
+    for (const by of some) {
+      addToNewer(by, "rw", cause);
+      if (lastOf.has(by)) addToNewer(by, "snapshot", cause);
+    }
+  };
+  const written = [...lastOf.keys()].filter((by) => graph.isCommitted(by));
+  addOverwrites(INITIAL, "none", written);
+  for (const version of written) {
+    for (const by of readers.get(version) ?? [])
+      graph.add(version, by, "wr", { order: "none", key, version });
+    const next = successors.get(version);
+    if (next === undefined) continue;
+    const newer = ORDERS.map((): number[] => []);
+    for (const [by, { order, earlier, later }] of next) {
+      graph.add(version, by, earlier === later ? "ww" : "snapshot", { order, key, version });
+      newer[ORDERS.indexOf(order)]!.push(by);
+    }
+    for (const [at, order] of ORDERS.entries()) addOverwrites(version, order, newer[at]!);
+  }
+};
+
+const reasonOf = (
+  { from, to, kind, version }: Edge,
+  { name, lastOf, initial }: Register,
+  { successors }: VersionOrder,
+  call: (by: number) => string,
+): string => {
+  const [before, after] = [call(from), call(to)];
+  const older = nameText(lastOf.get(version)?.value ?? initial);
+  if (kind === "wr") return `${after} read ${older} in ${name}, which ${before} had written`;
+  const newer = nameText(lastOf.get(to)!.value);
+  if (kind === "ww")
+    return `${after} read ${older} in ${name}, which ${before} had written, and then wrote ${newer}`;
+  const seen = from === version ? `wrote ${older} to ${name}` : `read ${older} in ${name}`;
+  const also = kind === "snapshot" && from !== version ? " and wrote to it" : "";
+  const fact = `${before} ${seen}${also}, and ${after} wrote the newer ${newer}`;
+  const succession = successors.get(version)?.get(to);
+  if (succession === undefined) return fact;
+  const earlier = `${succession.earlier === version ? "wrote" : "read"} ${older}`;
+  const later = `${succession.later === to ? "wrote" : "read"} ${newer}`;
+  return `${fact}: ${evidenceText(succession, earlier, later, call)}`;
+};
+
+const evidenceText = (
+  { order, earlier, later }: Succession,
+  didEarlier: string,
+  didLater: string,
+  call: (by: number) => string,
+): string => {
+  const [first, second] = [call(earlier), call(later)];
+  if (earlier === later) return `${first} ${didEarlier} first`;
+  if (order === "none") return `${second} ${didLater}, and saw another write of ${first}`;
+  const where = order === "process" ? " in the same process" : "";
+  return `${first} ${didEarlier} and had ended when ${second}, which ${didLater}, began${where}`;
+};
+
+/**
+ * Without recorded writes, as in a long-fork history of reads: a snapshot in which a register is
+ * empty precedes one in which it has a value.
+ */
+const addEdgesOfReads = (graph: Dependencies, { steps }: Register, key: number): void => {
+  const empty = steps.filter(({ value }) => value === null);
+  const full = new Set(steps.filter(({ value }) => value !== null).map(({ by }) => by));
+  const addToFull = graph.fanTo([...full], empty.length);
+  for (const { by } of empty) addToFull(by, "snapshot", { order: "none", key, version: INITIAL });
+};
+
+const reasonOfReads = (
+  { from, to, key }: Edge,
+  history: History,
+  call: (by: number) => string,
+): string => {
+  const { value } = history.stepsOf(to).find((step) => step.key === key && step.value !== null)!;
+  return `${call(from)} read null in ${history.keyText(key)}, and ${call(to)} read ${nameText(value)}`;
+};

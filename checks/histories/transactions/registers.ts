@@ -1,0 +1,56 @@
+/** Finds the anomalies that show in the steps on one register, without a dependency cycle. */
+import type { Finding } from "./finding.ts";
+import type { History } from "./history.ts";
+import { type Name, nameText, type Step } from "./steps.ts";
+import type { Writes } from "./writes.ts";
+
+export interface Register extends Writes {
+  /** The value before the first write. */
+  readonly initial: Name | null;
+}
+
+export function* findingsInRegister(register: Register, history: History): Generator<Finding> {
+  const { name, steps, writeOf, lastOf } = register;
+  const updaters = new Map<Name | null, number>();
+  for (const [at, read] of steps.entries()) {
+    if (read.isWrite) continue;
+    history.poll();
+    const { by, value } = read;
+    const previous = steps[at - 1]?.by === by ? steps[at - 1]! : null;
+    if (previous !== null && previous.value !== value) {
+      const own = `${previous.isWrite ? "written" : "read"} ${nameText(previous.value)}`;
+      const why = [`T1 read ${nameText(value)} in ${name}, although it had just ${own} there`];
+      yield { name: "internal", transactions: [by], why };
+    }
+    if (history.writes !== null) yield* invalidRead(read, register, history);
+    if (previous !== null || !lastOf.has(by) || writeOf.get(value)?.by === by) continue;
+    const other = updaters.get(value) ?? by;
+    updaters.set(value, other);
+    if (other === by) continue;
+    const why = [
+      `T1 and T2 both read ${nameText(value)} in ${name}, and then both wrote to it: ` +
+        "one of them did not see what the other did",
+    ];
+    yield { name: "lost-update", transactions: [other, by], why };
+  }
+}
+
+const invalidRead = (
+  { at, by, value }: Step,
+  { name: key, writeOf, lastOf, initial }: Register,
+  { outcomes }: History,
+): readonly Finding[] => {
+  const write = writeOf.get(value);
+  const found = (name: Finding["name"], rest: string, ...others: number[]): readonly Finding[] => [
+    { name, transactions: [by, ...others], why: [`T1 read ${nameText(value)} in ${key}${rest}`] },
+  ];
+  if (write === undefined)
+    return value === initial ? [] : found("garbage-read", ", but that was never written");
+  if (write.by === by) return write.at > at ? found("future-read", " before it wrote it") : [];
+  if (outcomes[write.by] === "aborted")
+    return found("G1a", ", although T2, which wrote it, was aborted", write.by);
+  const final = lastOf.get(write.by)!;
+  if (final === write) return [];
+  const rest = `, although T2, which wrote it, later wrote ${nameText(final.value)}`;
+  return found("G1b", rest, write.by);
+};

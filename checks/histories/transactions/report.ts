@@ -1,0 +1,116 @@
+/** The result of checking a history of transactions against one isolation level. */
+import type { Ignored } from "../formats/event.ts";
+import { type Dependency, type Finding, type Findings, forbiddenBy } from "./finding.ts";
+import { type History, NONE } from "./history.ts";
+import { ANOMALIES, type AnomalyName, type Level, LEVELS, strengthOf } from "./levels.ts";
+
+export const VERDICTS = ["possible", "excluded", "vacuous", "unknown"] as const;
+
+export interface TransactionsReport {
+  /** The isolation level that was checked. */
+  readonly level: Level;
+  /** Only `possible` is a pass. `vacuous`: nothing committed. `unknown`: a limit was reached. */
+  readonly verdict?: (typeof VERDICTS)[number];
+  /** Why the history was not checked, or not in full. */
+  readonly reason?: string;
+  /** Whether the history violates the checked isolation level. */
+  readonly isExcluded: boolean;
+  /** The levels that the history does not rule out, weakest first; none if there is a `reason`. */
+  readonly possible: readonly Level[];
+  readonly excluded: readonly Level[];
+  readonly committed: number;
+  readonly aborted: number;
+  /** The number of indeterminate transactions, which may or may not have committed. */
+  readonly unknown: number;
+  /** The records that were skipped, counted by kind. */
+  readonly ignored?: Ignored;
+  /** What this history cannot show. */
+  readonly notes?: readonly string[];
+  /** One example of each kind found: those that exclude `level` first, then by severity. */
+  readonly anomalies: readonly Anomaly[];
+}
+
+export interface Anomaly {
+  readonly name: AnomalyName;
+  readonly title: string;
+  /** The weakest isolation level that forbids every anomaly of this kind. Stronger ones do too. */
+  readonly excludes: Level;
+  /** All levels that forbid this example. */
+  readonly forbiddenBy?: readonly Level[];
+  /** The transactions involved in the anomaly, which `why` calls T1, T2 and so on. */
+  readonly transactions: readonly {
+    /** The index of the transaction's completion in the history. */
+    readonly operation: number;
+    readonly steps: readonly string[];
+  }[];
+  readonly why: readonly string[];
+  /**
+   * The edges from T1 to T2, from T2 to T3, and so on back to T1, if the anomaly is a cycle. Further
+   * transactions are evidence for its edges.
+   */
+  readonly cycle?: readonly Dependency[];
+}
+
+export interface Analysis {
+  readonly history: History;
+  readonly findings: Findings;
+  readonly ignored: Ignored;
+  /** Why the analysis ended early; null if it is complete. */
+  readonly stopped: string | null;
+}
+
+export const reportOf = (analysis: Analysis, level: Level): TransactionsReport => {
+  const { history, findings, ignored, stopped } = analysis;
+  const excluded = LEVELS.filter((one) => findings.excludes(one));
+  const isExcluded = excluded.includes(level);
+  const reason = stopped ?? (history.counts.committed === 0 ? "no transaction committed" : null);
+  const undecided = stopped === null ? "vacuous" : "unknown";
+  const notes = reason === null ? [...findings.notes, ...gapsOf(history, level)] : [];
+  const rankOf = (finding: Finding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
+  return {
+    level,
+    verdict: isExcluded ? "excluded" : reason === null ? "possible" : undecided,
+    ...(reason !== null && { reason }),
+    isExcluded,
+    possible: reason === null ? LEVELS.filter((one) => !excluded.includes(one)) : [],
+    excluded,
+    ...history.counts,
+    ...(Object.keys(ignored).length > 0 && { ignored }),
+    ...(notes.length > 0 && { notes }),
+    anomalies: findings
+      .all()
+      .toSorted((one, other) => rankOf(one) - rankOf(other))
+      .map((finding) => anomalyOf(finding, history)),
+  };
+};
+
+/** What the level demands, and the history does not record. */
+const gapsOf = (history: History, level: Level): readonly string[] => {
+  const [, order] = strengthOf(level);
+  const hasProcesses = (): boolean =>
+    history.operations.some((_, by) => history.processes.get(by) !== NONE);
+  return [
+    !history.hasReads && "no committed transaction has a read, so no anomaly can show",
+    order === "real-time" &&
+      !history.hasInvocations &&
+      "this history has no invocations, so real-time order is not checked",
+    order === "process" &&
+      !hasProcesses() &&
+      "this history names no processes, so their order is not checked",
+  ].filter((gap) => gap !== false);
+};
+
+const anomalyOf = (finding: Finding, history: History): Anomaly => {
+  const { name, transactions, why, cycle } = finding;
+  return {
+    name,
+    ...ANOMALIES[name],
+    forbiddenBy: forbiddenBy(finding),
+    transactions: transactions.map((by) => ({
+      operation: history.operations[by]!,
+      steps: history.stepTexts(by),
+    })),
+    why,
+    ...(cycle !== undefined && { cycle }),
+  };
+};

@@ -1,0 +1,37 @@
+/** Indexes the writes or appends of one key. */
+import { UsageError } from "../../base/errors.ts";
+import type { History } from "./history.ts";
+import { type Name, nameText, type Step } from "./steps.ts";
+
+export interface Writes {
+  /** The key, as text. */
+  readonly name: string;
+  /** All steps on the key. Those of one transaction are adjacent, and in its order. */
+  readonly steps: readonly Step[];
+  /** The step that wrote each value, committed or not. */
+  readonly writeOf: ReadonlyMap<Name | null, Step>;
+  /** The last write of each transaction. */
+  readonly lastOf: ReadonlyMap<number, Step>;
+}
+
+/** @throws UsageError if a value is written twice, since reads could not be traced to writes */
+export const writesOf = (history: History, key: number): Writes => {
+  const name = history.keyText(key);
+  const [steps, writeOf, lastOf] = [[] as Step[], new Map<Name | null, Step>(), new Map()];
+  for (const step of history.stepsOfKey(key)) {
+    steps.push(step);
+    if (!step.isWrite) continue;
+    if (writeOf.has(step.value)) {
+      const [done, all] = history.hasRegisters
+        ? ["written", "values of a register"]
+        : ["appended", "elements of a list"];
+      throw new UsageError(
+        `operation ${history.operations[step.by]}: ${nameText(step.value)} is ${done} to ${name} ` +
+          `a second time; the ${all} have to be distinct`,
+      );
+    }
+    writeOf.set(step.value, step);
+    lastOf.set(step.by, step);
+  }
+  return { name, steps, writeOf, lastOf };
+};

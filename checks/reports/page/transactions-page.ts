@@ -1,0 +1,31 @@
+/** Builds the HTML page data for `transactions`: each history's verdict, levels and anomalies. */
+import { counted } from "../../base/counted.ts";
+import { sanitize } from "../text/terminal.ts";
+import { anomalyViewOf } from "../transactions/anomaly-view.ts";
+import { countsOf, type FileReport, verdictOf } from "../transactions/transactions-summary.ts";
+import type { TransactionsPage, TransactionsView } from "./document.ts";
+
+/** @param command the command line that reproduces the reports. */
+export const pageOfTransactions = (
+  reports: readonly FileReport[],
+  command: string,
+): TransactionsPage => ({
+  kind: "transactions",
+  title: reports.length === 1 ? sanitize(reports[0]!.file) : counted(reports.length, "history"),
+  bounds: [],
+  histories: reports.map(viewOf),
+  command: sanitize(command),
+});
+
+const viewOf = (report: FileReport): TransactionsView => {
+  const { file, possible, excluded, anomalies, reason, notes = [] } = report;
+  return {
+    file: sanitize(file),
+    ...verdictOf(report),
+    counts: sanitize(countsOf(report).join(", ")),
+    possible,
+    excluded,
+    notes: (reason === undefined ? notes : [reason]).map(sanitize),
+    anomalies: anomalies.map(anomalyViewOf),
+  };
+};

@@ -1,0 +1,48 @@
+import { describe, expect, it } from "vitest";
+import { levelNamed } from "../../../checks/histories/transactions/level-names.ts";
+import { transactions } from "../../../checks/index.ts";
+import { committed, inSession, inTurn, operation } from "./notation.ts";
+
+describe("levels", () => {
+  const skewedAndStale = [...committed("a= b+1", "b= a+1"), ...inSession("x+1", "x=")];
+
+  it("are partially ordered, and the anomaly that excludes the checked one comes first", () => {
+    const namesAt = (level: "serializable" | "strong-session-snapshot-isolation") =>
+      transactions(skewedAndStale, { level }).anomalies.map(({ name }) => name);
+    expect(namesAt("serializable")).toEqual(["write-skew", "session"]);
+    expect(namesAt("strong-session-snapshot-isolation")).toEqual(["session", "write-skew"]);
+    expect(transactions(inSession("x+1", "x=")).possible).toContain("serializable");
+  });
+
+  it.each([
+    ["strong-session-read-uncommitted", [...inSession("x+1", "x+2"), ...committed("x=21")]],
+    ["strong-session-read-committed", inSession("x=1", "x+1")],
+    ["strong-read-uncommitted", inTurn("x+1", "x+2", "x=21")],
+    ["strong-read-committed", inTurn("x=1", "x+1")],
+    ["strong-session-serializable", [...inSession("x+1", "y="), ...committed("y+1 x=")]],
+  ])("include %s", (weakest, history) => {
+    expect(transactions(history).excluded[0]).toBe(weakest);
+  });
+
+  it("say which order a history does not record", () => {
+    const history = [{ type: "ok", value: [["r", "x", []]] }];
+    const notesAt = (level: string) => transactions(history, { level: levelNamed(level) }).notes;
+    expect(notesAt("serializable")).toBeUndefined();
+    expect(notesAt("strict-serializable")).toEqual([expect.stringContaining("no invocations")]);
+    expect(notesAt("strong-session-PL-2")).toEqual([expect.stringContaining("no processes")]);
+  });
+
+  it("are neither possible nor excluded if nothing committed", () => {
+    const report = transactions([operation("x+1", "fail"), operation("x+2", "info")]);
+    expect(report).toMatchObject({ verdict: "vacuous", possible: [], excluded: [] });
+  });
+
+  it("have Elle's names too, and its other models are called unsupported", () => {
+    expect([":PL-2.99", "strong-serializable"].map(levelNamed)).toEqual([
+      "repeatable-read",
+      "strict-serializable",
+    ]);
+    expect(() => levelNamed("read-atomic")).toThrow('the level "read-atomic" is not supported');
+    expect(() => levelNamed("serialisable")).toThrow('did you mean "serializable"');
+  });
+});
