@@ -23,7 +23,7 @@ export const RunPage = ({ page }: { readonly page: Page }) => (
         </Part>
       )}
       <Part title="The whole run">
-        <Figures figures={page.figures} />
+        <Rows rows={page.figures} />
         {page.plot && <Plot plot={page.plot} />}
       </Part>
       {page.logs.length > 0 && (
@@ -47,7 +47,11 @@ const Part = (props: { readonly title: string; readonly children: ComponentChild
   </section>
 );
 
-const Verdict = ({ page: { tone, headline, sentences, stderr } }: { readonly page: Page }) => (
+const Verdict = ({
+  page: { tone, headline, sentences, stderr, remarks },
+}: {
+  readonly page: Page;
+}) => (
   <section class="answer" aria-label="verdict">
     <p>
       <strong class={`tone ${tone}`}>{headline}</strong>
@@ -55,6 +59,7 @@ const Verdict = ({ page: { tone, headline, sentences, stderr } }: { readonly pag
     {sentences.map((sentence) => (
       <p>{sentence}</p>
     ))}
+    {remarks.length > 0 && <Rows rows={remarks} />}
     {stderr.length > 0 && (
       <>
         <h2>Its standard error ends with</h2>
@@ -64,9 +69,9 @@ const Verdict = ({ page: { tone, headline, sentences, stderr } }: { readonly pag
   </section>
 );
 
-const Figures = ({ figures }: Pick<Page, "figures">) => (
+const Rows = ({ rows }: { readonly rows: Page["figures"] }) => (
   <dl>
-    {figures.map(([label, text]) => (
+    {rows.map(([label, text]) => (
       <>
         {label !== "" && <dt class="faint">{label}</dt>}
         <dd>{text}</dd>

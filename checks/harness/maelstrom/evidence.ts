@@ -4,11 +4,9 @@ import type { RecordedCall } from "../run/recorder.ts";
 import { readJournal } from "./journal.ts";
 import { shortened } from "./message.ts";
 import { isClient } from "./network.ts";
-import type { JournalEntry, ProgramRun } from "./report.ts";
+import { explainedCalls, type JournalEntry, type ProgramRun } from "./report.ts";
 
 const MAX_MESSAGES = 60;
-/** Of a larger conflict, only the first and the last calls are explained. */
-const MAX_CALLS = 16;
 /** Heartbeats and retries look the same: this many of a kind, on one link, stand for a call's. */
 const MAX_REPEATS = 2;
 
@@ -28,12 +26,12 @@ export const messagesBehind = async (
   if (conflict.length === 0) return { messages: [], omitted: 0 };
   const end = conflict.reduce((last, call) => Math.max(last, call.completedAt ?? 0), 0);
   const suspects = conflict
-    .filter((_, index) => index < MAX_CALLS / 2 || index >= conflict.length - MAX_CALLS / 2)
+    .slice(-explainedCalls(conflict.length))
     .map((call) => suspectOf(call, end));
   const nodes = new Set(suspects.map(({ call }) => call.node));
   const times: number[] = [];
   let best: { entry: JournalEntry; score: number; place: number }[] = [];
-  await readJournal(folder, [conflict[0]!.invokedAt, end], (entry) => {
+  await readJournal(folder, [suspects[0]!.call.invokedAt, end], (entry) => {
     const place = times.push(entry.sentAt);
     const values = new Set(valuesOf(entry.body));
     const score = Math.max(...suspects.map((one) => relevanceOf(entry, values, one, nodes)));

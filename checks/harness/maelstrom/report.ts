@@ -43,6 +43,12 @@ export interface JournalEntry {
   readonly receivedAt: number | null;
 }
 
+/**
+ * How many calls of a conflict are drawn and explained by messages. A large one, such as all adds
+ * to a counter, is no clearer for more than its last few.
+ */
+export const explainedCalls = (size: number): number => (size <= 16 ? 16 : 6);
+
 export interface RankedMessage extends JournalEntry {
   /** Higher for those that a short drawing should keep. */
   readonly relevance: number;

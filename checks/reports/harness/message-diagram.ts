@@ -69,9 +69,8 @@ export const diagramOf = (
   const laneOf = (name: string): number => (own.includes(name) ? own.indexOf(name) : own.length);
   const rows = bursts.map((burst): MessageRow => {
     const { from, sentAt } = burst[0]!;
-    const receivers = burst.map(({ to }) => to);
-    const isShared = [from, ...receivers].some((name) => !own.includes(name));
-    const route = isShared ? `${from} → ${rangesOf(receivers)}: ` : "";
+    const isShared = [from, ...burst.map(({ to }) => to)].some((name) => !own.includes(name));
+    const route = isShared ? `${routeText(burst)}: ` : "";
     return {
       time: sentAt,
       from: laneOf(from),
@@ -151,6 +150,13 @@ const lanesOf = (
   return { own: inOrder(ranked.slice(0, count)), others: inOrder(ranked.slice(count)) };
 };
 
+/** Such as `n5 → n21, n22 × n23`, for a row whose arrows do not tell. */
+const routeText = (burst: Burst): string => {
+  const ends = groupedBy(burst, ({ receivedAt }) => (receivedAt === null ? "×" : "→"));
+  const parts = [...ends].map(([mark, some]) => `${mark} ${rangesOf(some.map(({ to }) => to))}`);
+  return [burst[0]!.from, ...parts].join(" ");
+};
+
 /** Fields that only route a message. */
 const ROUTING = new Set(["type", "msg_id", "in_reply_to"]);
 
@@ -165,7 +171,7 @@ const bodyText = ([first, ...rest]: Burst, isCompact: boolean): string => {
     const [value, label] = [body[name], print(name)];
     const text = print(value);
     if (rest.some((other) => print(other.body[name]) !== text))
-      return { rank: 1, text: `${label} varies` };
+      return { rank: 1, text: `${label} (varies)` };
     if (text.length <= LONG_FIELD) return { rank: 0, text: `${label} ${text}` };
     return isCompact && names.length > 2 && Array.isArray(value)
       ? { rank: -1, text: `${label} [${counted(value.length, "item")}]` }
@@ -189,7 +195,7 @@ const withFaults = (
       if (!hasEnded) return [{ time: from, fault: faultText(fault) }];
       return at === 0
         ? []
-        : [{ time: from, fault: `${faultText(fault)}, until ${clockText(to)} s` }];
+        : [{ time: from, fault: `until ${clockText(to)} s: ${faultText(fault)}` }];
     });
     const surplus = changes.length - MAX_FAULT_ROWS + 1;
     if (surplus < 2) return [...changes, row];

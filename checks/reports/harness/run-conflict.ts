@@ -1,5 +1,6 @@
 /** The calls that violate a run's guarantee together: where they went, when, under which faults. */
 import { grouped } from "../../base/counted.ts";
+import { explainedCalls } from "../../harness/maelstrom/report.ts";
 import type { FaultPeriod } from "../../harness/run/nemesis.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
@@ -34,12 +35,13 @@ type Found = Pick<RunConflict, "reason" | "calls"> | null;
 const inHistory = ({ report, calls }: AnyRun): Found => {
   const history = historyOf(report);
   if (!history?.conflict) return null;
-  const axis = timeAxisOf(history.conflict);
+  const most = explainedCalls(history.conflict.length);
+  const axis = timeAxisOf(history.conflict, most);
   const named = axis.calls.flatMap(({ line, text }, at) => {
     const call = calls.find(({ start }) => start + 1 === line);
     return call === undefined ? [] : [{ ...call, name: String(at + 1), text }];
   });
-  return { reason: { sentence: drawingText(history), axis }, calls: named };
+  return { reason: { sentence: drawingText(history, most), axis }, calls: named };
 };
 
 const inTransactions = ({ report, calls }: AnyRun): Found => {

@@ -30,6 +30,8 @@ export interface RunSummary {
   /** The last lines that a node with a problem wrote to standard error. */
   readonly stderr: readonly string[];
   readonly figures: readonly Row[];
+  /** Warnings, further anomalies, and what the checker tolerated. */
+  readonly remarks: readonly Row[];
 }
 
 const MAX_ERRORS = 3;
@@ -56,6 +58,7 @@ export const summaryOf = (report: AnyReport): RunSummary => {
     headline: excerpt(headline, 200),
     sentences: [...sentences, ...reasons.map(sentence)].map((text) => excerpt(text, 600)),
     stderr: (problem?.stderr ?? []).map((line) => lineText(line, 300)),
+    remarks: remarksOf(report),
     figures: figuresOf(report).flatMap(([label, text]) =>
       text ? [[label, excerpt(text, 400)] as const] : [],
     ),
@@ -100,9 +103,12 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
         `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}. ` +
           "This is a test, not a proof: another run may fail.",
       ];
-    case "violated":
-      if (history?.verdict === "no") return ["bad", `violated: ${verdictText(history)}`];
-      return ["bad", `violated: ${levels(true) || "availability"}`];
+    case "violated": {
+      const broken = history?.verdict === "no" ? verdictText(history) : levels(true);
+      const [anomaly] =
+        (history ?? transactions.find(({ isExcluded }) => isExcluded))?.anomalies ?? [];
+      return ["bad", `violated: ${broken || "availability"}${anomaly ? ` (${anomaly.name})` : ""}`];
+    }
     case "vacuous":
       return ["doubtful", "vacuous: this run shows too little to pass"];
     case "budget-exceeded":
@@ -139,7 +145,7 @@ export const historyOf = ({ history, workload, calls, bounds }: RunReport): Hist
 const figuresOf = (
   report: AnyReport,
 ): readonly (readonly [string, string | null | undefined])[] => {
-  const { calls, finalReads, errors, latency, stableLatency, messages, faults, warnings } = report;
+  const { calls, finalReads, errors, latency, stableLatency, messages, faults } = report;
   const kinds = Object.entries(calls.byKind).map(
     ([kind, counts]) => `${kind} ${grouped(counts.ok)} of ${grouped(totalOf(counts))}`,
   );
@@ -169,10 +175,13 @@ const figuresOf = (
     ["latency", latency && latenciesText(latency)],
     ["stable", stableLatency && `${latenciesText(stableLatency)}, until all reads include a value`],
     ["messages", messages && messages.perOperation !== null ? messagesText(messages) : null],
-    ...warnings.map((warning) => ["warning", warning] as const),
-    ...(report.history ? notesOf(report.history) : []).map((note) => ["note", note] as const),
   ];
 };
+
+const remarksOf = ({ warnings, history }: RunReport): readonly Row[] => [
+  ...warnings.map((warning) => ["warning", excerpt(warning, 400)] as const),
+  ...(history === null ? [] : notesOf(history)).map((note) => ["note", note] as const),
+];
 
 const totalOf = ({ ok, failed, unknown }: CallCounts): number => ok + failed + unknown;
 

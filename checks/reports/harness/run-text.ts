@@ -13,7 +13,9 @@ const LABEL_WIDTH = 10;
 
 /** The bounds, the figures and the verdict of a run; after a violation also the conflict. */
 export const runText = (run: AnyRun): string => {
-  const { title, bounds, tone, headline, sentences, stderr, figures } = summaryOf(run.report);
+  const { title, bounds, tone, headline, sentences, stderr, figures, remarks } = summaryOf(
+    run.report,
+  );
   const conflict = conflictOf(run);
   const diagram = diagramOf(run, conflict?.calls ?? [], TERMINAL_LIMITS);
   const parts = [
@@ -27,6 +29,7 @@ export const runText = (run: AnyRun): string => {
     ],
     stderr.length === 0 ? [] : ["its standard error ends with:", ...stderr.flatMap(quotedLines)],
     ...(conflict === null ? [] : conflictParts(conflict)),
+    remarks.flatMap(rowLines),
     ...(diagram === null ? [] : [hanging("", `${diagram.caption}:`), diagramLines(diagram)]),
   ];
   return `${paragraphs(parts)}\n`;

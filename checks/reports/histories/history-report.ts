@@ -122,9 +122,9 @@ const hintsOf = (report: HistoryReport): readonly string[] => {
 type Violation = Pick<HistoryReport, "guarantee" | "conflict" | "isFewest" | "anomalies">;
 
 /** Returns the sentence above the timeline of conflicting calls. */
-export const drawingText = (report: Violation): string =>
-  (report.conflict ?? []).length > MAX_DRAWN_CALLS
-    ? `${conflictText(report)}. Here are ${MAX_DRAWN_CALLS} of ${
+export const drawingText = (report: Violation, most = MAX_DRAWN_CALLS): string =>
+  (report.conflict ?? []).length > most
+    ? `${conflictText(report)}. Here are ${most} of ${
         report.anomalies === undefined ? "them" : `its ${counted(report.conflict!.length, "call")}`
       }; --json lists all:`
     : `${conflictText(report)}:`;

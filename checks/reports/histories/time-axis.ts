@@ -37,8 +37,8 @@ export interface PlacedCall {
 export const MAX_DRAWN_CALLS = 40;
 
 /** @param conflict the calls that cannot be ordered, in invocation order. */
-export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
-  const operations = drawnOf(conflict);
+export const timeAxisOf = (conflict: readonly Operation[], most = MAX_DRAWN_CALLS): TimeAxis => {
+  const operations = drawnOf(conflict, most);
   const hasKeys = conflict.some(({ key }) => key !== conflict[0]!.key);
   const positions = operations.flatMap(({ start, end }) => (end === null ? [start] : [start, end]));
   const moments = positions.toSorted((a, b) => a - b);
@@ -67,11 +67,10 @@ export const timeAxisOf = (conflict: readonly Operation[]): TimeAxis => {
  * Selects which calls of a consistency violation to draw: the last ones. Up to half of the maximum
  * is reserved for reads, however early.
  */
-const drawnOf = (conflict: readonly Operation[]): readonly Operation[] => {
+const drawnOf = (conflict: readonly Operation[], most: number): readonly Operation[] => {
   const reads = conflict.filter(({ call }) => READ_OPERATIONS.has(call.do));
-  const drawn = new Set(reads.slice(-MAX_DRAWN_CALLS / 2));
-  for (const operation of conflict.toReversed())
-    if (drawn.size < MAX_DRAWN_CALLS) drawn.add(operation);
+  const drawn = new Set(reads.slice(-most / 2));
+  for (const operation of conflict.toReversed()) if (drawn.size < most) drawn.add(operation);
   return conflict.filter((operation) => drawn.has(operation));
 };
 
