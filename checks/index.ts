@@ -23,6 +23,11 @@ export type {
   Operation,
   OwnObject,
 } from "./histories/linearizability/history.ts";
+export {
+  type History,
+  readHistory,
+  type ReadHistoryOptions,
+} from "./histories/formats/read-history.ts";
 export { CannotHappen, InvalidModel, UsageError } from "./base/errors.ts";
 export { replay, type Replay } from "./replay.ts";
 export type { Trace } from "./semantics/traces/recorded.ts";

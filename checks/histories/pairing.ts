@@ -2,6 +2,8 @@
 
 interface Event {
   readonly client: unknown;
+  /** If given, events are paired by it instead. */
+  readonly id?: number;
   /** `call` for an invocation; any other kind is a completion. */
   readonly kind: string;
 }
@@ -32,14 +34,15 @@ export function* pairsOf<E extends Event>(
   const pending = new Map<unknown, Indexed<Invocation<E>>>();
   let at = 0;
   for (const event of events) {
-    const invoked = pending.get(event.client) ?? null;
+    const slot = event.id ?? event.client;
+    const invoked = pending.get(slot) ?? null;
     if (isInvocation(event)) {
-      pending.set(event.client, { event, at: at++ });
+      pending.set(slot, { event, at: at++ });
       if (invoked === null) continue;
       onOverlap?.(invoked.event, event);
       yield { invoked, completed: null };
     } else {
-      pending.delete(event.client);
+      pending.delete(slot);
       yield { invoked, completed: { event: event as Completion<E>, at: at++ } };
     }
   }

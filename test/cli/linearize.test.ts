@@ -65,10 +65,12 @@ describe("linearize", () => {
 
   it("reports how many ambiguous responses it skipped", async () => {
     const failed = [
-      JSON.stringify({ client: "ann", do: "compare-and-set", from: 1, to: 2 }),
-      JSON.stringify({ client: "ann", outcome: "failed" }),
+      '{"process": 0, "type": "invoke", "f": "write", "value": 1}',
+      '{"process": 0, "type": "ok", "f": "write", "value": 1}',
+      '{"process": 0, "type": "invoke", "f": "cas", "value": [1, 2]}',
+      '{"process": 0, "type": "fail", "f": "cas", "value": [1, 2]}',
     ];
-    write(folder, "failed.jsonl", ...writes("ann", 1), ...failed);
+    write(folder, "failed.jsonl", ...failed);
     const skipped = "linearizable (register, 1 call of 1 client, 1 ambiguous response skipped)";
     expect((await run("failed.jsonl")).out).toBe(
       `failed.jsonl: ${skipped}\n  ambiguous responses can hide a lost write: ` +
@@ -96,7 +98,7 @@ describe("linearize", () => {
       "{:process 0 :type :ok :f :read}",
     );
     expect((await run("nil.edn")).out).toContain("--reads-of-nil observed");
-    write(folder, "txn.edn", "{:process 0 :type :invoke :f :txn :value []}");
+    write(folder, "txn.edn", "{:process 0 :type :invoke :f :txn :value [[:append 1 1]]}");
     expect((await run("txn.edn")).err).toContain("strategos transactions checks");
   });
 

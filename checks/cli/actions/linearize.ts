@@ -2,18 +2,19 @@
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
+import type { AmbiguityPolicy } from "../../histories/formats/operations.ts";
+import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
-import { validateOperations } from "../../histories/linearizability/validate.ts";
-import { objectOf, type Interpretation } from "../../histories/formats/operations.ts";
-import { readWithSkipped } from "../../histories/formats/read-history.ts";
-import type {
-  Guarantee,
-  CheckHistoryOptions,
-  ObjectKind,
-  Operation,
-} from "../../histories/linearizability/history.ts";
-import { takesInitial } from "../../histories/linearizability/history.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import {
+  type CheckHistoryOptions,
+  type Guarantee,
+  GUARANTEES,
+  OBJECTS,
+  takesInitial,
+} from "../../histories/linearizability/history.ts";
+import { validateOperations } from "../../histories/linearizability/validate.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
 import { secondsText } from "../../reports/text/numbers.ts";
@@ -22,20 +23,20 @@ import { jsonText } from "../../reports/text/terminal.ts";
 import type { Json } from "../../results/trace.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
-import { withFileName, readEach } from "../input/history-file.ts";
-import { readAnyText } from "../input/text-file.ts";
+import { inFile, readAll, readHistoryFile } from "../input/history-file.ts";
+import { runReportOf } from "../input/run-folder.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { historyFolder } from "../output/history-files.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
 
 /** The flags of `linearize`, as parsed by `commander`. */
-export interface LinearizeFlags extends OutFlags {
-  readonly object?: ObjectKind;
+export interface LinearizeFlags extends OutFlags, AmbiguityPolicy {
+  /** The name of an object, or the path of a module. */
+  readonly object?: string;
   readonly initial?: string;
   readonly guarantee?: Guarantee;
-  readonly failedCas?: Interpretation;
-  readonly readsOfNil?: Interpretation;
+  readonly negativeBalances?: true;
   readonly encoding?: string;
   readonly timeout?: number;
   readonly maxMemory?: number;
@@ -49,13 +50,13 @@ export const runLinearize = async (
   flags: LinearizeFlags,
 ): Promise<ExitStatus> => {
   assertForceHasOut(flags);
-  const initial = flags.initial === undefined ? undefined : valueOf(flags.initial);
+  const chosen = await choicesOf(flags);
   // All files are read first, so that an unreadable one is reported before a long search.
-  const histories = readEach(files, (file) => historyIn(file, flags, initial));
+  const histories = await readAll(files, (file) => historyIn(file, flags, chosen));
   if (histories.length === 0) return 2;
   const folder = historyFolder(flags);
-  const reports = await discardingOnError(folder, () => checkHistories(histories));
-  const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
+  const reports = await discardingOnError(folder, () => checkHistories(histories, flags));
+  const unreadable = files.filter((file) => !histories.some(({ argument }) => argument === file));
   const document = { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) };
   const command = commandLine("linearize", ...files, ...choiceWords(flags));
   const written = folder === null ? [] : folder.write(document, reports, command);
@@ -67,32 +68,75 @@ export const runLinearize = async (
   return unreadable.length > 0 ? 2 : worstOf(statuses);
 };
 
+/** The options that a flag sets, or else the report of a run. */
+type Choices = Partial<
+  Pick<CheckHistoryOptions, "object" | "guarantee" | "initial" | "negativeBalances">
+>;
+
+const choicesOf = async (flags: LinearizeFlags): Promise<Choices> => {
+  const { object, guarantee, initial, negativeBalances } = flags;
+  return {
+    ...(object !== undefined && {
+      object:
+        OBJECTS.find((name) => name === object) ??
+        (await (await import("../input/load-object.ts")).loadObject(object)),
+    }),
+    ...(guarantee !== undefined && { guarantee }),
+    ...(initial !== undefined && { initial: valueOf(initial) }),
+    ...(negativeBalances && { negativeBalances }),
+  };
+};
+
+/** What `strategos test` checked in a run's folder, unless the user has chosen another object. */
+const choicesOfRun = (argument: string, chosen: Choices): Choices => {
+  const { history } = runReportOf(argument);
+  const {
+    object: named,
+    guarantee: promised,
+    initial,
+  } = isRecord(history) ? history : ({} as Choices);
+  const object = OBJECTS.find((name) => name === named);
+  const guarantee = GUARANTEES.find((name) => name === promised);
+  if (object === undefined || object !== (chosen.object ?? object)) return {};
+  return {
+    object,
+    ...(guarantee !== undefined && { guarantee }),
+    ...(initial !== undefined && { initial: initial as Json }),
+  };
+};
+
 /** A parsed history file, with the options for checking it. */
-interface History {
+interface HistoryFile extends History {
+  readonly argument: string;
   readonly file: string;
-  readonly operations: readonly Operation[];
-  /** The number of ambiguous responses (failed CAS, read of nil) excluded from the check. */
-  readonly skipped: number;
   readonly options: CheckHistoryOptions & Pick<HistoryReport, "guarantee">;
 }
 
-const historyIn = (file: string, flags: LinearizeFlags, initial: Json | undefined): History => {
-  const { timeout, maxMemory } = flags;
-  const text = readAnyText(file, flags.encoding);
-  return withFileName(file, () => {
-    const { operations, skipped } = readWithSkipped(text, flags);
-    const object = flags.object ?? objectOf(operations);
+const historyIn = async (
+  argument: string,
+  flags: LinearizeFlags,
+  chosen: Choices,
+): Promise<HistoryFile> => {
+  const { encoding, timeout, maxMemory, object: _, ...policy } = flags;
+  const choices = { ...choicesOfRun(argument, chosen), ...chosen };
+  return readHistoryFile(argument, encoding, (chunks) => {
+    const history = readHistory(chunks, { ...policy, ...choices });
+    const { operations, object, failed } = history;
     validateOperations(operations, object);
-    if (initial !== undefined && !takesInitial(object))
-      throw new UsageError(`--initial is for a register or a store, actual ${object}`);
+    const name = typeof object === "string" ? object : "an object of your own";
+    if (chosen.initial !== undefined && !takesInitial(object) && object !== "bank")
+      throw new UsageError(`--initial is for a register or a store, or a bank; actual ${name}`);
+    if (chosen.negativeBalances && object !== "bank")
+      throw new UsageError(`--negative-balances is for a bank, actual ${name}`);
     const options = {
+      guarantee: defaultGuarantee(object),
+      ...choices,
       object,
-      guarantee: flags.guarantee ?? defaultGuarantee(object),
-      ...(initial !== undefined && { initial }),
+      failed,
       ...(timeout !== undefined && { seconds: timeout }),
       ...(maxMemory !== undefined && { memory: maxMemory }),
     };
-    return { file, operations, skipped, options };
+    return { ...history, argument, options };
   });
 };
 
@@ -105,7 +149,9 @@ const choiceWords = (flags: LinearizeFlags): readonly string[] =>
     "--failed-cas": flags.failedCas,
     "--reads-of-nil": flags.readsOfNil,
     "--encoding": flags.encoding,
-  }).flatMap(([option, value]) => (value === undefined ? [] : [option, value]));
+  })
+    .flatMap(([option, value]) => (value === undefined ? [] : [option, value]))
+    .concat(flags.negativeBalances ? ["--negative-balances"] : []);
 
 /** Parses `--initial` as JSON, falling back to an unquoted string. */
 const valueOf = (typed: string): Json => {
@@ -117,26 +163,37 @@ const valueOf = (typed: string): Json => {
   }
 };
 
-const checkHistories = async (histories: readonly History[]): Promise<readonly HistoryReport[]> => {
+const checkHistories = async (
+  histories: readonly HistoryFile[],
+  flags: LinearizeFlags,
+): Promise<readonly HistoryReport[]> => {
   const { signal, stopListening } = onInterrupt();
   const reports: HistoryReport[] = [];
-  for (const { file, operations, skipped, options } of histories) {
-    const result = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
-      checkHistory(operations, { ...options, signal }),
-    );
-    const { object, guarantee } = options;
-    reports.push({
-      file,
-      object,
-      guarantee,
-      calls: operations.length,
-      clients: new Set(operations.map(({ client }) => client)).size,
-      skipped,
-      ...result,
-    });
+  try {
+    for (const { file, operations, skipped, ignored, options } of histories) {
+      const result = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
+        checkHistory(operations, { ...options, signal }),
+      ).catch((error: unknown) => {
+        throw inFile(file, error);
+      });
+      const { object, guarantee } = options;
+      const clients = new Set<string>();
+      for (const { client } of operations) clients.add(client);
+      reports.push({
+        file,
+        ...(typeof object === "string" ? { object } : { object: "own", module: flags.object! }),
+        guarantee,
+        calls: operations.length,
+        clients: clients.size,
+        skipped,
+        ...(Object.keys(ignored).length > 0 && { ignored }),
+        ...result,
+      });
+    }
+    return reports;
+  } finally {
+    stopListening();
   }
-  stopListening();
-  return reports;
 };
 
 /** Runs `work` while showing the elapsed time on the terminal. */

@@ -1,7 +1,7 @@
 /** The command-line options of `linearize`. */
 import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
-import { INTERPRETATIONS } from "../../histories/formats/operations.ts";
+import { INTERPRETATIONS } from "../../histories/formats/event.ts";
 import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import type { LinearizeFlags } from "../actions/linearize.ts";
 import { exampleText, wholeOnce } from "../input/options.ts";
@@ -9,10 +9,12 @@ import { asTyped, once, oneOf, seconds } from "../input/values.ts";
 
 const note = `
 Each file is a history of invocations and responses: Jepsen's history.edn, log or timeline.html, or
-JSON lines (see docs/HISTORIES.md). The format is detected from the content.
+JSON lines (see docs/HISTORIES.md). The format is detected from the content. A file may be compressed
+with gzip, - is standard input, and a run's folder stands for its history.
 
-Exit status: 0 if all histories satisfy the guarantee, 1 if one violates it, 3 if a limit left one
-undecided, 2 if a file cannot be read (the other files are still checked).
+Exit status: 0 if all histories satisfy the guarantee, 1 if one violates it or no call of it
+succeeded, 3 if a limit left one undecided, 2 if a file cannot be read (the other files are still
+checked).
 `;
 
 const encodingNamed = (typed: string): string => {
@@ -23,6 +25,10 @@ const encodingNamed = (typed: string): string => {
   }
 };
 
+/** A path has a slash or an extension. */
+const objectOrPath = (typed: string): string =>
+  /[./\\]/.test(typed) ? typed : oneOf("--object", OBJECTS)(typed);
+
 export const addLinearize = (program: Command, done: (status: number) => void): void => {
   program
     .command("linearize")
@@ -30,23 +36,26 @@ export const addLinearize = (program: Command, done: (status: number) => void): 
     .argument("<FILE...>", "histories of invocations and responses")
     .option(
       "--object <OBJECT>",
-      `the data type: ${OBJECTS.join(", ")} (default: inferred from the operations)`,
-      once("--object", oneOf("--object", OBJECTS)),
+      `the data type: ${OBJECTS.join(", ")}, or a module that exports your own ` +
+        "(default: inferred from the operations); a mutex is a lock without an owner",
+      once("--object", objectOrPath),
     )
     .option(
       "--initial <VALUE>",
-      "the value before the first write, as JSON (default: null)",
+      "the value before the first write, as JSON (default: null); for a bank, its total or balances",
       once("--initial", asTyped),
     )
+    .option("--negative-balances", "let a bank's balances be negative")
     .option(
       "--guarantee <G>",
-      `the consistency model: ${GUARANTEES.join(", ")} (default: ${GUARANTEES[0]})`,
+      `the consistency model: ${GUARANTEES.join(", ")} (default: ${GUARANTEES[0]}, ` +
+        "but eventual for a set, and invariants for a bank, log, echo or ids)",
       once("--guarantee", oneOf("--guarantee", GUARANTEES)),
     )
     .option(
       "--failed-cas <V>",
-      "how to treat a failed compare-and-set: observed (it saw another value) or skipped " +
-        "(ignored, as in Knossos); default: observed in logs, skipped elsewhere",
+      "how to treat a failed compare-and-set of Jepsen: observed (it saw another value) or skipped " +
+        "(ignored, as in Knossos); default: as its error says, else observed in logs, skipped elsewhere",
       once("--failed-cas", oneOf("--failed-cas", INTERPRETATIONS)),
     )
     .option(

@@ -1,34 +1,67 @@
-/** Reads Jepsen histories in EDN or JSON, with one-line error messages. */
+/** Reads histories from files, folders of runs and standard input, with one-line error messages. */
+import { closeSync } from "node:fs";
+import { getHeapStatistics } from "node:v8";
 import { UsageError } from "../../base/errors.ts";
-import { entriesOfJson } from "../../histories/formats/json.ts";
-import { readEdn } from "../../histories/formats/edn-parser.ts";
 import type { Consumed, Consumer } from "../../histories/formats/event.ts";
-import { readTransactionRecords } from "../../histories/formats/read-events.ts";
+import { readEvents } from "../../histories/formats/read-events.ts";
 import { printError } from "../print-error.ts";
-import { readAnyText } from "./text-file.ts";
-
-/** Parses a history's operations. @throws UsageError naming the file and, if possible, the line */
-export const readOperations = (file: string): readonly unknown[] => {
-  const text = readAnyText(file);
-  if (isJson(text))
-    return withFileName(file, () => Array.from(entriesOfJson(text), ({ fields }) => fields));
-  const values = withFileName(file, () => readEdn(text));
-  // An EDN history is either one list of operations or a sequence of top-level operations.
-  const [first] = values;
-  return values.length === 1 && Array.isArray(first) ? first : values;
-};
+import { chunksOf, openBytes } from "./history-bytes.ts";
+import { NotUtf8, textOf } from "./history-text.ts";
+import { historyFileOf } from "./run-folder.ts";
 
 /**
- * Streams the transactions of a file, a run's folder or `-` to `consume`.
+ * Gives the text of a file, a run's folder or `-` to `read`, and prints the warnings. An unknown
+ * encoding is read as Latin-1: characters may look wrong, but distinct strings stay distinct.
+ * @param encoding the file's encoding, if the user gave one.
  * @throws UsageError naming the file and, if possible, the line
  */
-export const readTransactionFile = async <T>(
+export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warnings">>(
+  argument: string,
+  encoding: string | undefined,
+  read: (chunks: () => Iterable<string>) => T,
+): Promise<T & { readonly file: string }> => {
+  const file = historyFileOf(argument);
+  const descriptor = await openBytes(file).catch((error: unknown) => {
+    throw inFile(file, error);
+  });
+  const readAs = (name: string | undefined): T => {
+    try {
+      return read(() => whileMemoryLasts(textOf(chunksOf(descriptor), name)));
+    } catch (error) {
+      if (!(error instanceof NotUtf8)) throw inFile(file, error);
+      printError(`${file}: not UTF-8, so it is read as Latin-1`);
+      return readAs("bytes");
+    }
+  };
+  try {
+    const result = readAs(encoding);
+    for (const warning of result.warnings) printError(`${file}:${warning}`);
+    return { ...result, file };
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+/** Streams the transactions of a file, a run's folder or `-` to `consume`. */
+export const readTransactionFile = <T>(
   argument: string,
   consume: Consumer<T>,
-): Promise<Consumed<T>> => {
-  const records = readOperations(argument);
-  return withFileName(argument, () => readTransactionRecords(records, consume));
-};
+  encoding?: string,
+): Promise<Consumed<T> & { readonly file: string }> =>
+  readHistoryFile(argument, encoding, (chunks) => readEvents(chunks, "transactions", consume));
+
+/** Refuses a history before V8 would abort the process for it. */
+function* whileMemoryLasts(chunks: Iterable<string>): Generator<string> {
+  for (const chunk of chunks) {
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    if (used > 0.8 * limit)
+      throw new UsageError(
+        `too large for a heap of ${Math.round(limit / 2 ** 20)} MiB: ` +
+          "raise it with NODE_OPTIONS=--max-old-space-size=MIB",
+      );
+    yield chunk;
+  }
+}
 
 /** Reads each file in turn. An invalid file is reported on standard error and skipped. */
 export const readAll = async <T>(
@@ -47,28 +80,18 @@ export const readAll = async <T>(
   return all;
 };
 
-/** Reads each file. An invalid file is reported on standard error and skipped. */
-export const readEach = <T>(files: readonly string[], read: (file: string) => T): readonly T[] =>
-  files.flatMap((file) => {
-    try {
-      return [read(file)];
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      printError(error.message);
-      return [];
-    }
-  });
-
-/** Runs `read` and prefixes its errors with the file name, or `FILE:LINE` if they have a line. */
+/** Runs `read`, and names the file in its `UsageError`. */
 export const withFileName = <T>(file: string, read: () => T): T => {
   try {
     return read();
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    const message = error.message.replace(/^line /, "");
-    throw new UsageError(`${file}:${/^\d/.test(message) ? "" : " "}${message}`);
+    throw inFile(file, error);
   }
 };
 
-/** Distinguishes JSON from EDN by the first map key: a string in JSON, a keyword in EDN. */
-const isJson = (text: string): boolean => /^\s*(?:\[\s*)?\{\s*"/.test(text);
+/** Prefixes a `UsageError` with the file name, or `FILE:LINE` if it has a line. */
+export const inFile = (file: string, error: unknown): unknown => {
+  if (!(error instanceof UsageError)) return error;
+  const message = error.message.replace(/^line /, "");
+  return new UsageError(`${file}:${/^\d/.test(message) ? "" : " "}${message}`);
+};

@@ -5,6 +5,7 @@ import { historiesTestText } from "../../reports/histories/test-file.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
 import { destinationIn, type Destination } from "./destination.ts";
 import { destinationOf, writePage, type OutFlags } from "./page-files.ts";
+import { specifierOf } from "./specifier.ts";
 
 interface HistoryFolder extends Pick<Destination, "discard"> {
   /** Returns the paths written. The test file is written only if a history has a violation. */
@@ -30,7 +31,9 @@ export const historyFolder = (flags: OutFlags): HistoryFolder | null => {
         for (const file of test.files) rmSync(file, { force: true });
         return page.files;
       }
-      test.write([historiesTestText(conflicting, command)]);
+      const { module } = conflicting[0]!;
+      const objectPath = module === undefined ? undefined : specifierOf(page.folder, module);
+      test.write([historiesTestText(conflicting, command, objectPath)]);
       return [...page.files, ...test.files];
     },
   };

@@ -1,15 +1,21 @@
 /** Translates Jepsen's operations (`:f` and `:value`) to this checker's calls and responses. */
 import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
-import { callsOf } from "../linearizability/validate.ts";
-import type { Call, Operation } from "../linearizability/history.ts";
-import { briefly } from "./entry.ts";
+import type { Call } from "../linearizability/history.ts";
+import { briefly, type Fields, isList, isPair, syntaxError } from "./entry.ts";
+import { isNumeric } from "./numbers.ts";
 
 /** Decodes Jepsen's `value` field, which holds both an operation's arguments and its result. */
-interface Notation {
+export interface Notation {
   /** @throws UsageError if the value is not a valid argument for this operation */
   readonly callOf: (value: Json, line: number) => Call;
   readonly responseOf: (value: Json) => Json;
+  /**
+   * `none`: its value is nil, so `[KEY nil]` shows that values have keys. `repeated`: the completion
+   * has it too, and may know it better.
+   */
+  readonly argument?: "none" | "repeated";
 }
 
 const returnsNothing = (): null => null;
@@ -18,35 +24,91 @@ const returnsValue = (value: Json): Json => value;
 const command = (name: string): Notation => ({
   callOf: () => ({ do: name }),
   responseOf: returnsNothing,
+  argument: "none",
 });
-const query = (name: string): Notation => ({
-  callOf: () => ({ do: name }),
-  responseOf: returnsValue,
-});
+const query = (name: string): Notation => ({ ...command(name), responseOf: returnsValue });
 const change = (name: string): Notation => ({
   callOf: (value) => ({ do: name, value }),
   responseOf: returnsNothing,
+  argument: "repeated",
+});
+
+/** A call whose value is its argument, and then its response. */
+export const exchange = (name: string): Notation => ({
+  callOf: (value) => ({ do: name, value }),
+  responseOf: returnsValue,
 });
 
 const compareAndSet: Notation = {
   callOf: (value, line) => {
-    if (!Array.isArray(value) || value.length !== 2)
-      throw syntaxError(line, "[FROM, TO] of a compare-and-set", value);
-    return { do: "compare-and-set", from: value[0], to: value[1] };
+    const pair = value ?? [null, null];
+    if (!isPair(pair)) throw syntaxError(line, "[FROM, TO] of a compare-and-set", value);
+    return { do: "compare-and-set", from: pair[0], to: pair[1] };
   },
   responseOf: () => true,
+  argument: "repeated",
 };
 
+/** Adds a number to a counter, unless the history turns out to be that of a set. */
 const add: Notation = {
+  ...change("add"),
+  callOf: (value) =>
+    value === null || isNumeric(value) ? { do: "add", amount: value ?? 1 } : { do: "add", value },
+};
+
+const increment: Notation = {
+  callOf: (value) => ({ do: "increment", amount: value ?? 1 }),
+  responseOf: returnsValue,
+};
+
+/** A keyword has its colon if the history also has a string of that name. */
+const fieldOf = (map: Json, name: string): Json | undefined =>
+  isRecord(map) ? ((map as Fields)[name] ?? (map as Fields)[`:${name}`]) : undefined;
+
+const transfer: Notation = {
   callOf: (value, line) => {
-    const amount = value ?? 1;
-    if (typeof amount !== "number") throw syntaxError(line, "a number to add", value);
-    return { do: "add", amount };
+    const [from, to, amount] = ["from", "to", "amount"].map((name) => fieldOf(value, name));
+    if (from === undefined || to === undefined || amount === undefined)
+      throw syntaxError(line, "from, to and amount of a transfer", value);
+    return { do: "transfer", from, to, amount };
   },
   responseOf: returnsNothing,
 };
 
-const NOTATIONS: ReadonlyMap<string, Notation> = new Map([
+/** Maelstrom records the whole body of the reply. */
+const echo: Notation = {
+  ...exchange("echo"),
+  responseOf: (value) =>
+    fieldOf(value, "type") === "echo_ok" ? (fieldOf(value, "echo") ?? null) : value,
+};
+
+const STEP_NAMES: ReadonlyMap<Json | undefined, string> = new Map(
+  Object.entries({ r: "r", read: "r", w: "w", write: "w", append: "append" }).flatMap(
+    ([written, name]) => [[written, name] as const, [`:${written}`, name] as const],
+  ),
+);
+
+const isStep = (step: Json): boolean => isList(step) && STEP_NAMES.has(step[0]);
+
+/** Whether a value has the form of a transaction, such as `[[:r 1 nil] [:append 2 3]]`. */
+export const isSteps = (value: Json): boolean =>
+  isList(value) && value.length > 0 && value.every(isStep);
+
+const hasOtherName = (step: Json): step is readonly Json[] =>
+  isList(step) && step[0] !== "r" && step[0] !== "append" && step[0] !== "w" && isStep(step);
+
+/** Names the steps of a transaction `r`, `w` and `append`. */
+const stepsOf = (value: Json): Json =>
+  isList(value) && value.some(hasOtherName)
+    ? value.map((step) => (hasOtherName(step) ? step.with(0, STEP_NAMES.get(step[0])!) : step))
+    : value;
+
+export const TRANSACTION: Notation = {
+  callOf: (value) => ({ do: "txn", value: stepsOf(value) }),
+  responseOf: stepsOf,
+};
+
+export const NOTATIONS: ReadonlyMap<string, Notation> = new Map([
   ["read", query("read")],
   ["write", change("write")],
   ["cas", compareAndSet],
@@ -54,45 +116,24 @@ const NOTATIONS: ReadonlyMap<string, Notation> = new Map([
   ["get", query("get")],
   ["put", change("put")],
   ["append", change("append")],
+  ["delete", command("delete")],
+  ["increment", increment],
+  ["incr", increment],
+  ["inc", increment],
   ["enqueue", change("enqueue")],
   ["dequeue", query("dequeue")],
   ["acquire", command("acquire")],
   ["release", command("release")],
   ["add", add],
+  ["broadcast", change("add")],
+  ["transfer", transfer],
+  ["echo", echo],
+  ["generate", query("generate")],
+  ["txn", TRANSACTION],
 ]);
 
-/** Builds a call from Jepsen's `:f` and `:value`. @throws UsageError if either is invalid */
-export const callNamed = (name: string, value: Json, line: number): Call =>
-  notationOf(name, line).callOf(value, line);
-
-/** Extracts an operation's response from the `:value` of its Jepsen completion. */
-export const responseTo = (name: string, value: Json, line: number): Json =>
-  notationOf(name, line).responseOf(value);
-
-const notationOf = (name: string, line: number): Notation => {
-  const notation = NOTATIONS.get(name);
-  if (notation !== undefined) return notation;
-  if (name === "txn")
-    throw new UsageError(`${line}: this is a transaction, which strategos transactions checks`);
-  throw syntaxError(line, `one of the calls ${[...NOTATIONS.keys()].join(", ")}`, name);
-};
-
-const syntaxError = (line: number, expected: string, actual: Json): UsageError =>
-  new UsageError(`${line}: expected ${expected}; actual ${briefly(actual)}`);
-
-/** Maps register operations to key-value store operations, for histories with keys. */
-const STORE_NAMES: ReadonlyMap<string, string> = new Map([
-  ["read", "get"],
-  ["write", "put"],
-]);
-
-/**
- * Renames keyed reads and writes to `get` and `put`, unless the history has keyed operations that a
- * store lacks. Works in place, since a copy would double the history's memory.
- */
-export const renameForStore = (operations: readonly Operation[]): void => {
-  const ofStore = new Set([...callsOf("store"), ...STORE_NAMES.keys()]);
-  if (!operations.every(({ key, call }) => key === null || ofStore.has(call.do))) return;
-  for (const { key, call } of operations)
-    if (key !== null) Object.assign(call, { do: STORE_NAMES.get(call.do) ?? call.do });
-};
+export const unsupportedCall = (name: string, line: number): UsageError =>
+  new UsageError(
+    `${line}: expected one of the calls ${[...NOTATIONS.keys()].join(", ")}, send, poll; ` +
+      `actual ${briefly(name)}, which is not supported without an object of your own (--object FILE)`,
+  );

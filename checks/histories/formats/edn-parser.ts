@@ -1,230 +1,364 @@
 /**
- * Parses EDN, the Clojure data notation in which Jepsen stores histories.
- *
- * The result is JSON-like: keywords, symbols and characters become strings (`:ok` is `"ok"`),
- * vectors, lists and sets become arrays, maps become records, and tags are dropped. Integers beyond
- * 2^53 become `bigint`; ratios and decimals become the nearest `number`.
+ * Parses EDN, the Clojure data notation in which Jepsen stores histories, to JSON: keywords,
+ * symbols and characters become strings (`:ok` is `"ok"`), lists and sets become arrays, and tags
+ * are dropped. Within an operation's `:key` and `:value`, `Spellings` keeps unequal values apart.
  */
 import { UsageError } from "../../base/errors.ts";
-import { characterNamed, unescaped, valueOfWord } from "./edn-words.ts";
+import { isRecord } from "../../base/records.ts";
+import type { Json } from "../../results/trace.ts";
+import { characterNamed, type Literal, unescaped, valueOfWord } from "./edn-words.ts";
+import { briefly, type Entry, entryOf } from "./entry.ts";
+import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
+import type { Spellings } from "./spellings.ts";
+import type { TextWindow } from "./text-window.ts";
 
-/** JSON-like data, plus `bigint`: no class instances, functions or `undefined`. */
-export type Plain =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | readonly Plain[]
-  | { readonly [key: string]: Plain };
+/** Thrown if a value continues beyond the text in view. */
+class Incomplete extends Error {}
 
-/**
- * Parses all top-level EDN values of a text. A collection used as a map key is kept as source text.
- * @throws UsageError with the prefix `LINE:COLUMN: `
- */
-export const readEdn = (text: string): readonly Plain[] =>
-  Array.from(new Reader(text).values(0), ({ value }) => value);
-
-/**
- * Streams the top-level EDN values of a text, flattening an outermost list into its items, so that
- * a large file is not held in memory twice.
- * @throws UsageError with the prefix `LINE:COLUMN: `
- */
-export const itemsOfEdn = (text: string): Iterable<Located> => new Reader(text).values(1);
-
-/** A parsed value with its start offset in the text. */
-interface Located {
-  readonly value: Plain;
-  readonly start: number;
+/** A parsed keyword. Histories repeat a few, so they are cached by hash. */
+interface Keyword {
+  readonly name: string;
+  spelling: Json | undefined;
 }
 
-/** A parser stack frame: an unclosed collection, or a tag or `#_` that awaits its value. */
-interface Frame {
-  readonly kind: "array" | "map" | "tag" | "discard" | "text";
-  /** The offset and text of the opening token. */
-  readonly start: number;
-  readonly opening: string;
-  /** The expected closing bracket; empty if the frame is not a collection. */
-  readonly closing: string;
+export class EdnParser {
+  /** The offset after the last value that was parsed. */
+  at = 0;
+  #text = "";
+  #isLast = true;
+  /** Whether the value being parsed is compared with others. */
+  #isExact = false;
+  #positionOf: (offset: number) => string = String;
+  readonly #spellings: Spellings;
+  readonly #keywords = Array.from<Keyword | undefined>({ length: 1024 });
+
+  constructor(spellings: Spellings) {
+    this.#spellings = spellings;
+  }
+
   /**
-   * List nesting depth of the items in this parser stack frame; infinite inside a map or a `#_`
-   * discard.
+   * Parses the value that a part of a line starts with; null if it is blank.
+   * @throws UsageError prefixed with the line number
    */
-  readonly depth: number;
-  readonly items: Plain[];
-  /** The map keys parsed so far; each is pushed before its value. */
-  readonly keys: string[];
-}
-
-const DEEPER = { text: 0, tag: 0, array: 1, map: Infinity, discard: Infinity } as const;
-
-class Reader {
-  readonly #text: string;
-  #at = 0;
-  /** The start offset of the most recently parsed value. */
-  #lastStart = 0;
-  /** Explicit parser stack instead of recursion, so that nesting depth is unlimited. */
-  readonly #stack: Frame[] = [];
-
-  constructor(text: string) {
-    this.#text = text;
+  first(text: string, line: number, isExact = true): Json {
+    [this.#text, this.at, this.#isExact] = [text, 0, isExact];
+    this.#positionOf = () => String(line);
+    return this.#skip(0) === END ? null : this.#value(0);
   }
 
-  /** @param flattened the nesting depth up to which lists are flattened into their items. */
-  *values(flattened: number): Generator<Located> {
-    this.#begin("text", "", "");
-    for (this.#skip(); this.#at < this.#text.length; this.#skip()) {
-      this.#next();
-      const { depth, items } = this.#stack.at(-1)!;
-      if (depth > flattened || items.length === 0) continue;
-      const value = items.pop()!;
-      if (depth === flattened || !Array.isArray(value)) yield { value, start: this.#lastStart };
+  /**
+   * Yields the maps of a text, bare or inside a vector or list.
+   * @throws UsageError prefixed with `LINE:COLUMN`
+   */
+  *entries(window: TextWindow): Generator<Entry> {
+    this.#positionOf = (offset) => window.positionOf(offset);
+    [this.#text, this.#isLast] = [window.text, window.isLast];
+    let list: { readonly opening: string; readonly position: string } | null = null;
+    for (let start = 0; ; start = this.at) {
+      try {
+        this.#isExact = false;
+        const code = this.#skip(0);
+        if (code === END) break;
+        start = this.at;
+        if (list === null && (code === BRACKET || code === PARENTHESIS)) {
+          list = { opening: this.#text[start]!, position: window.positionOf(this.at++) };
+        } else if (list !== null && this.#text[start] === CLOSING[list.opening]) {
+          list = null;
+          this.at++;
+        } else if (code === HASH && /[a-z]/i.test(this.#text.charAt(start + 1))) {
+          this.at = this.#endOfWord(start);
+          if (this.#skip(0) === END) this.#fail(start, "a tag has no value");
+        } else yield this.#entry(window);
+      } catch (error) {
+        if (!(error instanceof Incomplete)) throw error;
+        window.slide(start);
+        [this.#text, this.#isLast, this.at] = [window.text, window.isLast, 0];
+      }
     }
-    const { kind, start, opening, closing } = this.#stack.at(-1)!;
-    if (kind !== "text")
-      this.#fail(start, `${opening} ${closing === "" ? "has no value" : "is never closed"}`);
+    if (list !== null) throw new UsageError(`${list.position}: ${list.opening} is never closed`);
   }
 
-  /** Skips spaces, commas and comments. */
-  #skip(): void {
-    for (; this.#at < this.#text.length; this.#at++) {
-      const code = this.#text.charCodeAt(this.#at);
-      if (code === SEMICOLON) this.#at = this.#endOfLine();
-      else if (kindOf(code) !== SPACE) return;
+  #entry(window: TextWindow): Entry {
+    const line = window.lineAt(this.at);
+    const value = this.#value(0);
+    if (isRecord(value)) return entryOf(value, line);
+    throw new UsageError(`${line}: expected a map, actual ${briefly(value)}`);
+  }
+
+  /** Skips spaces, commas, comments and values after `#_`. Returns the next character's code. */
+  #skip(depth: number): number {
+    const text = this.#text;
+    for (let at = this.at; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (kindOf(code) === SPACE) continue;
+      if (code === SEMICOLON) {
+        at = text.indexOf("\n", at);
+        if (at === -1) break;
+        continue;
+      }
+      this.at = at;
+      if (code !== HASH || text[this.#within(at + 1)] !== "_") return code;
+      this.#after("#_", depth);
+      at = this.at - 1;
     }
+    this.at = this.#within(text.length);
+    return END;
   }
 
-  #next(): void {
-    const start = this.#at;
-    const first = this.#text[start]!;
-    if (first === "[") this.#begin("array", "[", "]");
-    else if (first === "{") this.#begin("map", "{", "}");
-    else if (first === "(") this.#begin("array", "(", ")");
-    else if (first === "]" || first === "}" || first === ")") this.#close(first);
-    else if (first === "#") this.#dispatch();
-    else if (first === '"') this.#put(this.#string(), start);
-    else if (first === "\\") this.#put(this.#character(), start);
-    else this.#put(this.#word(), start);
+  /** Parses the value at the current offset. @param depth the number of values around it. */
+  #value(depth: number): Json {
+    const start = this.at;
+    const code = this.#text.charCodeAt(start);
+    if (code === COLON) return this.#keyword(depth);
+    if (code >= ZERO && code <= NINE) return this.#number(depth);
+    if (code === BRACKET) return this.#list("[", "]", depth + 1);
+    if (code === BRACE) return this.#map(depth + 1);
+    if (code === QUOTE) return this.#plain(this.#string());
+    if (code === PARENTHESIS) return this.#list("(", ")", depth + 1);
+    if (code === HASH) return this.#dispatch(depth);
+    if (code === BACKSLASH) return this.#character();
+    if (kindOf(code) === CLOSER) this.#fail(start, `${this.#text[start]} closes nothing`);
+    return this.#word(depth);
   }
 
-  /** Parses a form that starts with `#`: a set, a discard, a tag, or a number such as `##Inf`. */
-  #dispatch(): void {
-    const start = this.#at;
+  /** Parses a form that starts with `#`: a set, a tag, or a constant such as `##Inf`. */
+  #dispatch(depth: number): Json {
+    const start = this.at;
     const second = this.#text[start + 1];
-    if (second === "{") return this.#begin("array", "#{", "}");
-    if (second === "_") return this.#begin("discard", "#_", "");
-    if (second === "#") return this.#put(this.#word(), start);
+    if (second === "#" || second === "'") return this.#word(depth);
+    if (second === "{") {
+      const items = this.#list("#{", "}", depth + 1);
+      return this.#isExact ? this.#spellings.set(items) : items;
+    }
     const tag = this.#text.slice(start, this.#endOfWord(start));
-    return tag === "#" ? this.#fail(start, "# needs a tag") : this.#begin("tag", tag, "");
-  }
-
-  #begin(kind: Frame["kind"], opening: string, closing: string): void {
-    const depth = (this.#stack.at(-1)?.depth ?? 0) + DEEPER[kind];
-    this.#stack.push({ kind, start: this.#at, opening, closing, depth, items: [], keys: [] });
-    this.#at += opening.length;
-  }
-
-  #close(bracket: string): void {
-    const { kind, start, opening, closing, items, keys } = this.#stack.at(-1)!;
-    if (closing !== bracket) {
-      const open = `the ${opening} of ${this.#positionOf(start)}`;
-      const why = closing === "" ? `${open} has no value` : `${open} needs ${closing}`;
-      this.#fail(
-        this.#at,
-        kind === "text" ? `${bracket} closes nothing` : `${bracket}, but ${why}`,
-      );
+    if (tag === "#" && second !== '"') this.#fail(start, "# needs a tag");
+    this.at += tag.length;
+    if (this.#skip(depth + 1) === QUOTE) {
+      const lookalike = this.#string(tag === "#");
+      return this.#literal({ text: `${tag} ${JSON.stringify(lookalike)}`, lookalike });
     }
-    if (keys.length > items.length) this.#fail(start, "the last key has no value");
-    this.#stack.pop();
-    this.#at++;
-    this.#put(kind === "map" ? recordOf(keys, items) : items, start);
+    this.at = start;
+    return this.#after(tag, depth);
   }
 
-  /** Adds a value to the innermost open collection, unless a preceding `#_` discards it. */
-  #put(value: Plain, start: number): void {
-    this.#lastStart = start;
-    let open = this.#stack.at(-1)!;
-    while (open.kind === "tag" || open.kind === "discard") {
-      this.#stack.pop();
-      if (open.kind === "discard") return;
-      open = this.#stack.at(-1)!;
+  /** Parses the value after a tag or `#_`. */
+  #after(prefix: string, depth: number): Json {
+    const start = this.at;
+    if (depth >= MAX_DEPTH) this.#fail(start, TOO_DEEP);
+    this.at += prefix.length;
+    const code = this.#skip(depth + 1);
+    if (code === END) this.#fail(start, `${prefix} has no value`);
+    if (kindOf(code) === CLOSER) this.#failToClose(start, prefix, "has no value");
+    return this.#value(depth + 1);
+  }
+
+  #list(opening: string, closing: string, depth: number): readonly Json[] {
+    const start = this.#open(opening, depth);
+    const base = stack.length;
+    try {
+      while (this.#hasItem(start, opening, closing, depth)) stack.push(this.#value(depth));
+      const items = stack.slice(base);
+      if (this.#spellings.isSurveying && this.#isExact && opening !== "#{")
+        this.#spellings.list(items);
+      return items;
+    } finally {
+      while (stack.length > base) stack.pop();
     }
-    if (open.kind !== "map" || open.keys.length > open.items.length) open.items.push(value);
-    else if (typeof value !== "object" || value === null) open.keys.push(String(value));
-    else open.keys.push(this.#text.slice(start, this.#at));
   }
 
-  #string(): string {
-    const start = this.#at + 1;
-    let [end, hasEscapes] = [start, false];
-    for (; this.#text[end] !== '"'; end++) {
-      if (end >= this.#text.length) this.#fail(this.#at, "this string is never closed");
-      if (this.#text[end] !== "\\") continue;
+  #map(depth: number): Json {
+    const start = this.#open("{", depth);
+    const isExact = this.#isExact;
+    const record: Record<string, Json> = {};
+    while (this.#hasItem(start, "{", "}", depth)) {
+      const key = this.#keyOf(this.#value(depth));
+      if (!this.#hasItem(start, "{", "}", depth)) this.#fail(start, "the last key has no value");
+      if (depth === 1 && !isExact) this.#isExact = isCompared(key);
+      const value = this.#value(depth);
+      this.#isExact = isExact;
+      // Assigning to `__proto__` would set the prototype.
+      if (key === "__proto__") Object.defineProperty(record, key, { value, enumerable: true });
+      else record[key] = value;
+    }
+    return record;
+  }
+
+  #keyOf(value: Json): string {
+    if (this.#isExact) return this.#spellings.keyOf(value);
+    return typeof value === "string" ? value : briefly(value);
+  }
+
+  #open(opening: string, depth: number): number {
+    const start = this.at;
+    if (depth > MAX_DEPTH) this.#fail(start, TOO_DEEP);
+    this.at += opening.length;
+    return start;
+  }
+
+  /** Moves to the next item of the collection at `start`, or else past its end. */
+  #hasItem(start: number, opening: string, closing: string, depth: number): boolean {
+    const code = this.#skip(depth);
+    if (code === END) this.#fail(start, `${opening} is never closed`);
+    if (kindOf(code) !== CLOSER) return true;
+    if (code !== closing.charCodeAt(0)) this.#failToClose(start, opening, `needs ${closing}`);
+    this.at++;
+    return false;
+  }
+
+  #keyword(depth: number): Json {
+    const text = this.#text;
+    const start = this.at + 1;
+    let end = start;
+    let hash = 0;
+    for (; end < text.length; end++) {
+      const code = text.charCodeAt(end);
+      if (kindOf(code) !== WORD) break;
+      hash = (hash * 31 + code) & 1023;
+    }
+    if (this.#within(end) === start) return this.#word(depth);
+    this.at = end;
+    let keyword = this.#keywords[hash];
+    if (keyword?.name.length !== end - start || !isAt(text, start, keyword.name))
+      keyword = this.#keywords[hash] = keywordNamed(text.slice(start, end));
+    if (!this.#isExact) return keyword.name;
+    return (keyword.spelling ??= this.#spellings.literal(`:${keyword.name}`, keyword.name));
+  }
+
+  /** A fast path for whole numbers of up to 15 digits. */
+  #number(depth: number): Json {
+    const text = this.#text;
+    const start = this.at;
+    let end = start;
+    let value = 0;
+    let code = 0;
+    for (; end < text.length && (code = text.charCodeAt(end)) >= ZERO && code <= NINE; end++)
+      value = value * 10 + (code - ZERO);
+    const hasLeadingZero = end - start > 1 && text.charCodeAt(start) === ZERO;
+    if (kindOf(code) === WORD || end - start > 15 || hasLeadingZero) return this.#word(depth);
+    this.at = end;
+    return this.#spellings.isSurveying ? this.#plain(value) : value;
+  }
+
+  #word(depth: number): Json {
+    const start = this.at;
+    this.at = this.#endOfWord(start);
+    if (this.at - start === 3 && isAt(this.#text, start, "nil")) return null;
+    const word = this.#text.slice(start, this.at);
+    const value = valueOfWord(word);
+    if (typeof value === "number") return this.#spellings.isSurveying ? this.#plain(value) : value;
+    if (value === null || typeof value === "boolean") return value;
+    if (value !== undefined) return this.#literal(value);
+    // Clojure prints the objects inside an exception in ways that it cannot read back.
+    if (!this.#isExact && depth > 1) return word;
+    return this.#fail(start, `${briefly(word)} is not a value of EDN`);
+  }
+
+  /** @param isPattern whether it is a regular expression, which has escapes of its own. */
+  #string(isPattern = false): string {
+    const text = this.#text;
+    const start = this.at + 1;
+    let end = start;
+    let hasEscapes = false;
+    for (let code; end < text.length && (code = text.charCodeAt(end)) !== QUOTE; end++) {
+      if (code !== BACKSLASH) continue;
       hasEscapes = true;
       end++;
     }
-    this.#at = end + 1;
-    const inside = this.#text.slice(start, end);
-    if (!hasEscapes) return inside;
+    if (this.#within(end) >= text.length) this.#fail(this.at, "this string is never closed");
+    this.at = end + 1;
+    const inside = text.slice(start, end);
+    if (!hasEscapes || isPattern) return inside;
     return unescaped(inside, (escape, at) =>
       this.#fail(start + at, `${escape} is not an escape of EDN`),
     );
   }
 
-  #character(): string {
-    const start = this.#at;
+  #character(): Json {
+    const start = this.at;
     // Skip the first character of the literal: it may be a bracket, which would end the token.
-    this.#at = this.#endOfWord(start + 2);
-    const name = this.#text.slice(start + 1, this.#at);
-    return characterNamed(name) ?? this.#fail(start, `\\${name} is not a character`);
+    this.at = this.#endOfWord(start + 2);
+    const name = this.#text.slice(start + 1, this.at);
+    const lookalike =
+      characterNamed(name) ?? this.#fail(start, `\\${briefly(name)} is not a character`);
+    return this.#literal({ text: `\\${lookalike}`, lookalike });
   }
 
-  #word(): Plain {
-    const start = this.#at;
-    this.#at = this.#endOfWord(start);
-    const word = this.#text.slice(start, this.#at);
-    const value = valueOfWord(word);
-    return value === undefined ? this.#fail(start, `${word} is not a value of EDN`) : value;
+  #plain(value: string | number): Json {
+    if (this.#isExact) this.#spellings.plain(value);
+    return value;
+  }
+
+  #literal({ text, lookalike }: Literal): Json {
+    return this.#isExact ? this.#spellings.literal(text, lookalike) : lookalike;
   }
 
   #endOfWord(start: number): number {
+    const text = this.#text;
     let end = start;
-    while (end < this.#text.length && kindOf(this.#text.charCodeAt(end)) === WORD) end++;
-    return end;
+    while (end < text.length && kindOf(text.charCodeAt(end)) === WORD) end++;
+    return this.#within(end);
   }
 
-  #endOfLine(): number {
-    const end = this.#text.indexOf("\n", this.#at);
-    return end === -1 ? this.#text.length : end;
+  /** Returns an offset. @throws Incomplete if it lies in text that is still to come */
+  #within(offset: number): number {
+    if (offset >= this.#text.length && !this.#isLast) throw new Incomplete();
+    return offset;
+  }
+
+  #failToClose(start: number, opening: string, why: string): never {
+    const open = `the ${opening} of ${this.#positionOf(start)}`;
+    this.#fail(this.at, `${this.#text[this.at]}, but ${open} ${why}`);
   }
 
   #fail(at: number, why: string): never {
     throw new UsageError(`${this.#positionOf(at)}: ${why}`);
   }
-
-  #positionOf(at: number): string {
-    const before = this.#text.slice(0, at);
-    return `${before.split("\n").length}:${at - before.lastIndexOf("\n")}`;
-  }
 }
 
-const recordOf = (keys: readonly string[], values: readonly Plain[]): Plain => {
-  const record: Record<string, Plain> = {};
-  for (const [at, key] of keys.entries()) {
-    const value = values[at]!;
-    // Assigning to `__proto__` would set the prototype.
-    if (key === "__proto__") Object.defineProperty(record, key, { value, enumerable: true });
-    else record[key] = value;
-  }
-  return record;
+/** The items of the open lists. A slice has no spare capacity, unlike an array that has grown. */
+const stack: Json[] = [];
+
+const isCompared = (field: string): boolean =>
+  field === "value" ||
+  field === "key" ||
+  (field.charCodeAt(0) < 97 && /^(?:value|key)$/i.test(field));
+
+/** As a property name, the string is interned: it compares fast, and retains no chunk of text. */
+const keywordNamed = (name: string): Keyword => ({
+  name: Object.keys({ [name]: null })[0]!,
+  spelling: undefined,
+});
+
+/** Like `startsWith`, which is slower for short words. */
+const isAt = (text: string, start: number, word: string): boolean => {
+  for (let at = 0; at < word.length; at++)
+    if (text.charCodeAt(start + at) !== word.charCodeAt(at)) return false;
+  return true;
 };
 
-const SEMICOLON = ";".charCodeAt(0);
-const [WORD, SPACE, MARK] = [0, 1, 2];
+const CLOSING: Readonly<Record<string, string>> = { "[": "]", "(": ")" };
+
+const END = -1;
+const QUOTE = 34;
+const HASH = 35;
+const PARENTHESIS = 40;
+const ZERO = 48;
+const NINE = 57;
+const COLON = 58;
+const SEMICOLON = 59;
+const BRACKET = 91;
+const BACKSLASH = 92;
+const BRACE = 123;
+
+const WORD = 0;
+const SPACE = 1;
+const MARK = 2;
+const CLOSER = 3;
 
 /** Lexer table: classifies each ASCII character as part of a token, whitespace or a delimiter. */
 const KINDS = new Uint8Array(128);
 for (const space of " ,\t\n\v\f\r") KINDS[space.charCodeAt(0)] = SPACE;
-for (const mark of '()[]{}";\\') KINDS[mark.charCodeAt(0)] = MARK;
+for (const mark of '([{";\\') KINDS[mark.charCodeAt(0)] = MARK;
+for (const closer of ")]}") KINDS[closer.charCodeAt(0)] = CLOSER;
 
-const kindOf = (code: number): number => KINDS[code] ?? WORD;
+const kindOf = (code: number): number => (code < 128 ? KINDS[code]! : WORD);

@@ -1,42 +1,50 @@
 /** Parses EDN scalars: numbers, names, characters and string escapes. */
 
-type Scalar = null | boolean | number | bigint | string;
+/** A value that JSON lacks: its text in EDN, the same for equal ones, and what it resembles. */
+export interface Literal {
+  readonly text: string;
+  readonly lookalike: string | number;
+}
 
-/** Parses an EDN keyword, symbol, number or constant; `undefined` if the token is invalid. */
+type Scalar = null | boolean | number | Literal;
+
+/** Parses an EDN symbol, number or constant; `undefined` if the token is invalid. */
 export const valueOfWord = (word: string): Scalar | undefined => {
-  if (word.startsWith(":")) return word.length === 1 ? undefined : word.slice(1);
-  if (/^[+-]?\d/.test(word)) return numberOf(word);
   if (CONSTANTS.has(word)) return CONSTANTS.get(word);
-  return word.startsWith("##") ? undefined : word;
+  if (/^[+-]?\d/.test(word)) return numberOf(word.replace(/^\+/, ""));
+  return word.startsWith("##") || word === ":" ? undefined : { text: `'${word}`, lookalike: word };
 };
 
 const CONSTANTS: ReadonlyMap<string, Scalar> = new Map<string, Scalar>([
   ["nil", null],
   ["true", true],
   ["false", false],
-  ["##NaN", Number.NaN],
-  ["##Inf", Infinity],
-  ["##-Inf", -Infinity],
+  ...["##NaN", "##Inf", "##-Inf"].map((text) => [text, { text, lookalike: text }] as const),
 ]);
 
-const numberOf = (word: string): number | bigint | undefined => {
-  if (/^[+-]?(?:0|[1-9]\d*)N?$/.test(word)) return integerOf(word);
-  const [above, below, ...others] = word.split("/");
-  if (below === undefined) return decimalOf(word);
-  const isRatio = others.length === 0 && /^[+-]?\d+$/.test(above!) && /^\d*[1-9]\d*$/.test(below);
-  return isRatio ? Number(above) / Number(below) : undefined;
+const numberOf = (word: string): Scalar | undefined => {
+  if (/^-?(?:0|[1-9]\d*)N?$/.test(word)) return integerOf(word.replace("N", ""));
+  if (/^0x[\da-f]+$/i.test(word)) return integerOf(word);
+  if (/^-?\d+\/0*[1-9]\d*$/.test(word)) {
+    const [above, below] = word.split("/");
+    return resembling(word, Number(above) / Number(below));
+  }
+  if (!/^-?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/.test(word)) return undefined;
+  const value = Number(word.replace("M", ""));
+  if (word.endsWith("M")) return resembling(word.length > 16 ? word : `${value}M`, value);
+  if (!Number.isFinite(value)) return resembling(word, value);
+  return Number.isInteger(value) ? resembling(`${value}.0`, value) : value;
 };
 
-const integerOf = (word: string): number | bigint => {
-  const digits = word.replace("N", "");
+const integerOf = (digits: string): Scalar => {
   const value = Number(digits);
-  return Number.isSafeInteger(value) ? value : BigInt(digits.replace("+", ""));
+  return Number.isSafeInteger(value) ? value : { text: `${digits}N`, lookalike: digits };
 };
 
-const decimalOf = (word: string): number | undefined =>
-  /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/.test(word)
-    ? Number(word.replace("M", ""))
-    : undefined;
+const resembling = (text: string, value: number): Literal => ({
+  text,
+  lookalike: Number.isFinite(value) ? value : text,
+});
 
 /** Decodes the EDN character literal `\NAME`; `undefined` if it is invalid. */
 export const characterNamed = (name: string): string | undefined =>

@@ -1,51 +1,71 @@
-/** One record of a history file, with the line on which it starts. */
+/** One record of a history, with the line on which it starts. */
+import { UsageError } from "../../base/errors.ts";
 import { truncated } from "../../base/truncated.ts";
-import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
-import type { Plain } from "./edn-parser.ts";
+
+export type Fields = { readonly [name: string]: Json };
 
 export interface Entry {
   /** The record's fields, with names converted to lower case. */
-  readonly fields: { readonly [name: string]: Json };
-  /** The record with its original field names, for error messages. */
-  readonly written: Plain;
+  readonly fields: Fields;
+  /** The record with its original field names. */
+  readonly written: Fields;
   readonly line: number;
+  /** Jepsen's `:index`, or else the position of the record. It is set when records are ordered. */
+  index: number;
 }
 
-export const entryOf = (record: { readonly [name: string]: Plain }, line: number): Entry => {
-  const fields: Record<string, Json> = {};
-  for (const name of Object.keys(record)) {
-    const field = name.toLowerCase();
-    // Assigning to `__proto__` would set the prototype, and no history format uses that field.
-    if (field !== "__proto__") fields[field] = jsonOf(record[name]!);
-  }
-  return { fields, written: record, line };
+export const entryOf = (written: Fields, line: number): Entry => ({
+  fields: hasCapitals(written) ? inLowerCase(written) : written,
+  written,
+  line,
+  index: 0,
+});
+
+const hasCapitals = (record: Fields): boolean => {
+  for (const name in record)
+    for (let at = 0; at < name.length; at++) {
+      const code = name.charCodeAt(at);
+      if (code >= 65 && code <= 90) return true;
+    }
+  return false;
 };
 
+const inLowerCase = (record: Fields): Fields =>
+  Object.fromEntries(Object.entries(record).map(([name, value]) => [name.toLowerCase(), value]));
+
 /** Returns strings as they are, and anything else as JSON. */
-const textOf = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));
+const textOf = (value: unknown): string =>
+  typeof value === "string"
+    ? value
+    : (JSON.stringify(value, (_, part: unknown) =>
+        typeof part === "bigint" ? String(part) : part,
+      ) ?? "nothing");
 
 /** Normalizes a name: trims whitespace and applies Unicode NFKC. */
-export const nameOf = (value: Json): string => textOf(value).normalize("NFKC").trim();
+export const nameOf = (value: Json): string =>
+  typeof value === "number" ? String(value) : textOf(value).normalize("NFKC").trim();
 
-/** An operation's key, not normalized (`x` and `x ` differ); null if the object has no keys. */
-export const keyOf = (value: Json): string | null => (value === null ? null : textOf(value));
+/** Normalizes a word of a format, such as `:OK`. */
+export const wordOf = (value: Json): string => nameOf(value).replace(/^:/, "").toLowerCase();
+
+/** Caches a function of the names and words that a history repeats. */
+export const cached = <T>(compute: (value: Json) => T): ((value: Json) => T) => {
+  const known = new Map<Json, T>();
+  return (value) => known.get(value) ?? known.set(value, compute(value)).get(value)!;
+};
 
 /** Values longer than this are truncated in error messages. */
 const LONGEST = 80;
 
 /** Formats a value on one line, truncated, for an error message. */
-export const briefly = (value: Plain): string => {
-  const text = textOf(jsonOf(value)).replaceAll(/\s+/g, " ");
-  return truncated(text, LONGEST);
-};
+export const briefly = (value: unknown): string =>
+  truncated(truncated(textOf(value), 100 * LONGEST).replaceAll(/\s+/g, " "), LONGEST);
 
-/** Converts to JSON. Integers beyond 2^53 become strings, so that distinct ones stay distinct. */
-const jsonOf = (value: Plain): Json => {
-  if (typeof value === "bigint") return String(value);
-  if (isList(value)) return value.map(jsonOf);
-  if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonOf(item)]));
-};
+export const syntaxError = (line: number, expected: string, actual: unknown): UsageError =>
+  new UsageError(`${line}: expected ${expected}; actual ${briefly(actual)}`);
 
-const isList = (value: Plain): value is readonly Plain[] => Array.isArray(value);
+export const isList = (value: unknown): value is readonly Json[] => Array.isArray(value);
+
+export const isPair = (value: Json): value is readonly [Json, Json] =>
+  isList(value) && value.length === 2;

@@ -1,17 +1,24 @@
 /** A format-independent history event: an invocation or a completion. */
 import type { Json } from "../../results/trace.ts";
-import type { Operation } from "../linearizability/history.ts";
+import type { Call, Operation } from "../linearizability/history.ts";
 
 export type Event = Invocation | Completion;
 
 interface Placed extends Pick<Operation, "client" | "line"> {
-  /** Jepsen's `:index`, or else the position of the record from 0, counting skipped ones. */
+  /**
+   * Jepsen's `:index`, or else the position from 0, counting skipped records. It increases from
+   * event to event.
+   */
   readonly index: number;
+  /** Pairs the two events of an operation where calls of one client may overlap. */
+  readonly id?: number;
 }
 
 /** A transaction is the call `{ do: "txn", value: STEPS }`. */
-export interface Invocation extends Placed, Pick<Operation, "key" | "call" | "node" | "isFinal"> {
+export interface Invocation extends Placed, Pick<Operation, "key" | "call"> {
   readonly kind: "call";
+  readonly node: string | undefined;
+  readonly isFinal: boolean;
 }
 
 export interface Completion extends Placed {
@@ -22,7 +29,18 @@ export interface Completion extends Placed {
    * it is the steps, whatever the outcome, or null if the record has none.
    */
   readonly answer: Json;
+  /** Replaces the call of the invocation, if the completion knows its arguments better. */
+  readonly call?: Call | undefined;
+  /** If it is an ambiguous response: its interpretation unless the user chooses one. */
+  readonly usually?: Interpretation | undefined;
 }
+
+/**
+ * Interpretations of a failed compare-and-set or a read of nil, which Knossos ignores: `observed`
+ * (the object held another value, or none) or `skipped` (no information).
+ */
+export const INTERPRETATIONS = ["observed", "skipped"] as const;
+export type Interpretation = (typeof INTERPRETATIONS)[number];
 
 /** How much of a history is not checked, by a singular noun such as `nemesis operation`. */
 export type Ignored = Readonly<Record<string, number>>;
@@ -36,4 +54,6 @@ export type Consumer<T> = (events: Iterable<Event>) => T;
 export interface Consumed<T> {
   readonly result: T;
   readonly ignored: Ignored;
+  /** Guesses that the verdict depends on, such as an order by time. Each starts with its line. */
+  readonly warnings: readonly string[];
 }

@@ -1,24 +1,58 @@
-/** Parses Jepsen log lines, such as `INFO  jepsen.util - 0 :invoke :read nil`. */
-import { readEdn } from "./edn-parser.ts";
+/** Parses `history.txt` and Jepsen's log, with lines such as `INFO jepsen.util - 0 :ok :read 1`. */
+import { UsageError } from "../../base/errors.ts";
+import type { Json } from "../../results/trace.ts";
+import type { EdnParser } from "./edn-parser.ts";
 import { entryOf, type Entry } from "./entry.ts";
-import { atLine, LineCounter } from "./line-numbers.ts";
+import type { TextWindow } from "./text-window.ts";
 
 /**
- * Matches process, type, function and value after any log prefix. Excludes EDN maps, which have the
+ * Matches process, type and function after any log prefix. Excludes EDN maps, which have the
  * keyword `:type` where a log line has the process.
  */
-const LINE = /(?:^|\s)((?!:type\s)[^\s(){}[\]]+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)(.*)$/i;
+export const LOGGED_CALL =
+  /(?:^|\s)((?!:type\s)[^\s(){}[\]]+)\s+:(invoke|ok|fail|info)\s+:([^\s,(){}[\]]+)/i;
 
-/** Yields the operations in a Jepsen log and skips all other lines. */
-export function* entriesOfLog(text: string): Generator<Entry> {
-  const lines = new LineCounter(text);
-  for (const { 0: written, index } of text.matchAll(/[^\n]+/g)) {
-    const [, process, type = "", f = "", rest = ""] = LINE.exec(written) ?? [];
-    if (process === undefined) continue;
-    const line = lines.lineAt(index);
-    // Do not parse the rest of a `:fail` or `:info` line: it may be arbitrary exception text.
-    const hasValue = /^(?:invoke|ok)$/i.test(type);
-    const [value = null] = hasValue ? atLine(line, () => readEdn(rest)) : [];
-    yield entryOf({ process, type, f, value }, line);
+/** Yields the operations in a log. @param skip is called for each other line that is not blank. */
+export function* entriesOfLog(
+  window: TextWindow,
+  parser: EdnParser,
+  skip: () => void,
+): Generator<Entry> {
+  for (let at = 0; at < window.text.length || !window.isLast;) {
+    const line = window.lineAt(at);
+    if (window.lineEnd === window.text.length && !window.isLast) {
+      window.slide(at);
+      at = 0;
+      continue;
+    }
+    const text = window.text.slice(at, window.lineEnd);
+    at = window.lineEnd + 1;
+    const found = LOGGED_CALL.exec(text);
+    if (found === null) {
+      if (text.trim() !== "") skip();
+      continue;
+    }
+    const [all, process = "", type = "", f = ""] = found;
+    const rest = text.slice(found.index + all.length);
+    const { value, error } = columnsOf(rest, type, line, parser);
+    yield entryOf({ process, type, f, value, error }, line);
   }
 }
+
+const columnsOf = (
+  rest: string,
+  type: string,
+  line: number,
+  parser: EdnParser,
+): { readonly value: Json; readonly error: Json } => {
+  try {
+    const value = parser.first(rest, line);
+    // The error is printed without quotes, so it is not EDN.
+    const error = rest.slice(parser.at).trim();
+    return { value, error: error === "" ? null : error };
+  } catch (error) {
+    // A failure may have the text of an exception in place of its value.
+    if (!(error instanceof UsageError) || /^(?:invoke|ok)$/i.test(type)) throw error;
+    return { value: null, error: rest.trim() };
+  }
+};

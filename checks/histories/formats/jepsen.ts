@@ -1,105 +1,228 @@
 /** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
-import { UsageError } from "../../base/errors.ts";
+import { equal } from "../../../models/language/collections.ts";
 import type { Json } from "../../results/trace.ts";
-import { responseTo, callNamed } from "./calls.ts";
-import type { Event, Completion } from "./event.ts";
-import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
+import type { Call } from "../linearizability/history.ts";
+import { isRead } from "../linearizability/validate.ts";
+import {
+  exchange,
+  isSteps,
+  type Notation,
+  NOTATIONS,
+  TRANSACTION,
+  unsupportedCall,
+} from "./calls.ts";
+import {
+  briefly,
+  cached,
+  type Entry,
+  isList,
+  isPair,
+  nameOf,
+  syntaxError,
+  wordOf,
+} from "./entry.ts";
+import type { Completion, Event, Invocation } from "./event.ts";
+import { interpretationOf } from "./failures.ts";
+import { hasKafkaSteps, KAFKA_SETUP, KafkaClient } from "./kafka.ts";
+import type { Pass } from "./reading.ts";
+import { Reread } from "./reread.ts";
 
-const OUTCOMES: ReadonlyMap<Json, Completion["kind"]> = new Map([
+const KINDS: ReadonlyMap<string, Event["kind"]> = new Map([
+  ["invoke", "call"],
   ["ok", "answered"],
   ["fail", "failed"],
   ["info", "unknown"],
 ]);
 
-/**
- * @param entries yields records with `process`, `type`, `f`, `value` and optionally `key`. They are
- * read twice, and buffered only if they need sorting.
- */
-export function* eventsOfJepsen(entries: () => Iterable<Entry>): Generator<Event> {
-  let [isKeyed, isSorted, last] = [false, true, -Infinity];
-  for (const entry of withoutNemesis(entries())) {
-    isKeyed ||= hasIndependentKey(entry);
-    if (indexOf(entry) < last) isSorted = false;
-    last = indexOf(entry);
+/** A process, and its call in progress. */
+interface Client {
+  readonly name: string;
+  /** The `:f` of the call; null if there is none. */
+  f: string | null;
+  /** Null if the call is not checked, or is Kafka's. */
+  notation: Notation | null;
+  key: Json;
+  value: Json;
+  kafka: KafkaClient | null;
+}
+
+export class JepsenReader {
+  readonly #pass: Pass;
+  readonly #wordOf = cached(wordOf);
+  readonly #kindOf = cached((type) => KINDS.get(wordOf(type)));
+  readonly #clientNamed = cached((name): Client => ({
+    name: nameOf(name),
+    f: null,
+    notation: null,
+    key: null,
+    value: null,
+    kafka: null,
+  }));
+  readonly #clientOf = cached((process) => this.#clientNamed(nameOf(process)));
+
+  constructor(pass: Pass) {
+    this.#pass = pass;
   }
-  for (const entry of isSorted
-    ? withoutNemesis(entries())
-    : inOrder([...withoutNemesis(entries())]))
-    yield eventOf(isKeyed ? withKey(entry) : entry);
+
+  /** Null if the event is not checked. */
+  eventOf(entry: Entry): Event | null {
+    const { process = null, type = null, f = null } = entry.fields;
+    const kind = this.#kindOf(type);
+    const isTransaction = this.#pass.purpose === "transactions";
+    if (kind === undefined || (process === null && !isTransaction)) throw unreadable(entry);
+    const client = this.#clientOf(process);
+    const name = f === null ? "" : this.#wordOf(f);
+    const event = isTransaction
+      ? this.#transactionOf(entry, kind, client, name)
+      : kind === "call"
+        ? this.#invocationOf(entry, client, name)
+        : this.#completionOf(entry, kind, client, name);
+    client.f = kind === "call" ? name : null;
+    return event;
+  }
+
+  /** As in Elle, every operation with steps is a transaction, whatever its `:f`. */
+  #transactionOf(entry: Entry, kind: Event["kind"], client: Client, f: string): Event | null {
+    const { value = null } = entry.fields;
+    const isInvoked = kind !== "call" && client.f !== null;
+    const isTransaction =
+      f === "txn" || f === "" || (isInvoked && client.notation !== null) || isSteps(value);
+    client.notation = isTransaction ? TRANSACTION : null;
+    if (!isTransaction && !isInvoked) this.#pass.ignore(`${briefly(f)} call`);
+    if (!isTransaction) return null;
+    const { line, index } = entry;
+    return kind === "call"
+      ? invocation(entry, client, null, TRANSACTION.callOf(value, line))
+      : { kind, client: client.name, line, index, answer: TRANSACTION.responseOf(value) };
+  }
+
+  #invocationOf(entry: Entry, client: Client, f: string): Invocation | null {
+    const { purpose, layout, keyOf } = this.#pass;
+    let { key = null, value = null } = entry.fields;
+    const notation = f === "txn" && hasKafkaSteps(value) ? undefined : NOTATIONS.get(f);
+    client.notation = notation ?? null;
+    if (notation === undefined && purpose === "built-in")
+      return this.#kafkaInvocationOf(entry, client, f);
+    client.notation ??= exchange(nameOf(entry.fields["f"] ?? "").replace(/^:/, ""));
+    if (key === null && isPair(value)) {
+      if (layout.hasKeys === true) [key, value] = value;
+      else if (layout.hasKeys === null && showsKeys(client.notation, f, value)) this.#reread(true);
+    }
+    if (purpose === "built-in" && isSteps(value) && isRead(f)) client.notation = TRANSACTION;
+    [client.key, client.value] = [key, value];
+    const call = client.notation.callOf(value, entry.line);
+    if (call.do === "add") layout.spellings.areSetsLists = true;
+    return invocation(entry, client, key === null ? null : keyOf(key), call);
+  }
+
+  #kafkaInvocationOf(entry: Entry, client: Client, f: string): Invocation | null {
+    const { keyOf, ignore } = this.#pass;
+    client.kafka ??= new KafkaClient(keyOf);
+    if (KAFKA_SETUP.has(f)) {
+      ignore(`${f} call`);
+      return null;
+    }
+    if (f !== "send" && f !== "poll" && f !== "txn") throw unsupportedCall(f, entry.line);
+    const { key, call } = client.kafka.invocationOf(entry);
+    return invocation(entry, client, key === null ? null : keyOf(key), call);
+  }
+
+  #completionOf(
+    entry: Entry,
+    kind: Completion["kind"],
+    client: Client,
+    f: string,
+  ): Completion | null {
+    const { fields, line, index } = entry;
+    const { name, notation, kafka } = client;
+    // Jepsen also logs events of the network as `:info`, at any time.
+    if (client.f === null) return { kind, client: name, line, index, answer: null };
+    if (f !== client.f && kind === "answered")
+      throw syntaxError(line, `the response to the ${client.f} of process ${name}`, entry.written);
+    if (notation === null) {
+      const isSetup = KAFKA_SETUP.has(client.f);
+      if (isSetup || (kind !== "answered" && f !== "send"))
+        kafka!.restart(f, entry, kind === "answered");
+      const response =
+        kind === "answered" && !isSetup ? kafka!.responseOf(entry) : { answer: null };
+      return isSetup ? null : { kind, client: name, line, index, ...response };
+    }
+    let answer: Json = null;
+    let call: Call | undefined;
+    let usually: Completion["usually"];
+    if (kind === "answered") {
+      const value = this.#valueIn(entry, client);
+      answer = notation.responseOf(value);
+      if (notation.argument === "repeated") call = this.#betterCall(value, client, line);
+      else usually = this.#pass.usually;
+    } else if (kind === "failed" && notation === NOTATIONS.get("cas") && isPair(client.value))
+      usually = interpretationOf(fields["error"] ?? null, client.value[0], this.#pass.usually);
+    return { kind, client: name, line, index, answer, call, usually };
+  }
+
+  /** The value of a successful completion, without its key. */
+  #valueIn({ fields, written, line }: Entry, { f, key }: Client): Json {
+    const { value = null } = fields;
+    if (this.#pass.layout.hasKeys !== true || key === null || !isList(value)) return value;
+    if (fields["key"] !== undefined && fields["key"] !== null) return value;
+    if (!isPair(value)) return isRead(f!) ? this.#reread(false) : value;
+    if (value[0] === key || equal(value[0], key)) return value[1];
+    throw syntaxError(line, `a response for the key ${briefly(key)}`, written);
+  }
+
+  /** Like Knossos, takes the argument from the completion, unless that is a mere acknowledgement. */
+  #betterCall(
+    value: Json,
+    { f, notation, value: invoked }: Client,
+    line: number,
+  ): Call | undefined {
+    if (value === invoked || value === null || equal(value, invoked)) return undefined;
+    if (invoked === null) return notation!.callOf(value, line);
+    // What an `add` or an `append` returns may be the result.
+    const mayBeResponse = f === "add" || f === "append" || wordOf(value) === "ok";
+    if (mayBeResponse || typeof value !== typeof invoked) return undefined;
+    this.#pass.warn(line, "a completion has another value than its invocation, and overrides it");
+    return notation!.callOf(value, line);
+  }
+
+  #reread(hasKeys: boolean): never {
+    this.#pass.layout.hasKeys = hasKeys;
+    throw new Reread();
+  }
 }
 
-/** Drops operations of the nemesis (Jepsen's fault injector), which may also use `:invoke`. */
-function* withoutNemesis(entries: Iterable<Entry>): Generator<Entry> {
-  for (const entry of entries) if (wordIn(entry, "process") !== "nemesis") yield entry;
-}
-
-const indexOf = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
-
 /**
- * Sorts Jepsen operations by `index` if all have a distinct one: files may be concatenated in any
- * order.
+ * Whether an invocation has a form that only Jepsen's independent keys explain: `[KEY nil]` for a
+ * call without an argument, `[KEY [FROM TO]]`, or `[KEY STEPS]`.
  */
-const inOrder = (entries: readonly Entry[]): readonly Entry[] => {
-  const indexes = new Set(entries.map(indexOf));
-  if (indexes.has(Number.NaN) || indexes.size < entries.length) return entries;
-  return entries.toSorted((one, other) => indexOf(one) - indexOf(other));
+const showsKeys = (notation: Notation, f: string, [key, own]: readonly [Json, Json]): boolean => {
+  if (notation.argument === "none") return own === null;
+  const isNested = f === "txn" || notation === NOTATIONS.get("cas");
+  return isNested && !isList(key) && isList(own);
 };
 
-const wordIn = (entry: Entry, field: string): string =>
-  nameOf(entry.fields[field] ?? "")
-    .replace(/^:/, "")
-    .toLowerCase();
+const invocation = (
+  { fields, line, index }: Entry,
+  { name }: Client,
+  key: string | null,
+  call: Call,
+): Invocation => ({
+  kind: "call",
+  client: name,
+  line,
+  index,
+  key,
+  call,
+  node: typeof fields["node"] === "string" ? fields["node"] : undefined,
+  isFinal: fields["final?"] === true,
+});
 
-/**
- * Whether an invocation reads `[KEY nil]` or swaps `[KEY [FROM TO]]`, the form that Jepsen uses for
- * independent keys.
- */
-const hasIndependentKey = (entry: Entry): boolean => {
-  const { value } = entry.fields;
-  if (wordIn(entry, "type") !== "invoke" || !Array.isArray(value) || value.length !== 2)
-    return false;
-  const [key, own] = value;
-  if (wordIn(entry, "f") === "read") return own === null;
-  return wordIn(entry, "f") === "cas" && !Array.isArray(key) && Array.isArray(own);
-};
-
-const withKey = (entry: Entry): Entry => {
-  const { value } = entry.fields;
-  if (!Array.isArray(value) || value.length !== 2) return entry;
-  return { ...entry, fields: { ...entry.fields, key: value[0], value: value[1] } };
-};
-
-const eventOf = (entry: Entry): Event => {
-  const { fields, written, line } = entry;
-  const { process, key = null, value = null } = fields;
-  const type = wordIn(entry, "type");
-  const kind = type === "invoke" ? "call" : OUTCOMES.get(type);
-  if (process === undefined && fields["type"] === undefined)
-    throw new UsageError(
-      `${line}: expected {"client": "ann", "do": "write", "value": 1}, then ` +
-        `{"client": "ann", "answer": null}, or a history of Jepsen; actual ${briefly(written)}`,
-    );
-  if (process === undefined || kind === undefined)
-    throw new UsageError(
-      `${line}: expected process, type (invoke, ok, fail or info), f and value; ` +
-        `actual ${briefly(written)}`,
-    );
-  const client = nameOf(process);
-  const f = wordIn(entry, "f");
-  if (kind === "call")
-    return {
-      client,
-      line,
-      index: line - 1,
-      kind,
-      key: keyOf(key),
-      call: callNamed(f, value, line),
-    };
-  return {
-    client,
+const unreadable = ({ fields, written, line }: Entry): Error =>
+  syntaxError(
     line,
-    index: line - 1,
-    kind,
-    answer: kind === "answered" ? responseTo(f, value, line) : null,
-  };
-};
+    fields["process"] === undefined && fields["type"] === undefined
+      ? '{"client": "ann", "do": "write", "value": 1}, then {"client": "ann", "answer": null}, ' +
+          "or a history of Jepsen"
+      : "process, type (invoke, ok, fail or info), f and value",
+    written,
+  );

@@ -1,40 +1,97 @@
 /** Reads a sequence of JSON objects: one per line, pretty-printed, or inside an array. */
 import { UsageError } from "../../base/errors.ts";
-import type { Json } from "../../results/trace.ts";
-import { briefly, entryOf, type Entry } from "./entry.ts";
-import { LineCounter } from "./line-numbers.ts";
+import { briefly, entryOf, type Entry, type Fields } from "./entry.ts";
+import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
+import { isTooLarge } from "./numbers.ts";
+import type { TextWindow } from "./text-window.ts";
 
-/** Matches a whole string, a brace or a bare word; skips commas and array brackets. */
-const TOKEN = /"(?:[^"\\]|\\[^])*"|[{}]|[^\s,[\]{}"]+/g;
+/** Matches the start of a number that a double may not hold: 16 digits, or a long exponent. */
+const LARGE = /\d{16}|\d[eE]\+?\d{3}/;
 
 /** Yields the top-level JSON objects. @throws UsageError prefixed with the line number */
-export function* entriesOfJson(text: string): Generator<Entry> {
-  const lines = new LineCounter(text);
-  let [depth, start] = [0, 0];
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    if (depth === 0) start = index;
-    if (depth === 0 && token !== "{")
-      throw new UsageError(`${lines.lineAt(index)}: expected an object, actual ${briefly(token)}`);
-    if (token === "{") depth++;
-    else if (token === "}" && --depth === 0) {
-      const line = lines.lineAt(start);
-      yield entryOf(parsed(text.slice(start, index + 1), line), line);
+export function* entriesOfJson(window: TextWindow): Generator<Entry> {
+  let [isByLine, openLists] = [true, 0];
+  for (let at = 0; ; window.slide(at), at = 0) {
+    const { text, isLast } = window;
+    const mayBeLarge = LARGE.test(text);
+    while (at < text.length) {
+      const first = text[at]!;
+      if (first !== "{") {
+        if (first === "[") openLists++;
+        else if (first === "]") openLists--;
+        else if (first !== "\n" && !/[\s,]/.test(first)) throw noObject(window, at);
+        at++;
+        continue;
+      }
+      const line = window.lineAt(at);
+      // The fast path: a line that is too short to nest deeply is likely to be one object.
+      let end = window.lineEnd;
+      const isShort = isByLine && end - at <= 2 * MAX_DEPTH && text[end - 1] === "}";
+      let record = isShort && end < text.length ? parsed(text.slice(at, end), mayBeLarge) : null;
+      if (record === null) {
+        if (isShort && end < text.length) isByLine = false;
+        end = endOfObject(text, at, line);
+        if (end === -1 && isLast) throw new UsageError(`${line}: this object is never closed`);
+        if (end === -1) break;
+        record = parsed(text.slice(at, end), mayBeLarge);
+      }
+      if (record === null)
+        throw new UsageError(`${line}: not JSON: ${briefly(text.slice(at, end))}`);
+      yield entryOf(record, line);
+      at = end;
     }
+    if (isLast) break;
   }
-  if (depth > 0) throw new UsageError(`${lines.lineAt(start)}: this object is never closed`);
+  if (openLists > 0)
+    throw new UsageError(`${window.lineAt(window.text.length)}: the file ends inside an array`);
 }
 
-const parsed = (object: string, line: number): { readonly [name: string]: Json } => {
+const noObject = (window: TextWindow, at: number): UsageError => {
+  const [token] = /^.[^\s,[\]{}]*/su.exec(window.text.slice(at, at + 100))!;
+  return new UsageError(`${window.lineAt(at)}: expected an object, actual ${briefly(token)}`);
+};
+
+/** The offset after the object at `start`; -1 if the text ends first. */
+const endOfObject = (text: string, start: number, line: number): number => {
+  let [objects, lists] = [0, 0];
+  for (let at = start; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') at = endOfString(text, at);
+    else if (character === "{") objects++;
+    else if (character === "[") lists++;
+    else if (character === "]") lists--;
+    else if (character === "}" && --objects === 0) return at + 1;
+    if (objects + lists > MAX_DEPTH) throw new UsageError(`${line}: ${TOO_DEEP}`);
+  }
+  return -1;
+};
+
+/** The offset of the quote that closes the string at `start`, or beyond the text. */
+const endOfString = (text: string, start: number): number => {
+  let at = start + 1;
+  while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+  return at;
+};
+
+const parsed = (object: string, mayBeLarge: boolean): Fields | null => {
   try {
-    return JSON.parse(object.replace(NUMBER, quoteIfUnsafe));
+    return JSON.parse(mayBeLarge && LARGE.test(object) ? withLargeQuoted(object) : object);
   } catch {
-    throw new UsageError(`${line}: not JSON: ${briefly(object)}`);
+    return null;
   }
 };
 
-/** Matches integers of 16 or more digits, and strings, so that digits inside them are skipped. */
-const NUMBER = /"(?:[^"\\]|\\[^])*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
-
-/** Quotes an integer literal that a JavaScript number cannot represent exactly. */
-const quoteIfUnsafe = (token: string): string =>
-  token.startsWith('"') || Number.isSafeInteger(Number(token)) ? token : `"${token}"`;
+/** Quotes the numbers that a double cannot hold, so that distinct ones stay distinct. */
+const withLargeQuoted = (object: string): string => {
+  const tokens = /"|-?\d[\d.eE+-]*/g;
+  let [quoted, copied] = ["", 0];
+  for (let found = tokens.exec(object); found !== null; found = tokens.exec(object)) {
+    const { 0: token, index } = found;
+    if (token === '"') tokens.lastIndex = endOfString(object, index) + 1;
+    else if (isTooLarge(token)) {
+      quoted += `${object.slice(copied, index)}"${token}"`;
+      copied = tokens.lastIndex;
+    }
+  }
+  return quoted + object.slice(copied);
+};

@@ -5,55 +5,126 @@
  *     {"client": "ann", "answer": null}
  *
  * Instead of `answer`, a completion may have `"outcome": "failed"` (the call did not take effect)
- * or `"outcome": "unknown"`.
+ * or `"outcome": "unknown"`. With the times `start` and `end`, one line can hold both events.
  */
 import { UsageError } from "../../base/errors.ts";
-import { briefly, keyOf, nameOf, type Entry } from "./entry.ts";
+import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import type { Event } from "./event.ts";
+import { briefly, cached, nameOf, syntaxError, type Entry, type Fields } from "./entry.ts";
+import type { Completion, Event, Invocation } from "./event.ts";
+import { rereadBy, type Timed, timeOf } from "./order.ts";
+import type { Pass } from "./reading.ts";
 
-/**
- * Each line of a history has exactly one of these fields: `do` for an invocation, `answer` or
- * `outcome` for a completion.
- */
-const EVENT_FIELDS = ["do", "answer", "outcome"] as const;
+export const isNative = ({ fields }: Entry): boolean =>
+  "client" in fields && !("process" in fields && "type" in fields && "f" in fields);
 
-export const isNative = ({ fields }: Entry): boolean => "client" in fields;
+export class NativeReader {
+  readonly #pass: Pass;
+  readonly #clientOf = cached(nameOf);
+  readonly #callNamed = cached((name) => nameOf(name).toLowerCase());
+  /** The clients whose call in progress is not checked. */
+  readonly #ignored = new Set<string>();
 
-export function* eventsOfNative(entries: Iterable<Entry>): Generator<Event> {
-  for (const entry of entries) yield eventOf(entry);
+  constructor(pass: Pass) {
+    this.#pass = pass;
+  }
+
+  /** Null if the event is not checked. */
+  eventOf(entry: Entry): Event | null {
+    const { fields } = entry;
+    if (fields["do"] === undefined) return this.#completionOf(entry);
+    if (fields["answer"] === undefined && fields["outcome"] === undefined)
+      return this.#invocationOf(entry);
+    if (fields["start"] !== undefined) rereadBy(this.#pass.layout, "spans");
+    throw severalEvents(entry, `; a whole call on one line needs the times "start" and "end"`);
+  }
+
+  /** The events of a line that holds a whole call. */
+  spanOf(entry: Entry): readonly Timed[] {
+    const { fields, written, line } = entry;
+    const [start, end] = [timeOf(fields["start"]), timeOf(fields["end"])];
+    if (start === undefined || fields["do"] === undefined)
+      throw syntaxError(line, `a call with a time as "start", like the other lines`, written);
+    const invocation = this.#invocationOf(entry);
+    const isPending = end === undefined && (fields["answer"] ?? fields["outcome"] ?? null) === null;
+    const completion =
+      isPending && (fields["end"] ?? null) === null ? null : this.#completionOf(entry);
+    if (invocation === null) return [];
+    const invoked = { event: invocation, time: start };
+    if (completion === null) return [invoked];
+    if (end === undefined ? completion.kind === "answered" : end < start)
+      throw syntaxError(line, `a time as "end" that is not before "start"`, written);
+    return [invoked, { event: completion, time: end ?? start }];
+  }
+
+  #invocationOf(entry: Entry): Invocation | null {
+    const { fields, line, index } = entry;
+    const { purpose, keyOf, ignore } = this.#pass;
+    const client = this.#clientIn(entry);
+    const name = this.#callNamed(fields["do"]!);
+    if (purpose === "transactions" && name !== "txn") {
+      this.#ignored.add(client);
+      ignore(`${briefly(name)} call`);
+      return null;
+    }
+    if (this.#ignored.size > 0) this.#ignored.delete(client);
+    const { key = null, node, final } = fields;
+    return {
+      kind: "call",
+      client,
+      line,
+      index,
+      key: key === null ? null : keyOf(key),
+      call: purpose === "own" ? ownCallIn(entry) : callIn(name, fields),
+      node: typeof node === "string" ? node : undefined,
+      isFinal: final === true,
+    };
+  }
+
+  #completionOf(entry: Entry): Completion | null {
+    const { fields, line, index } = entry;
+    const { answer, outcome } = fields;
+    const client = this.#clientIn(entry);
+    if (this.#ignored.size > 0 && this.#ignored.delete(client)) return null;
+    if (answer !== undefined && outcome !== undefined) throw severalEvents(entry, "");
+    if (answer !== undefined) return { kind: "answered", client, line, index, answer };
+    if (outcome !== "failed" && outcome !== "unknown") throw unreadable(entry);
+    return { kind: outcome, client, line, index, answer: null };
+  }
+
+  #clientIn(entry: Entry): string {
+    const { client = null } = entry.fields;
+    if (client === null) throw unreadable(entry);
+    return this.#clientOf(client);
+  }
 }
 
-const eventOf = (entry: Entry): Event => {
-  const { fields, line } = entry;
-  const { client: name = null, key = null, answer, outcome } = fields;
-  if (name === null) throw unreadable(entry);
-  const client = nameOf(name);
-  const present = EVENT_FIELDS.filter((name) => fields[name] !== undefined);
-  if (present.length > 1)
-    throw new UsageError(
-      `${line}: expected only one of do, answer and outcome on a line; actual ${present.join(", ")}`,
-    );
-  if (fields["do"] !== undefined)
-    return { client, line, index: line - 1, kind: "call", key: keyOf(key), call: callIn(fields) };
-  if (answer !== undefined) return { client, line, index: line - 1, kind: "answered", answer };
-  if (outcome === "failed" || outcome === "unknown")
-    return { client, line, index: line - 1, kind: outcome, answer: null };
-  throw unreadable(entry);
+const severalEvents = ({ fields, line }: Entry, advice: string): UsageError => {
+  const present = ["do", "answer", "outcome"].filter((name) => fields[name] !== undefined);
+  return new UsageError(
+    `${line}: expected only one of do, answer and outcome on a line; ` +
+      `actual ${present.join(", ")}${advice}`,
+  );
 };
 
 const unreadable = ({ written, line }: Entry): UsageError =>
-  new UsageError(
-    `${line}: expected do, answer, or outcome (failed or unknown) beside client; ` +
-      `actual ${briefly(written)}`,
-  );
+  syntaxError(line, "do, answer, or outcome (failed or unknown) beside client", written);
 
-/** The argument fields of a call, in display order. */
-const ARGUMENT_FIELDS = ["value", "from", "to", "amount"] as const;
-
-const callIn = (fields: Entry["fields"]): Call => {
-  const given = ARGUMENT_FIELDS.flatMap((name) =>
-    name in fields ? [[name, fields[name]!] as const] : [],
-  );
-  return { do: nameOf(fields["do"]!).toLowerCase(), ...Object.fromEntries(given) };
+const callIn = (name: string, { value, from, to, amount, offsets, keys }: Fields): Call => {
+  const call: { do: string; [field: string]: Json } = { do: name };
+  if (value !== undefined) call["value"] = value;
+  if (from !== undefined) call["from"] = from;
+  if (to !== undefined) call["to"] = to;
+  if (amount !== undefined) call["amount"] = amount;
+  if (offsets !== undefined) call["offsets"] = offsets;
+  if (keys !== undefined) call["keys"] = keys;
+  return call;
 };
+
+const NO_ARGUMENT = /^(?:client|do|key|node|final|time|start|end|answer|outcome|error)$/i;
+
+/** A call of the user's own object keeps its spelling, and has all fields that are not ours. */
+const ownCallIn = ({ fields, written }: Entry): Call => ({
+  do: nameOf(fields["do"]!),
+  ...Object.fromEntries(Object.entries(written).filter(([name]) => !NO_ARGUMENT.test(name))),
+});

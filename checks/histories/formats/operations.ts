@@ -1,93 +1,86 @@
 /** Turns the events of a history into the operations that a consistency check takes. */
 import { UsageError } from "../../base/errors.ts";
-import { invariantObjectOf } from "../invariants/infer.ts";
-import { callsOf, isRead } from "../linearizability/validate.ts";
-import {
-  byInvocation,
-  OBJECTS,
-  type ObjectKind,
-  type Operation,
-} from "../linearizability/history.ts";
-import type { Invocation, Event, Completion } from "./event.ts";
+import type { Json } from "../../results/trace.ts";
+import type { Call, Operation } from "../linearizability/history.ts";
+import { isRead } from "../linearizability/validate.ts";
 import { pairsOf, type Indexed } from "../pairing.ts";
+import { briefly, isList } from "./entry.ts";
+import type { Event, Interpretation, Invocation } from "./event.ts";
 
-/**
- * Interpretations of a failed compare-and-set or a read of nil, which Knossos ignores: `observed`
- * (the object held another value, or none) or `skipped` (no information).
- */
-export const INTERPRETATIONS = ["observed", "skipped"] as const;
-export type Interpretation = (typeof INTERPRETATIONS)[number];
-
-/** The interpretation of each ambiguous response: a failed compare-and-set, a read of nil. */
+/** The interpretation of ambiguous responses. The defaults depend on the format. */
 export interface AmbiguityPolicy {
-  readonly failedCas: Interpretation;
-  readonly readsOfNil: Interpretation;
+  /** Of a failed compare-and-set in Jepsen's formats. */
+  readonly failedCas?: Interpretation;
+  readonly readsOfNil?: Interpretation;
 }
 
-export interface ParsedHistory {
-  /** Operations in invocation order, excluding failed and skipped ones. */
+export interface Operations {
+  /** In invocation order, excluding failed and skipped ones. */
   readonly operations: readonly Operation[];
+  /** The calls that did not take effect, excluding skipped ones. */
+  readonly failed: readonly Operation[];
   /** The number of ambiguous responses (failed compare-and-set, read of nil) that were skipped. */
   readonly skipped: number;
+  /** The number of unknown outcomes without an invocation: Jepsen logs network events so. */
+  readonly strays: number;
 }
 
-export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): ParsedHistory => {
-  const operations: Operation[] = [];
-  let skipped = 0;
+export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): Operations => {
+  const [operations, failed]: [Operation[], Operation[]] = [[], []];
+  let [skipped, strays] = [0, 0];
   for (const { invoked, completed } of pairsOf(events, rejectOverlap)) {
     if (completed === null || completed.event.kind === "unknown") {
-      // Jepsen also logs network events as `:info` without an invocation; ignore them.
-      if (invoked !== null) operations.push(operation(invoked, undefined, null));
+      if (invoked === null) strays++;
+      else operations.push(operation(invoked, undefined, null));
       continue;
     }
     const { event, at } = completed;
     if (invoked === null)
       throw new UsageError(
-        `${event.line}: client ${event.client} has a response without an invocation`,
+        `${event.line}: client ${briefly(event.client)} has a response without an invocation`,
       );
-    const ambiguity = ambiguityOf(invoked.event, event);
-    if (ambiguity !== null && policy[ambiguity] === "skipped") skipped++;
-    else if (ambiguity === "failedCas") operations.push(operation(invoked, false, at));
-    else if (event.kind === "answered") operations.push(operation(invoked, event.answer, at));
+    const { answer, usually, call = invoked.event.call } = event;
+    if (event.kind === "failed") {
+      if (usually === undefined)
+        failed.push({ ...operation(invoked, undefined, at), isFailed: true });
+      else if ((policy.failedCas ?? usually) === "skipped") skipped++;
+      else operations.push(operation(invoked, false, at));
+    } else if ((policy.readsOfNil ?? usually) !== "skipped")
+      operations.push(operation(invoked, answer, at, call));
+    else if (answer === null && isRead(call.do)) skipped++;
+    else if (call.do === "txn" && isList(answer) && isList(call["value"])) {
+      const isKept = (_: Json, step: number): boolean => !isReadOfNil(answer[step]);
+      const steps = answer.filter(isKept);
+      skipped += answer.length - steps.length;
+      if (steps.length > 0 || answer.length === 0)
+        operations.push(
+          operation(invoked, steps, at, { ...call, value: call["value"].filter(isKept) }),
+        );
+    } else operations.push(operation(invoked, answer, at, call));
   }
-  return { operations: byInvocation(operations), skipped };
+  operations.sort((one, other) => one.start - other.start);
+  return { operations, failed, skipped, strays };
 };
 
-/** Classifies a completion as a failed compare-and-set, a read of nil, or neither (null). */
-const ambiguityOf = (
-  { call }: Invocation,
-  { kind, answer }: Completion,
-): keyof AmbiguityPolicy | null => {
-  if (kind === "failed") return call.do === "compare-and-set" ? "failedCas" : null;
-  return kind === "answered" && isRead(call.do) && answer === null ? "readsOfNil" : null;
-};
+const isReadOfNil = (step: Json | undefined): boolean =>
+  isList(step) && step[0] === "r" && step[2] === null;
 
 const operation = (
-  { event: { client, key, call, line }, at: start }: Indexed<Invocation>,
+  { event, at: start }: Indexed<Invocation>,
   answer: Operation["answer"],
   end: number | null,
-): Operation => ({ client, key, call, answer, start, end, line });
+  call: Call = event.call,
+): Operation => {
+  const { client, key, line, node, isFinal } = event;
+  if (node === undefined && !isFinal) return { client, key, call, answer, start, end, line };
+  const where = { ...(node !== undefined && { node }), ...(isFinal && { isFinal }) };
+  return { client, key, call, answer, start, end, line, ...where };
+};
 
 const rejectOverlap = ({ client, call, line: since }: Invocation, { line }: Invocation): never => {
   throw new UsageError(
-    `${line}: client ${client} calls again, but its ${call.do} of line ${since} has no outcome: ` +
-      'if it is unknown, record that first ("outcome": "unknown"; for Jepsen, type info)',
-  );
-};
-
-/**
- * Infers the object type (register, queue, ...) that supports all operations of a history or,
- * failing that, its first operation.
- */
-export const objectOf = (operations: readonly Operation[]): ObjectKind => {
-  const withCalls = (some: readonly Operation[]): ObjectKind | undefined =>
-    OBJECTS.find((object) => some.every(({ call }) => callsOf(object).includes(call.do)));
-  const isKeyed = operations.some(({ key }) => key !== null);
-  const usual = isKeyed ? "store" : "register";
-  return (
-    invariantObjectOf(operations) ??
-    withCalls(operations) ??
-    withCalls(operations.slice(0, 1)) ??
-    usual
+    `${line}: client ${briefly(client)} calls again, but its ${briefly(call.do)} of line ${since} ` +
+      'has no outcome: if it is unknown, record that first ("outcome": "unknown"; for Jepsen, ' +
+      "type info)",
   );
 };

@@ -1,44 +1,150 @@
-/** Reads the events of a history. */
+/**
+ * The reader of histories in all formats. It streams: one pass is enough unless the history breaks
+ * an assumption, such as that it is sorted, and is then read again.
+ */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
+import { textOf } from "../linearizability/values.ts";
+import { noHistory, type Records, recordsOf } from "./detect.ts";
+import { cached, type Entry, entryOf, type Fields, syntaxError, wordOf } from "./entry.ts";
 import type { Consumed, Consumer, Event } from "./event.ts";
+import { JepsenReader } from "./jepsen.ts";
+import { isNative, NativeReader } from "./native.ts";
+import { byIndex, byTime, indexWatch, type Timed, timeOf, TimeWatch } from "./order.ts";
+import { type Layout, type Pass, type Purpose, unknownLayout } from "./reading.ts";
+import { Reread } from "./reread.ts";
 
-const KINDS = new Map<unknown, Event["kind"]>([
-  ["invoke", "call"],
-  ["ok", "answered"],
-  ["fail", "failed"],
-  ["failed", "failed"],
-  ["info", "unknown"],
-  ["unknown", "unknown"],
-]);
+/**
+ * Reads the events of a text in any format.
+ * @param chunks yields the text from its start, each time that it is called.
+ * @throws UsageError prefixed with the line number
+ */
+export const readEvents = <T>(
+  chunks: () => Iterable<string>,
+  purpose: Purpose,
+  consume: Consumer<T>,
+): Consumed<T> =>
+  readPasses(purpose, consume, ({ spellings }, ignore) =>
+    recordsOf(chunks(), spellings, () => ignore("other line")),
+  );
 
-/** Reads the transactions among Jepsen's maps or native records. Other operations are counted. */
+/**
+ * Reads the transactions among Jepsen's maps or native records. Other operations are counted.
+ * @throws UsageError that names the invalid operation
+ */
 export const readTransactionRecords = <T>(
   records: readonly unknown[],
   consume: Consumer<T>,
 ): Consumed<T> => {
-  const ignored: Record<string, number> = {};
-  function* events(): Generator<Event> {
-    for (const [index, record] of records.entries()) {
-      if (!isRecord(record)) throw new UsageError(`operation ${index}: expected a map`);
-      const fields = record as Record<string, Json>;
-      if (fields["process"] === "nemesis") {
-        ignored["nemesis operation"] = (ignored["nemesis operation"] ?? 0) + 1;
-        continue;
-      }
-      const kind = KINDS.get(
-        fields["type"] ?? fields["outcome"] ?? ("do" in fields ? "invoke" : "ok"),
-      )!;
-      const [client, line] = [
-        JSON.stringify(fields["process"] ?? fields["client"] ?? null),
-        index + 1,
-      ];
-      const value = fields["value"] ?? fields["answer"] ?? null;
-      yield kind === "call"
-        ? { client, line, index, kind, key: null, call: { do: "txn", value } }
-        : { client, line, index, kind, answer: value };
+  function* entries(): Generator<Entry> {
+    for (const [at, record] of records.entries()) {
+      if (!isRecord(record)) throw syntaxError(at + 1, "a map", record);
+      yield entryOf(record as Fields, at + 1);
     }
   }
-  return { result: consume(events()), ignored };
+  try {
+    return readPasses("transactions", consume, () => ({
+      format: "json",
+      entries: entries(),
+      ifEmpty: null,
+    }));
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(
+      error.message.replace(/^\d+(?=:)/, (line) => `operation ${Number(line) - 1}`),
+    );
+  }
 };
+
+const readPasses = <T>(
+  purpose: Purpose,
+  consume: Consumer<T>,
+  open: (layout: Layout, ignore: Pass["ignore"]) => Records,
+): Consumed<T> => {
+  const layout = unknownLayout();
+  const { spellings } = layout;
+  for (;;) {
+    const [ignored, warnings] = [new Map<string, number>(), new Map<string, string>()];
+    const ignore = (noun: string): void => void ignored.set(noun, (ignored.get(noun) ?? 0) + 1);
+    const warn = (line: number, warning: string): void => {
+      if (!warnings.has(warning)) warnings.set(warning, `${line}: ${warning}`);
+    };
+    try {
+      const records = open(layout, ignore);
+      const usually = records.format === "log" ? "observed" : "skipped";
+      const keyOf = records.format === "json" ? keyInJson : (key: Json) => spellings.keyOf(key);
+      const events = eventsOf(records, { purpose, layout, usually, keyOf, ignore, warn });
+      if (!spellings.isSurveying) {
+        const result = consumed(events, consume);
+        return { result, ignored: Object.fromEntries(ignored), warnings: [...warnings.values()] };
+      }
+      drain(events);
+      spellings.endSurvey();
+    } catch (error) {
+      if (!(error instanceof Reread)) throw error;
+    }
+  }
+};
+
+/** In JSON, `1` and `"1"` are the same key, as in an object. */
+const keyInJson = (key: Json): string => (typeof key === "string" ? key : textOf(key));
+
+/** An error of the consumer, such as a response without an invocation, may be due to the order. */
+const consumed = <T>(events: Iterator<Event>, consume: Consumer<T>): T => {
+  try {
+    // Without `return`, an iterator stays open when a loop ends early.
+    return consume({ [Symbol.iterator]: () => ({ next: () => events.next() }) });
+  } catch (error) {
+    try {
+      if (error instanceof UsageError) drain(events);
+    } catch (later) {
+      if (!(later instanceof UsageError)) throw later;
+    }
+    throw error;
+  }
+};
+
+const drain = (events: Iterator<Event>): void => {
+  while (events.next().done !== true);
+};
+
+function* eventsOf(records: Records, pass: Pass): Generator<Event> {
+  const { layout } = pass;
+  const [hasIndex, times, timed] = [indexWatch(layout), new TimeWatch(), [] as Timed[]];
+  const entries = ofClients(records, pass);
+  let reader: NativeReader | JepsenReader | undefined;
+  for (const entry of layout.order === "index" ? byIndex(entries, layout) : entries) {
+    reader ??= isNative(entry) ? new NativeReader(pass) : new JepsenReader(pass);
+    if (layout.order === "spans") {
+      timed.push(...(reader as NativeReader).spanOf(entry));
+      continue;
+    }
+    const isIndexed = reader instanceof JepsenReader && hasIndex(entry);
+    const event = reader.eventOf(entry);
+    if (event === null) continue;
+    const time = isIndexed ? undefined : timeOf(entry.fields["time"]);
+    times.see(event, time);
+    if (layout.order === "time") timed.push({ event, time: time! });
+    else yield event;
+  }
+  times.end(pass);
+  yield* byTime(timed);
+}
+
+/** Drops operations of the nemesis (Jepsen's fault injector), which may also use `:invoke`. */
+function* ofClients({ entries, ifEmpty }: Records, pass: Pass): Generator<Entry> {
+  const isNemesis = cached((process) => wordOf(process) === "nemesis");
+  let position = 0;
+  for (const entry of entries) {
+    const { process } = entry.fields;
+    const isOfClient = typeof process !== "string" || !isNemesis(process);
+    pass.layout.spellings.endRecord(isOfClient);
+    entry.index = position++;
+    if (isOfClient) yield entry;
+    else pass.ignore("nemesis event");
+  }
+  if (position > 0) return;
+  if (ifEmpty !== null) throw ifEmpty;
+  if (pass.purpose !== "transactions") throw noHistory("nothing");
+}

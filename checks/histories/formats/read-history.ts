@@ -1,67 +1,50 @@
-/** Parses a history file, detecting the format from its content. */
-import { UsageError } from "../../base/errors.ts";
-import type { Operation } from "../linearizability/history.ts";
-import { entriesOfEdn } from "./edn.ts";
-import { renameForStore } from "./calls.ts";
-import { briefly, type Entry } from "./entry.ts";
-import { eventsOfJepsen } from "./jepsen.ts";
-import { entriesOfJson } from "./json.ts";
-import { entriesOfLog } from "./jepsen-log.ts";
-import { operationsOf, type ParsedHistory, type AmbiguityPolicy } from "./operations.ts";
-import { eventsOfNative, isNative } from "./native.ts";
-import { entriesOfTimeline } from "./timeline.ts";
+/** Reads a history as the operations that `checkHistory` takes. */
+import type { ObjectKind, Operation, OwnObject } from "../linearizability/history.ts";
+import type { Ignored } from "./event.ts";
+import { adaptTo, objectOf } from "./infer-object.ts";
+import { type AmbiguityPolicy, operationsOf } from "./operations.ts";
+import { readEvents } from "./read-events.ts";
 
-/** Detects EDN, JSON or HTML, whose strings or comments could be mistaken for Jepsen log lines. */
-const RECORDS = /^\s*(?:[{(;#<]|\[\s*[{\]])/;
+export interface ReadHistoryOptions extends AmbiguityPolicy {
+  /** Default: inferred from the calls. */
+  readonly object?: ObjectKind | OwnObject;
+}
+
+export interface History {
+  /** In invocation order, excluding failed and skipped ones. */
+  readonly operations: readonly Operation[];
+  readonly object: ObjectKind | OwnObject;
+  /** The calls that did not take effect. */
+  readonly failed: readonly Operation[];
+  /** The number of ambiguous responses (failed compare-and-set, read of nil) that were skipped. */
+  readonly skipped: number;
+  /** What else is not among the operations, such as `{ "nemesis event": 4 }`. */
+  readonly ignored: Ignored;
+  /** Guesses that the verdict depends on, such as an order by time. */
+  readonly warnings: readonly string[];
+}
 
 /**
- * Parses a history in any supported format.
- * @param policy for failed compare-and-sets and reads of nil. Default: `observed` in a Jepsen log,
- * otherwise `skipped`; in the native JSON format, reads of null are `observed`.
+ * Parses a history in any format of docs/HISTORIES.md. To check it, call
+ * `checkHistory(history.operations, history)`.
+ * @param text the history, or a function that yields it in chunks; it may be called several times.
  * @throws UsageError prefixed with the line number
  */
 export const readHistory = (
-  written: string,
-  policy: Partial<AmbiguityPolicy> = {},
-): readonly Operation[] => readWithSkipped(written, policy).operations;
-
-/** Like `readHistory`, but also returns the number of ambiguous responses that were skipped. */
-export const readWithSkipped = (
-  written: string,
-  policy: Partial<AmbiguityPolicy> = {},
-): ParsedHistory => {
-  const text = written.replaceAll(/\r\n?/g, "\n");
-  const isLog = !RECORDS.test(text) && entriesOfLog(text).next().done !== true;
-  const entries = isLog ? () => entriesOfLog(text) : readerOf(text);
-  const [first] = entries();
-  if (first === undefined) throw noHistory(text);
-  const isJepsen = !isNative(first);
-  const events = isJepsen ? eventsOfJepsen(entries) : eventsOfNative(entries());
-  const usual = isLog ? "observed" : "skipped";
-  const { failedCas = usual, readsOfNil = isJepsen ? usual : "observed" } = policy;
-  const read = operationsOf(events, { failedCas, readsOfNil });
-  renameForStore(read.operations);
-  return read;
+  text: string | (() => Iterable<string>),
+  options: ReadHistoryOptions = {},
+): History => {
+  const chunks = typeof text === "string" ? () => [text.replace(/^\u{feff}/u, "")] : text;
+  const purpose = typeof options.object === "object" ? "own" : "built-in";
+  const read = readEvents(chunks, purpose, (events) => operationsOf(events, options));
+  const { operations, failed, skipped, strays } = read.result;
+  const { object = objectOf(failed.length === 0 ? operations : [...operations, ...failed]) } =
+    options;
+  if (typeof object === "string") for (const some of [operations, failed]) adaptTo(object, some);
+  const ignored = {
+    ...(failed.length > 0 && { "failed call": failed.length }),
+    ...(strays > 0 && { "unpaired outcome": strays }),
+    ...read.ignored,
+  };
+  return { operations, object, failed, skipped, ignored, warnings: read.warnings };
 };
-
-/**
- * Picks the parser for a history file. Each call of the returned function iterates over the file's
- * records from the start.
- */
-const readerOf = (text: string): (() => Iterable<Entry>) => {
-  if (/^\s*</.test(text)) {
-    // An HTML timeline cannot be streamed: its entries must be sorted first.
-    const entries = entriesOfTimeline(text);
-    return () => entries;
-  }
-  // The first key of a record is a string in JSON, and a keyword in EDN.
-  const [, begin] = /\{\s*(\S)/.exec(text) ?? [];
-  if (begin === undefined) return () => [];
-  return () => (begin === '"' ? entriesOfJson(text) : entriesOfEdn(text));
-};
-
-const noHistory = (text: string): UsageError =>
-  new UsageError(
-    "1: expected a history of calls: Jepsen's EDN, log or timeline, or JSON; " +
-      `actual ${text.trim() === "" ? "nothing" : briefly(text.trim())}`,
-  );

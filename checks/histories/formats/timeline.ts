@@ -2,38 +2,101 @@
  * Parses Jepsen's `timeline.html`, which draws each operation as a box whose top is the invocation
  * and whose bottom is the completion.
  */
-import { readEdn } from "./edn-parser.ts";
-import { entryOf, type Entry } from "./entry.ts";
-import { atLine, LineCounter } from "./line-numbers.ts";
+import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
+import type { Json } from "../../results/trace.ts";
+import type { EdnParser } from "./edn-parser.ts";
+import { entryOf, type Entry, type Fields, syntaxError } from "./entry.ts";
+import type { TextWindow } from "./text-window.ts";
 
-/** Matches an operation's box: type, top, height, label (`0 :cas [3 2]`) and optional result. */
-const BOX = new RegExp(
-  [
-    /<div class="op (\w+)"[^>]*\btop:(\d+)[^>]*\bheight:(\d+)[^>]*>/,
-    /([^\s<]+)\s+:?([\w-]+)([^<]*)<(?:br\s*\/?>([^<]*))?/,
-  ]
-    .map(({ source }) => source)
-    .join(""),
-  "g",
-);
+const BOX_START = '<div class="op ';
 
 /** Extracts the invocations and completions from a Jepsen timeline page, in time order. */
-export const entriesOfTimeline = (html: string): readonly Entry[] => {
-  const lines = new LineCounter(html);
-  const placed = [...html.matchAll(BOX)].flatMap((found) => {
-    const [, type, top, height, process = "", f = "", called = "", returned = called] = found;
-    const line = lines.lineAt(found.index);
-    const at = (place: number, kind: string, text: string) => {
-      const [value = null] = atLine(line, () => readEdn(unescaped(text)));
-      return { place, entry: entryOf({ process, type: kind, f, value }, line) };
-    };
-    const start = Number(top);
-    return [at(start, "invoke", called), at(start + Number(height), type ?? "", returned)];
-  });
-  return placed.toSorted((a, b) => a.place - b.place).map(({ entry }) => entry);
+export const entriesOfTimeline = (window: TextWindow, parser: EdnParser): readonly Entry[] => {
+  while (!window.isLast) window.slide(0);
+  const [head = "", ...boxes] = window.text.split(BOX_START);
+  const isUnclosed = head.includes("<html") && boxes.at(-1)?.includes("</html>") === false;
+  if (isUnclosed || /<div class="truncation-warning"/.test(head))
+    throw new UsageError("this timeline shows only a part of the history: check its history.edn");
+  let at = head.length;
+  return boxes
+    .flatMap((box) => {
+      const line = window.lineAt(at);
+      at += BOX_START.length + box.length;
+      return placedIn(box, line, parser);
+    })
+    .toSorted((one, other) => one.place - other.place)
+    .map(({ entry }) => entry);
 };
 
-const CHARACTERS: Readonly<Record<string, string>> = { quot: '"', lt: "<", gt: ">", amp: "&" };
+/** Matches a box's type, its other attributes, and the process and function of its label. */
+const BOX = /^(\w+)"([^>]*)>([^\s<]+)\s+:?([^\s<]+) ?/;
+
+const placedIn = (box: string, line: number, parser: EdnParser) => {
+  const [start = "", type = "", attributes = "", process = "", f = ""] = BOX.exec(box) ?? [];
+  const [top, height] = [/\btop:(\d+)/, /\bheight:(\d+)/].map((size) => size.exec(attributes)?.[1]);
+  const end = box.indexOf("</div>");
+  if (top === undefined || height === undefined || end === -1)
+    throw syntaxError(line, "the box of an operation", BOX_START + box);
+  const [called = "", returned = called] = box.slice(start.length, end).split(/<br ?\/?>/);
+  const { key = null, error = null, ...others } = detailsIn(unescaped(attributes), line, parser);
+  const at = (place: number, kind: string, label: string) => {
+    const text = unescaped(label);
+    // A string is printed without quotes.
+    const isWords = /^[a-z]/i.test(text) && !/^(?:nil|true|false)\s*$/.test(text);
+    const value = isWords ? undefined : wholeValue(text, line, parser, true);
+    const fields = {
+      process,
+      type: kind,
+      f,
+      key,
+      error,
+      value: value === undefined ? text : value,
+    };
+    return { place, entry: entryOf({ ...fields, "final?": others["final?"] ?? null }, line) };
+  };
+  const invoked = at(Number(top), "invoke", called);
+  if (type === "invoke") return [invoked];
+  // The box of an unknown outcome reaches to the end of the page, past later calls of its process.
+  return [invoked, at(Number(top) + (type === "info" ? 0 : Number(height)), type, returned)];
+};
+
+/** The fields of the operation in a box's tooltip, which pages of early versions lack. */
+const detailsIn = (attributes: string, line: number, parser: EdnParser): Fields => {
+  const [, tooltip = ""] = /title="([^]*)"/.exec(attributes) ?? [];
+  const [, error = "nil"] = /^Err: (.*)/m.exec(tooltip) ?? [];
+  const [, map = ""] = /^Op:\n([^]*)/m.exec(tooltip) ?? [];
+  // Where the value comes last, it is printed as in the label.
+  const operation = [map, map.replace(/\n :value [^]*/, "}")]
+    .map((text) => wholeValue(text, line, parser, false))
+    .find((value) => isRecord(value)) as Fields | undefined;
+  return { ...operation, error: error === "nil" ? null : error };
+};
+
+/** The value that a text consists of; undefined if it is not exactly one value of EDN. */
+const wholeValue = (
+  text: string,
+  line: number,
+  parser: EdnParser,
+  isExact: boolean,
+): Json | undefined => {
+  try {
+    const value = parser.first(text, line, isExact);
+    return text.slice(parser.at).trim() === "" ? value : undefined;
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+};
+
+const CHARACTERS: Readonly<Record<string, string>> = {
+  quot: '"',
+  lt: "<",
+  gt: ">",
+  amp: "&",
+  apos: "'",
+  "#39": "'",
+};
 
 const unescaped = (html: string): string =>
-  html.replace(/&(quot|lt|gt|amp);/g, (_, name: string) => CHARACTERS[name]!);
+  html.replace(/&(quot|lt|gt|amp|apos|#39);/g, (_, name: string) => CHARACTERS[name]!);

@@ -47,7 +47,10 @@ export const LinearizeDocument = S.Struct({
   histories: S.Array(
     S.Struct({
       file: S.String,
-      object: S.Literal(...OBJECTS),
+      object: S.Literal(...OBJECTS, "own"),
+      module: S.optionalWith(S.String, { exact: true }).annotations({
+        description: "For an object of the user's own: the module that exports it.",
+      }),
       guarantee: S.Literal(...GUARANTEES),
       initial: S.optionalWith(JsonValue, { exact: true }).annotations({
         description: "The assumed initial value of a register, a key-value store or a bank.",
@@ -59,6 +62,11 @@ export const LinearizeDocument = S.Struct({
       skipped: count.annotations({
         description:
           "Number of ambiguous responses that were ignored: see --failed-cas and --reads-of-nil.",
+      }),
+      ignored: S.optionalWith(S.Record({ key: S.String, value: count }), {
+        exact: true,
+      }).annotations({
+        description: "What else the file has that is not among the calls, counted by kind.",
       }),
       verdict: S.Literal("yes", "no", "unknown", "vacuous"),
       conflict: S.NullOr(S.Array(Operation)).annotations({

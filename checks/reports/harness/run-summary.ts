@@ -135,6 +135,7 @@ const claimOf = (history: HistoryReport): string =>
 export const historyOf = ({ history, workload, calls, bounds }: RunReport): HistoryReport | null =>
   history && {
     ...history,
+    object: typeof history.object === "string" ? history.object : "own",
     guarantee: history.guarantee ?? "linearizable",
     file: workload,
     calls: calls.ok + calls.unknown,

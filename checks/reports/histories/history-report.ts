@@ -1,23 +1,28 @@
 /** The result of checking a client history for consistency, and the wording of its verdict. */
+import type { Ignored } from "../../histories/formats/event.ts";
 import type {
   Guarantee,
-  CheckHistoryOptions,
   CheckHistoryResult,
   HistoryAnomaly,
+  ObjectKind,
 } from "../../histories/linearizability/history.ts";
 import { observedBy } from "../../histories/linearizability/values.ts";
 import { counted } from "../../base/counted.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
 
-export interface HistoryReport extends CheckHistoryResult, Pick<CheckHistoryOptions, "object"> {
+export interface HistoryReport extends CheckHistoryResult {
   readonly file: string;
+  readonly object: ObjectKind | "own";
+  /** The module that exports the user's own object, relative to the current folder. */
+  readonly module?: string;
   readonly guarantee: Guarantee;
   /** Number of calls that were checked; failed calls that did not take effect are excluded. */
   readonly calls: number;
   readonly clients: number;
   /** Number of ambiguous responses that were ignored, such as reads of nil or failed CAS. */
   readonly skipped: number;
+  readonly ignored?: Ignored;
 }
 
 interface Words {
@@ -80,16 +85,22 @@ export const verdictText = ({
 
 /** Summarises a history: `register, 85 calls of 5 clients`, plus any skipped responses. */
 export const subjectText = ({ object, calls, clients, skipped }: HistoryReport): string => {
-  const name = typeof object === "string" ? object : "own object";
+  const name = object === "own" ? "own object" : object;
   const subject = `${name}, ${counted(calls, "call")} of ${counted(clients, "client")}`;
   return skipped === 0 ? subject : `${subject}, ${counted(skipped, "ambiguous response")} skipped`;
 };
 
 /** What a reader should know besides the verdict and the conflict, escaped and of limited length. */
 export const remarksOf = (report: HistoryReport): readonly string[] => [
+  ...ignoredOf(report),
   ...notesOf(report),
   ...hintsOf(report),
 ];
+
+const ignoredOf = ({ ignored }: HistoryReport): readonly string[] => {
+  const parts = Object.entries(ignored ?? {}).map(([noun, count]) => counted(count, noun));
+  return parts.length === 0 ? [] : [sentenceText(`left out: ${parts.join(", ")}`)];
+};
 
 /** The anomalies besides that of the conflict, and the checker's notes. */
 export const notesOf = ({ anomalies = [], notes = [] }: CheckHistoryResult): readonly string[] => {

@@ -5,13 +5,21 @@
 import { comment, literal, quoted } from "../trace/literal.ts";
 import { conflictText, verdictText, type HistoryReport } from "./history-report.ts";
 
-/** @param command the command line that found the consistency violations. */
-export const historiesTestText = (reports: readonly HistoryReport[], command: string): string =>
+/**
+ * @param command the command line that found the consistency violations.
+ * @param objectPath how the test imports the user's own object, if there is one.
+ */
+export const historiesTestText = (
+  reports: readonly HistoryReport[],
+  command: string,
+  objectPath?: string,
+): string =>
   [
     ...comment(`Found by: ${command}`),
     ...comment("Each test fails if the verdict on its calls changes."),
     'import { judge, type Operation } from "strategos";',
     'import { expect, it } from "vitest";',
+    ...(objectPath === undefined ? [] : [`import object from ${quoted(objectPath)};`]),
     "",
     ...reports.map(testText),
   ].join("\n");
@@ -21,18 +29,19 @@ const testText = (report: HistoryReport): string => {
   const failed = (conflict ?? []).filter(({ isFailed }) => isFailed);
   const operations = (conflict ?? []).filter(({ isFailed }) => !isFailed);
   const options = {
-    object,
+    ...(object !== "own" && { object }),
     guarantee,
     ...(initial !== undefined && { initial }),
     ...(failed.length > 0 && { failed }),
   };
+  const optionsText = literal(options, 2, 44).replace("{", object === "own" ? "{ object," : "{");
   return [
     ...comment(`In ${file}, ${conflictText(report)}.`),
     `it(${quoted(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
     "  const operations: readonly Operation[] = [",
     ...operations.map((operation) => `    ${literal(operation, 4)},`),
     "  ];",
-    `  const { verdict } = await judge(operations, ${literal(options, 2, 44)});`,
+    `  const { verdict } = await judge(operations, ${optionsText});`,
     '  expect(verdict).toBe("no");',
     "});",
     "",

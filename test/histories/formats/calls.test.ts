@@ -1,14 +1,13 @@
 /** Likely user errors in the native history format are rejected before checking starts. */
 import { describe, expect, it } from "vitest";
 import { validateOperations } from "../../../checks/histories/linearizability/validate.ts";
-import { objectOf } from "../../../checks/histories/formats/operations.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
 
 /** Parses and validates one client's history lines, as `linearize` does. */
 const read = (...lines: readonly object[]): void => {
   const text = lines.map((line) => JSON.stringify({ client: "ann", ...line })).join("\n");
-  const operations = readHistory(text);
-  validateOperations(operations, objectOf(operations));
+  const { operations, object } = readHistory(text);
+  validateOperations(operations, object);
 };
 
 const put = { do: "put", key: "x", value: 1 };

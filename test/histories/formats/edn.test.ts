@@ -1,11 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { type Plain, readEdn } from "../../../checks/histories/formats/edn-parser.ts";
+import { EdnParser } from "../../../checks/histories/formats/edn-parser.ts";
+import { Spellings } from "../../../checks/histories/formats/spellings.ts";
+import { TextWindow } from "../../../checks/histories/formats/text-window.ts";
+import type { Json } from "../../../checks/results/trace.ts";
 
-const one = (text: string): Plain | undefined => {
-  const values = readEdn(text);
-  expect(values).toHaveLength(1);
-  return values[0];
-};
+const mapsIn = (chunks: Iterable<string>): readonly Json[] =>
+  Array.from(
+    new EdnParser(new Spellings()).entries(new TextWindow(chunks)),
+    ({ written }) => written,
+  );
+
+const one = (text: string): Json => new EdnParser(new Spellings()).first(text, 1);
 
 describe("an operation of a Jepsen history", () => {
   const operation = {
@@ -29,13 +34,13 @@ describe("an operation of a Jepsen history", () => {
   });
 
   it("can be listed one per line or inside a vector", () => {
-    expect(readEdn(`${map}\n${map}\n`)).toEqual([operation, operation]);
-    expect(readEdn(`[${map}\n ${map}]`)).toEqual([[operation, operation]]);
+    expect(mapsIn([`${map}\n${map}\n`])).toEqual([operation, operation]);
+    expect(mapsIn([`[${map}\n ${map}]`])).toEqual([operation, operation]);
   });
 });
 
 describe("an EDN value", () => {
-  it.each<[string, Plain]>([
+  it.each<[string, Json]>([
     ["nil", null],
     ["true", true],
     ["false", false],
@@ -46,13 +51,16 @@ describe("an EDN value", () => {
     ["0", 0],
     ["+17", 17],
     ["-42N", -42],
-    ["9007199254740993", 9_007_199_254_740_993n],
-    ["-123456789012345678901234567890N", -123_456_789_012_345_678_901_234_567_890n],
+    ["9007199254740993", "9007199254740993"],
+    ["-123456789012345678901234567890N", "-123456789012345678901234567890"],
     ["1.5M", 1.5],
     ["-2.5e-3", -0.0025],
     ["3/4", 0.75],
-    ["##-Inf", -Infinity],
-    ["##NaN", Number.NaN],
+    ["##-Inf", "##-Inf"],
+    ["##NaN", "##NaN"],
+    ["0x1F", 31],
+    [String.raw`#"a\d"`, String.raw`a\d`],
+    ["#'a/b", "#'a/b"],
     [String.raw`\a`, "a"],
     [String.raw`\{`, "{"],
     [String.raw`\newline`, "\n"],
@@ -62,9 +70,9 @@ describe("an EDN value", () => {
     [String.raw`"\"\\\t\u00e9\n"`, '"\\\té\n'],
     ['"two\nlines"', "two\nlines"],
     ["()", []],
-    ["#{1, 2}", [1, 2]],
+    ["#{10, 2}", [2, 10]],
     ['#inst "2026-01-02"', "2026-01-02"],
-    ["{1 2 nil 3 [4 5] 6}", { "1": 2, null: 3, "[4 5]": 6 }],
+    ["{1 2 nil 3 [4 5] 6}", { "1": 2, null: 3, "[4,5]": 6 }],
   ])("is parsed: %s", (text, value) => {
     expect(one(text)).toEqual(value);
   });
@@ -73,11 +81,23 @@ describe("an EDN value", () => {
     expect(one("{:__proto__ {:type :ok}}")).toEqual(JSON.parse('{"__proto__":{"type":"ok"}}'));
   });
 
-  it("may be nested deeper than the call stack allows", () => {
-    const depth = 200_000;
-    let [value, found] = [one("[".repeat(depth) + "]".repeat(depth)), 0];
-    for (; Array.isArray(value); value = value[0]) found++;
-    expect(found).toBe(depth);
+  it.each(["[", "{:a ", "#{", "#_", "#tag "])(
+    "may not be nested without limit by %s",
+    (opening) => {
+      expect(() => one(opening.repeat(100_000))).toThrow("1: nested more than 500 levels deep");
+    },
+  );
+
+  it("may be anything that Clojure prints, inside an exception", () => {
+    const socket = '#object[java.net.Socket 0x5f2108b5 "Socket[unconnected]"]';
+    expect(mapsIn([`{:error {:conn ${socket}, :host 10.0.0.1:80}}`])).toEqual([
+      {
+        error: {
+          conn: ["java.net.Socket", 0x5f2108b5, "Socket[unconnected]"],
+          host: "10.0.0.1:80",
+        },
+      },
+    ]);
   });
 });
 
@@ -90,29 +110,41 @@ describe("EDN comments, discards and whitespace", () => {
     ["#tag #_ :a 1", [1]],
     [" ,\r\n", []],
   ])("are skipped: %j", (text, values) => {
-    expect(readEdn(text)).toEqual(values);
+    expect(one(`[${text}\n]`)).toEqual(values);
   });
 });
 
 describe("an EDN syntax error", () => {
   it.each([
     ["{:a 1}\n {:b [2 3", "2:6: [ is never closed"],
+    ["[{:a 1}\n", "1:1: [ is never closed"],
     ["{:a\n [1 2}", "2:6: }, but the [ of 2:2 needs ]"],
-    ["1 )", "1:3: ) closes nothing"],
+    ["{} )", "1:4: ) closes nothing"],
     ["[{:a 1 :b}]", "1:2: the last key has no value"],
-    ["[1 #_]", "1:6: ], but the #_ of 1:4 has no value"],
-    ["1 #tag", "1:3: #tag has no value"],
+    ["{:a [1 #_]", "1:10: ], but the #_ of 1:8 has no value"],
+    ["{:a #tag", "1:5: #tag has no value"],
     ["# 1", "1:1: # needs a tag"],
     ['"a\nb', "1:1: this string is never closed"],
     ['"a\\', "1:1: this string is never closed"],
     [String.raw`"ab\q"`, String.raw`1:4: \q is not an escape of EDN`],
     [String.raw`\word`, String.raw`1:1: \word is not a character`],
-    ["12x", "1:1: 12x is not a value of EDN"],
+    ["{:value [12x]}", "1:10: 12x is not a value of EDN"],
     ["1/0", "1:1: 1/0 is not a value of EDN"],
     ["007", "1:1: 007 is not a value of EDN"],
     ["##Infinite", "1:1: ##Infinite is not a value of EDN"],
-    ["a :", "1:3: : is not a value of EDN"],
-  ])("is reported with its line and column: %j", (text, message) => {
-    expect(() => readEdn(text)).toThrow(message);
+    ["{:a :}", "1:5: : is not a value of EDN"],
+  ])("is reported with its line and column, however the text arrives: %j", (text, message) => {
+    expect(() => mapsIn([text])).toThrow(message);
+    expect(() => mapsIn(text.split(""))).toThrow(message);
   });
+});
+
+it("EDN is parsed the same wherever its text is cut", () => {
+  const text = String.raw`; a {comment
+    #my.Log[#my.Op{:a/b 1234, #_#_ :x [1] :s "q\"\\", :c \newline :set #{-1.5 nil}}
+    #_{:gone true} {:u #uuid "0f" :big 12345678901234567890 :k :word :n ##Inf}]`;
+  const whole = mapsIn([text]);
+  expect(whole).toHaveLength(2);
+  for (let at = 0; at < text.length; at++)
+    expect(mapsIn([text.slice(0, at), text.slice(at)])).toEqual(whole);
 });

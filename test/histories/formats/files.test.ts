@@ -1,7 +1,7 @@
 /** Tests that every supported history file format parses to the same operations. */
 import { describe, expect, it } from "vitest";
-import { objectOf } from "../../../checks/histories/formats/operations.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
+import { operationsIn } from "./read.ts";
 
 /** One write, a read that overlaps it, and a compare-and-set that fails. */
 const own = [
@@ -67,7 +67,7 @@ describe("the same history", () => {
     ["in a timeline", timeline],
   ])("is parsed %s", (_, lines) => {
     for (const end of ["\n", "\r\n", "\r"]) {
-      const operations = readHistory(lines.join(end));
+      const operations = operationsIn(lines.join(end));
       expect(operations).toMatchObject([write, read]);
       expect(operations.map(({ start, end: ended }) => [start, ended])).toEqual([
         [0, 2],
@@ -77,13 +77,13 @@ describe("the same history", () => {
   });
 
   it("keeps a failed compare-and-set by default only in a Jepsen log", () => {
-    expect(readHistory(["started", ...log, "ended"].join("\n"))).toMatchObject([
+    expect(operationsIn(["started", ...log, "ended"].join("\n"))).toMatchObject([
       { ...write, line: 2 },
       { ...read, line: 3 },
       { ...failed, line: 6 },
     ]);
-    expect(readHistory(log.join("\n"), { failedCas: "skipped" })).toMatchObject([write, read]);
-    expect(readHistory(edn.join("\n"), { failedCas: "observed" })).toMatchObject([
+    expect(operationsIn(log.join("\n"), { failedCas: "skipped" })).toMatchObject([write, read]);
+    expect(operationsIn(edn.join("\n"), { failedCas: "observed" })).toMatchObject([
       write,
       read,
       failed,
@@ -98,14 +98,14 @@ describe("a read of nil", () => {
 
   it("is skipped by default in a Jepsen history file", () => {
     const written = [event(":invoke", ":write", "1"), event(":ok", ":write", "1"), ...nothing];
-    expect(readHistory(written.join("\n"))).toMatchObject([{ call: { do: "write" } }]);
-    const all = readHistory(written.join("\n"), { readsOfNil: "observed" });
+    expect(operationsIn(written.join("\n"))).toMatchObject([{ call: { do: "write" } }]);
+    const all = operationsIn(written.join("\n"), { readsOfNil: "observed" });
     expect(all).toMatchObject([{ call: { do: "write" } }, { call: { do: "read" }, answer: null }]);
   });
 
   it("is kept in the native JSON format", () => {
     const lines = ['{"client": "ann", "do": "read"}', '{"client": "ann", "answer": null}'];
-    expect(readHistory(lines.join("\n"), { failedCas: "skipped" })).toMatchObject([
+    expect(operationsIn(lines.join("\n"), { failedCas: "skipped" })).toMatchObject([
       { answer: null },
     ]);
   });
@@ -116,7 +116,7 @@ describe("the order of events", () => {
 
   it("follows their indices if these are distinct", () => {
     const joined = [...indexed.slice(3), ...indexed.slice(0, 3)];
-    expect(readHistory(joined.join("\n"))).toMatchObject([
+    expect(operationsIn(joined.join("\n"))).toMatchObject([
       { ...write, start: 0, end: 2, line: 4 },
       { ...read, start: 1, end: 3, line: 5 },
     ]);
@@ -124,14 +124,14 @@ describe("the order of events", () => {
 
   it("follows the lines if an index is duplicated", () => {
     const twice = [...indexed, ...indexed].join("\n");
-    expect(readHistory(twice).map(({ line }) => line)).toEqual([1, 2, 7, 8]);
+    expect(operationsIn(twice).map(({ line }) => line)).toEqual([1, 2, 7, 8]);
   });
 });
 
 describe("a pending operation", () => {
   it("never completes, and its client may invoke again", () => {
     const lines = [own[0]!, '{"client": "0", "outcome": "unknown"}', own[0]!, own[1]!];
-    const operations = readHistory(lines.join("\n"));
+    const operations = operationsIn(lines.join("\n"));
     expect(operations.map(({ answer, end }) => [answer, end])).toEqual([
       [undefined, null],
       [undefined, null],
@@ -141,9 +141,9 @@ describe("a pending operation", () => {
 
   it("is not created for nemesis events", () => {
     const nemesis = "{:process :nemesis, :type :info, :f :partition, :value nil}";
-    expect(readHistory(`[${nemesis} ${nemesis}]`)).toEqual([]);
+    expect(operationsIn(`[${nemesis} ${nemesis}]`)).toEqual([]);
     const invoked = nemesis.replace(":info", ":invoke");
-    expect(readHistory([invoked, ...edn.slice(0, 4), nemesis].join("\n"))).toHaveLength(2);
+    expect(operationsIn([invoked, ...edn.slice(0, 4), nemesis].join("\n"))).toHaveLength(2);
   });
 });
 
@@ -166,13 +166,13 @@ describe("keys", () => {
       event("ok", "get", ':key "7", :value 1'),
     ];
     for (const lines of [independent, beside])
-      expect(readHistory(lines.join("\n"))).toMatchObject([put, get]);
+      expect(operationsIn(lines.join("\n"))).toMatchObject([put, get]);
     // Even without a read, a compare-and-set of `[KEY [FROM TO]]` reveals that values have keys.
     const set = [
       event("invoke", "cas", ":value [7 [1 2]]"),
       event("ok", "cas", ":value [7 [1 2]]"),
     ];
-    expect(readHistory([...independent.slice(0, 2), ...set].join("\n"))).toMatchObject([
+    expect(operationsIn([...independent.slice(0, 2), ...set].join("\n"))).toMatchObject([
       put,
       { key: "7", call: { do: "compare-and-set", from: 1, to: 2 }, answer: true },
     ]);
@@ -182,7 +182,7 @@ describe("keys", () => {
 describe("values", () => {
   it("stay distinct beyond the range of safe integers", () => {
     const valueIn = (value: string): unknown =>
-      readHistory(`{"client": 1, "do": "write", "value": ${value}}`)[0]?.call["value"];
+      operationsIn(`{"client": 1, "do": "write", "value": ${value}}`)[0]?.call["value"];
     expect(valueIn("9007199254740993")).toBe("9007199254740993");
     expect(valueIn("[9007199254740992, -12345678901234567890]")).toEqual([
       "9007199254740992",
@@ -202,12 +202,12 @@ describe("the inferred object type", () => {
     ["counter", ["read", "add"]],
   ])("is %s for the operations %j", (object, calls) => {
     const lines = calls.map((name, client) => JSON.stringify({ client, do: name }));
-    expect(objectOf(readHistory(lines.join("\n")))).toBe(object);
+    expect(readHistory(lines.join("\n")).object).toBe(object);
   });
 
   it("is store for an unknown operation with a key, otherwise register", () => {
-    expect(objectOf(readHistory('{"client": 1, "do": "set", "key": "x"}'))).toBe("store");
-    expect(objectOf(readHistory('{"client": 1, "do": "set"}'))).toBe("register");
+    expect(readHistory('{"client": 1, "do": "set", "key": "x"}').object).toBe("store");
+    expect(readHistory('{"client": 1, "do": "set"}').object).toBe("register");
   });
 });
 
@@ -244,7 +244,7 @@ describe("a malformed history is rejected with the line number and the expected 
     [edn[4]!.replace("[1 2]", "5"), "1: expected [FROM, TO] of a compare-and-set; actual 5"],
     ['0 :invoke :write "abc', "1: this string is never closed"],
   ])("%j", (text, message) => {
-    expect(() => readHistory(text)).toThrow(message);
+    expect(() => operationsIn(text)).toThrow(message);
   });
 });
 
@@ -256,7 +256,7 @@ describe("a history in EDN", () => {
     ["; 3 :info :read timed out"],
     ['{:process 2, :type :info, :f :kill, :error "0 :info :write timed out"}'],
   ])("is not mistaken for a log because of a string or comment: %s", (line) => {
-    expect(readHistory([line, call, read].join("\n"))).toMatchObject([{ answer: 7 }]);
+    expect(operationsIn([line, call, read].join("\n"))).toMatchObject([{ answer: 7 }]);
   });
 });
 
@@ -266,7 +266,7 @@ it("keys that differ by a space are distinct, and counters may have keys", () =>
     '{"client": "a", "answer": null}',
   ];
   const history = [...add("x"), ...add("x "), '{"client": "a", "do": "read", "key": "x"}'];
-  const operations = readHistory(history.join("\n"));
+  const operations = operationsIn(history.join("\n"));
   expect(operations.map(({ key, call }) => [key, call.do])).toEqual([
     ["x", "add"],
     ["x ", "add"],

@@ -1,0 +1,109 @@
+/** Puts the records of a history in order, if `index` or `time` contradicts that of the lines. */
+import type { Json } from "../../results/trace.ts";
+import type { Entry } from "./entry.ts";
+import type { Event } from "./event.ts";
+import type { Layout, Pass } from "./reading.ts";
+import { Reread } from "./reread.ts";
+
+export const rereadBy = (layout: Layout, order: Layout["order"]): never => {
+  layout.order = order;
+  throw new Reread();
+};
+
+const indexIn = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
+
+/** Sorts Jepsen's operations by `index`, provided that each has a distinct one. */
+export const byIndex = (unsorted: Iterable<Entry>, layout: Layout): readonly Entry[] => {
+  const entries = [...unsorted];
+  for (const entry of entries) entry.index = indexIn(entry);
+  entries.sort((one, other) => one.index - other.index);
+  const isUsable = entries.every(({ index }, at) => index > (entries[at - 1]?.index ?? -Infinity));
+  return isUsable ? entries : rereadBy(layout, "lines");
+};
+
+/** Returns a function that numbers each operation by its `index`, as long as these increase. */
+export const indexWatch = (layout: Layout): ((entry: Entry) => boolean) => {
+  let last = -Infinity;
+  let hasIndex: boolean | undefined;
+  return (entry) => {
+    if (layout.order !== "unknown") return layout.order === "index";
+    const index = indexIn(entry);
+    hasIndex ??= !Number.isNaN(index);
+    if (!hasIndex) return false;
+    if (!(index > last)) rereadBy(layout, index < last ? "index" : "lines");
+    last = entry.index = index;
+    return true;
+  };
+};
+
+type Time = number | bigint;
+
+/** A number, an integer too large for one, or a date in ISO 8601; else undefined. */
+export const timeOf = (value: Json | undefined): Time | undefined => {
+  if (typeof value !== "string") return typeof value === "number" ? value : undefined;
+  if (/^\d{1,40}$/.test(value)) return BigInt(value);
+  const [, date = "", fraction = "", zone = ""] = DATE.exec(value) ?? [];
+  const milliseconds = Date.parse(date + zone);
+  if (Number.isNaN(milliseconds)) return undefined;
+  return BigInt(milliseconds) * 1_000_000n + BigInt(fraction.padEnd(9, "0"));
+};
+
+const DATE = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-][\d:]+)?$/;
+
+/**
+ * Notices time that runs backwards. If it does so only between the logs of different clients, the
+ * logs were concatenated, and the lines mean nothing. Otherwise the clocks may be at fault.
+ */
+export class TimeWatch {
+  #last: Time = -Infinity;
+  /** The lines at which time runs backwards for the first time, and how often it has. */
+  #firstLine = 0;
+  #jumps = 0;
+  #isSortable = true;
+  readonly #jumpsBefore = new Map<string, number>();
+
+  see({ client, line }: Event, time: Time | undefined): void {
+    if (time === undefined) {
+      this.#isSortable = false;
+      return;
+    }
+    if (time < this.#last && this.#jumps++ === 0) this.#firstLine = line;
+    this.#last = time;
+    if (!this.#isSortable) return;
+    const before = this.#jumpsBefore.get(client);
+    if (before === undefined) this.#jumpsBefore.set(client, this.#jumps);
+    else if (before !== this.#jumps) this.#isSortable = false;
+  }
+
+  /** @throws Reread if the events must be sorted by time */
+  end({ layout, warn }: Pass): void {
+    if (this.#jumps === 0) return;
+    if (this.#isSortable && layout.order !== "time") rereadBy(layout, "time");
+    const consequence = this.#isSortable
+      ? "so the events are ordered by time, which is right only if all clients share a clock"
+      : "but the order of the lines is used";
+    warn(this.#firstLine, `time runs backwards, ${consequence}`);
+  }
+}
+
+export interface Timed {
+  readonly event: Event;
+  readonly time: Time;
+}
+
+/**
+ * Sorts events by time. Calls that touch in time overlap, as in Porcupine, even those of one client.
+ * @param timed each client's events in its own order.
+ */
+export const byTime = (timed: readonly Timed[]): readonly Event[] => {
+  const lastCall = new Map<string, number>();
+  return timed
+    .map(({ event, time }, at) => {
+      if (event.kind === "call") lastCall.set(event.client, at);
+      const id = lastCall.get(event.client) ?? at;
+      if (event.kind !== "call") lastCall.delete(event.client);
+      return { event, time, id, rank: event.kind === "call" ? 0 : 1 };
+    })
+    .toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time) || a.rank - b.rank)
+    .map(({ event, id }, index) => Object.assign(event, { id, index }));
+};
