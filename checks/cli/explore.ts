@@ -2,7 +2,6 @@
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
 import { warnOfUnboundedChannel } from "../reports/text/unbounded-channel-text.ts";
-import { expectationOf, withPinnedSize } from "../analyses/suite/expectation.ts";
 import { DUPLICATE_MS } from "./watchdog.ts";
 import { exitWith, INTERRUPTED } from "./process-exit.ts";
 import { progressLine, type ProgressLine } from "../reports/terminal/progress.ts";
@@ -46,6 +45,8 @@ export const explore = async (
   what: string = model.name,
   onStart?: () => void,
 ): Promise<CheckReport> => {
+  // Imported late, so that commands that need only `onInterrupt` do not load the engine.
+  const { expectationOf, withPinnedSize } = await import("../analyses/suite/expectation.ts");
   const { check } = await import("../analyses/check/check.ts");
   const progress = progressOf(() => what, onStart);
   const onProgress = (now: Progress): void => {

@@ -29,7 +29,8 @@ const flushed = (stream: NodeJS.WriteStream): Promise<void> =>
 
 // Process-wide setup belongs here, since commands also run inside other processes. `linearize` runs
 // no user code, so it skips the watchdog thread and saves its 10 MiB.
-if (process.argv[2] === "linearize") (await import("./small-memory.ts")).preferSmallMemory();
+if (process.argv[2] === "linearize")
+  (await import("./small-memory.ts")).preferSmallMemory(process.argv.slice(3));
 else watchInterrupts();
 
 reportUnexpectedExits();

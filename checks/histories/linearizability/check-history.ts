@@ -95,8 +95,11 @@ const checkNormal = async (
   const unsupported = isSessionGuarantee(guarantee) ? unsupportedReason(operations, initial) : null;
   if (unsupported !== null) return { verdict: "unknown", conflict: null, reason: unsupported };
   const keys = byKey(operations);
+  const lost = refuteWithoutSearch(keys, options);
+  // Where the sweep for lost data applies and finds nothing, there is no garbage read either.
+  const isSwept = lost === null && guarantee === "linearizable" && object !== "queue";
   const [garbageRead] =
-    object === "register" || object === "store" || object === "queue"
+    !isSwept && (object === "register" || object === "store" || object === "queue")
       ? keys.flatMap((part) => findGarbageRead(part, initial) ?? [])
       : [];
   if (garbageRead !== undefined)
@@ -108,7 +111,7 @@ const checkNormal = async (
   // Only linearizability is compositional, so only it can be checked key by key.
   const parts = guarantee === "linearizable" ? keys : [operations];
   const starts = parts.map((part) => () => searchFor(part, options));
-  const decision = refuteWithoutSearch(parts, options) ?? (await decide(starts, limits));
+  const decision = lost ?? (await decide(starts, limits));
   const { verdict } = decision;
   if (verdict === "yes") return { verdict, conflict: null, reason: null };
   if (verdict === "no")

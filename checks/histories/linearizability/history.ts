@@ -43,8 +43,11 @@ export interface Call {
 }
 
 /** Sorts operations by invocation time. */
-export const byInvocation = (some: Iterable<Operation>): readonly Operation[] =>
-  [...some].toSorted((one, other) => one.start - other.start);
+export const byInvocation = (some: Iterable<Operation>): readonly Operation[] => {
+  const all = [...some];
+  const isSorted = all.every(({ start }, at) => at === 0 || all[at - 1]!.start <= start);
+  return isSorted ? all : all.toSorted((one, other) => one.start - other.start);
+};
 
 /** The objects whose histories are checked by searching for an order of the operations. */
 export const SEARCHED_OBJECTS = [

@@ -10,6 +10,7 @@ import { identityOf, isRelative, observedBy, writtenBy } from "./values.ts";
 
 /** What the operations invoked so far say of one value. */
 interface Value {
+  readonly type: string;
   /** The latest time at which it can have been written. */
   written: number;
   /** How many operations can have written it; the initial state counts as one. */
@@ -17,13 +18,20 @@ interface Value {
   /** The read that proves when its only write took effect, if that write responds later or never. */
   dated: Operation | null;
   /** The latest completed compare-and-set that did not find it. */
-  missed: Operation | null;
+  missed: Open | null;
 }
 
-/** A completed operation, and the value that the register held at some time during it. */
-interface Witness {
+/** An operation, and what was known when it was invoked. */
+interface Open {
   readonly operation: Operation;
-  readonly value: Value | null;
+  readonly start: number;
+  readonly end: number;
+  /** The value that it read, if any. */
+  readonly found: Value | null;
+  /** The latest operation before it that shows another value than `found`. */
+  readonly overwrite: Open | null;
+  /** The value that the register held at some time during it; null for a refused compare-and-set. */
+  readonly left: Value | null;
 }
 
 /**
@@ -36,100 +44,99 @@ export const findLostData = (
   initial: Json,
 ): readonly Operation[] | null => {
   const sweep = new Sweep(initial);
-  const invoked = byInvocation(part);
-  const completed = invoked.filter(({ end }) => end !== null).sort((a, b) => a.end! - b.end!);
-  let next = 0;
-  for (const operation of completed) {
-    while (next < invoked.length && invoked[next]!.start <= operation.end!)
-      sweep.invoke(invoked[next++]!);
-    const conflict = sweep.complete(operation);
+  /** The operations in progress that will complete, the first to do so last. */
+  const open: Open[] = [];
+  const completeBefore = (time: number): readonly Operation[] | null => {
+    while (open.length > 0 && open[open.length - 1]!.end < time) {
+      const conflict = sweep.complete(open.pop()!);
+      if (conflict !== null) return conflict;
+    }
+    return null;
+  };
+  for (const operation of byInvocation(part)) {
+    const conflict = completeBefore(operation.start);
     if (conflict !== null) return conflict;
+    const invoked = sweep.invoke(operation);
+    if (invoked.end === Infinity) continue;
+    let at = open.length;
+    for (; at > 0 && open[at - 1]!.end < invoked.end; at--) open[at] = open[at - 1]!;
+    open[at] = invoked;
   }
-  return null;
+  return completeBefore(Infinity);
 };
 
 class Sweep {
   readonly #values = new Map<unknown, Value>();
-  /** By type of value, the latest time at which an append or an increment can have produced one. */
-  readonly #computed = new Map<string, number>();
-  /** The witness invoked last, and the one invoked last among those of other values. */
-  #latest: Witness | null = null;
-  #runnerUp: Witness | null = null;
-  /** For each read in progress, the latest operation before it that found or left another value. */
-  readonly #overwrites = new Map<Operation, Operation | null>();
+  /** Stand for whatever appends and increments compute: they may restore any value of that type. */
+  readonly #computed = { string: unwritten("string"), number: unwritten("number") };
+  /** The completed operation invoked last, and the last one that left another value. */
+  #latest: Open | null = null;
+  #runnerUp: Open | null = null;
 
   constructor(initial: Json) {
     this.#valueOf(initial).writers = 1;
   }
 
-  invoke(operation: Operation): void {
-    const { call, end } = operation;
-    const observed = end === null ? undefined : observedBy(operation);
-    if (observed !== undefined) {
-      const value = this.#valueOf(observed);
-      const other = this.#latest?.value === value ? this.#runnerUp : this.#latest;
-      this.#overwrites.set(operation, later(other?.operation ?? null, value.missed));
-    }
-    if (isRelative(operation)) {
-      const type = call.do === "append" ? "string" : "number";
-      this.#computed.set(type, Math.max(end ?? Infinity, this.#computed.get(type) ?? -Infinity));
-    } else if (!isReadOnly(operation)) {
-      const value = this.#valueOf(writtenBy(operation)!);
-      value.written = Math.max(value.written, end ?? Infinity);
-      value.writers++;
-    }
-  }
-
-  complete(operation: Operation): readonly Operation[] | null {
+  invoke(operation: Operation): Open {
+    const { call, start } = operation;
+    const end = operation.end ?? Infinity;
     const observed = observedBy(operation);
-    const conflict = observed === undefined ? null : this.#conflictOf(operation, observed);
-    if (isRelative(operation)) this.#witness(operation, null);
-    else if (!isReadOnly(operation)) this.#witness(operation, this.#valueOf(writtenBy(operation)!));
-    else if (observed !== undefined) this.#witness(operation, this.#valueOf(observed));
-    else {
-      const value = this.#valueOf(operation.call["from"]!);
-      value.missed = later(value.missed, operation);
-    }
-    return conflict;
+    const found = observed === undefined ? null : this.#valueOf(observed);
+    const other = this.#latest?.left === found ? this.#runnerUp : this.#latest;
+    const overwrite = found && later(other, found.missed);
+    if (isReadOnly(operation)) return { operation, start, end, found, overwrite, left: found };
+    const left = isRelative(operation)
+      ? this.#computed[call.do === "append" ? "string" : "number"]
+      : this.#valueOf(writtenBy(operation)!);
+    left.written = Math.max(left.written, end);
+    left.writers++;
+    return { operation, start, end, found, overwrite, left };
   }
 
-  #conflictOf(read: Operation, observed: Json): readonly Operation[] | null {
-    const value = this.#valueOf(observed);
-    const computed = this.#computed.get(typeof observed);
-    const overwrite = this.#overwrites.get(read)!;
-    this.#overwrites.delete(read);
-    if (value.writers === 0 && computed === undefined) return [read];
-    if (overwrite !== null && overwrite.start > Math.max(value.written, computed ?? -Infinity))
-      return [...(value.dated === null ? [] : [value.dated]), overwrite, read];
-    if (value.writers === 1 && computed === undefined && read.end! < value.written) {
-      value.written = read.end!;
-      value.dated = read;
+  complete(done: Open): readonly Operation[] | null {
+    const latest = this.#latest;
+    if (done.left === null) {
+      const value = this.#valueOf(done.operation.call["from"]!);
+      value.missed = later(value.missed, done);
+    } else {
+      this.#latest = later(latest, done);
+      if (latest?.left !== done.left)
+        this.#runnerUp = later(this.#runnerUp, this.#latest === done ? latest : done);
+    }
+    return done.found && this.#conflictOf(done, done.found);
+  }
+
+  #conflictOf({ operation, end, overwrite }: Open, value: Value): readonly Operation[] | null {
+    const computed =
+      value.type === "string" || value.type === "number" ? this.#computed[value.type] : NEVER;
+    const writers = value.writers + computed.writers;
+    if (writers === 0) return [operation];
+    if (overwrite !== null && overwrite.start > Math.max(value.written, computed.written))
+      return [value.dated ?? [], overwrite.operation, operation].flat();
+    if (writers === 1 && end < value.written) {
+      value.written = end;
+      value.dated = operation;
     }
     return null;
-  }
-
-  #witness(operation: Operation, value: Value | null): void {
-    const latest = this.#latest;
-    if (latest === null || operation.start > latest.operation.start) {
-      if (latest?.value !== value) this.#runnerUp = latest;
-      this.#latest = { operation, value };
-    } else if (
-      latest.value !== value &&
-      later(this.#runnerUp?.operation ?? null, operation) === operation
-    )
-      this.#runnerUp = { operation, value };
   }
 
   #valueOf(json: Json): Value {
     const identity = identityOf(json);
     let value = this.#values.get(identity);
-    if (value === undefined) {
-      value = { written: -Infinity, writers: 0, dated: null, missed: null };
-      this.#values.set(identity, value);
-    }
+    if (value === undefined) this.#values.set(identity, (value = unwritten(typeof json)));
     return value;
   }
 }
 
-const later = (one: Operation | null, other: Operation | null): Operation | null =>
+const unwritten = (type: string): Value => ({
+  type,
+  written: -Infinity,
+  writers: 0,
+  dated: null,
+  missed: null,
+});
+
+const NEVER = unwritten("other");
+
+const later = (one: Open | null, other: Open | null): Open | null =>
   one === null || (other !== null && other.start > one.start) ? other : one;

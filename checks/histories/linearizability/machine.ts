@@ -63,7 +63,9 @@ const bytesOf = (value: unknown): number => {
 /** Interns an operation's arguments and response. Copies it only if it has arrays or records. */
 const interned = (operation: Operation, intern: (value: Json) => Json): Operation => {
   const { call, answer } = operation;
-  if (![answer, call["value"], call["from"], call["to"]].some(isCompound)) return operation;
+  const { value, from, to } = call;
+  if (!(isCompound(answer) || isCompound(value) || isCompound(from) || isCompound(to)))
+    return operation;
   const fields = Object.entries(call).map(([name, value]) => [name, intern(value)]);
   return {
     ...operation,

@@ -16,8 +16,8 @@ import { byKey } from "./values.ts";
 
 /** @param operations must have interned values, so that `===` compares by value. */
 export const objectOf = (operations: readonly Operation[], spec: HistorySpec): AnyObject => {
-  const parts = byKey(operations);
-  return parts.length === 1 ? objectOfKey(operations, spec) : storeOf(parts, spec);
+  const isOneKey = operations.every(({ key }) => key === operations[0]!.key);
+  return isOneKey ? objectOfKey(operations, spec) : storeOf(byKey(operations), spec);
 };
 
 const objectOfKey = (part: readonly Operation[], spec: HistorySpec): AnyObject => {
@@ -123,7 +123,8 @@ const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boole
 
 /** Binary search: whether any of the sorted strings has the given prefix. */
 const hasPrefix = (texts: readonly string[], start: string): boolean => {
-  let [low, high] = [0, texts.length];
+  let low = 0;
+  let high = texts.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (texts[middle]! < start) low = middle + 1;

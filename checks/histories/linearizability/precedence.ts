@@ -53,8 +53,8 @@ export const realTimeOrder = (
   const ends: number[] = [];
   for (const index of completed) {
     const { start, end } = operations[index]!;
-    const free = ends.findIndex((last) => last < start);
-    const chain = free === -1 ? chains.length : free;
+    let chain = 0;
+    while (chain < ends.length && ends[chain]! >= start) chain++;
     (chains[chain] ??= []).push(index);
     ends[chain] = end!;
   }
@@ -101,17 +101,19 @@ export const programOrder = (
   };
 };
 
-/** Splits operations into completed and pending, each in invocation order. */
+/**
+ * Splits operations into completed and pending, each in invocation order. Pending reads explain
+ * nothing, and are left out.
+ */
 const partsOf = (operations: readonly Operation[]) => {
-  const indexes = operations.map((_, index) => index);
-  const ordered = indexes.toSorted(
-    (one, other) => operations[one]!.start - operations[other]!.start,
-  );
-  const isPending = (index: number): boolean => operations[index]!.end === null;
-  return {
-    completed: ordered.filter((index) => !isPending(index)),
-    incomplete: ordered.filter(isPending),
-  };
+  const completed: number[] = [];
+  const incomplete: number[] = [];
+  operations.forEach((operation, index) => {
+    if (operation.end !== null) completed.push(index);
+    else if (!isReadOnly(operation)) incomplete.push(index);
+  });
+  const byStart = (one: number, other: number) => operations[one]!.start - operations[other]!.start;
+  return { completed: completed.toSorted(byStart), incomplete: incomplete.toSorted(byStart) };
 };
 
 const groupIdentical = (

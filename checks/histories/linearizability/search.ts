@@ -31,6 +31,8 @@ export class OrderSearch implements ResumableSearch {
   readonly #state: number;
   readonly #before: number;
   readonly #key: Uint8Array;
+  /** Views of `#key` by length, since creating one costs more than the rest of a step. */
+  readonly #views: Uint8Array[] = [];
   #reached = -Infinity;
   #steps = 0;
 
@@ -69,9 +71,9 @@ export class OrderSearch implements ResumableSearch {
 
   /** Pops and expands one configuration. Returns true if it is a complete linearization. */
   #expand(): boolean {
-    const { length } = this.#configuration;
-    this.#size--;
-    this.#configuration.set(this.#stack.subarray(this.#size * length, (this.#size + 1) * length));
+    const row = this.#configuration;
+    const top = --this.#size * row.length;
+    for (let at = 0; at < row.length; at++) row[at] = this.#stack[top + at]!;
     const deadline = this.#linearizeReads();
     if (deadline === DONE) return true;
     if (this.#visited.checkAndAdd(this.#keyOf(deadline), this.#used)) return false;
@@ -122,7 +124,7 @@ export class OrderSearch implements ResumableSearch {
     if (ends[deadline] === Infinity) {
       for (let chain = 0; chain < chains.length; chain++)
         length = this.#writeVarint(length, this.#configuration[chain]!);
-      return this.#key.subarray(0, length);
+      return this.#view(length);
     }
     length = this.#writeVarint(length, deadline);
     for (let chain = 0; chain < chains.length; chain++) {
@@ -131,12 +133,17 @@ export class OrderSearch implements ResumableSearch {
       if (last !== undefined && ends[last]! >= ends[deadline]!)
         this.#key[length - 1]! |= 1 << (chain % 8);
     }
-    return this.#key.subarray(0, length);
+    return this.#view(length);
+  }
+
+  #view(length: number): Uint8Array {
+    return (this.#views[length] ??= this.#key.subarray(0, length));
   }
 
   /** Appends a varint (seven bits per byte) to the cache key, and returns the next offset. */
   #writeVarint(at: number, value: number): number {
-    let [position, rest] = [at, value];
+    let position = at;
+    let rest = value;
     for (; rest > 127; rest >>>= 7) this.#key[position++] = (rest & 127) | 128;
     this.#key[position++] = rest;
     return position;
@@ -211,7 +218,8 @@ export class OrderSearch implements ResumableSearch {
     const start = this.#size * row.length;
     if (start + row.length > this.#stack.length)
       this.#stack = grown(this.#stack, start + row.length);
-    this.#stack.set(row, start);
+    // For so short a row, a loop is faster than `set`.
+    for (let at = 0; at < row.length; at++) this.#stack[start + at] = row[at]!;
     this.#size++;
   }
 }
