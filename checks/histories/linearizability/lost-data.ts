@@ -44,25 +44,17 @@ export const findLostData = (
   initial: Json,
 ): readonly Operation[] | null => {
   const sweep = new Sweep(initial);
-  /** The operations in progress that will complete, the first to do so last. */
-  const open: Open[] = [];
-  const completeBefore = (time: number): readonly Operation[] | null => {
-    while (open.length > 0 && open[open.length - 1]!.end < time) {
-      const conflict = sweep.complete(open.pop()!);
-      if (conflict !== null) return conflict;
-    }
-    return null;
-  };
-  for (const operation of byInvocation(part)) {
-    const conflict = completeBefore(operation.start);
+  const invoked = byInvocation(part);
+  const opened: Open[] = [];
+  const endOf = (at: number): number => invoked[at]!.end!;
+  const completed = invoked.map((_, at) => at).filter((at) => invoked[at]!.end !== null);
+  for (const at of completed.toSorted((one, other) => endOf(one) - endOf(other))) {
+    while (opened.length < invoked.length && invoked[opened.length]!.start <= endOf(at))
+      opened.push(sweep.invoke(invoked[opened.length]!));
+    const conflict = sweep.complete(opened[at]!);
     if (conflict !== null) return conflict;
-    const invoked = sweep.invoke(operation);
-    if (invoked.end === Infinity) continue;
-    let at = open.length;
-    for (; at > 0 && open[at - 1]!.end < invoked.end; at--) open[at] = open[at - 1]!;
-    open[at] = invoked;
   }
-  return completeBefore(Infinity);
+  return null;
 };
 
 class Sweep {

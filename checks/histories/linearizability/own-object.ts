@@ -46,7 +46,9 @@ export const ownObjectOf = (object: OwnObject): AnyObject => ({
       return refuse("must return { state, answer }, or null if the call cannot take effect");
     const [state, answer] = ["state", "answer"].map((name) => {
       const defect = defectOf(effect[name]);
-      return defect === null ? textOf(effect[name] as Json) : refuse(`its ${name} ${defect}`);
+      return defect === null
+        ? textOf(effect[name] as Json)
+        : refuse(`returned ${name === "state" ? "a" : "an"} ${name} that ${defect}`);
     });
     if (wrapped.do === "query" && state !== before) refuse("changes the state despite isRead");
     return { state, answer };
@@ -85,4 +87,4 @@ const defectOf = (value: unknown, depth = 0): string | null => {
   return null;
 };
 
-const notJson = (what: string): string => `must be JSON, but contains ${what}`;
+const notJson = (what: string): string => `is not JSON: it contains ${what}`;

@@ -1,20 +1,17 @@
 /** Exhaustive test over all short histories: every interleaving of a few calls and responses. */
 import { describe, expect, it } from "vitest";
-import {
-  type Call,
-  SEARCHED_OBJECTS,
-  type SearchedKind,
-  type Operation,
-} from "../../../checks/histories/linearizability/history.ts";
+import { type Call, type Operation } from "../../../checks/histories/linearizability/history.ts";
 import { orderSearch, searchFor } from "../../../checks/histories/linearizability/dispatch.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import { sized } from "../../support/tiers.ts";
-import { holdsByBruteForce, ORDERS, specOf } from "./orders.ts";
+import { holdsByBruteForce, type Kind, KINDS, normalOf, ORDERS, specOf } from "./orders.ts";
 
 const changes = (name: string, field: string, ...values: readonly Json[]) =>
   values.map((value) => [{ do: name, [field]: value }, [null]] as const);
 
-const CALLS: Record<SearchedKind, readonly (readonly [Call, answers: readonly Json[]])[]> = {
+const txn = (...value: Json[]) => [{ do: "txn", value }, [value]] as const;
+
+const CALLS: Record<Kind, readonly (readonly [Call, answers: readonly Json[]])[]> = {
   register: [
     ...changes("write", "value", 1, 2),
     [{ do: "read" }, [0, 1, 2]],
@@ -30,7 +27,25 @@ const CALLS: Record<SearchedKind, readonly (readonly [Call, answers: readonly Js
     [{ do: "acquire" }, [null]],
     [{ do: "release" }, [null]],
   ],
-  counter: [...changes("add", "amount", 1, -1), [{ do: "read" }, [0, 1, 2]]],
+  mutex: [
+    [{ do: "acquire" }, [null]],
+    [{ do: "release" }, [null]],
+  ],
+  counter: [
+    [{ do: "add", amount: 1 }, [null, 1]],
+    [{ do: "add", amount: -1 }, [null]],
+    [{ do: "read" }, [0, 1]],
+  ],
+  "multi-register": [
+    txn(["w", "x", 1]),
+    txn(["r", "x", 0], ["w", "y", 1]),
+    txn(["r", "x", 1], ["r", "y", 0]),
+  ],
+  own: [
+    [{ do: "write", value: 1 }, [1, 2]],
+    [{ do: "read" }, [0, 1]],
+    [{ do: "add" }, [null]],
+  ],
 };
 
 const CLIENTS = 3;
@@ -38,7 +53,7 @@ const CLIENTS = 3;
 /** Yields a history and all its extensions. By symmetry, clients first invoke in a fixed order. */
 function* historiesFrom(
   all: readonly Operation[],
-  object: SearchedKind,
+  object: Kind,
   most: number,
 ): Generator<readonly Operation[]> {
   yield all;
@@ -56,7 +71,7 @@ function* historiesFrom(
   }
 }
 
-describe.each(SEARCHED_OBJECTS)("every small history of a %s", (object) => {
+describe.each(KINDS)("every small history of a %s", (object) => {
   it.each(ORDERS)("is %s if and only if brute force finds a valid order", (guarantee) => {
     const spec = specOf(object, guarantee);
     const verdicts = { true: 0, false: 0 };
@@ -64,7 +79,7 @@ describe.each(SEARCHED_OBJECTS)("every small history of a %s", (object) => {
       const expected = holdsByBruteForce(all, spec);
       verdicts[`${expected}`]++;
       for (const search of [searchFor, orderSearch])
-        if (search(all, spec).advance(1e6) !== expected)
+        if (search(normalOf(all, spec).all, spec).advance(1e6) !== expected)
           expect.fail(`${search.name} does not say ${expected} of ${JSON.stringify(all)}`);
     }
     expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(50);

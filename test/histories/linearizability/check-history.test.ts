@@ -1,28 +1,33 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  SEARCHED_OBJECTS,
-  type Operation,
-} from "../../../checks/histories/linearizability/history.ts";
+import { type Operation } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { sized } from "../../support/tiers.ts";
-import { INITIAL, isLinearizable, isSequential, stepOfKeys, STEPS } from "./orders.ts";
+import {
+  INITIAL,
+  isLinearizable,
+  isSequential,
+  KINDS,
+  specOf,
+  stepOfKeys,
+  STEPS,
+  verdictOf,
+} from "./orders.ts";
 import { historyOf, onTwoKeys } from "./random.ts";
 
 describe("the search for a valid order", () => {
-  it.each(SEARCHED_OBJECTS)("agrees with brute force on random histories: %s", async (object) => {
-    const verdicts = { yes: 0, no: 0, unknown: 0 };
+  it.each(KINDS)("agrees with brute force on random histories: %s", async (object) => {
+    const verdicts = { yes: 0, no: 0, unknown: 0, vacuous: 0 };
     await fc.assert(
       fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (operations) => {
-        const initial = { initial: object === "store" ? "" : 0 };
         for (const [guarantee, expected] of [
           ["linearizable", isLinearizable],
           ["sequential", isSequential],
         ] as const) {
-          const { verdict } = await checkHistory(operations, { object, guarantee, ...initial });
+          const { verdict } = await checkHistory(operations, specOf(object, guarantee));
           verdicts[verdict]++;
           expect(verdict, guarantee).toBe(
-            expected(operations, INITIAL[object], STEPS[object]!) ? "yes" : "no",
+            verdictOf(operations, expected(operations, INITIAL[object], STEPS[object])),
           );
         }
       }),
@@ -32,11 +37,11 @@ describe("the search for a valid order", () => {
     expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
   });
 
-  it.each(SEARCHED_OBJECTS.filter((object) => object !== "store"))(
+  it.each(KINDS.filter((object) => object !== "store"))(
     "keeps a separate state for each key: %s",
     async (object) => {
-      const verdicts = { yes: 0, no: 0, unknown: 0 };
-      const step = stepOfKeys(INITIAL[object], STEPS[object]!);
+      const verdicts = { yes: 0, no: 0, unknown: 0, vacuous: 0 };
+      const step = stepOfKeys(INITIAL[object], STEPS[object]);
       await fc.assert(
         fc.asyncProperty(historyOf(object, { most: 7, clients: 3 }), async (all) => {
           const operations = onTwoKeys(all);
@@ -44,9 +49,11 @@ describe("the search for a valid order", () => {
             ["linearizable", isLinearizable],
             ["sequential", isSequential],
           ] as const) {
-            const { verdict } = await checkHistory(operations, { object, guarantee, initial: 0 });
+            const { verdict } = await checkHistory(operations, specOf(object, guarantee));
             verdicts[verdict]++;
-            expect(verdict, guarantee).toBe(expected(operations, new Map(), step) ? "yes" : "no");
+            expect(verdict, guarantee).toBe(
+              verdictOf(operations, expected(operations, new Map(), step)),
+            );
           }
         }),
         { numRuns: sized(300, 50_000) },
@@ -210,6 +217,18 @@ describe("checkHistory", () => {
       verdict: "no",
       conflict: [{ client: "carl", call: { do: "release" } }],
     });
+  });
+
+  it("calls a history vacuous if no call succeeded, unless it is violated all the same", async () => {
+    const refused = (from: number) => ({
+      ...called("write", null, [2, 3]),
+      call: { do: "compare-and-set", from, to: 9 },
+      answer: false,
+    });
+    const verdicts = [[], [called("write", 1, [0])], [refused(1)], [refused(0)]].map(
+      async (all) => (await checkHistory(all, { object: "register", initial: 0 })).verdict,
+    );
+    expect(await Promise.all(verdicts)).toEqual(["vacuous", "vacuous", "vacuous", "no"]);
   });
 
   it("rejects operations that the object does not support", async () => {

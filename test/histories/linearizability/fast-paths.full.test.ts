@@ -11,7 +11,7 @@ import { orderSearch } from "../../../checks/histories/linearizability/dispatch.
 import { isRegisterLinearizable } from "../../../checks/histories/linearizability/zones.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import { sized } from "../../support/tiers.ts";
-import { holdsByBruteForce, isLinearizable, specOf, STEPS } from "./orders.ts";
+import { holdsByBruteForce, isLinearizable, specOf, STEPS, verdictOf } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 import { holdsByDefinition } from "./sessions.ts";
 import { simulated, withEqualValues } from "./simulated.ts";
@@ -24,7 +24,7 @@ describe("a register history with distinct written values", () => {
         const operations = onlyReadsAndWrites(all);
         const isOrdered = isRegisterLinearizable(operations, 0);
         verdicts[`${isOrdered!}`]++;
-        expect(isOrdered).toBe(isLinearizable(operations, 0, STEPS["register"]!));
+        expect(isOrdered).toBe(isLinearizable(operations, 0, STEPS.register));
       }),
       { numRuns: sized(4_000, 100_000) },
     );
@@ -39,7 +39,7 @@ describe("a queue history with distinct enqueued values", () => {
       fc.property(historyOf("queue", { most: 8, clients: 4, isDistinct: true }), (all) => {
         const isOrdered = isQueueLinearizable(all);
         verdicts[`${isOrdered!}`]++;
-        expect(isOrdered).toBe(isLinearizable(all, [], STEPS["queue"]!));
+        expect(isOrdered).toBe(isLinearizable(all, [], STEPS.queue));
       }),
       { numRuns: sized(4_000, 100_000) },
     );
@@ -97,7 +97,7 @@ describe("a session guarantee", () => {
   it.each(ORDER_GUARANTEES.slice(2))(
     "is checked according to its definition: %s",
     async (guarantee) => {
-      const verdicts = { yes: 0, no: 0, unknown: 0 };
+      const verdicts = { yes: 0, no: 0, unknown: 0, vacuous: 0 };
       await fc.assert(
         fc.asyncProperty(
           historyOf("register", { most: 8, clients: 3, isDistinct: true }),
@@ -109,7 +109,7 @@ describe("a session guarantee", () => {
               initial: 0,
             });
             verdicts[verdict]++;
-            expect(verdict).toBe(holdsByDefinition(operations, guarantee) ? "yes" : "no");
+            expect(verdict).toBe(verdictOf(operations, holdsByDefinition(operations, guarantee)));
           },
         ),
         { numRuns: sized(3_000, 50_000) },

@@ -9,7 +9,10 @@ import {
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
+import type { Json } from "../../../checks/results/trace.ts";
 import { inTurn, simulated, withEqualValues } from "./simulated.ts";
+
+const txn = (...value: Json[]) => [{ do: "txn", value }, value] as const;
 
 const size = { clients: 8, calls: 10_000 };
 
@@ -42,6 +45,8 @@ describe("a violation after thousands of correct operations", () => {
     store: [[{ do: "put", value: 8 }], [{ do: "put", value: 9 }], [{ do: "get" }, 8]],
     queue: [[{ do: "enqueue", value: "last" }], [{ do: "dequeue" }, null]],
     lock: [[{ do: "acquire" }], [{ do: "acquire" }]],
+    mutex: [[{ do: "acquire" }], [{ do: "acquire" }]],
+    "multi-register": [txn(["w", 0, 8], ["w", 1, 8]), txn(["r", 1, null])],
     counter: [[{ do: "add", amount: 1 }], [{ do: "read" }, 0]],
   } as const;
 

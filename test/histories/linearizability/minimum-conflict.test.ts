@@ -3,13 +3,12 @@ import { describe, expect, it } from "vitest";
 import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
 import {
   ORDER_GUARANTEES,
-  SEARCHED_OBJECTS,
   type Operation,
   type HistorySpec,
 } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { sized } from "../../support/tiers.ts";
-import { holdsByBruteForce, ORDERS, specOf, subsetsOf } from "./orders.ts";
+import { holdsByBruteForce, KINDS, normalOf, ORDERS, specOf, subsetsOf } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 
 type Operations = readonly Operation[];
@@ -18,16 +17,19 @@ type Operations = readonly Operation[];
  * Finds by brute force the subsets of a history that prove it inconsistent: each includes the
  * writes that its reads saw, and has no consistent superset.
  */
-const conflictsOf = (all: Operations, spec: HistorySpec): readonly Operations[] => {
-  const kept = subsetsOf(all).filter((some) => holdsByBruteForce(some, spec));
+const conflictsOf = (given: Operations, spec: HistorySpec): readonly Operations[] => {
+  const { all, originalsOf } = normalOf(given, spec);
+  const kept = subsetsOf(all).filter((some) => holdsByBruteForce(originalsOf(some), spec));
   const subsets = new Subsets(all, spec);
-  return subsetsOf(all).filter(
-    (some) =>
-      some
-        .flatMap((one) => subsets.sourcesOf(one))
-        .every((group) => group.some((source) => some.includes(source))) &&
-      !kept.some((larger) => some.every((one) => larger.includes(one))),
-  );
+  return subsetsOf(all)
+    .filter(
+      (some) =>
+        some
+          .flatMap((one) => subsets.sourcesOf(one))
+          .every((group) => group.some((source) => some.includes(source))) &&
+        !kept.some((larger) => some.every((one) => larger.includes(one))),
+    )
+    .map(originalsOf);
 };
 
 const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySpec) => {
@@ -53,7 +55,7 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySp
 
 describe("the reported conflict has minimum size across all keys", () => {
   describe.each(ORDERS)("%s", (guarantee) => {
-    it.each(SEARCHED_OBJECTS)("%s", (object) =>
+    it.each(KINDS)("%s", (object) =>
       expectFewest(historyOf(object, { most: 6, clients: 3 }), specOf(object, guarantee)),
     );
   });

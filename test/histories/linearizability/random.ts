@@ -1,11 +1,8 @@
 /** Generates small random histories, about half of which are consistent. */
 import * as fc from "fast-check";
-import type {
-  Call,
-  SearchedKind,
-  Operation,
-} from "../../../checks/histories/linearizability/history.ts";
+import type { Call, Operation } from "../../../checks/histories/linearizability/history.ts";
 import type { Json } from "../../../checks/results/trace.ts";
+import type { Kind } from "./orders.ts";
 
 interface Choice {
   readonly client: number;
@@ -13,6 +10,8 @@ interface Choice {
   readonly value: number;
   readonly answer: number;
   readonly key: number;
+  /** 0 and 1 choose the calls that most histories lack, and that turn shortcuts off. */
+  readonly rare: number;
   readonly isLost: boolean;
 }
 
@@ -34,17 +33,22 @@ const VALUES = 3;
  */
 const GENERATORS: Readonly<
   Record<
-    SearchedKind,
+    Kind,
     (choice: Choice, value: number, written: readonly number[], before: number) => CallAndResponse
   >
 > = {
-  register: ({ call, answer }, value, written) => {
+  register: ({ call, answer, rare }, value, written) => {
+    if (rare === 0) return [{ do: "delete" }, null];
+    if (rare === 1) return [{ do: "increment", amount: 1 }, 1 + (answer % 3)];
+    if (rare === 2 && written.length === VALUES) return [{ do: "read" }, null];
     if (call < 2) return [{ do: "read" }, written[answer % written.length]!];
     if (call < 4) return [{ do: "write", value }, null];
     const from = written[answer % written.length]!;
     return [{ do: "compare-and-set", from, to: value }, answer % 2 === 0];
   },
-  store: ({ call, answer }, value, written) => {
+  store: ({ call, answer, rare }, value, written) => {
+    if (rare === 0) return [{ do: "delete" }, null];
+    if (rare === 1) return [{ do: "increment", amount: 1 }, 1 + (answer % 2)];
     const text = (number: number): string => (number === 0 ? "" : `${number};`);
     if (call < 2) {
       if (answer === 11) return [{ do: "get" }, value];
@@ -63,13 +67,32 @@ const GENERATORS: Readonly<
     { do: (before + Number(call === 0)) % 2 === 0 ? "acquire" : "release" },
     null,
   ],
-  counter: ({ call, value, answer }) =>
-    call < 3 ? [{ do: "add", amount: value - 1 }, null] : [{ do: "read" }, answer % 3],
+  mutex: ({ call }, _, __, before) => [
+    { do: (before + Number(call < 2)) % 2 === 0 ? "acquire" : "release" },
+    null,
+  ],
+  counter: ({ call, value, answer, rare }) => {
+    if (rare < 2) return [{ do: rare === 0 ? "add" : "increment", amount: value - 1 }, answer % 2];
+    return call < 3 ? [{ do: "add", amount: value - 1 }, null] : [{ do: "read" }, answer % 3];
+  },
+  "multi-register": ({ call, answer, key, rare }, value) => {
+    const first = call < 2 ? ["r", `x${key}`, answer % 2] : ["w", `x${key}`, value % 3];
+    const second =
+      rare % 2 === 0 ? ["r", `x${answer % 3}`, answer >> 3] : ["w", `x${answer % 3}`, 1];
+    const steps = rare < 7 ? [first, second] : [first];
+    const asked = steps.map((step) => (step[0] === "r" ? ["r", step[1]!, null] : step));
+    return [{ do: "txn", value: asked }, steps];
+  },
+  own: ({ call, answer, rare }, value) => {
+    if (rare === 0) return [{ do: "add" }, null];
+    if (call < 3) return [{ do: "write", value }, answer < 9 ? 1 : 2];
+    return call === 3 ? [{ do: "read" }, answer % 3] : [{ do: "get" }, { top: answer % 3 }];
+  },
 };
 
 /** A fast-check arbitrary of histories. Written values start at 1; 0 is the initial value. */
 export const historyOf = (
-  object: SearchedKind,
+  object: Kind,
   { most, clients, isDistinct = false }: Shape,
 ): fc.Arbitrary<readonly Operation[]> =>
   fc
@@ -80,6 +103,7 @@ export const historyOf = (
         value: fc.nat(VALUES - 1),
         answer: fc.nat(11),
         key: fc.nat(1),
+        rare: fc.nat(11).map((roll) => (roll + 6) % 12),
         isLost: fc.nat(9).map((roll) => roll === 0),
       }),
       { minLength: 1, maxLength: 2 * most, size: "max" },
@@ -95,7 +119,7 @@ export const onTwoKeys = (operations: readonly Operation[]): readonly Operation[
 
 /** Builds a history: each choice invokes an operation, or completes the client's pending one. */
 const played = (
-  object: SearchedKind,
+  object: Kind,
   choices: readonly Choice[],
   isDistinct: boolean,
 ): readonly Operation[] => {
@@ -131,7 +155,7 @@ const played = (
 };
 
 export const onlyReadsAndWrites = (operations: readonly Operation[]): readonly Operation[] =>
-  operations.filter(({ call }) => call.do !== "compare-and-set");
+  operations.filter(({ call }) => call.do === "read" || call.do === "write");
 
 /** Converts a register history to a two-key store history, assigning each value to one key. */
 export const inStore = (operations: readonly Operation[]): readonly Operation[] =>

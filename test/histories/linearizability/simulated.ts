@@ -30,21 +30,27 @@ interface Size {
   readonly clients: number;
   /** The total number of calls, not counting a final release of a lock that is still held. */
   readonly calls: number;
+  /** For a store: the calls after which all keys are replaced by new ones. Default: never. */
+  readonly epoch?: number;
 }
 
-export const simulated = (seed: number, { object, clients, calls }: Size): readonly Operation[] => {
+export const simulated = (
+  seed: number,
+  { object, clients, calls, epoch = Infinity }: Size,
+): readonly Operation[] => {
   const random = prngOf(seed);
   const values = new Map<string | null, Json>();
   const operations: Operation[] = [];
   const underway = new Map<number, Underway>();
-  const holder = (): Json => (object === "lock" ? (values.get(null) ?? null) : null);
+  const holder = (): Json => (isLock(object) ? (values.get(null) ?? null) : null);
   const isBusy = (): boolean => underway.size > 0 || holder() !== null;
   for (let moment = 0; operations.length < calls || isBusy(); moment++) {
     const client = random(clients);
     const own = underway.get(client);
     if (own === undefined) {
       if (operations.length >= calls && holder() !== client) continue;
-      const key = object === "store" ? `k${random(KEYS)}` : null;
+      const retired = KEYS * Math.floor(operations.length / epoch);
+      const key = object === "store" ? `k${retired + random(KEYS)}` : null;
       underway.set(client, { at: operations.length, isDone: false, answer: null });
       operations.push({
         client: `c${client}`,
@@ -71,9 +77,16 @@ export const simulated = (seed: number, { object, clients, calls }: Size): reado
   return operations;
 };
 
+const isLock = (object: SearchedKind): boolean => object === "lock" || object === "mutex";
+
 const callOf = (random: (limit: number) => number, object: SearchedKind, moment: number): Call => {
   const [kind, isStore] = [random(4), object === "store"];
-  if (object === "lock") return { do: "acquire" };
+  if (isLock(object)) return { do: "acquire" };
+  if (object === "multi-register") {
+    const stepOf = () =>
+      random(2) === 0 ? ["r", random(3), null] : ["w", random(3), random(VALUES)];
+    return { do: "txn", value: [stepOf(), stepOf()] };
+  }
   if (object === "queue") return kind < 2 ? { do: "dequeue" } : { do: "enqueue", value: moment };
   if (kind < 2) return { do: isStore ? "get" : "read" };
   if (object === "counter") return { do: "add", amount: 1 + random(VALUES) };
@@ -85,6 +98,14 @@ const callOf = (random: (limit: number) => number, object: SearchedKind, moment:
 const effectOf = (call: Call, value: Json): readonly [answer: Json, value: Json] => {
   if (call.do === "get" || call.do === "read") return [value, value];
   if (call.do === "add") return [null, Number(value) + Number(call["amount"])];
+  if (call.do === "txn") {
+    const registers = [...((value ?? [null, null, null]) as Json[])];
+    const steps = (call["value"] as [string, number, Json][]).map(([kind, at, written]) => {
+      if (kind === "w") registers[at] = written;
+      return [kind, at, registers[at]!];
+    });
+    return [steps, registers];
+  }
   const queued = Array.isArray(value) ? value : [];
   if (call.do === "enqueue") return [null, [...queued, call["value"]!]];
   if (call.do === "dequeue") return [queued[0] ?? null, queued.slice(1)];

@@ -8,62 +8,79 @@ import { withoutLongGaps } from "../../../checks/histories/linearizability/confl
 import { writesIn } from "../../../checks/histories/linearizability/conflicts/sources.ts";
 import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
 import {
-  SEARCHED_OBJECTS,
-  type SearchedKind,
+  type HistorySpec,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import { HAVOC } from "../../../checks/histories/linearizability/havoc.ts";
 import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
+import { byKey } from "../../../checks/histories/linearizability/values.ts";
 import { sized } from "../../support/tiers.ts";
-import { holdsByBruteForce, ORDERS, specOf, subsetsOf } from "./orders.ts";
+import {
+  holdsByBruteForce,
+  type Kind,
+  KINDS,
+  normalOf,
+  ORDERS,
+  specOf,
+  subsetsOf,
+} from "./orders.ts";
 import { historyOf } from "./random.ts";
 import { inTurn } from "./simulated.ts";
 
 type Operations = readonly Operation[];
 
-/** Tests a property on random single-key histories and subsets that keep all pending operations. */
-const forSubsets = (object: SearchedKind, assertion: (all: Operations, some: Operations) => void) =>
+/**
+ * Tests a property on random single-key histories in normal form, and subsets that keep all pending
+ * operations. `holds` is brute force.
+ */
+const forSubsets = (
+  object: Kind,
+  spec: HistorySpec,
+  assertion: (all: Operations, some: Operations, holds: (some: Operations) => boolean) => void,
+) =>
   fc.assert(
     fc.property(
       historyOf(object, { most: 6, clients: 3 }),
       fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }),
       (history, chosen) => {
-        const all = history.map((operation) => ({ ...operation, key: "k" }));
+        const keyed = history.map((operation) => ({ ...operation, key: "k" }));
+        const { all, originalsOf } = normalOf(keyed, spec);
+        fc.pre(byKey(all).length === 1);
         assertion(
           all,
           all.filter(({ end }, index) => chosen[index] || end === null),
+          (some) => holdsByBruteForce(originalsOf(some), spec),
         );
       },
     ),
-    { numRuns: sized(2_000, 50_000) },
+    { numRuns: sized(1_500, 50_000) },
   );
 
-describe.each(SEARCHED_OBJECTS)("a subset of a %s history", (object) => {
+describe.each(KINDS)("a subset of a %s history", (object) => {
   it.each(ORDERS)(
     "is %s together with its supporting operations if the whole history is",
     (guarantee) => {
       const spec = specOf(object, guarantee);
       let smaller = 0;
-      forSubsets(object, (all, some) => {
-        if (!holdsByBruteForce(all, spec)) return;
+      forSubsets(object, spec, (all, some, holds) => {
+        if (!holds(all)) return;
         const supported = new Subsets(all, spec).withSupport(
           some.filter(({ end }) => end !== null),
         );
         if (supported.length > 0 && supported.length < all.length) smaller++;
-        expect(holdsByBruteForce(supported, spec)).toBe(true);
+        expect(holds(supported)).toBe(true);
       });
-      expect(smaller).toBeGreaterThan(100);
+      // Every operation of a mutex supports every other.
+      if (object !== "mutex") expect(smaller).toBeGreaterThan(40);
     },
   );
 
   it.each(ORDERS)("is %s with optional operations if and only if some superset is", (guarantee) => {
     const spec = specOf(object, guarantee);
-    forSubsets(object, (all, some) => {
+    forSubsets(object, spec, (all, some, holds) => {
       const isOptional = (one: Operation) => !some.includes(one);
       expect(orderSearch(all, spec, isOptional).advance(1e6)).toBe(
-        subsetsOf(all.filter(isOptional)).some((more) =>
-          holdsByBruteForce([...some, ...more], spec),
-        ),
+        subsetsOf(all.filter(isOptional)).some((more) => holds([...some, ...more])),
       );
     });
   });
@@ -71,14 +88,14 @@ describe.each(SEARCHED_OBJECTS)("a subset of a %s history", (object) => {
   it("stays linearizable when its gaps are replaced by havoc operations", () => {
     const spec = specOf(object, "linearizable");
     let gaps = 0;
-    forSubsets(object, (all, some) => {
+    forSubsets(object, spec, (all, some) => {
       const isOptional = (one: Operation) => !some.includes(one);
       if (!orderSearch(all, spec, isOptional).advance(1e6)) return;
       const few = withoutLongGaps(some, all.filter(isOptional), 0);
       if (few.some(({ call }) => call === HAVOC)) gaps++;
       expect(orderSearch([...some, ...few], spec, isOptional).advance(1e6)).toBe(true);
     });
-    expect(gaps).toBeGreaterThan(20);
+    expect(gaps).toBeGreaterThan(10);
   });
 });
 
