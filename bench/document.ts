@@ -128,10 +128,12 @@ export const livenessText = (timing: LivenessTiming): string => {
 };
 
 export const historyText = (timing: HistoryTiming): string => {
-  const { object, calls, clients, seconds, bytes } = timing;
+  const { object, calls, clients, keys, seconds, bytes, speedup } = timing;
+  const where = keys === 1 ? "" : ` on ${keys.toLocaleString("en")} keys`;
   return (
-    `${object}: ${calls.toLocaleString("en")} operations of ${clients} clients are checked in ` +
-    `${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB`
+    `${object}: ${calls.toLocaleString("en")} operations of ${clients} clients${where} are ` +
+    `checked in ${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB` +
+    (speedup === undefined ? "" : `, ${speedup.toFixed(1)} times as fast as the baseline`)
   );
 };
 

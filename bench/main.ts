@@ -67,7 +67,7 @@ const main = async (): Promise<number> => {
   abortOnSignals();
   await compile(`${ROOT}bench/tsconfig.json`);
   const measured = await compareExplorers(options, commit);
-  const others = options.aims ? NO_OTHERS : await measureOthers(options);
+  const others = options.aims ? NO_OTHERS : await measureOthers(options, commit);
   const document = documentOf({ ...measured, ...others }, process.version);
   console.log(options.json ? JSON.stringify(document, null, 2) : textOf(document));
   return document.results.every(({ correct }) => correct) ? 0 : 1;
@@ -118,12 +118,12 @@ const compareExplorers = async (options: CaseOptions, commit: string | null) => 
 };
 
 /** Runs the benchmarks that no target refers to. */
-const measureOthers = async (options: Options) => ({
+const measureOthers = async (options: Options, commit: string | null) => ({
   starts: await measureStarts(options, ROOT),
   phases: await phasesOf(options),
   edges: await edgesOf(options),
   promises: await livenessOf(options),
-  histories: await historiesOf(options),
+  histories: await historiesOf(options, commit),
   simulation: await measureSimulation(options, COMPILED),
   worlds: await worldsOf(options),
   harness: await harnessOf(options),
@@ -170,10 +170,14 @@ const harnessOf = async ({ quick, smoke, only }: Options): Promise<HarnessTiming
   return (await runJsonScript(`${COMPILED}/harness.js`, smoke ? ["--smoke"] : [])) as HarnessTiming;
 };
 
-const historiesOf = async ({ smoke, only }: Options): Promise<readonly HistoryTiming[]> =>
-  "histories".includes(only.toLowerCase())
-    ? measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000)
-    : [];
+const historiesOf = async (
+  { smoke, only }: Options,
+  commit: string | null,
+): Promise<readonly HistoryTiming[]> => {
+  if (!"histories".includes(only.toLowerCase())) return [];
+  const baseline = commit && (await baselineFolder(ROOT, commit, CACHE));
+  return measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000, baseline);
+};
 
 const textOf = ({
   baseline,

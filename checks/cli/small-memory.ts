@@ -1,3 +1,24 @@
+/** Tunes V8 for a small memory footprint, for commands whose data is smaller than V8's overhead. */
+import { statSync } from "node:fs";
+import { setFlagsFromString } from "node:v8";
+
+/** Above this many bytes of input, the flags save little of the total, and cost much time. */
+const SMALL_INPUT = 2 ** 21;
+
+/**
+ * Sets V8 flags for the whole process, unless the arguments name a large input.
+ * `npm run bench -- --only histories` measures the effect.
+ */
+export const preferSmallMemory = (args: readonly string[]): void => {
+  if (args.reduce((sum, word) => sum + bytesOf(word), 0) > SMALL_INPUT) return;
+  // By default, V8's young generation grows by 30 MiB once a few MiB of objects have survived.
+  setFlagsFromString("--semi-space-growth-factor=1");
+  // Each JIT thread retains the memory of its largest compilation, which inlining inflates.
+  setFlagsFromString("--no-turbo-inlining");
+  // Makes V8 collect the old generation sooner.
+  setFlagsFromString("--optimize-for-size");
+};
+
 /** The size of the input that an argument names; infinite if only reading it would tell. */
 const bytesOf = (word: string): number => {
   if (word === "-" || word.endsWith(".gz")) return Infinity;

@@ -27,12 +27,12 @@ export const orderSearch = (
   spec: HistorySpec,
   isOptional: IsOptional = () => false,
 ): ResumableSearch => {
-  const precedence = (spec.guarantee === "linearizable" ? realTimeOrder : programOrder)(
-    part,
-    isOptional,
-    spec.object === "lock",
-  );
-  return new OrderSearch(precedence, new Machine(part, spec));
+  const machine = new Machine(part, spec);
+  const precedence =
+    spec.guarantee === "linearizable"
+      ? realTimeOrder(part, isOptional, (index) => machine.effectOf(index))
+      : programOrder(part, isOptional);
+  return new OrderSearch(precedence, machine);
 };
 
 /** Decides linearizability without search; null if no fast path applies. */

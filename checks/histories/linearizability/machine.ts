@@ -44,6 +44,12 @@ export class Machine {
     return effect.state === before ? state : this.#idOf(effect.state);
   }
 
+  /** A text that is equal for pending operations that are interchangeable. */
+  effectOf(index: number): string {
+    const operation = this.#operations[index]!;
+    return textOf(this.#object.effectOf?.(operation) ?? operation.call);
+  }
+
   #idOf(state: unknown): number {
     const key = this.#object.isList ? JSON.stringify(state) : state;
     const known = this.#ids.get(key);

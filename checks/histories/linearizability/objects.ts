@@ -6,13 +6,14 @@ import {
   type SharedObject,
 } from "../../../models/language/objects.ts";
 import { isPendingDequeue } from "./validate.ts";
+import type { Json } from "../../results/trace.ts";
 import type { AnyObject } from "./any-object.ts";
 import type { Call, Operation, HistorySpec } from "./history.ts";
 import { multiRegisterOf } from "./multi-register.ts";
 import { absentValue } from "./normal-form.ts";
 import { ownObjectOf } from "./own-object.ts";
 import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
-import { byKey } from "./values.ts";
+import { byKey, isRelative, writtenBy } from "./values.ts";
 
 /** @param operations must have interned values, so that `===` compares by value. */
 export const objectOf = (operations: readonly Operation[], spec: HistorySpec): AnyObject => {
@@ -57,6 +58,7 @@ const lock: AnyObject = {
     return holder === before ? { state: after, answer: null } : null;
   },
   isList: false,
+  effectOf: ({ client, call }) => [client, call.do],
 };
 
 const counter: AnyObject = {
@@ -74,6 +76,8 @@ const UNSEEN_TEXT = { seen: "by nobody" };
 /** Abstract value for all non-strings that no operation observes. Appending to it is illegal. */
 const UNSEEN_OTHER = { seen: "by nobody", isText: false };
 
+const unseen = (value: unknown): Json => (isAppendable(value) ? UNSEEN_TEXT : UNSEEN_OTHER);
+
 /** Whether a value can be appended to: a string, or null, which counts as the empty string. */
 export const isAppendable = (value: unknown): value is string | null =>
   value === null || typeof value === "string";
@@ -82,7 +86,7 @@ export const isAppendable = (value: unknown): value is string | null =>
 const registerOf = (initial: unknown, isVisible: (value: unknown) => boolean): AnyObject => {
   const { apply } = register(initial);
   const absent = absentValue(initial);
-  const effectOf = (value: unknown, call: Call): ReturnType<typeof apply> => {
+  const applied = (value: unknown, call: Call): ReturnType<typeof apply> => {
     if (call.do === "get") return apply(value, { do: "read" });
     if (call.do === "put") return apply(value, { do: "write", value: call["value"] });
     if (call.do === "increment") return incremented(value === absent ? 0 : (value ?? 0), call);
@@ -94,11 +98,17 @@ const registerOf = (initial: unknown, isVisible: (value: unknown) => boolean): A
   return {
     initial,
     apply: (value, { call }) => {
-      const effect = effectOf(value, call);
+      const effect = applied(value, call);
       if (effect === null || effect.state === value || isVisible(effect.state)) return effect;
-      return { ...effect, state: isAppendable(effect.state) ? UNSEEN_TEXT : UNSEEN_OTHER };
+      return { state: unseen(effect.state), answer: effect.answer };
     },
     isList: false,
+    effectOf: (operation) => {
+      const value = isRelative(operation) ? undefined : writtenBy(operation);
+      if (value === undefined || isVisible(value)) return operation.call;
+      const { do: name, from = null } = operation.call;
+      return [name, from, unseen(value)];
+    },
   };
 };
 

@@ -41,12 +41,12 @@ export type IsOptional = (operation: Operation) => boolean;
 
 /**
  * Real-time order, for linearizability: an operation precedes all invoked after it completes.
- * @param dependsOnClient whether equal calls of different clients differ, as on a lock.
+ * @param effectOf is equal for pending operations that are interchangeable.
  */
 export const realTimeOrder = (
   operations: readonly Operation[],
   isOptional: IsOptional,
-  dependsOnClient: boolean,
+  effectOf: (index: number) => string,
 ): PrecedenceOrder => {
   const { completed, incomplete } = partsOf(operations);
   const chains: number[][] = [];
@@ -64,10 +64,9 @@ export const realTimeOrder = (
     optional: operations.map(isOptional),
     starts: operations.map(({ start }) => start),
     ends: operations.map(({ end }) => end ?? Infinity),
-    pending: groupIdentical(incomplete, (index) => {
-      const { client, call } = operations[index]!;
-      return textOf([dependsOnClient ? client : null, call]);
-    }).map((equal) => equal.map((operation) => ({ operation, chain: 0, position: 0 }))),
+    pending: groupIdentical(incomplete, effectOf).map((equal) =>
+      equal.map((operation) => ({ operation, chain: 0, position: 0 })),
+    ),
   };
 };
 

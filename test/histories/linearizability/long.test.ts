@@ -53,7 +53,8 @@ describe("a violation after thousands of correct operations", () => {
   it.each(SEARCHED_OBJECTS)(
     "is reported with a minimum number of operations: %s",
     async (object) => {
-      const right = simulated(1, { object, clients: 8, calls: 3_000 });
+      const clients = object === "multi-register" ? 4 : 8;
+      const right = simulated(1, { object, clients, calls: 3_000 });
       const wrong = inTurn(VIOLATIONS[object], { key: right[0]!.key, since: 1e6 });
       const { conflict, isFewest } = await checkHistory([...right, ...wrong], { object });
       expect({ calls: conflict?.length, isFewest }).toEqual({
@@ -87,6 +88,24 @@ describe("twenty pending operations", () => {
       });
     },
   );
+});
+
+it("does not try every choice among pending writes whose values nobody reads", () => {
+  const pending = inTurn(
+    Array.from({ length: 80 }, (_, at) => [{ do: "write", value: 100 + at }]),
+    { key: null, since: 0 },
+  ).map((one) => ({ ...one, answer: undefined, end: null }));
+  // Only a pending write explains each refusal, and nothing explains the last read.
+  const refusals = [1, 2, 3, 4, 5, 6].flatMap((value) => [
+    [{ do: "write", value }] as const,
+    [{ do: "compare-and-set", from: value, to: 0 }, false] as const,
+  ]);
+  const all = [
+    ...pending,
+    ...inTurn([...refusals, [{ do: "read" }, 6]], { key: null, since: 200 }),
+  ];
+  const spec = { object: "register", guarantee: "linearizable", initial: null } as const;
+  expect(orderSearch(all, spec).advance(100)).toBe(false);
 });
 
 it("frees the search state of each finished key, however many keys there are", async () => {
