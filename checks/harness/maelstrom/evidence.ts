@@ -7,7 +7,7 @@ import { isClient } from "./network.ts";
 import { explainedCalls, type JournalEntry, type ProgramRun } from "./report.ts";
 
 const MAX_MESSAGES = 60;
-/** Heartbeats and retries look the same: this many of a kind, on one link, stand for a call's. */
+/** Of the messages of one type on one link that carry a call's data, this many are shown. */
 const MAX_REPEATS = 2;
 
 interface Suspect {
@@ -17,6 +17,8 @@ interface Suspect {
   /** Sets of values. A message that has all of one set plausibly carries the call's data. */
   readonly marks: readonly (readonly string[])[];
   readonly repeats: Map<string, number>;
+  /** The replies that the picked messages with such data await, by link and `in_reply_to`. */
+  readonly awaited: Set<string>;
 }
 
 export const messagesBehind = async (
@@ -59,6 +61,7 @@ const suspectOf = (call: RecordedCall, end: number): Suspect => {
     until: call.completion?.outcome === "unknown" ? end : call.completedAt!,
     marks: [[call.client], ...marks.map(valuesOf).filter(({ length }) => length > 0)],
     repeats: new Map(),
+    awaited: new Set(),
   };
 };
 
@@ -83,29 +86,28 @@ const valuesOf = (value: Json): string[] => {
 const relevanceOf = (
   { from, to, body, sentAt, receivedAt }: JournalEntry,
   values: ReadonlySet<string>,
-  { call, until, marks, repeats }: Suspect,
+  { call, until, marks, repeats, awaited }: Suspect,
   nodes: ReadonlySet<string | null>,
 ): number => {
   if (sentAt < call.invokedAt) return 0;
   if (isClient(from) || isClient(to))
     return sentAt <= until && [from, to].includes(call.client) ? 100 : 0;
-  const carries = marks.some((mark) => mark.every((value) => values.has(value)));
+  const carries =
+    awaited.delete(`${from} ${to} ${labelOf(body.in_reply_to)}`) ||
+    marks.some((mark) => mark.every((value) => values.has(value)));
   const isDuring = sentAt <= call.completedAt! && [from, to].includes(call.node!);
   // A read's data spreads no further once it has returned.
   if (!isDuring && !(carries && (sentAt <= until || !isRead(call)))) return 0;
   const isLost = receivedAt === null;
-  const kind = JSON.stringify([
-    from,
-    to,
-    typeof body.type === "string" && body.type,
-    isLost,
-    carries,
-  ]);
+  const kind = `${from} ${to} ${labelOf(body.type)} ${isLost} ${carries}`;
   const count = (repeats.get(kind) ?? 0) + 1;
   repeats.set(kind, count);
-  if (count > MAX_REPEATS) return 0;
+  if (count > (carries ? MAX_REPEATS : 1)) return 0;
+  if (carries && body.msg_id !== undefined) awaited.add(`${to} ${from} ${labelOf(body.msg_id)}`);
   const weights = [4 * +carries, 3 * +isDuring, +isLost, +nodes.has(from), +nodes.has(to)];
   return weights.reduce((sum, weight) => sum + weight) / count;
 };
+
+const labelOf = (field: Json | undefined): string => (typeof field === "object" ? "" : `${field}`);
 
 const isRead = ({ request }: RecordedCall): boolean => /^(?:get|read|poll|list)/.test(request.do);

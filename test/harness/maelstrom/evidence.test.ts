@@ -48,12 +48,15 @@ it("picks the calls' own messages and the lost one that had the value, but no ot
     [20, "c1", "n0", { type: "next-call", key: 7, value: 42 }],
     [30, "n0", "n1", { type: "other-value", key: 7, value: 43, msg_id: 42 }],
     [40, "n0", "n1", { type: "replicate", state: { 7: 42 } }, "lost"],
+    [50, "n0", "n2", { type: "copy", key: 7, value: 42, msg_id: 3 }],
+    [51, "n2", "n0", { type: "other-reply", in_reply_to: 2 }],
+    [52, "n2", "n0", { type: "copy_ok", in_reply_to: 3 }],
     [501, "n1", "lin-kv", { type: "lookup" }],
     [501, "n2", "n3", { type: "elsewhere" }],
     [600, "n0", "n1", { type: "later", key: 7, value: 42 }],
   ]);
-  expect(types).toEqual(["write", "write_ok", "replicate", "read", "lookup", "read_ok"]);
-  expect(omitted).toBe(3);
+  expect(types.join(" ")).toBe("write write_ok replicate copy copy_ok read lookup read_ok");
+  expect(omitted).toBe(4);
 });
 
 it("keeps few of many retries, and the most relevant of many links", async () => {

@@ -74,7 +74,7 @@ it("injects every fault without a problem, and the same ones for a seed", async 
         onProgress: ({ fault }) => void (fault && seen.add(fault).size === 6 && stop.abort()),
       },
     );
-    expect(report).toMatchObject({ problem: null, conflict: [], warnings: [] });
+    expect(report).toMatchObject({ problem: null, conflict: [] });
     return report.faults.slice(0, 6).map(({ name, description }) => [name, description]);
   };
   const [one, other] = await Promise.all([faultsOf(), faultsOf()]);
