@@ -1,0 +1,74 @@
+/** Tests `strategos test` end to end, with the built program and the example nodes. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, it } from "vitest";
+import { executePage, pageAt } from "../docs/page.ts";
+import { Project } from "../docs/project.ts";
+import { root, strategos, temporaryFolder } from "./strategos.ts";
+
+/** A folder, and a function that runs a short test of an example node in it. */
+const inFolder = () => {
+  const cwd = temporaryFolder();
+  const test = (node: string, flags: string) => {
+    const bin = join(root, "examples/nodes", node);
+    const usual = ["--bin", bin, "--node-count", "2", "--time-limit", "2"];
+    return strategos(["test", ...usual, ...flags.split(" ")], { cwd });
+  };
+  return { cwd, test, read: (file: string) => readFileSync(join(cwd, file), "utf8") };
+};
+
+describe.concurrent("test", () => {
+  it("keeps a run in a folder of its own, and prints the same report", async ({ expect }) => {
+    const { cwd, test, read } = inFolder();
+    const { status, out } = await test("echo.mjs", "-w echo --json");
+    expect(status).toBe(0);
+    expect(readdirSync(join(cwd, ".strategos/latest")).toSorted().join(" ")).toBe(
+      "history.jsonl junit.xml messages.jsonl node-logs nodes test.html test.json",
+    );
+    expect(JSON.parse(read(".strategos/latest/test.json"))).toMatchObject(JSON.parse(out));
+    expect((await strategos(["linearize", ".strategos/latest"], { cwd })).status).toBe(0);
+  });
+
+  it("stops at the first failing run, and prints a command for its faults", async ({ expect }) => {
+    const { cwd, test, read } = inFolder();
+    const { status, out } = await test(
+      "echo.mjs",
+      "-w echo --seed 7 --test-count 3 --out run shouts",
+    );
+    expect(status).toBe(1);
+    expect(out).toMatch(/again: npx strategos test .* --workload echo --seed 7 -- shouts\n$/);
+    expect(read("run/junit.xml")).toContain("<failure");
+    expect((await strategos(["linearize", "run"], { cwd })).status).toBe(1);
+  });
+
+  it("gives consecutive seeds to repeated runs, and replaces one only with --force", async ({
+    expect,
+  }) => {
+    const { test, read } = inFolder();
+    const { err } = await test("echo.mjs", "-w echo --seed 7 --test-count 2 --out run");
+    expect(err).toContain("run 1 of 2: nothing found with seed 7");
+    expect(JSON.parse(read("run/test.json")).bounds.seed).toBe(8);
+    expect((await test("echo.mjs", "-w echo --out run")).err).toContain("--force replaces it");
+    const again = await test(
+      "echo.mjs",
+      "-w echo --out run --force --reporter junit --log-net-recv",
+    );
+    expect([again.status, again.out]).toEqual([0, read("run/junit.xml")]);
+    expect(again.err).toContain('c0 -> n1 {"type":"init"');
+  });
+
+  it("calls a run vacuous in which the node supports nothing", async ({ expect }) => {
+    const { status, out } = await inFolder().test("echo.mjs", "-w unique-ids");
+    expect([status, out]).toEqual([1, expect.stringContaining("vacuous")]);
+  });
+
+  it("reports a program that cannot start with status 2", async ({ expect }) => {
+    const { status, out } = await inFolder().test("missing.mjs", "-w echo");
+    expect([status, out]).toEqual([2, expect.stringContaining("n0: cannot start")]);
+  });
+
+  it("does what its guide shows", async ({ expect }) => {
+    const page = pageAt("docs/TESTING-PROGRAMS.md");
+    expect(await executePage(page, new Project())).toBe(page);
+  });
+});
