@@ -1,6 +1,6 @@
 /** The limits that keep memory and disk bounded, whatever a program prints. */
 
-export const MB = 2 ** 20;
+const MB = 2 ** 20;
 
 /** A longer line on standard output is refused. */
 export const MAX_LINE = 16 * MB;
