@@ -68,11 +68,8 @@ describe("a bank", () => {
               : { do: "transfer", from: random.below(3), to: random.below(3), amount: 2 },
           apply: (call) => {
             const now = [...versions.at(-1)!];
-            if (call.do === "read")
-              return {
-                ...now,
-                ...(defect === "read skew" && { 0: (versions.at(-2) ?? now)[0]! }),
-              } as {};
+            const skewed = defect === "read skew" ? (versions.at(-2) ?? now) : now;
+            if (call.do === "read") return { 0: skewed[0]!, 1: now[1]!, 2: now[2]! };
             if (now[call["from"] as number]! < 2 && defect !== "overdraft") return null;
             now[call["from"] as number]! -= 2;
             now[call["to"] as number]! += 2;
