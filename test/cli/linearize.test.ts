@@ -45,6 +45,12 @@ describe("linearize", () => {
     ]);
   });
 
+  it("cites Jepsen's :index where the file has one", async () => {
+    const invoked = "{:index 40, :process 0, :type :invoke, :f :read}";
+    write(folder, "indexed.edn", invoked, "{:index 44, :process 0, :type :ok, :f :read, :value 1}");
+    expect((await run("indexed.edn")).out).toContain("  index  line  client  call\n  40     1 ");
+  });
+
   it("honours --guarantee, --object and --initial", async () => {
     expect((await run("stale.jsonl", "--guarantee", "sequential")).out).toContain(
       "stale.jsonl: sequentially consistent",

@@ -111,6 +111,15 @@ describe("the report of any history", () => {
     },
   );
 
+  it("has the reader's warnings on its page, and counts what was left out", async () => {
+    const reading = { warnings: ["3: time runs backwards"], ignored: { "nemesis event": 2 } };
+    const report = { ...(await reportOf("register", write(1))), ...reading };
+    expect(pageOfHistories([report], "").histories[0]!.remarks).toEqual([
+      "line 3: time runs backwards",
+      "left out: 2 nemesis events",
+    ]);
+  });
+
   it("shows both ends and the size of a long value, and no part of a number", () => {
     expect(valueText(Array.from({ length: 500 }, (_, at) => 10_000 + at))).toBe(
       "[10000, 10001, 10002, 10003, …, 10498, 10499] (500 elements)",

@@ -70,7 +70,10 @@ export const runLinearize = async (
 
 /** The options that a flag sets, or else the report of a run. */
 type Choices = Partial<
-  Pick<CheckHistoryOptions, "object" | "guarantee" | "initial" | "negativeBalances">
+  Pick<
+    CheckHistoryOptions,
+    "object" | "guarantee" | "initial" | "negativeBalances" | "marksFinalReads"
+  >
 >;
 
 const choicesOf = async (flags: LinearizeFlags): Promise<Choices> => {
@@ -100,6 +103,7 @@ const choicesOfRun = (argument: string, chosen: Choices): Choices => {
   if (object === undefined || object !== (chosen.object ?? object)) return {};
   return {
     object,
+    marksFinalReads: true,
     ...(guarantee !== undefined && { guarantee }),
     ...(initial !== undefined && { initial: initial as Json }),
   };
@@ -170,7 +174,7 @@ const checkHistories = async (
   const { signal, stopListening } = onInterrupt();
   const reports: HistoryReport[] = [];
   try {
-    for (const { file, operations, skipped, ignored, options } of histories) {
+    for (const { file, operations, skipped, ignored, warnings, options } of histories) {
       const result = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
         checkHistory(operations, { ...options, signal }),
       ).catch((error: unknown) => {
@@ -187,6 +191,7 @@ const checkHistories = async (
         clients: clients.size,
         skipped,
         ...(Object.keys(ignored).length > 0 && { ignored }),
+        ...(warnings.length > 0 && { warnings }),
         ...result,
       });
     }

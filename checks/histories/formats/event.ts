@@ -19,6 +19,8 @@ export interface Invocation extends Placed, Pick<Operation, "key" | "call"> {
   readonly kind: "call";
   readonly node: string | undefined;
   readonly isFinal: boolean;
+  /** Whether `index` is written in the record, so that reports can cite it. */
+  readonly hasIndex?: boolean;
 }
 
 export interface Completion extends Placed {

@@ -211,6 +211,7 @@ const invocation = (
   client: name,
   line,
   index,
+  hasIndex: Number(fields["index"] ?? Number.NaN) === index,
   key,
   call,
   node: typeof fields["node"] === "string" ? fields["node"] : undefined,

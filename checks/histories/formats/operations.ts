@@ -71,10 +71,13 @@ const operation = (
   end: number | null,
   call: Call = event.call,
 ): Operation => {
-  const { client, key, line, node, isFinal } = event;
-  if (node === undefined && !isFinal) return { client, key, call, answer, start, end, line };
+  const { client, key, line, index, node, isFinal } = event;
+  const plain = event.hasIndex
+    ? { client, key, call, answer, start, end, line, index }
+    : { client, key, call, answer, start, end, line };
+  if (node === undefined && !isFinal) return plain;
   const where = { ...(node !== undefined && { node }), ...(isFinal && { isFinal }) };
-  return { client, key, call, answer, start, end, line, ...where };
+  return { ...plain, ...where };
 };
 
 const rejectOverlap = ({ client, call, line: since }: Invocation, { line }: Invocation): never => {

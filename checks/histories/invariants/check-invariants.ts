@@ -36,7 +36,7 @@ export const defaultGuarantee = (object: AnyObject): Guarantee =>
  * Null if the object and the guarantee need a search.
  * @throws UsageError if the object cannot have the guarantee.
  */
-export const checkerOf = (object: AnyObject, guarantee: Guarantee): Checker | null => {
+const checkerOf = (object: AnyObject, guarantee: Guarantee): Checker | null => {
   if (object === "counter" && guarantee === "eventual") return counter;
   const known = guaranteesOf(object);
   if (known.includes(guarantee)) return CHECKERS[object as ObjectKind]![guarantee]!;

@@ -68,6 +68,10 @@ export const LinearizeDocument = S.Struct({
       }).annotations({
         description: "What else the file has that is not among the calls, counted by kind.",
       }),
+      warnings: S.optionalWith(S.Array(S.String), { exact: true }).annotations({
+        description:
+          "Guesses in reading the file that the verdict depends on, each after its line.",
+      }),
       verdict: S.Literal("yes", "no", "unknown", "vacuous"),
       conflict: S.NullOr(S.Array(Operation)).annotations({
         description: "For the verdict no: the smallest set of calls found that cannot be ordered.",

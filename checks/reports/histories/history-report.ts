@@ -23,6 +23,8 @@ export interface HistoryReport extends CheckHistoryResult {
   /** Number of ambiguous responses that were ignored, such as reads of nil or failed CAS. */
   readonly skipped: number;
   readonly ignored?: Ignored;
+  /** The reader's guesses, each after its line. A terminal shows them on standard error. */
+  readonly warnings?: readonly string[];
 }
 
 interface Words {

@@ -27,7 +27,7 @@ export const pageOfHistories = (
 });
 
 const viewOf = (report: HistoryReport): HistoryView => {
-  const { file, verdict, conflict, initial, reason } = report;
+  const { file, verdict, conflict, initial, reason, warnings = [] } = report;
   return {
     file: sanitize(file),
     tone: TONES[verdict],
@@ -37,7 +37,7 @@ const viewOf = (report: HistoryReport): HistoryView => {
       ...(initial === undefined ? [] : [`initially ${valueText(initial)}`]),
       ...(reason === null ? [] : [sentenceText(reason)]),
     ],
-    remarks: remarksOf(report),
+    remarks: [...warnings.map((text) => sentenceText(`line ${text}`)), ...remarksOf(report)],
     conflict:
       conflict === null ? null : { sentence: drawingText(report), axis: timeAxisOf(conflict) },
   };
