@@ -40,3 +40,13 @@ export const inTurn = (...texts: readonly string[]): readonly Operation[] =>
 /** Committed transactions of one process, without invocations. */
 export const inSession = (...texts: readonly string[]): readonly Operation[] =>
   texts.map((text) => operation(text, "ok", 99));
+
+/** A G2 cycle: each transaction finds one list empty, and appends to the next. */
+export const ring = (keys: readonly string[]): readonly object[] =>
+  keys.map((key, at) => ({
+    type: "ok",
+    value: [
+      ["r", key, []],
+      ["append", keys[(at + 1) % keys.length], 1],
+    ],
+  }));
