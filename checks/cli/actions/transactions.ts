@@ -14,7 +14,7 @@ import type { FileReport } from "../../reports/transactions/transactions-summary
 import { transactionsText } from "../../reports/transactions/transactions-text.ts";
 import { type ExitStatus, worstOf } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
-import { readAll, readTransactionFile, withFileName } from "../input/history-file.ts";
+import { inFile, readAll, readTransactionFile } from "../input/history-file.ts";
 import { discardingOnError } from "../output/destination.ts";
 import {
   assertForceHasOut,
@@ -60,7 +60,7 @@ export const runTransactions = async (
 const checkFiles = (
   files: readonly string[],
   level: Level,
-  { timeout: seconds, maxMemory: memory }: TransactionsFlags,
+  { encoding, timeout: seconds, maxMemory: memory }: TransactionsFlags,
 ): Promise<readonly FileReport[]> => {
   let isInterrupted = false;
   return readAll(files, async (file) => {
@@ -77,7 +77,7 @@ const checkFiles = (
     try {
       await check.read((consume) => {
         if (isInterrupted) throw new Interrupted(INTERRUPTED);
-        return readTransactionFile(file, (events) => untilCtrlC(() => consume(events)));
+        return readTransactionFile(file, (events) => untilCtrlC(() => consume(events)), encoding);
       });
       await analyse(check, file);
     } finally {
@@ -91,14 +91,13 @@ const checkFiles = (
 
 const analyse = async (check: LimitedCheck, file: string): Promise<void> => {
   const { signal, stopListening } = onInterrupt();
-  await check
-    .analyse(signal)
-    .catch((error: unknown) =>
-      withFileName(file, () => {
-        throw error;
-      }),
-    )
-    .finally(stopListening);
+  try {
+    await check.analyse(signal);
+  } catch (error) {
+    throw inFile(file, error);
+  } finally {
+    stopListening();
+  }
 };
 
 /** Lets Ctrl-C end synchronous work, during which no signal handler could run. */

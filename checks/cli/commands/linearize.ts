@@ -1,11 +1,10 @@
 /** The command-line options of `linearize`. */
 import type { Command } from "commander";
-import { UsageError } from "../../base/errors.ts";
 import { INTERPRETATIONS } from "../../histories/formats/event.ts";
 import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import type { LinearizeFlags } from "../actions/linearize.ts";
 import { exampleText, wholeOnce } from "../input/options.ts";
-import { asTyped, once, oneOf, seconds } from "../input/values.ts";
+import { asTyped, encodingNamed, once, oneOf, seconds } from "../input/values.ts";
 
 const note = `
 Each file is a history of invocations and responses: Jepsen's history.edn, log or timeline.html, or
@@ -16,14 +15,6 @@ Exit status: 0 if all histories satisfy the guarantee, 1 if one violates it or n
 succeeded, 3 if a limit left one undecided, 2 if a file cannot be read (the other files are still
 checked).
 `;
-
-const encodingNamed = (typed: string): string => {
-  try {
-    return new TextDecoder(typed).encoding;
-  } catch {
-    throw new UsageError(`--encoding: expected a name such as gbk or shift_jis, actual ${typed}`);
-  }
-};
 
 /** A path has a slash or an extension. */
 const objectOrPath = (typed: string): string =>

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import type { TransactionsFlags } from "../actions/transactions.ts";
 import { exampleText, wholeOnce } from "../input/options.ts";
-import { asTyped, once, seconds } from "../input/values.ts";
+import { asTyped, encodingNamed, once, seconds } from "../input/values.ts";
 
 const note = `
 Each file is a history in a format of linearize, a run's folder, or - for standard input. Its
@@ -24,6 +24,11 @@ export const addTransactions = (program: Command, done: (status: number) => void
         "repeatable-read, serializable (default), strict-serializable, or a variant such as " +
         "strong-session-serializable or strong-snapshot-isolation",
       once("--level", asTyped),
+    )
+    .option(
+      "--encoding <NAME>",
+      "the file encoding, as for linearize",
+      once("--encoding", encodingNamed),
     )
     .option(
       "--timeout <SECONDS>",

@@ -1,7 +1,7 @@
 /** Reads histories from files, folders of runs and standard input, with one-line error messages. */
 import { closeSync } from "node:fs";
 import { getHeapStatistics } from "node:v8";
-import { UsageError } from "../../base/errors.ts";
+import { Interrupted, UsageError } from "../../base/errors.ts";
 import type { Consumed, Consumer } from "../../histories/formats/event.ts";
 import { readEvents } from "../../histories/formats/read-events.ts";
 import { printError } from "../print-error.ts";
@@ -13,12 +13,14 @@ import { historyFileOf } from "./run-folder.ts";
  * Gives the text of a file, a run's folder or `-` to `read`, and prints the warnings. An unknown
  * encoding is read as Latin-1: characters may look wrong, but distinct strings stay distinct.
  * @param encoding the file's encoding, if the user gave one.
+ * @param TooLarge the error to throw if the heap fills up.
  * @throws UsageError naming the file and, if possible, the line
  */
 export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warnings">>(
   argument: string,
   encoding: string | undefined,
   read: (chunks: () => Iterable<string>) => T,
+  TooLarge: ErrorClass = UsageError,
 ): Promise<T & { readonly file: string }> => {
   const file = historyFileOf(argument);
   const descriptor = await openBytes(file).catch((error: unknown) => {
@@ -26,7 +28,7 @@ export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warning
   });
   const readAs = (name: string | undefined): T => {
     try {
-      return read(() => whileMemoryLasts(textOf(chunksOf(descriptor), name)));
+      return read(() => whileMemoryLasts(textOf(chunksOf(descriptor), name), TooLarge));
     } catch (error) {
       if (!(error instanceof NotUtf8)) throw inFile(file, error);
       printError(`${file}: not UTF-8, so it is read as Latin-1`);
@@ -42,20 +44,30 @@ export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warning
   }
 };
 
-/** Streams the transactions of a file, a run's folder or `-` to `consume`. */
+/**
+ * Streams the transactions of a file, a run's folder or `-` to `consume`.
+ * @throws Interrupted if the heap fills up
+ */
 export const readTransactionFile = <T>(
   argument: string,
   consume: Consumer<T>,
   encoding?: string,
 ): Promise<Consumed<T> & { readonly file: string }> =>
-  readHistoryFile(argument, encoding, (chunks) => readEvents(chunks, "transactions", consume));
+  readHistoryFile(
+    argument,
+    encoding,
+    (chunks) => readEvents(chunks, "transactions", consume),
+    Interrupted,
+  );
+
+type ErrorClass = new (message: string) => Error;
 
 /** Refuses a history before V8 would abort the process for it. */
-function* whileMemoryLasts(chunks: Iterable<string>): Generator<string> {
+function* whileMemoryLasts(chunks: Iterable<string>, TooLarge: ErrorClass): Generator<string> {
   for (const chunk of chunks) {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     if (used > 0.8 * limit)
-      throw new UsageError(
+      throw new TooLarge(
         `too large for a heap of ${Math.round(limit / 2 ** 20)} MiB: ` +
           "raise it with NODE_OPTIONS=--max-old-space-size=MIB",
       );

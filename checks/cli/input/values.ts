@@ -78,3 +78,11 @@ export const assignment = (text: string): readonly [name: string, value: string]
   if (at < 1) throw wrong("--param", "NAME=VALUE", text);
   return [text.slice(0, at), text.slice(at + 1)];
 };
+
+export const encodingNamed = (typed: string): string => {
+  try {
+    return new TextDecoder(typed).encoding;
+  } catch {
+    throw new UsageError(`--encoding: expected a name such as gbk or shift_jis, actual ${typed}`);
+  }
+};
