@@ -1,0 +1,48 @@
+// Which reads of etcd are linearizable. Set ETCD_URLS, with commas, to test a cluster of your own.
+import { randomUUID } from "node:crypto";
+import { assertPassed, keyValue, runWorkload } from "strategos/harness";
+import { afterAll, expect, test } from "vitest";
+import { startEtcd } from "./start-etcd.ts";
+
+const urls = process.env["ETCD_URLS"]?.split(",");
+const cluster = urls ? { urls, faults: {}, stop: async () => {} } : await startEtcd();
+afterAll(cluster.stop);
+
+/** Calls the JSON gateway, which wants keys and values in Base64. */
+const post = async (url: string, body: object, signal: AbortSignal) => {
+  const response = await fetch(url, { method: "POST", body: JSON.stringify(body), signal });
+  if (!response.ok) throw new Error(await response.text());
+  return (await response.json()) as { kvs?: [{ value: string }]; succeeded?: true };
+};
+
+const run = (serializable: boolean, prefix = `strategos/${randomUUID()}`) =>
+  runWorkload({
+    workload: keyValue(),
+    nodes: cluster.urls,
+    faults: cluster.faults,
+    seconds: 3,
+    async invoke(call, { node, signal }) {
+      const kv = (method: string, body: object) => post(`${node}/v3/kv/${method}`, body, signal);
+      const key = btoa(`${prefix}/${call.key}`);
+      const pair = (value: number) => ({ key, value: btoa(`${value}`) });
+      if (call.do === "put") return kv("put", pair(call.value));
+      if (call.do === "get") {
+        const { kvs } = await kv("range", { key, serializable });
+        return kvs ? Number(atob(kvs[0].value)) : null;
+      }
+      const compare = [{ target: "VALUE", ...pair(call.from) }];
+      const { succeeded } = await kv("txn", { compare, success: [{ requestPut: pair(call.to) }] });
+      return succeeded === true;
+    },
+  });
+
+test("reads are linearizable, even while a member is paused", async () => {
+  assertPassed(await run(false));
+});
+
+// A stale read needs a race, so this test may try again. The one above must not: one failure counts.
+test("serializable reads can be stale", { retry: 15 }, async () => {
+  const { report } = await run(true);
+  expect(report.verdict).toBe("violated");
+  expect(report.history?.conflict?.map(({ call }) => call.do)).toContain("get");
+});

@@ -1,0 +1,65 @@
+// What PostgreSQL's isolation levels allow. Set POSTGRES_URL to test a server of your own.
+import { DatabaseError, Pool } from "pg";
+import { assertPassed, Failed, type Level, listAppend, runWorkload } from "strategos/harness";
+import { afterAll, beforeEach, expect, test } from "vitest";
+import { startPostgres } from "./start-postgres.ts";
+
+const url = process.env["POSTGRES_URL"];
+const server = url ? { url, stop: async () => {} } : await startPostgres();
+const pool = new Pool({ connectionString: server.url });
+afterAll(() => pool.end().finally(server.stop));
+beforeEach(async () => {
+  await pool.query("DROP TABLE IF EXISTS strategos_lists");
+  await pool.query("CREATE TABLE strategos_lists (key int PRIMARY KEY, list int[])");
+});
+
+const READ = "SELECT list FROM strategos_lists WHERE key = $1";
+const APPEND = `INSERT INTO strategos_lists AS old VALUES ($1, ARRAY[$2::int])
+  ON CONFLICT (key) DO UPDATE SET list = old.list || excluded.list`;
+
+/** After a serialization failure or a deadlock, the transaction has certainly had no effect. */
+const isAbort = (error: unknown): error is DatabaseError =>
+  error instanceof DatabaseError && (error.code === "40001" || error.code === "40P01");
+
+const run = (isolation: string, level: Level) =>
+  runWorkload({
+    workload: listAppend({ levels: [level] }),
+    seconds: 1,
+    rate: 500,
+    async invoke({ value: steps }) {
+      const [db, done] = [await pool.connect(), new Array<unknown>()];
+      try {
+        await db.query(`BEGIN ISOLATION LEVEL ${isolation}`);
+        for (const [f, key, value] of steps) {
+          const { rows } = await (f === "r"
+            ? db.query(READ, [key])
+            : db.query(APPEND, [key, value]));
+          done.push([f, key, value ?? rows[0]?.list ?? []]);
+        }
+        return await db.query("COMMIT").then(() => done);
+      } catch (error) {
+        await db.query("ROLLBACK");
+        throw isAbort(error) ? new Failed(error.message) : error;
+      } finally {
+        db.release();
+      }
+    },
+  });
+
+test.for([
+  ["READ COMMITTED", "read-committed"],
+  ["REPEATABLE READ", "snapshot-isolation"],
+  ["SERIALIZABLE", "serializable"],
+] as const)("%s satisfies %s", async ([isolation, level]) => {
+  assertPassed(await run(isolation, level));
+});
+
+// An anomaly needs a race, so these tests may try again. Those above must not: one failure counts.
+test.for([
+  ["READ COMMITTED", "G-single"],
+  ["REPEATABLE READ", "write-skew"],
+] as const)("%s is not serializable: it allows %s", { retry: 30 }, async ([isolation, name]) => {
+  const { report } = await run(isolation, "serializable");
+  expect(report.verdict).toBe("violated");
+  expect(report.transactions[0]?.anomalies).toContainEqual(expect.objectContaining({ name }));
+});
