@@ -30,7 +30,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: brew install spin redis
+      - run: brew install spin redis etcd postgresql@17 && brew link --force postgresql@17
         if: ${{ runner.os == 'macOS' }}
       - run: bash .ci/run
 

@@ -101,7 +101,7 @@ export const runWorkload = async <R extends Request>(
     const nemesis = { faults, seed, seconds, interval, faultTimeout };
     const [periods] = await Promise.all([
       runNemesis(nemesis, recorder, signal, (fault) => (state.fault = fault)).catch(fail),
-      clients.run(seconds, rate, new Random(seed, -1)).catch(fail),
+      clients.run(seconds, rate, new Random(seed, -2)).catch(fail),
     ]);
 
     const isEventual = workload.isEventual === true;

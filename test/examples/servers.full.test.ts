@@ -1,0 +1,42 @@
+/** Runs the examples of real servers and their guide as a user would, with the built package. */
+import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { root } from "../cli/strategos.ts";
+import { blocksOf, executePage, pageAt } from "../docs/page.ts";
+import { Project } from "../docs/project.ts";
+
+const EXAMPLES = join(root, "examples/servers");
+const GUIDE = "docs/REAL-SERVERS.md";
+
+describe("the examples of real servers", () => {
+  it.concurrent.for([
+    { server: "postgres", tests: 5 },
+    { server: "etcd", tests: 2 },
+  ])("pass against $server", async ({ server, tests }, { expect }) => {
+    const project = new Project();
+    cpSync(EXAMPLES, project.folder, { recursive: true });
+    symlinkSync(join(root, "examples/node_modules/pg"), join(project.folder, "node_modules/pg"));
+    const [run] = await project.run([
+      `(unset POSTGRES_URL ETCD_URLS; npx vitest run ${server} --hookTimeout=600000)`,
+    ]);
+    expect(run?.text).toContain(`${tests} passed (${tests})`);
+    expect(run?.status).toBe(0);
+  });
+});
+
+describe("the guide to real servers", () => {
+  const page = pageAt(GUIDE);
+
+  it("shows the actual output of its programs", async () => {
+    await expect(await executePage(page, new Project())).toMatchFileSnapshot(join(root, GUIDE));
+  });
+
+  it("quotes all its other code from the examples", () => {
+    const unindented = (text: string): string => text.replaceAll(/^ +/gm, "");
+    const sources = readdirSync(EXAMPLES).map((name) => readFileSync(join(EXAMPLES, name), "utf8"));
+    const quoted = blocksOf(page).filter(({ language, name }) => language !== "console" && !name);
+    expect(quoted).not.toEqual([]);
+    for (const { text } of quoted) expect(unindented(sources.join(""))).toContain(unindented(text));
+  });
+});

@@ -1,0 +1,121 @@
+/** Tests `strategos/harness` as its users see it. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { UsageError } from "../../checks/base/errors.ts";
+import {
+  assertPassed,
+  keyValue,
+  listAppend,
+  type RunOptions,
+  runText,
+  runWorkload,
+  saveRun,
+  type Workload,
+} from "../../checks/harness.ts";
+import { strategos, temporaryFolder } from "../cli/strategos.ts";
+import { Project } from "../docs/project.ts";
+import { inVirtualTime, memory, register } from "./run/systems.ts";
+
+const short = { seconds: 1, rate: 30, seed: 1 };
+
+const forgetful = () =>
+  inVirtualTime(() =>
+    runWorkload({ ...short, workload: keyValue({ compareAndSet: false }), invoke: () => null }),
+  );
+
+describe("the options of runWorkload", () => {
+  const valid = { workload: register(), invoke: memory() };
+
+  it.each<[unknown, string]>([
+    [undefined, "the options of runWorkload must be an object"],
+    [{ workload: register() }, "runWorkload needs the option invoke"],
+    [{ ...valid, concurency: 2 }, 'unknown option "concurency"; did you mean "concurrency"?'],
+    [
+      { ...valid, workload: listAppend },
+      "expected a workload, such as listAppend(), actual a function",
+    ],
+    [{ ...valid, nodes: "n0" }, 'nodes: expected a list of names or addresses, actual "n0"'],
+    [{ ...valid, seconds: Infinity }, "seconds: expected a number of seconds"],
+    [{ ...valid, timeout: 2 ** 31 }, "timeout: expected a number of seconds"],
+    [{ ...valid, interval: 0 }, "interval: expected a number of seconds"],
+    [{ ...valid, rate: Number.NaN }, "rate: expected a number of calls a second, actual NaN"],
+    [{ ...valid, concurrency: 0 }, "concurrency: expected a whole number of at least 1"],
+    [{ ...valid, faults: [() => {}] }, "faults: expected functions by name"],
+    [{ ...valid, availability: 99 }, "availability: expected a fraction"],
+  ])("are refused with one message: %#", async (options, message) => {
+    const running = runWorkload(options as RunOptions);
+    await expect(running).rejects.toThrow(UsageError);
+    await expect(running).rejects.toThrow(message);
+  });
+});
+
+describe("a run of the library", () => {
+  it("passes the assertion only if nothing was found", async () => {
+    const options = { ...short, workload: register() };
+    assertPassed(await inVirtualTime(() => runWorkload({ ...options, invoke: memory() })));
+    const idle = await inVirtualTime(() => runWorkload({ ...options, invoke: memory(), rate: 0 }));
+    expect(() => assertPassed(idle)).toThrow("vacuous");
+  });
+
+  it("fails the assertion with the drawn conflict", async () => {
+    const run = await forgetful();
+    expect(() => assertPassed(run)).toThrow(runText(run));
+    expect(runText(run)).toMatch(/├ put/);
+  });
+
+  it("is saved as a page, and as a history in which the command finds the violation", async () => {
+    const [run, folder] = [await forgetful(), join(temporaryFolder(), "new")];
+    saveRun(run, folder);
+    const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+    expect(JSON.parse(read("report.json")).conflict).toEqual(run.report.conflict);
+    expect(read("report.html")).toContain("violated: not linearizable");
+    const { out } = await strategos(["linearize", join(folder, "history.jsonl")]);
+    expect(out).toContain("not linearizable");
+  });
+
+  it("keeps the results of an own object's calls, whatever their names", async () => {
+    const workload: Workload<{ do: "add" }> = {
+      name: "tickets",
+      check: {
+        object: { initial: 0, apply: (count: number) => ({ state: count + 1, answer: count + 1 }) },
+      },
+      start: () => ({ next: () => ({ do: "add" }) }),
+    };
+    let count = 0;
+    assertPassed(
+      await inVirtualTime(() => runWorkload({ ...short, workload, invoke: () => ++count })),
+    );
+  });
+
+  it("does not pass a client that leaves out the reads of its transactions", async () => {
+    const running = inVirtualTime(() =>
+      runWorkload({
+        ...short,
+        workload: listAppend(),
+        invoke: ({ value }) => value.filter(([kind]) => kind !== "r"),
+      }),
+    );
+    await expect(running).rejects.toThrow(UsageError);
+  });
+});
+
+describe("the published types", () => {
+  it("tell a workload's calls apart, and need none of Node's", async () => {
+    const project = new Project();
+    const compilerOptions = { module: "nodenext", strict: true, noEmit: true, types: [] };
+    project.write("tsconfig.json", JSON.stringify({ compilerOptions }));
+    project.write(
+      "a.ts",
+      `import { keyValue, runWorkload } from "strategos/harness";
+      await runWorkload({
+        workload: keyValue(),
+        invoke: (call) => (call.do === "put" ? call.value + call.key : call.from),
+      });`,
+    );
+    const [compiled] = await project.run(["npx tsc -p . --pretty false"]);
+    expect(compiled?.text.match(/^\S.*/gm)).toEqual([
+      expect.stringContaining("'from' does not exist"),
+    ]);
+  });
+});
