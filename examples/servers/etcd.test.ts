@@ -20,7 +20,8 @@ const run = (serializable: boolean, prefix = `strategos/${randomUUID()}`) =>
     workload: keyValue(),
     nodes: cluster.urls,
     faults: cluster.faults,
-    seconds: 3,
+    seconds: 4,
+    concurrency: 30, // Writes block on a member that is cut off, and someone must be left to read.
     async invoke(call, { node, signal }) {
       const kv = (method: string, body: object) => post(`${node}/v3/kv/${method}`, body, signal);
       const key = btoa(`${prefix}/${call.key}`);
@@ -36,12 +37,12 @@ const run = (serializable: boolean, prefix = `strategos/${randomUUID()}`) =>
     },
   });
 
-test("reads are linearizable, even while a member is paused", async () => {
+test("reads are linearizable, even while a member is paused or cut off", async () => {
   assertPassed(await run(false));
 });
 
 // A stale read needs a race, so this test may try again. The one above must not: one failure counts.
-test("serializable reads can be stale", { retry: 15 }, async () => {
+test("serializable reads can be stale", { retry: 20 }, async () => {
   const { report } = await run(true);
   expect(report.verdict).toBe("violated");
   expect(report.history?.conflict?.map(({ call }) => call.do)).toContain("get");
