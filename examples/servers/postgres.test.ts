@@ -6,7 +6,8 @@ import { startPostgres } from "./start-postgres.ts";
 
 const url = process.env["POSTGRES_URL"];
 const server = url ? { url, stop: async () => {} } : await startPostgres();
-const pool = new Pool({ connectionString: server.url });
+// An idle connection that breaks is replaced, and affects no call.
+const pool = new Pool({ connectionString: server.url }).on("error", () => {});
 afterAll(() => pool.end().finally(server.stop));
 beforeEach(async () => {
   await pool.query("DROP TABLE IF EXISTS strategos_lists");
