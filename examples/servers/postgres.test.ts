@@ -8,7 +8,7 @@ const url = process.env["POSTGRES_URL"];
 const server = url ? { url, stop: async () => {} } : await startPostgres();
 // An idle connection that breaks is replaced, and affects no call.
 const pool = new Pool({ connectionString: server.url }).on("error", () => {});
-afterAll(() => pool.end().finally(server.stop));
+afterAll(() => pool.end().then(server.stop));
 beforeEach(async () => {
   await pool.query("DROP TABLE IF EXISTS strategos_lists");
   await pool.query("CREATE TABLE strategos_lists (key int PRIMARY KEY, list int[])");

@@ -62,6 +62,6 @@ export const startEtcd = async () => {
   return {
     urls,
     faults: { pause, partition },
-    stop: () => stop().finally(() => servers.forEach((server) => server.close())),
+    stop: () => stop().then(() => servers.forEach((server) => server.close())),
   };
 };

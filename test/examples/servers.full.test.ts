@@ -40,3 +40,23 @@ describe("the guide to real servers", () => {
     for (const { text } of quoted) expect(unindented(sources.join(""))).toContain(unindented(text));
   });
 });
+
+describe("the published types of the harness", () => {
+  it("tell a workload's calls apart, and need none of Node's", async () => {
+    const project = new Project();
+    const compilerOptions = { module: "nodenext", strict: true, noEmit: true, types: [] };
+    project.write("tsconfig.json", JSON.stringify({ compilerOptions }));
+    project.write(
+      "a.ts",
+      `import { keyValue, runWorkload } from "strategos/harness";
+      await runWorkload({
+        workload: keyValue(),
+        invoke: (call) => (call.do === "put" ? call.value + call.key : call.from),
+      });`,
+    );
+    const [compiled] = await project.run(["npx tsc -p . --pretty false"]);
+    expect(compiled?.text.match(/^\S.*/gm)).toEqual([
+      expect.stringContaining("'from' does not exist"),
+    ]);
+  });
+});

@@ -14,7 +14,6 @@ import {
   type Workload,
 } from "../../checks/harness.ts";
 import { strategos, temporaryFolder } from "../cli/strategos.ts";
-import { Project } from "../docs/project.ts";
 import { inVirtualTime, memory, register } from "./run/systems.ts";
 
 const short = { seconds: 1, rate: 30, seed: 1 };
@@ -96,26 +95,6 @@ describe("a run of the library", () => {
         invoke: ({ value }) => value.filter(([kind]) => kind !== "r"),
       }),
     );
-    await expect(running).rejects.toThrow(UsageError);
-  });
-});
-
-describe("the published types", () => {
-  it("tell a workload's calls apart, and need none of Node's", async () => {
-    const project = new Project();
-    const compilerOptions = { module: "nodenext", strict: true, noEmit: true, types: [] };
-    project.write("tsconfig.json", JSON.stringify({ compilerOptions }));
-    project.write(
-      "a.ts",
-      `import { keyValue, runWorkload } from "strategos/harness";
-      await runWorkload({
-        workload: keyValue(),
-        invoke: (call) => (call.do === "put" ? call.value + call.key : call.from),
-      });`,
-    );
-    const [compiled] = await project.run(["npx tsc -p . --pretty false"]);
-    expect(compiled?.text.match(/^\S.*/gm)).toEqual([
-      expect.stringContaining("'from' does not exist"),
-    ]);
+    await expect(running).rejects.toThrow("invoke must return the steps");
   });
 });

@@ -1,6 +1,7 @@
 /** The client loop: concurrent clients that each make one call at a time, at a shared rate. */
 import type { Random } from "../../base/random.ts";
 import type { Completion, Recorder, Request } from "./recorder.ts";
+import { expectSameSteps, isAcknowledged } from "./responses.ts";
 import { sleep } from "./sleep.ts";
 import type { CallGenerator } from "./workload.ts";
 
@@ -24,8 +25,8 @@ export interface ClientOptions<R extends Request> {
   readonly concurrency: number;
   /** Seconds after which the outcome of a call is unknown. */
   readonly timeout: number;
-  /** The calls that are only acknowledged: whatever `invoke` returns for them is ignored. */
-  readonly acknowledged: readonly string[];
+  /** Whether the calls are those of a user's own object, whose responses may be anything. */
+  readonly isOwnObject: boolean;
 }
 
 /** The pause before a final read is repeated, in ms. */
@@ -120,7 +121,7 @@ export class Clients<R extends Request> {
     worker: number,
     isFinal: boolean,
   ): (node: number, next: (client: string) => R) => Promise<Completion> {
-    const { invoke, nodes, timeout, acknowledged } = this.#options;
+    const { invoke, nodes, timeout, isOwnObject } = this.#options;
     let name: string | null = null;
     return async (number, next) => {
       const client = (name ??= `c${++this.#named}`);
@@ -137,7 +138,7 @@ export class Clients<R extends Request> {
       };
       const perform = async (): Promise<unknown> => {
         const answer = await invoke(structuredClone(request), caller);
-        return acknowledged.includes(request.do) ? null : answer;
+        return !isOwnObject && isAcknowledged(request) ? null : answer;
       };
       const options = { node, isFinal, timeout: timeout * 1000 };
       const completion = await this.#recorder.record(client, request, perform, options);
@@ -145,6 +146,7 @@ export class Clients<R extends Request> {
         name = null;
         waiting.abort();
       }
+      if (completion.outcome === "ok" && !isOwnObject) expectSameSteps(request, completion.answer);
       this.#generator.observe?.(client, request, completion);
       return completion;
     };

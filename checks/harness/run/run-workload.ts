@@ -54,10 +54,6 @@ export interface RunProgress extends CallCounts {
 
 const PROGRESS_MS = 250;
 
-/** The calls of the built-in objects that have no result. */
-const ACKNOWLEDGED =
-  "write put append delete enqueue acquire release add transfer commit-offsets".split(" ");
-
 /** Rejects if a fault, the generator or `onProgress` throws, once the active fault is healed. */
 export const runWorkload = async <R extends Request>(
   options: RunOptions<R>,
@@ -91,9 +87,8 @@ export const runWorkload = async <R extends Request>(
   const ticking = setInterval(() => void showProgress().catch(fail), PROGRESS_MS);
   try {
     const isOwnObject = "object" in workload.check && typeof workload.check.object !== "string";
-    const acknowledged = isOwnObject ? [] : ACKNOWLEDGED;
     const clients = new Clients(
-      { invoke, nodes, concurrency, timeout, acknowledged },
+      { invoke, nodes, concurrency, timeout, isOwnObject },
       workload.start(new Random(seed)),
       recorder,
       signal,

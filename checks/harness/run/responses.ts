@@ -1,0 +1,29 @@
+/** What `invoke` may return for the calls of the built-in objects, and for transactions. */
+import { UsageError } from "../../base/errors.ts";
+import { truncated } from "../../base/truncated.ts";
+import type { Json } from "../../results/trace.ts";
+import type { Request } from "./recorder.ts";
+
+const ACKNOWLEDGED = new Set(
+  "write put append delete enqueue acquire release add transfer commit-offsets".split(" "),
+);
+
+/** Whether a call has no result, so that whatever a client returns for it is ignored. */
+export const isAcknowledged = (request: Request): boolean => ACKNOWLEDGED.has(request.do);
+
+/**
+ * The checker takes a transaction's steps from its response, and would miss any that it lacks.
+ * @throws UsageError if they differ from the request's in more than the results of reads.
+ */
+export const expectSameSteps = ({ do: kind, value }: Request, answer: Json): void => {
+  if (kind !== "txn" || withoutResults(answer) === withoutResults(value)) return;
+  const [expected, actual] = [value, answer].map((steps) => truncated(JSON.stringify(steps), 200));
+  throw new UsageError(
+    `invoke must return the steps ${expected} with the results of their reads; actual ${actual}`,
+  );
+};
+
+const withoutResults = (steps: unknown): string =>
+  JSON.stringify(
+    Array.isArray(steps) ? steps.map((step) => (step?.[0] === "r" ? ["r", step[1]] : step)) : null,
+  );
