@@ -27,10 +27,11 @@ const flushed = (stream: NodeJS.WriteStream): Promise<void> =>
     stream.write("", () => resolve());
   });
 
-// Process-wide setup belongs here, since commands also run inside other processes. `linearize` runs
-// no user code, so it skips the watchdog thread and saves its 10 MiB.
-if (process.argv[2] === "linearize")
-  (await import("./small-memory.ts")).preferSmallMemory(process.argv.slice(3));
+// Process-wide setup belongs here, since commands also run inside other processes. Without a module
+// for `--object`, `linearize` runs no user code: it skips the watchdog thread and saves its 10 MiB.
+const [command, ...words] = process.argv.slice(2);
+if (command === "linearize" && !words.some((word) => /\.[cm]?[jt]s$/.test(word)))
+  (await import("./small-memory.ts")).preferSmallMemory(words);
 else watchInterrupts();
 
 reportUnexpectedExits();
