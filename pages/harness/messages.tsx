@@ -2,13 +2,15 @@
 import type { MessageDiagram, MessageRow } from "../../checks/reports/harness/message-diagram.ts";
 import { Cross, Heads } from "../trace/diagram/arrow-mark.tsx";
 
-/** The height of a row, which run.css repeats, and the gap between lanes, in pixels. */
-const [ROW, LANE] = [22, 52];
+/** The height of a row in pixels, which run.css repeats. */
+const ROW = 22;
 
 /** Below more rows than this, the names of the lanes are repeated. */
 const SCREENFUL = 20;
 
-const xOf = (lane: number): number => (lane + 0.5) * LANE;
+/** In pixels: room for the name, and more if there are few lanes. */
+const widthsOf = (lanes: readonly string[]): readonly number[] =>
+  lanes.map(({ length }) => Math.max(8 * length + 6, lanes.length > 12 ? 28 : 56));
 
 export const Messages = ({ diagram }: { readonly diagram: MessageDiagram }) => {
   const { caption, lanes, rows } = diagram;
@@ -50,10 +52,8 @@ const Lanes = ({ lanes }: Pick<MessageDiagram, "lanes">) => (
   <tr>
     <th scope="col">sent</th>
     <th scope="col">
-      {lanes.map((lane) => (
-        <span style={{ width: LANE }} title={lane}>
-          {lane}
-        </span>
+      {widthsOf(lanes).map((width, at) => (
+        <span style={{ width }}>{lanes[at]}</span>
       ))}
     </th>
     <th scope="col">message</th>
@@ -69,14 +69,16 @@ const routeText = ({ from, arrows }: MessageRow, lanes: readonly string[]): stri
     .join("; ");
 
 const Arrows = ({ diagram: { lanes, rows } }: { readonly diagram: MessageDiagram }) => {
-  const height = rows.length * ROW;
+  const [height, widths] = [rows.length * ROW, widthsOf(lanes)];
+  const leftOf = (lane: number): number => widths.slice(0, lane).reduce((sum, one) => sum + one, 0);
+  const xOf = (lane: number): number => leftOf(lane) + widths[lane]! / 2;
   /** A message arrives just above the first row that is not earlier. */
   const arrivalOf = (sent: number, time: number): number => {
     const next = rows.findIndex((row, at) => at > sent && row.time >= time);
     return (next === -1 ? rows.length : next) * ROW - ROW / 4;
   };
   return (
-    <svg class="diagram" width={lanes.length * LANE} height={height} aria-hidden="true">
+    <svg class="diagram" width={leftOf(lanes.length)} height={height} aria-hidden="true">
       <defs>
         <Heads />
       </defs>
@@ -88,8 +90,9 @@ const Arrows = ({ diagram: { lanes, rows } }: { readonly diagram: MessageDiagram
           "from" in row &&
           row.arrows.map(({ to, receivedAt }) => (
             <Arrow
-              row={row}
-              to={to}
+              isOfCall={row.call !== null}
+              start={xOf(row.from)}
+              end={xOf(to)}
               top={(at + 0.5) * ROW}
               bottom={receivedAt === null ? null : arrivalOf(at, receivedAt)}
             />
@@ -100,18 +103,20 @@ const Arrows = ({ diagram: { lanes, rows } }: { readonly diagram: MessageDiagram
 };
 
 interface ArrowProps {
-  readonly row: MessageRow;
-  readonly to: number;
+  readonly isOfCall: boolean;
+  /** The places of the sender's lane and of the receiver's. */
+  readonly start: number;
+  readonly end: number;
   /** The heights of sending and of arrival; `bottom` is null for a lost message. */
   readonly top: number;
   readonly bottom: number | null;
 }
 
-const Arrow = ({ row: { from, call }, to, top, bottom }: ArrowProps) => {
-  const [start, side] = [xOf(from), from < to ? -1 : 1];
-  const [x, y] = [xOf(to) + side * (bottom === null ? 12 : 2), bottom ?? top];
-  const course = from === to ? `C ${start + 30} ${top - 8} ${start + 30} ${y + 4}` : "L";
-  const kind = call === null ? "plain" : "now";
+const Arrow = ({ isOfCall, start, end, top, bottom }: ArrowProps) => {
+  const side = start < end ? -1 : 1;
+  const [x, y] = [end + side * (bottom === null ? 12 : 2), bottom ?? top];
+  const course = start === end ? `C ${start + 30} ${top - 8} ${start + 30} ${y + 4}` : "L";
+  const kind = isOfCall ? "now" : "plain";
   return (
     <g class={`arrow ${bottom === null ? "lost" : kind}`}>
       <path

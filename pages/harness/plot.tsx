@@ -68,7 +68,7 @@ export const Plot = ({ plot }: { readonly plot: LatencyPlot }) => {
           ))}
           {conflict.map(({ name, point }) => (
             <g class="culprit" transform={`translate(${placeOf(point)})`}>
-              <circle r={10} />
+              <circle r={11} />
               <text y={4} text-anchor="middle">
                 {name}
               </text>

@@ -28,9 +28,7 @@ export const RunPage = ({ page }: { readonly page: Page }) => (
       </Part>
       {page.logs.length > 0 && (
         <Part title="Standard error of each node">
-          {page.logs.map((log) => (
-            <Log key={log.node} log={log} />
-          ))}
+          <Logs logs={page.logs} />
         </Part>
       )}
       <Part title="To repeat its faults (the timing of processes will differ)">
@@ -79,6 +77,16 @@ const Rows = ({ rows }: { readonly rows: Page["figures"] }) => (
     ))}
   </dl>
 );
+
+const Logs = ({ logs }: Pick<Page, "logs">) => {
+  const silent = logs.filter(({ text }) => text === "").map(({ node }) => node);
+  return (
+    <>
+      {logs.map((log) => log.text !== "" && <Log key={log.node} log={log} />)}
+      {silent.length > 0 && <p class="faint">Nothing from {silent.join(", ")}.</p>}
+    </>
+  );
+};
 
 const Log = ({ log: { node, extent, text } }: { readonly log: LogView }) => (
   <details>

@@ -24,6 +24,7 @@ import { SplitBrainDocument } from "../../checks/reports/documents/split-brain-d
 import { TestDocument } from "../../checks/reports/documents/test-document.ts";
 import { TransactionsDocument } from "../../checks/reports/documents/transactions-document.ts";
 import { WorldDocument } from "../../checks/reports/documents/world-document.ts";
+import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -178,6 +179,15 @@ describe("the output of --json matches its schema:", () => {
 
   it.each(["three-phase-commit", "cap-register"])("compare %s", async (name) => {
     expect(faultsOf("compare", await document(["compare", name]))).toBeNull();
+  });
+
+  it.each([
+    ["a pass", PASSING],
+    ["a stale read", STALE_READ],
+    ["a cycle of transactions", CYCLE],
+  ])("test, for %s", async (_, script) => {
+    const { report } = await runOf(script);
+    expect(faultsOf("test", JSON.parse(JSON.stringify(report)))).toBeNull();
   });
 
   it("gallery", async () => {

@@ -38,7 +38,7 @@ export interface DiagramLimits {
   readonly rows: number;
   /** Characters of a row's text. */
   readonly text: number;
-  /** Whether messages that a node sends at once share a row, and long lists are only counted. */
+  /** Whether messages of one type share a row even if they differ, and long lists are counted. */
   readonly isCompact: boolean;
 }
 
@@ -62,7 +62,7 @@ export const diagramOf = (
   if (messages.length === 0) return null;
   const callOf = ([message]: Burst): NamedCall | undefined =>
     calls.findLast((call) => isPartOf(call, message!));
-  const all = limits.isCompact ? burstsOf(messages) : messages.map((message) => [message]);
+  const all = burstsOf(messages, limits.isCompact);
   const bursts = mostRelevant(all, limits.rows);
   const shown = bursts.flat();
   const { own, others } = lanesOf(run, calls, shown, limits.lanes);
@@ -101,14 +101,19 @@ const isPartOf = (call: NamedCall, { from, to, sentAt }: RankedMessage): boolean
   sentAt >= call.invokedAt &&
   (call.completion?.outcome === "unknown" || sentAt <= (call.completedAt ?? Infinity));
 
-const burstsOf = (messages: readonly RankedMessage[]): readonly Burst[] => {
+/** Groups the equal messages that a node sends to several others at once. */
+const burstsOf = (messages: readonly RankedMessage[], isCompact: boolean): readonly Burst[] => {
+  const contentOf = (message: RankedMessage): string =>
+    isCompact ? print(message.body["type"]) : bodyText([message], false);
   const bursts: RankedMessage[][] = [];
   const latest = new Map<string, RankedMessage[]>();
   for (const message of messages) {
     const { from, to, body, sentAt } = message;
     const burst = latest.get(from);
     const joins = (other: RankedMessage): boolean =>
-      other.to !== to && other.body["type"] === body["type"] && sentAt - other.sentAt <= AT_ONCE;
+      other.to !== to &&
+      sentAt - other.sentAt <= AT_ONCE &&
+      contentOf(other) === contentOf(message);
     if (body["in_reply_to"] === undefined && burst?.every(joins)) burst.push(message);
     else latest.set(from, bursts[bursts.push([message]) - 1]!);
   }
@@ -166,19 +171,22 @@ const LONG_FIELD = 24;
 /** The type and the fields of the messages of one row. */
 const bodyText = ([first, ...rest]: Burst, isCompact: boolean): string => {
   const { body } = first!;
+  const type = print(body["type"] ?? null);
   const names = Object.keys(body).filter((name) => !ROUTING.has(name));
   const fields = names.map((name) => {
-    const [value, label] = [body[name], print(name)];
+    const value = body[name];
+    // The field of `txn` or `txn_ok` that is called `txn` needs no name.
+    const label = type.replace(/_ok$/, "") === name ? "" : `${print(name)} `;
     const text = print(value);
     if (rest.some((other) => print(other.body[name]) !== text))
-      return { rank: 1, text: `${label} (varies)` };
-    if (text.length <= LONG_FIELD) return { rank: 0, text: `${label} ${text}` };
+      return { rank: 1, text: `${label}(varies)` };
+    if (text.length <= LONG_FIELD) return { rank: 0, text: `${label}${text}` };
     return isCompact && names.length > 2 && Array.isArray(value)
-      ? { rank: -1, text: `${label} [${counted(value.length, "item")}]` }
-      : { rank: 1, text: `${label} ${text}` };
+      ? { rank: -1, text: `${label}[${counted(value.length, "item")}]` }
+      : { rank: 1, text: `${label}${text}` };
   });
   const texts = fields.toSorted((one, other) => one.rank - other.rank).map(({ text }) => text);
-  return `${print(body["type"] ?? null)} ${texts.join(", ")}`.trimEnd();
+  return `${type} ${texts.join(", ")}`.trimEnd();
 };
 
 /** Puts above each message the faults that began or ended since the message before it. */

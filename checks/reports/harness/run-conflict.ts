@@ -7,6 +7,7 @@ import type { Anomaly } from "../../histories/transactions/check-transactions.ts
 import { drawingText } from "../histories/history-report.ts";
 import { timeAxisOf, type TimeAxis } from "../histories/time-axis.ts";
 import { listed } from "../text/listed.ts";
+import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { excerpt, historyOf, type AnyRun } from "./run-summary.ts";
 
 export interface RunConflict {
@@ -47,9 +48,11 @@ const inHistory = ({ report, calls }: AnyRun): Found => {
 const inTransactions = ({ report, calls }: AnyRun): Found => {
   const [anomaly] = report.transactions.find(({ isExcluded }) => isExcluded)?.anomalies ?? [];
   if (anomaly === undefined) return null;
-  const named = anomaly.transactions.flatMap(({ operation }, at) => {
+  const { cycle, others } = anomalyViewOf(anomaly);
+  const named = [...cycle, ...others].flatMap(({ name, operation }) => {
     const call = calls.find(({ start, end }) => (end ?? start) === operation);
-    return call === undefined ? [] : [{ ...call, name: `T${at + 1}`, text: "transaction" }];
+    const text = call?.completion?.outcome === "ok" ? "committed" : "transaction";
+    return call === undefined ? [] : [{ ...call, name, text }];
   });
   return { reason: anomaly, calls: named };
 };
@@ -62,23 +65,20 @@ export const periodText = (from: number, to: number | null): string =>
 
 const tableOf = (calls: readonly NamedCall[]): RunConflict["table"] => {
   const hasNodes = calls.some(({ node }) => node !== null);
-  const rows = calls.map((call) => {
-    const { name, client, node, text, completion, isFinal } = call;
-    const end =
-      completion?.outcome === "ok"
-        ? ""
-        : ` (${completion?.outcome ?? "unknown"}: ${excerpt(completion?.error ?? "no response", 40)})`;
-    return [
-      name,
-      excerpt(client, 20),
-      ...(hasNodes ? [excerpt(node ?? "", 30)] : []),
-      periodText(call.invokedAt, call.completedAt),
-      `${excerpt(text, 200)}${isFinal ? " (final read)" : ""}${end}`,
-    ];
-  });
-  return rows.length === 0
-    ? []
-    : [["", "client", ...(hasNodes ? ["node"] : []), "time", "call"], ...rows];
+  const rows = calls.map((call) => [
+    call.name,
+    excerpt(call.client, 20),
+    ...(hasNodes ? [excerpt(call.node ?? "", 30)] : []),
+    periodText(call.invokedAt, call.completedAt),
+    call.text + remarkOn(call),
+  ]);
+  return [["", "client", ...(hasNodes ? ["node"] : []), "time", "call"], ...rows];
+};
+
+const remarkOn = ({ completion, isFinal }: RecordedCall): string => {
+  if (completion === null) return " (no response)";
+  if (completion.outcome === "ok") return isFinal ? " (final read)" : "";
+  return ` (${completion.outcome}: ${excerpt(completion.error, 40)})`;
 };
 
 export const faultText = ({ name, description }: FaultPeriod): string =>
@@ -102,7 +102,7 @@ const faultsOf = ({ report }: AnyRun, some: readonly NamedCall[]): readonly stri
     .toSorted((one, other) => one.from - other.from)
     .map(
       (fault) =>
-        `${faultText(fault)}, ${periodText(fault.from, fault.to)}: ${relationOf(fault, calls)}`,
+        `${relationOf(fault, calls)}, ${periodText(fault.from, fault.to)}: ${faultText(fault)}`,
     );
   const more = near.length - MAX_FAULTS;
   return more > 0 ? [...lines, `and ${grouped(more)} more in that time`] : lines;

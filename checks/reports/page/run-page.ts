@@ -9,7 +9,7 @@ import { sanitize } from "../text/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import type { LogView, RunPage } from "./document.ts";
 
-const LIMITS: DiagramLimits = { lanes: 16, rows: 400, text: 400, isCompact: false };
+const LIMITS: DiagramLimits = { lanes: 32, rows: 100, text: 400, isCompact: false };
 /** Characters of one log, and of all logs together. */
 const [MAX_LOG, MAX_LOGS] = [64_000, 640_000];
 
@@ -37,17 +37,14 @@ const logViewOf = (
   { node, file, text, isCut }: ProgramRun["logs"][number],
   most: number,
 ): LogView => {
-  const lines =
-    text === ""
-      ? []
-      : text
-          .slice(-most)
-          .replace(/\r?\n$/, "")
-          .split(/\r?\n/);
+  const lines = text
+    .slice(-most)
+    .replace(/\r?\n$/, "")
+    .split(/\r?\n/);
   const part = isCut || text.length > most ? "the last " : "";
   return {
     node: sanitize(node),
-    extent: text === "" ? "empty" : `${part}${counted(lines.length, "line")} of ${sanitize(file)}`,
+    extent: `${part}${counted(lines.length, "line")} of ${sanitize(file)}`,
     text: lines.map((line) => lineText(line, most)).join("\n"),
   };
 };
