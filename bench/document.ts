@@ -9,6 +9,7 @@ import type { Reads } from "./reads.ts";
 import type { Result } from "./result.ts";
 import type { SimulationTimings } from "./simulate.ts";
 import type { Start } from "./start.ts";
+import type { TransactionsTiming } from "./transactions.ts";
 import type { WorldTiming } from "./worlds.ts";
 
 /** A measurement, with the name of the benchmark on which it was taken. */
@@ -33,6 +34,8 @@ export interface Document {
   readonly promises: readonly LivenessTiming[];
   /** Timings of linearizability checks on long client histories; empty if skipped. */
   readonly histories: readonly HistoryTiming[];
+  /** Timings of isolation checks on long histories of transactions; empty if skipped. */
+  readonly transactions: readonly TransactionsTiming[];
   /** Start-up times of whole programs; empty if they were skipped. */
   readonly starts: readonly Start[];
   /** The bugs that guided simulation finds, and its speed; null if skipped. */
@@ -49,7 +52,7 @@ export interface Document {
 export const documentOf = (
   measured: Pick<
     Document,
-    | ("baseline" | "read" | "results" | "phases" | "edges" | "promises")
+    | ("baseline" | "read" | "results" | "phases" | "edges" | "promises" | "transactions")
     | ("histories" | "starts" | "simulation" | "worlds" | "harness" | "notMeasured")
   >,
   node: string,
@@ -134,6 +137,14 @@ export const historyText = (timing: HistoryTiming): string => {
     `${object}: ${calls.toLocaleString("en")} operations of ${clients} clients${where} are ` +
     `checked in ${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB` +
     (speedup === undefined ? "" : `, ${speedup.toFixed(1)} times as fast as the baseline`)
+  );
+};
+
+export const transactionsText = (timing: TransactionsTiming): string => {
+  const { writes, store, transactions, seconds, bytes } = timing;
+  return (
+    `${writes === "w" ? "registers" : "lists"}: ${transactions.toLocaleString("en")} transactions ` +
+    `of a ${store} store are checked in ${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB`
   );
 };
 

@@ -13,6 +13,7 @@
  *     npm run bench -- --only edges  time to traverse all edges of a state graph again
  *     npm run bench -- --only liveness  time to check liveness properties after a search
  *     npm run bench -- --only histories  time and memory of linearizability checks
+ *     npm run bench -- --only transactions  time and memory for a million transactions
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
  *     npm run bench -- --only harness  messages a second that `strategos test` routes
@@ -37,6 +38,7 @@ import {
   livenessText,
   readText,
   rowOf,
+  transactionsText,
   worldText,
   type Document,
 } from "./document.ts";
@@ -50,6 +52,7 @@ import { casesFor, measureRepeatedly, type CaseOptions, type Options } from "./r
 import { measureSimulation, simulationTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
+import { measureTransactions, type TransactionsTiming } from "./transactions.ts";
 import type { WorldTiming } from "./worlds.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
@@ -124,6 +127,7 @@ const measureOthers = async (options: Options, commit: string | null) => ({
   edges: await edgesOf(options),
   promises: await livenessOf(options),
   histories: await historiesOf(options, commit),
+  transactions: await transactionsOf(options),
   simulation: await measureSimulation(options, COMPILED),
   worlds: await worldsOf(options),
   harness: await harnessOf(options),
@@ -134,6 +138,7 @@ const NO_OTHERS = {
   edges: null,
   promises: [],
   histories: [],
+  transactions: [],
   simulation: null,
   worlds: [],
   harness: null,
@@ -179,6 +184,15 @@ const historiesOf = async (
   return measureHistories(ROOT, COMPILED, smoke ? 100 : 10_000, baseline);
 };
 
+const transactionsOf = async ({
+  quick,
+  smoke,
+  only,
+}: Options): Promise<readonly TransactionsTiming[]> =>
+  quick || !"transactions".includes(only.toLowerCase())
+    ? []
+    : measureTransactions(ROOT, COMPILED, smoke ? 100 : 1_000_000);
+
 const textOf = ({
   baseline,
   read,
@@ -187,6 +201,7 @@ const textOf = ({
   edges,
   promises,
   histories,
+  transactions,
   starts,
   simulation,
   worlds,
@@ -204,6 +219,7 @@ const textOf = ({
     ...(edges === null ? [] : [edgesText(edges)]),
     ...promises.map(livenessText),
     ...histories.map(historyText),
+    ...transactions.map(transactionsText),
     ...worlds.map(worldText),
     ...(harness === null ? [] : [harnessText(harness)]),
     ...(results.length === 0 ? [] : aims.map(aimText)),

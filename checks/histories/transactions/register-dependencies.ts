@@ -64,7 +64,8 @@ function* traceReads(
     yield;
   }
   const [initial = null] = unwritten.size === 1 && history.writes !== null ? unwritten : [];
-  for (let at = 0; initial !== null && at < history.steps; at++) {
+  if (initial === null) return { writers, initial };
+  for (let at = 0; at < history.steps; at++) {
     const { isWrite, value } = history.stepAt(at);
     if (isWrite && value === initial) return { writers, initial: null };
   }

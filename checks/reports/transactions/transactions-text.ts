@@ -5,20 +5,20 @@ import { paint, sanitize, unbrokenIfShort, wrapped } from "../text/terminal.ts";
 import { anomalyViewOf, type TransactionView } from "./anomaly-view.ts";
 import { countsOf, type FileReport, verdictOf } from "./transactions-summary.ts";
 
-const USUAL: readonly Level[] = [
+const USUAL: ReadonlySet<Level> = new Set([
   "read-uncommitted",
   "read-committed",
   "snapshot-isolation",
   "serializable",
   "strict-serializable",
-];
+]);
 
 export const transactionsText = (report: FileReport): string => {
   const { file, level, possible, excluded, anomalies, reason, notes = [] } = report;
   const { tone, verdict } = verdictOf(report);
   // Of the rarer levels, only the weakest that a session anomaly excludes tells something new.
   const session = anomalies.find(({ name }) => name === "session")?.forbiddenBy?.[0];
-  const isShown = (one: Level): boolean => USUAL.includes(one) || one === level || one === session;
+  const isShown = (one: Level): boolean => USUAL.has(one) || one === level || one === session;
   const rows = [
     ["possible", possible.filter(isShown).join(", ")],
     ["excluded", excluded.filter(isShown).join(", ")],
