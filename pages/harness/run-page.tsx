@@ -22,10 +22,12 @@ export const RunPage = ({ page }: { readonly page: Page }) => (
           <Messages diagram={page.diagram} />
         </Part>
       )}
-      <Part title="The whole run">
-        <Rows rows={page.figures} />
-        {page.plot && <Plot plot={page.plot} />}
-      </Part>
+      {page.figures.length > 0 && (
+        <Part title="The whole run">
+          <Rows rows={page.figures} />
+          {page.plot && <Plot plot={page.plot} />}
+        </Part>
+      )}
       {page.logs.length > 0 && (
         <Part title="Standard error of each node">
           <Logs logs={page.logs} />

@@ -28,7 +28,7 @@ export interface MessageRow {
 }
 
 /** The start or the end of a fault. */
-export interface FaultRow {
+interface FaultRow {
   readonly time: number;
   readonly fault: string;
 }

@@ -100,8 +100,8 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
       return [
         "good",
         "nothing found",
-        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}. ` +
-          "This is a test, not a proof: another run may fail.",
+        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}.`,
+        "This is a test, not a proof: another run may fail.",
       ];
     case "violated": {
       const broken = history?.verdict === "no" ? verdictText(history) : levels(true);

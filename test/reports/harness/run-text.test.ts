@@ -24,7 +24,8 @@ describe("the text of a run", () => {
       messages  1,000 between servers, 12.50 per operation; 1,200 in all, 2 lost
 
       nothing found
-        The history of this run is linearizable. This is a test, not a proof: another run may fail.
+        The history of this run is linearizable.
+        This is a test, not a proof: another run may fail.
 
       warning   no crash occurred
       "
