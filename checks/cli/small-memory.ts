@@ -2,19 +2,20 @@
 import { statSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 
-/** Above this many bytes of input, the flags save little of the total, and cost much time. */
+/** Above this many bytes of input, a small heap saves little of the total, and costs much time. */
 const SMALL_INPUT = 2 ** 21;
 
 /**
- * Sets V8 flags for the whole process, unless the arguments name a large input.
+ * Sets V8 flags for the whole process; fewer if the arguments name a large input.
  * `npm run bench -- --only histories` measures the effect.
  */
 export const preferSmallMemory = (args: readonly string[]): void => {
+  // Each JIT thread retains the memory of its largest compilation, which inlining inflates. On
+  // histories, inlining also costs more time than it saves.
+  setFlagsFromString("--no-turbo-inlining");
   if (args.reduce((sum, word) => sum + bytesOf(word), 0) > SMALL_INPUT) return;
   // By default, V8's young generation grows by 30 MiB once a few MiB of objects have survived.
   setFlagsFromString("--semi-space-growth-factor=1");
-  // Each JIT thread retains the memory of its largest compilation, which inlining inflates.
-  setFlagsFromString("--no-turbo-inlining");
   // Makes V8 collect the old generation sooner.
   setFlagsFromString("--optimize-for-size");
 };

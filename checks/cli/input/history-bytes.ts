@@ -1,5 +1,4 @@
 /** Opens the bytes of a history so that they can be read several times, without holding them. */
-import { randomUUID } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -62,7 +61,7 @@ const copyOf = async (
   chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
   check?: (size: number) => void,
 ): Promise<number> => {
-  const path = join(tmpdir(), `strategos-${randomUUID()}`);
+  const path = join(tmpdir(), `strategos-${crypto.randomUUID()}`);
   const descriptor = openSync(path, "wx+", 0o600);
   // Without a name, the file disappears however the process ends.
   unlinkSync(path);

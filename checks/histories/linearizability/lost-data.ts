@@ -46,10 +46,10 @@ export const findLostData = (
   const sweep = new Sweep(initial);
   const invoked = byInvocation(part);
   const opened: Open[] = [];
-  const endOf = (at: number): number => invoked[at]!.end!;
-  const completed = invoked.map((_, at) => at).filter((at) => invoked[at]!.end !== null);
-  for (const at of completed.toSorted((one, other) => endOf(one) - endOf(other))) {
-    while (opened.length < invoked.length && invoked[opened.length]!.start <= endOf(at))
+  const ends = invoked.map(({ end }) => end);
+  const completed = ends.map((_, at) => at).filter((at) => ends[at] !== null);
+  for (const at of completed.toSorted((one, other) => ends[one]! - ends[other]!)) {
+    while (opened.length < invoked.length && invoked[opened.length]!.start <= ends[at]!)
       opened.push(sweep.invoke(invoked[opened.length]!));
     const conflict = sweep.complete(opened[at]!);
     if (conflict !== null) return conflict;
