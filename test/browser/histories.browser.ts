@@ -4,8 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
-import { print } from "../../checks/model/schema/print.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { nameText, valueText } from "../../checks/reports/histories/shortened.ts";
 import { write } from "../cli/strategos.ts";
 import { violationsIn } from "./axe.ts";
 import { DESKTOP, PHONE, usePages } from "./browser.ts";
@@ -145,11 +144,11 @@ it("hostile names of files, clients and values are plain text", async () => {
   expect(await page.locator("main code").allTextContents()).toEqual(
     LONG.map((_, at) => join(folder, `<b>${at}<svg onload=alert(1)>.jsonl`)),
   );
-  expect(await page.locator(".axis b").allTextContents()).toEqual(LONG.map(sanitize));
+  expect(await page.locator(".axis b").allTextContents()).toEqual(LONG.map(nameText));
   expect(await rowsOf(page)).toEqual(
     LONG.flatMap((name) => [
-      ["1", sanitize(name), `write ${print(name)}`],
-      ["3", sanitize(name), "read: null"],
+      ["1", nameText(name), `write ${valueText(name)}`],
+      ["3", nameText(name), "read: null"],
     ]),
   );
 });

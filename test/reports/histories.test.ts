@@ -42,7 +42,7 @@ describe("the report of a check without search", () => {
   it("draws the gravest anomaly, and lists the others and what was not checked", async () => {
     expect(textOf(await reportOf("set", ...steps)).split("\n")).toEqual([
       "h.edn: not eventually consistent (set, 3 calls of 1 client)",
-      "  also unexpected (2 cases): 7 was read, but never added",
+      "  unexpected (2 cases): 7 was read, but never added",
       "  1 element not checked: no final read began late enough",
       "",
       "aborted-read: 1 was read, although its add failed:",

@@ -108,7 +108,7 @@ const ignoredOf = ({ ignored }: HistoryReport): readonly string[] => {
 export const notesOf = ({ anomalies = [], notes = [] }: CheckHistoryResult): readonly string[] => {
   const more = notes.length - MAX_NOTES;
   return [
-    ...anomalies.slice(1).map((anomaly) => `also ${anomalyText(anomaly)}`),
+    ...anomalies.slice(1).map(anomalyText),
     ...notes.slice(0, MAX_NOTES).map(sentenceText),
     ...(more > 0 ? [`--json lists ${counted(more, "further note")}`] : []),
   ];

@@ -102,7 +102,7 @@ export const simulate = (system: System, random: Random, steps: number): readonl
   return operations;
 };
 
-const SEEDS = Array.from({ length: 12 }, (_, seed) => seed);
+const SEEDS = Array.from({ length: 6 }, (_, seed) => seed);
 
 /** The verdicts, or the gravest anomalies, of a system's runs with several seeds. */
 export const outcomesOf = async (

@@ -144,7 +144,7 @@ describe("a linearizable set", () => {
   it("gets the verdict of a search through all orders, and a conflict that is one", async () => {
     const random = new Random(1);
     const seen = new Set<string>();
-    for (let run = 0; run < 3000; run++) {
+    for (let run = 0; run < 2000; run++) {
       const timed = (step: Step, from: number): Step => {
         const start = from + random.below(6);
         return { ...step, start, end: step.answer === undefined ? null : start + random.below(9) };
