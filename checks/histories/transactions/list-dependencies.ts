@@ -39,7 +39,7 @@ const addEdges = (graph: Dependencies, list: List, key: number): void => {
   const unseen = new Set<number>();
   for (const { value, by } of writeOf.values())
     if (!positionOf.has(value) && graph.isCommitted(by)) unseen.add(by);
-  const addToUnseen = graph.fanTo([...unseen], reads.length);
+  const addToUnseen = graph.fanTo([...unseen]);
   const addNext = (from: number, kind: Kind, version: number): void => {
     const [next, cause] = [versions[version], { order: "none", key, version } as const];
     if (next === undefined) addToUnseen(from, kind, cause);
