@@ -2,7 +2,7 @@
 import { equal } from "../../../models/language/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { isRead } from "../linearizability/validate.ts";
+import { isRead } from "../linearizability/values.ts";
 import {
   exchange,
   isSteps,

@@ -2,7 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call, Operation } from "../linearizability/history.ts";
-import { isRead } from "../linearizability/validate.ts";
+import { isRead } from "../linearizability/values.ts";
 import { pairsOf, type Indexed } from "../pairing.ts";
 import { briefly, isList } from "./entry.ts";
 import type { Event, Interpretation, Invocation } from "./event.ts";

@@ -4,7 +4,7 @@ import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { Json } from "../../results/trace.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
-import { validateOperations, isRead } from "./validate.ts";
+import { validateOperations } from "./validate.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { decide, type Limits, takeTurn } from "./decide.ts";
 import {
@@ -22,7 +22,7 @@ import type { Step } from "./multi-register.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
-import { byKey, findGarbageRead } from "./values.ts";
+import { byKey, findGarbageRead, isRead } from "./values.ts";
 
 /** The default time limit in seconds and memory limit in MiB. */
 const SECONDS = 60;

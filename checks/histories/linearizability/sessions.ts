@@ -9,10 +9,9 @@
  */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Json } from "../../results/trace.ts";
-import { isRead } from "./validate.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
-import { textOf } from "./values.ts";
+import { isRead, textOf } from "./values.ts";
 
 /** The writes that must be visible, by key. Writes superseded by another in the set are omitted. */
 type Writes = Map<string | null, ReadonlySet<Operation>>;

@@ -1,9 +1,9 @@
 /** Validates a history's operations against the object's interface before checking starts. */
-import { equal } from "../../../models/language/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import { isShape, SHAPES, type Shape } from "../invariants/shapes.ts";
 import type { ObjectKind, Operation, OwnObject } from "./history.ts";
+import { isRead, textOf } from "./values.ts";
 
 type Kind = "value" | "text" | "number" | "boolean" | "null" | Shape;
 
@@ -55,8 +55,6 @@ const FORMS: Readonly<Record<ObjectKind, Readonly<Record<string, Form>>>> = {
 };
 
 export const callsOf = (object: ObjectKind): readonly string[] => Object.keys(FORMS[object]);
-
-export const isRead = (name: string): boolean => name === "read" || name === "get";
 
 /** Whether an operation is read-only, wherever it is linearized. */
 export const isReadOnly = ({ call, answer }: Operation): boolean =>
@@ -127,9 +125,9 @@ const stepsErrorOf = (steps: readonly Json[], answered = steps): string | null =
   if (!steps.every(isStep) || !answered.every(isStep))
     return 'txn on a multi-register: expected steps like ["r", KEY, VALUE] or ["w", KEY, VALUE]';
   const [asked, given] = [steps, answered].map((all) =>
-    all.map((step) => (step[0] === "r" ? step.slice(0, 2) : step)),
+    textOf(all.map((step) => (step[0] === "r" ? step.slice(0, 2) : step))),
   );
-  return equal(asked, given) ? null : "txn returned other steps than it was invoked with";
+  return asked === given ? null : "txn returned other steps than it was invoked with";
 };
 
 const timeErrorOf = ({ call, answer, start, end }: Operation): string | null => {

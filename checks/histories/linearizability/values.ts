@@ -2,7 +2,6 @@
 import { groupedBy } from "../../base/grouped.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
-import { isRead } from "./validate.ts";
 import type { Operation } from "./history.ts";
 
 /** Canonical JSON with sorted keys, so that equal values serialize identically. */
@@ -26,6 +25,8 @@ const withSortedFields = (_: string, part: unknown): unknown =>
           .map((name) => [name, part[name]]),
       )
     : part;
+
+export const isRead = (name: string): boolean => name === "read" || name === "get";
 
 /** The value that an operation writes, appends or enqueues; undefined if it has none. */
 export const writtenBy = ({ call }: Operation): Json | undefined => {

@@ -5,9 +5,8 @@
  * conflict only if real time rules out both of their orders.
  */
 import type { Json } from "../../results/trace.ts";
-import { isRead } from "./validate.ts";
 import type { Operation } from "./history.ts";
-import { isRelative, identityOf } from "./values.ts";
+import { identityOf, isRead, isRelative } from "./values.ts";
 
 /** A Gibbons-Korach zone: the time interval determined by one value's write and its reads. */
 interface Zone {
