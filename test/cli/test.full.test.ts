@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { describe, it } from "vitest";
 import { executePage, pageAt } from "../docs/page.ts";
 import { Project } from "../docs/project.ts";
-import { root, strategos, temporaryFolder } from "./strategos.ts";
+import { ended, start } from "../support/processes.ts";
+import { main, root, strategos, temporaryFolder } from "./strategos.ts";
 
 /** A folder, and a function that runs a short test of an example node in it. */
 const inFolder = () => {
@@ -66,6 +67,25 @@ describe.concurrent("test", () => {
     const { status, out } = await inFolder().test("missing.mjs", "-w echo");
     expect([status, out]).toEqual([2, expect.stringContaining("n0: cannot start")]);
   });
+
+  it.for(["SIGINT", "SIGTERM"] as const)(
+    "reports what it has after %s",
+    async (signal, { expect }) => {
+      const bin = join(root, "examples/nodes/echo.mjs");
+      const flags =
+        "-w echo --node-count 1 --time-limit 500 --availability total --log-net-recv --json";
+      const child = start(process.execPath, [main, "test", "--bin", bin, ...flags.split(" ")], {
+        cwd: temporaryFolder(),
+      });
+      const result = ended(child);
+      child.stderr!.on(
+        "data",
+        (text: string) => text.includes("echo_ok") && !child.killed && child.kill(signal),
+      );
+      const { status, out } = await result;
+      expect([status, JSON.parse(out).reasons]).toEqual([3, ["the run was interrupted"]]);
+    },
+  );
 
   it("does what its guide shows", async ({ expect }) => {
     const page = pageAt("docs/TESTING-PROGRAMS.md");

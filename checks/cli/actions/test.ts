@@ -41,6 +41,9 @@ const STATUSES = {
 /** Seconds between lines of progress, where standard error is no terminal. */
 const LOG_PERIOD = 10;
 
+/** CI services cancel a job with SIGTERM; as after Ctrl-C, what was recorded is still checked. */
+const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
+
 export const runTest = async (args: readonly string[], flags: TestFlags): Promise<ExitStatus> => {
   const reporter = reporterIn(flags) ?? "text";
   const options = programOptions(args, flags);
@@ -48,6 +51,7 @@ export const runTest = async (args: readonly string[], flags: TestFlags): Promis
   if (options.seed + testCount > 2 ** 31) throw new UsageError("--test-count: too many seeds");
   const folder = runFolder(options.workload, flags);
   const { signal, stopListening } = onInterrupt();
+  process.once("SIGTERM", interrupt);
   for (let count = 1; ; count++) {
     const seed = options.seed + count - 1;
     const what = options.workload + (testCount > 1 ? `, run ${count} of ${testCount}` : "");
@@ -66,6 +70,7 @@ export const runTest = async (args: readonly string[], flags: TestFlags): Promis
       continue;
     }
     stopListening();
+    process.off("SIGTERM", interrupt);
     const text = (): string => runText(run) + footerText(run, folder, command);
     process.stdout.write({ json: jsonText(run.report), junit }[reporter as string] ?? text());
     return status;

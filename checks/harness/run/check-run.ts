@@ -1,8 +1,10 @@
 /** Checks the history of a finished run, and decides its verdict. */
 import { counted } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
 import { readTransactionRecords } from "../../histories/formats/read-events.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import type { Level } from "../../histories/transactions/levels.ts";
 import { LimitedCheck } from "../../histories/transactions/limited-check.ts";
 import { operationOf, type Recorder } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
@@ -17,77 +19,113 @@ export interface CheckRunOptions {
   readonly checkSeconds?: number | undefined;
 }
 
-type Checked = Pick<RunReport, "history" | "transactions" | "conflict">;
+export const INTERRUPTED = "the run was interrupted";
 
-/** @param unfinished why the run cannot pass, even if its history is valid. */
+interface Checked extends Pick<RunReport, "history" | "transactions" | "conflict"> {
+  readonly verdict: RunReport["verdict"];
+  /** Why the checker's verdict is neither a pass nor a violation, unless `history` says it. */
+  readonly reasons: readonly string[];
+}
+
+/**
+ * @param unfinished why the run cannot pass, even if its history is valid.
+ * @param signal ends the check early.
+ */
 export const checkRun = async (
   recorder: Recorder,
   options: CheckRunOptions,
   unfinished: readonly string[],
+  signal: AbortSignal | undefined,
 ): Promise<Omit<RunReport, "version" | "workload" | "bounds" | "faults" | "warnings">> => {
   const statistics = statisticsOf(recorder.calls);
   const { ok, failed, unknown, byKind } = statistics.calls;
   const total = ok + failed + unknown;
-  const availability = {
-    actual: total === 0 ? 0 : ok / total,
-    required: options.availability ?? null,
-  };
-  const checked = ok === 0 ? UNCHECKED : await checkCalls(recorder, options);
+  const [actual, required = null] = [ok / Math.max(1, total), options.availability];
+  const checked = ok === 0 ? unchecked(total) : await checkCalls(recorder, options, signal);
+  const isInterrupted = unfinished.includes(INTERRUPTED);
+  // An interrupt abandons calls, which is not the system's fault.
   const unavailable =
-    ok > 0 && availability.actual < (availability.required ?? 0)
+    ok > 0 && actual < (required ?? 0) && !isInterrupted
       ? [`only ${ok} of ${counted(total, "call")} succeeded: less than the required availability`]
       : [];
-  const vacuous =
-    ok === 0
-      ? [total === 0 ? "no call was made" : "no call succeeded"]
-      : Object.entries(byKind).flatMap(([kind, counts]) =>
-          counts.ok === 0 ? [`no ${kind} succeeded`] : [],
-        );
-  if (vacuous.length === 0 && checked.history?.verdict === "vacuous")
-    vacuous.push(checked.history.reason!);
-  const reasonFor = (wanted: string): readonly string[] =>
-    checked.transactions
-      .flatMap(({ verdict, reason }) => (verdict === wanted ? reason! : []))
-      .slice(0, 1);
-  const incomplete = [...unfinished, ...reasonFor("unknown")];
-  if (vacuous.length === 0) vacuous.push(...reasonFor("vacuous"));
+  const untested = Object.keys(byKind)
+    .filter((kind) => ok > 0 && byKind[kind]!.ok === 0)
+    .map((kind) => `no ${kind} succeeded`);
   const verdicts = [
-    ["violated", checked.conflict.length > 0 || unavailable.length > 0],
-    ["budget-exceeded", unfinished.includes(INTERRUPTED)],
-    ["vacuous", vacuous.length > 0],
-    ["budget-exceeded", incomplete.length > 0 || checked.history?.verdict === "unknown"],
+    ["violated", checked.verdict === "violated" || unavailable.length > 0],
+    ["budget-exceeded", isInterrupted],
+    ["vacuous", checked.verdict === "vacuous" || untested.length > 0],
+    ["budget-exceeded", unfinished.length > 0],
   ] as const;
   return {
-    verdict: verdicts.find(([, applies]) => applies)?.[0] ?? "nothing-found",
-    reasons: [...unavailable, ...vacuous, ...incomplete],
-    ...statistics,
-    availability,
     ...checked,
+    verdict: verdicts.find(([, applies]) => applies)?.[0] ?? checked.verdict,
+    reasons: [...unavailable, ...(untested.length > 0 ? untested : checked.reasons), ...unfinished],
+    ...statistics,
+    availability: { actual, required },
   };
 };
 
-export const INTERRUPTED = "the run was interrupted";
+const unchecked = (calls: number): Checked => ({
+  verdict: "vacuous",
+  reasons: [calls === 0 ? "no call was made" : "no call succeeded"],
+  history: null,
+  transactions: [],
+  conflict: [],
+});
 
-const UNCHECKED: Checked = { history: null, transactions: [], conflict: [] };
+/** The verdicts of both checkers. */
+const VERDICTS = {
+  yes: "nothing-found",
+  possible: "nothing-found",
+  no: "violated",
+  excluded: "violated",
+  vacuous: "vacuous",
+  unknown: "budget-exceeded",
+} as const;
 
 const checkCalls = async (
   recorder: Recorder,
-  { workload: { check }, checkSeconds = 60 }: CheckRunOptions,
+  { workload: { check }, checkSeconds: seconds = 60 }: CheckRunOptions,
+  signal: AbortSignal | undefined,
 ): Promise<Checked> => {
-  if (!("levels" in check)) {
-    const failed = recorder.calls.map(operationOf).filter(({ isFailed }) => isFailed);
-    const { guarantee = defaultGuarantee(check.object) } = check;
-    const options = { ...check, failed, marksFinalReads: true, seconds: checkSeconds };
-    const result = await checkHistory(recorder.operations(), options);
-    const conflict = (result.conflict ?? []).map(({ start }) => start);
-    return { ...UNCHECKED, history: { ...check, guarantee, ...result }, conflict };
-  }
-  const limited = new LimitedCheck({ seconds: checkSeconds });
+  if ("levels" in check) return checkTransactions(recorder, check.levels, seconds, signal);
+  const failed = recorder.calls.map(operationOf).filter(({ isFailed }) => isFailed);
+  const { guarantee = defaultGuarantee(check.object) } = check;
+  const options = { ...check, failed, marksFinalReads: true, seconds, signal };
+  const result = await checkHistory(recorder.operations(), options);
+  return {
+    verdict: VERDICTS[result.verdict],
+    reasons: result.verdict === "vacuous" ? [result.reason!] : [],
+    history: { ...check, guarantee, ...result },
+    transactions: [],
+    conflict: (result.conflict ?? []).map(({ start }) => start),
+  };
+};
+
+const checkTransactions = async (
+  recorder: Recorder,
+  levels: readonly Level[],
+  seconds: number,
+  signal: AbortSignal | undefined,
+): Promise<Checked> => {
+  if (levels.length === 0) throw new UsageError("a workload of transactions needs a level");
+  const limited = new LimitedCheck({ seconds });
   await limited.read((consume) => readTransactionRecords(recorder.history(), consume));
-  await limited.analyse();
-  const reports = check.levels.map((level) => limited.reportFor(level));
-  const violated = reports.find(({ isExcluded }) => isExcluded);
-  const ends = new Set(violated?.anomalies[0]!.transactions.map(({ operation }) => operation));
+  await limited.analyse(signal);
+  const transactions = levels.map((level) => limited.reportFor(level));
+  const worst =
+    transactions.find(({ isExcluded }) => isExcluded) ??
+    transactions.find(({ verdict }) => verdict !== "possible") ??
+    transactions[0]!;
+  const involved = worst.isExcluded ? worst.anomalies[0]!.transactions : [];
+  const ends = new Set(involved.map(({ operation }) => operation));
   const calls = recorder.calls.filter(({ start, end }) => ends.has(end ?? start));
-  return { ...UNCHECKED, transactions: reports, conflict: calls.map(({ start }) => start) };
+  return {
+    verdict: VERDICTS[worst.verdict!],
+    reasons: worst.isExcluded || !worst.reason ? [] : [worst.reason],
+    history: null,
+    transactions,
+    conflict: calls.map(({ start }) => start),
+  };
 };

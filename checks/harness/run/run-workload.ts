@@ -112,7 +112,13 @@ export const runWorkload = async <R extends Request>(
     await options.beforeCheck?.();
     const absent = names.filter((name) => !periods.some((period) => period.name === name));
     const limited = rate === Infinity ? null : rate;
-    const checked = await checkRun(recorder, options, unfinished);
+    // The history of an interrupted run is still checked.
+    const checked = await checkRun(
+      recorder,
+      options,
+      unfinished,
+      signal.aborted ? undefined : signal,
+    );
     return {
       version: 1,
       workload: workload.name,
