@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A grow-only set as a state-based CRDT: nodes keep sending each other all they have. Workload: g-set.
+"""A state-based CRDT: nodes keep sending each other their whole sets. Workload: g-set.
 
 Defect `overwrites`: a node replaces its set with the one it receives, instead of merging the two.
 """

@@ -52,9 +52,13 @@ export const serve = (handlers) => {
       text: error.message,
     };
   };
+  const seen = new Set();
   createInterface({ input: process.stdin }).on("line", (line) => {
     const { src, body } = JSON.parse(line);
     if (body.in_reply_to !== undefined) return waiting.get(body.in_reply_to)?.(body);
+    // The network may duplicate a request, which must not take effect twice.
+    if ("msg_id" in body && seen.has(`${src} ${body.msg_id}`)) return;
+    seen.add(`${src} ${body.msg_id}`);
     void handle(body, src)
       .catch(failure)
       .then((reply) => "msg_id" in body && send(src, { ...reply, in_reply_to: body.msg_id }));

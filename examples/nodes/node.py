@@ -20,7 +20,7 @@ _output = threading.Lock()
 
 
 class RpcError(Exception):
-    """An error of the protocol. Code 0 is a timeout, 20 a missing key, 22 a failed compare-and-set."""
+    """Code 0 is a timeout, 20 a missing key, 22 a failed compare-and-set."""
 
     def __init__(self, code, text):
         super().__init__(text)
@@ -49,7 +49,7 @@ def rpc(dest, **request):
 
 
 def serve(**handlers):
-    """Serves each request in a thread. A handler takes a body, and returns the fields of the reply."""
+    """Runs each handler in a thread. It takes a body, and returns the fields of the reply."""
     global name, names
     handlers.setdefault("init", lambda body: None)
     for line in sys.stdin:
@@ -58,7 +58,8 @@ def serve(**handlers):
         if body["type"] == "init":
             name, names = body["node_id"], body["node_ids"]
         if "in_reply_to" not in body:
-            threading.Thread(target=_handle, args=(handlers, message["src"], body), daemon=True).start()
+            request = (handlers, message["src"], body)
+            threading.Thread(target=_handle, args=request, daemon=True).start()
         elif replies := _waiting.get(body["in_reply_to"]):
             replies.put(body)
 

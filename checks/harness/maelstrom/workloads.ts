@@ -48,7 +48,7 @@ export const NOT_SUPPORTED = 10;
 export const KEY_DOES_NOT_EXIST = 20;
 export const PRECONDITION_FAILED = 22;
 
-/** The errors after which a request has had no effect, and never will. All others are indefinite. */
+/** After these errors a request has had no effect, and never will. All others are indefinite. */
 const DEFINITE = new Map([
   [1, "node-not-found"],
   [NOT_SUPPORTED, "not-supported"],
