@@ -31,7 +31,8 @@ export function* pairsOf<E extends Event>(
   events: Iterable<E>,
   onOverlap?: (pending: Invocation<E>, next: Invocation<E>) => void,
 ): Generator<Pair<E>> {
-  const pending = new Map<unknown, Indexed<Invocation<E>>>();
+  // A client keeps its entry between calls, since deleting it would make the map rehash often.
+  const pending = new Map<unknown, Indexed<Invocation<E>> | null>();
   let at = 0;
   for (const event of events) {
     const slot = event.id ?? event.client;
@@ -42,11 +43,14 @@ export function* pairsOf<E extends Event>(
       onOverlap?.(invoked.event, event);
       yield { invoked, completed: null };
     } else {
-      pending.delete(slot);
+      if (event.id === undefined) pending.set(slot, null);
+      else pending.delete(slot);
       yield { invoked, completed: { event: event as Completion<E>, at: at++ } };
     }
   }
-  for (const invoked of pending.values()) yield { invoked, completed: null };
+  const unfinished = [...pending.values()].filter((invoked) => invoked !== null);
+  for (const invoked of unfinished.toSorted((one, other) => one.at - other.at))
+    yield { invoked, completed: null };
 }
 
 const isInvocation = <E extends Event>(event: E): event is Invocation<E> => event.kind === "call";

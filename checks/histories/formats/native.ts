@@ -111,8 +111,13 @@ const unreadable = ({ written, line }: Entry): UsageError =>
   syntaxError(line, "do, answer, or outcome (failed or unknown) beside client", written);
 
 const callIn = (name: string, { value, from, to, amount, offsets, keys }: Fields): Call => {
-  const call: { do: string; [field: string]: Json } = { do: name };
-  if (value !== undefined) call["value"] = value;
+  // The usual fields are in literals: a field that is added later takes several times the memory.
+  const call: { do: string; [field: string]: Json } =
+    value !== undefined
+      ? { do: name, value }
+      : from !== undefined && to !== undefined
+        ? { do: name, from, to }
+        : { do: name };
   if (from !== undefined) call["from"] = from;
   if (to !== undefined) call["to"] = to;
   if (amount !== undefined) call["amount"] = amount;

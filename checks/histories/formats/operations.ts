@@ -58,8 +58,17 @@ export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): 
         );
     } else operations.push(operation(invoked, answer, at, call));
   }
-  operations.sort((one, other) => one.start - other.start);
-  return { operations, failed, skipped, strays };
+  return { operations: byStart(operations), failed, skipped, strays };
+};
+
+/** A bucket sort, since the starts are distinct positions. */
+const byStart = (operations: readonly Operation[]): readonly Operation[] => {
+  const last = operations.reduce((most, { start }) => Math.max(most, start), 0);
+  const numbers = new Uint32Array(last + 1);
+  for (let at = 0; at < operations.length; at++) numbers[operations[at]!.start] = at + 1;
+  const sorted: Operation[] = [];
+  for (const number of numbers) if (number > 0) sorted.push(operations[number - 1]!);
+  return sorted;
 };
 
 const isReadOfNil = (step: Json | undefined): boolean =>
