@@ -24,10 +24,10 @@ const rowsOf = (part: string): readonly (readonly string[])[] =>
     .map((row) => row.split("\t"))
     .map(([file = "", ...rest]) => [join(folder, part, file), ...rest]);
 
-/** Translates a verdict of Knossos, Jepsen or Elle. */
+/** Translates a verdict of Knossos, Jepsen or Elle. Knossos passes a run without a success. */
 const expectedOf = (file: string, verdict: string): string => {
   if (file.endsWith(".jepsen")) return "unsupported";
-  if (/\b0 of \d+ calls ok/.test(verdict)) return "vacuous";
+  if (file.endsWith(".edn") && !readFileSync(file, "utf8").includes(":ok")) return "vacuous";
   if (/^(?:yes|valid|possible)\b/.test(verdict)) return "yes";
   return /^(?:no|invalid|excluded)\b/.test(verdict) ? "no" : verdict;
 };
@@ -43,9 +43,10 @@ const rows = [
 
 interface Report {
   readonly file: string;
-  readonly verdict?: string;
-  readonly isExcluded?: boolean;
+  readonly verdict: string;
 }
+
+const OF_TRANSACTIONS: Readonly<Record<string, string>> = { possible: "yes", excluded: "no" };
 
 let wrong = 0;
 for (const [command, some] of groupedBy(rows, (row) => row.command)) {
@@ -60,11 +61,7 @@ for (const [command, some] of groupedBy(rows, (row) => row.command)) {
     const error = stderr.split("\n").find((line) => line.includes(`${file}:`)) ?? stderr;
     const refusal = error.includes("test.jepsen is not supported") ? "unsupported" : error;
     const actual =
-      report === undefined
-        ? refusal
-        : report.isExcluded === true
-          ? "no"
-          : (report.verdict ?? "yes");
+      report === undefined ? refusal : (OF_TRANSACTIONS[report.verdict] ?? report.verdict);
     if (actual === expected) continue;
     wrong++;
     console.log(`${command} ${file}: expected ${expected}, actual ${actual}`);

@@ -3,6 +3,7 @@ import { runInNewContext } from "node:vm";
 import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { Interrupted } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
 import type { Level } from "../../histories/transactions/levels.ts";
 import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/limited-check.ts";
@@ -15,6 +16,7 @@ import { transactionsText } from "../../reports/transactions/transactions-text.t
 import { type ExitStatus, worstOf } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
 import { inFile, readAll, readTransactionFile } from "../input/history-file.ts";
+import { runReportOf } from "../input/run-folder.ts";
 import { discardingOnError } from "../output/destination.ts";
 import {
   assertForceHasOut,
@@ -40,14 +42,20 @@ export const runTransactions = async (
   flags: TransactionsFlags,
 ): Promise<ExitStatus> => {
   assertForceHasOut(flags);
-  const level = levelNamed(flags.level ?? "serializable");
+  const level = flags.level === undefined ? undefined : levelNamed(flags.level);
   const folder = destinationOf("transactions", flags);
   const histories = await discardingOnError(folder, () => checkFiles(files, level, flags));
   if (histories.length === 0) return (folder?.discard(), 2);
   const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
   const document = { version: 1, histories, ...(unreadable.length > 0 && { unreadable }) };
   const encoding = flags.encoding === undefined ? [] : ["--encoding", flags.encoding];
-  const command = commandLine("transactions", ...files, "--level", level, ...encoding);
+  const command = commandLine(
+    "transactions",
+    ...files,
+    "--level",
+    histories[0]!.level,
+    ...encoding,
+  );
   if (folder !== null) writePage(folder, document, pageOfTransactions(histories, command));
   const text = (): string =>
     histories.map(transactionsText).join("\n") + (folder === null ? "" : writtenText(folder));
@@ -56,14 +64,23 @@ export const runTransactions = async (
   return unreadable.length > 0 ? 2 : worstOf(statuses);
 };
 
+/** The level that decided the verdict of `strategos test` in a run's folder. */
+const levelOfRun = (argument: string): Level | undefined => {
+  const { transactions } = runReportOf(argument);
+  const reports = Array.isArray(transactions) ? transactions.filter(isRecord) : [];
+  const level = (reports.find((report) => report["isExcluded"] === true) ?? reports[0])?.["level"];
+  return typeof level === "string" ? levelNamed(level) : undefined;
+};
+
 /** Holds one history at a time. After Ctrl-C the remaining files are unknown too. */
 const checkFiles = (
   files: readonly string[],
-  level: Level,
+  chosen: Level | undefined,
   { encoding, timeout: seconds, maxMemory: memory }: TransactionsFlags,
 ): Promise<readonly FileReport[]> => {
   let isInterrupted = false;
   return readAll(files, async (file) => {
+    const level = chosen ?? levelOfRun(file) ?? "serializable";
     const progress = progressLine(file);
     const check = new LimitedCheck({
       seconds,

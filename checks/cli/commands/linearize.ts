@@ -8,8 +8,8 @@ import { asTyped, encodingNamed, once, oneOf, seconds } from "../input/values.ts
 
 const note = `
 Each file is a history of invocations and responses: Jepsen's history.edn, log or timeline.html, or
-JSON lines (see docs/HISTORIES.md). The format is detected from the content. A file may be compressed
-with gzip, - is standard input, and a run's folder stands for its history.
+JSON lines (see docs/HISTORIES.md). The format is detected from the content. A file may be
+compressed with gzip, - is standard input, and a run's folder stands for its history.
 
 Exit status: 0 if all histories satisfy the guarantee, 1 if one violates it or no call of it
 succeeded, 3 if a limit left one undecided, 2 if a file cannot be read (the other files are still

@@ -92,15 +92,6 @@ export const readAll = async <T>(
   return all;
 };
 
-/** Runs `read`, and names the file in its `UsageError`. */
-export const withFileName = <T>(file: string, read: () => T): T => {
-  try {
-    return read();
-  } catch (error) {
-    throw inFile(file, error);
-  }
-};
-
 /** Prefixes a `UsageError` with the file name, or `FILE:LINE` if it has a line. */
 export const inFile = (file: string, error: unknown): unknown => {
   if (!(error instanceof UsageError)) return error;

@@ -3,13 +3,17 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
 import type { OwnObject } from "../../histories/linearizability/history.ts";
 import { validateOwnObject } from "../../histories/linearizability/own-object.ts";
-import { withFileName } from "./history-file.ts";
+import { inFile } from "./history-file.ts";
 import { exportsAt } from "./load-model.ts";
 
 export const loadObject = async (path: string): Promise<OwnObject> => {
   const { default: object } = (await exportsAt(path)) as { readonly default?: unknown };
   if (!isRecord(object))
     throw new UsageError(`${path} exports no object: export { initial, apply } by default`);
-  withFileName(path, () => validateOwnObject(object));
+  try {
+    validateOwnObject(object);
+  } catch (error) {
+    throw inFile(path, error);
+  }
   return object as unknown as OwnObject;
 };

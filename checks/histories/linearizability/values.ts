@@ -17,7 +17,7 @@ export const identityOf = (value: Json): unknown =>
 export const isCompound = (value: unknown): value is object =>
   typeof value === "object" && value !== null;
 
-const withSortedFields = (_: string, part: unknown): unknown =>
+export const withSortedFields = (_: string, part: unknown): unknown =>
   isRecord(part)
     ? Object.fromEntries(
         Object.keys(part)

@@ -1,4 +1,5 @@
 /** The steps of transactions, such as `["append", "x", 1]`, `["w", "x", 1]` and `["r", "x", 1]`. */
+import { withSortedFields } from "../linearizability/values.ts";
 
 /** A key, an element of a list, or the value of a register. */
 export type Name = number | string;
@@ -23,9 +24,11 @@ export interface Step extends Prefix {
 export const nameOf = (value: unknown): Name =>
   typeof value === "number" || typeof value === "string" ? value : jsonOf(value);
 
+/** The same text for equal values, whatever the order of their fields. */
 export const jsonOf = (value: unknown): string =>
-  JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ??
-  "nothing";
+  JSON.stringify(value, (name, part: unknown) =>
+    typeof part === "bigint" ? String(part) : withSortedFields(name, part),
+  ) ?? "nothing";
 
 const [HEAD, TAIL] = [48, 16];
 

@@ -1,11 +1,11 @@
-/** Tests where `linearize` takes histories and objects from: gzip, folders, pipes and modules. */
+/** Tests where `linearize` and `transactions` take histories from: gzip and folders of runs. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { edn, jsonLines } from "../histories/formats/read.ts";
 import { call, folderOfHistories, reads, writes } from "./histories.ts";
-import { write } from "./strategos.ts";
+import { strategosHere, write } from "./strategos.ts";
 
 const { folder, run } = folderOfHistories();
 const stale = readFileSync(join(folder, "stale.jsonl"));
@@ -118,5 +118,36 @@ describe("linearize", () => {
     expect(await statusOf("bank.jsonl", "--negative-balances", "--initial", "10")).toBe(0);
     expect(await statusOf("bank.jsonl", "--negative-balances", "--initial", "9")).toBe(1);
     expect(await statusOf("good.jsonl", "--negative-balances")).toBe(2);
+  });
+});
+
+describe("transactions", () => {
+  const resultOf = async (argument: string) =>
+    JSON.parse((await strategosHere(["transactions", argument, "--json"], { cwd: folder })).out)
+      .histories[0];
+  const appended = (element: string, read: string) =>
+    edn(["txn", `[[:append :x ${element}]]`], ["txn", "[[:r :x nil]]", `[[:r :x [${read}]]]`]);
+
+  it("compares values as Clojure does", async () => {
+    expect(
+      await resultOf(save("same.edn", appended("{:a 1 :b #{2 3}}", "{:b #{3 2} :a 1}"))),
+    ).toMatchObject({ verdict: "possible" });
+    expect(await resultOf(save("other.edn", appended(":a", '"a"')))).toMatchObject({
+      verdict: "excluded",
+    });
+  });
+
+  it("checks in the folder of a test the level that decided it", async () => {
+    save("txn/history.edn.gz", gzipSync(appended("1", "")));
+    expect(await resultOf("txn")).toMatchObject({ level: "serializable", verdict: "possible" });
+    const transactions = [
+      { level: "read-committed" },
+      { level: "strict-serializable", isExcluded: true },
+    ];
+    save("txn/test.json", JSON.stringify({ transactions }));
+    expect(await resultOf("txn")).toMatchObject({
+      level: "strict-serializable",
+      verdict: "excluded",
+    });
   });
 });
