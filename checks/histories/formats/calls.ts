@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { briefly, type Fields, isList, isPair, syntaxError } from "./entry.ts";
+import { briefly, isList, isPair, syntaxError } from "./entry.ts";
 import { isNumeric } from "./numbers.ts";
 
 /** Decodes Jepsen's `value` field, which holds both an operation's arguments and its result. */
@@ -63,7 +63,7 @@ const increment: Notation = {
 
 /** A keyword has its colon if the history also has a string of that name. */
 const fieldOf = (map: Json, name: string): Json | undefined =>
-  isRecord(map) ? ((map as Fields)[name] ?? (map as Fields)[`:${name}`]) : undefined;
+  isRecord(map) ? (map[name] ?? map[`:${name}`]) : undefined;
 
 const transfer: Notation = {
   callOf: (value, line) => {

@@ -1,8 +1,8 @@
 /** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
-import { equal } from "../../../models/language/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
 import { isRead } from "../linearizability/values.ts";
+import { isCompound, textOf } from "../linearizability/values.ts";
 import {
   exchange,
   isSteps,
@@ -166,7 +166,7 @@ export class JepsenReader {
     if (this.#pass.layout.hasKeys !== true || key === null || !isList(value)) return value;
     if (fields["key"] !== undefined && fields["key"] !== null) return value;
     if (!isPair(value)) return isRead(f!) ? this.#reread(false) : value;
-    if (value[0] === key || equal(value[0], key)) return value[1];
+    if (isEqual(value[0], key)) return value[1];
     throw syntaxError(line, `a response for the key ${briefly(key)}`, written);
   }
 
@@ -176,7 +176,7 @@ export class JepsenReader {
     { f, notation, value: invoked }: Client,
     line: number,
   ): Call | undefined {
-    if (value === invoked || value === null || equal(value, invoked)) return undefined;
+    if (value === null || isEqual(value, invoked)) return undefined;
     if (invoked === null) return notation!.callOf(value, line);
     // What an `add` or an `append` returns may be the result.
     const mayBeResponse = f === "add" || f === "append" || wordOf(value) === "ok";
@@ -200,6 +200,11 @@ const showsKeys = (notation: Notation, f: string, [key, own]: readonly [Json, Js
   const isNested = f === "txn" || notation === NOTATIONS.get("cas");
   return isNested && !isList(key) && isList(own);
 };
+
+const isEqual = (one: Json, other: Json): boolean =>
+  isList(one) && isList(other)
+    ? one.length === other.length && one.every((item, at) => isEqual(item, other[at]!))
+    : one === other || (isCompound(one) && textOf(one) === textOf(other));
 
 const invocation = (
   { fields, line, index }: Entry,

@@ -42,13 +42,27 @@ type Time = number | bigint;
 export const timeOf = (value: Json | undefined): Time | undefined => {
   if (typeof value !== "string") return typeof value === "number" ? value : undefined;
   if (/^\d{1,40}$/.test(value)) return BigInt(value);
-  const [, date = "", fraction = "", zone = ""] = DATE.exec(value) ?? [];
-  const milliseconds = Date.parse(date + zone);
-  if (Number.isNaN(milliseconds)) return undefined;
-  return BigInt(milliseconds) * 1_000_000n + BigInt(fraction.padEnd(9, "0"));
+  const found = DATE.exec(value);
+  if (found === null) return undefined;
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found
+    .slice(1, 7)
+    .map(Number);
+  const [fraction = "", sign = "+", hours = "0", minutes = "0"] = found.slice(7);
+  const zone = Number(`${sign}1`) * (60 * Number(hours) + Number(minutes));
+  const seconds = ((dayNumber(year, month, day) * 24 + hour) * 60 + minute - zone) * 60 + second;
+  return BigInt(`${seconds}${fraction.padEnd(9, "0")}`);
 };
 
-const DATE = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-][\d:]+)?$/;
+/** Keeps nanoseconds, which `Date.parse` would drop. */
+const DATE =
+  /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(?:Z|([+-])(\d\d):?(\d\d)?)?$/;
+
+/** Counts the days of the Gregorian calendar, in years that start in March and end in the leap day. */
+const dayNumber = (year: number, month: number, day: number): number => {
+  const years = month < 3 ? year - 1 : year;
+  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
+  return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day;
+};
 
 /**
  * Notices time that runs backwards. If it does so only between the logs of different clients, the

@@ -55,7 +55,7 @@ export class Spellings {
     return value;
   }
 
-  /** A value as a key, which is a string. Of two that look alike, the later one is marked. */
+  /** A value as a key, which is a string. Of two with the same text, the later is marked. */
   keyOf(value: Json): string {
     const identity = isCompound(value) ? `\0${textOf(value)}` : value;
     let key = this.#keys.get(identity);

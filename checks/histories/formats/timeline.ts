@@ -69,7 +69,7 @@ const detailsIn = (attributes: string, line: number, parser: EdnParser): Fields 
   // Where the value comes last, it is printed as in the label.
   const operation = [map, map.replace(/\n :value [^]*/, "}")]
     .map((text) => wholeValue(text, line, parser, false))
-    .find((value) => isRecord(value)) as Fields | undefined;
+    .find((value) => isRecord(value));
   return { ...operation, error: error === "nil" ? null : error };
 };
 

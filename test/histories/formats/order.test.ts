@@ -1,5 +1,6 @@
 /** Tests the order of events, where it is not that of the lines. */
 import { describe, expect, it } from "vitest";
+import { timeOf } from "../../../checks/histories/formats/order.ts";
 import { readEvents } from "../../../checks/histories/formats/read-events.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
 import { jsonLines, verdictOf } from "./read.ts";
@@ -8,10 +9,10 @@ describe.each([
   ["numbers", (time: number) => time],
   ["nanoseconds since 1970", (time: number) => String(1_700_000_000_000_000_000n + BigInt(time))],
   ["dates", (time: number) => `2026-01-02T03:04:05.0000${time}Z`],
-])("times that are %s", (_, timeOf) => {
+])("times that are %s", (_, written) => {
   const call = (client: string, rest: object, answer: unknown, start: number, end: number) => [
-    { client, ...rest, time: timeOf(start) },
-    { client, answer, time: timeOf(end) },
+    { client, ...rest, time: written(start) },
+    { client, answer, time: written(end) },
   ];
   const read = call("ann", { do: "read" }, 1, 30, 40);
   const write = call("bob", { do: "write", value: 1 }, null, 10, 20);
@@ -32,6 +33,14 @@ describe.each([
     ]);
     expect(readHistory(jsonLines(...write, ...read)).warnings).toEqual([]);
   });
+});
+
+it.each([
+  ["2024-02-28T23:59:59.5Z", "2024-03-01T00:00:00Z"],
+  ["2099-12-31T23:00:00-01:30", "2100-03-01T05:45:00.25+05:45"],
+])("the time from %s to %s is that of the calendar", (from, to) => {
+  const nanoseconds = BigInt(timeOf(to)!) - BigInt(timeOf(from)!);
+  expect(Number(nanoseconds) / 1e6).toBe(Date.parse(to) - Date.parse(from));
 });
 
 describe("one line per call", () => {
