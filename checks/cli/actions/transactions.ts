@@ -101,7 +101,7 @@ const checkFiles = (
       progress.clear();
     }
     const report = check.reportFor(level);
-    isInterrupted = report.reason === INTERRUPTED;
+    isInterrupted = report.reason?.startsWith(INTERRUPTED) === true;
     return { file, ...report };
   });
 };

@@ -104,7 +104,10 @@ export class Dependencies {
    * Returns a function that adds edges from a transaction to all the other `members`.
    * @param uses about how often it will be called, if that is known.
    */
-  fanTo(members: readonly number[], uses = Infinity): (from: number, kind: Kind, of: Cause) => void {
+  fanTo(
+    members: readonly number[],
+    uses = Infinity,
+  ): (from: number, kind: Kind, of: Cause) => void {
     if (uses < Infinity && Math.min(members.length, uses) <= FEW)
       return (from, kind, cause) => {
         for (const member of members) this.add(from, member, kind, cause);

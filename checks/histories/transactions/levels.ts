@@ -1,7 +1,7 @@
 /** Isolation levels, and the anomalies that each of them forbids. */
 
 /** What a level forbids among dependencies, weakest first: G0, G1, G-nonadjacent, G2. */
-export const ISOLATIONS = ["writes", "reads", "snapshots", "serial"] as const;
+const ISOLATIONS = ["writes", "reads", "snapshots", "serial"] as const;
 export type Isolation = (typeof ISOLATIONS)[number];
 
 /** The order of transactions that a level must also respect, weakest first. */

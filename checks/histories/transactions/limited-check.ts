@@ -74,9 +74,10 @@ export class LimitedCheck {
     try {
       if (this.#stopped === null) await work();
     } catch (error) {
-      if (error instanceof Interrupted) this.#stopped = error.message;
-      else if (error instanceof OutOfMemory) this.#stopped = OUT_OF_MEMORY;
-      else throw error;
+      if (!(error instanceof Interrupted || error instanceof OutOfMemory)) throw error;
+      const reason = error instanceof Interrupted ? error.message : OUT_OF_MEMORY;
+      this.#stopped =
+        this.#phase === "read" ? `${reason} (the history was read only in part)` : reason;
     }
   }
 

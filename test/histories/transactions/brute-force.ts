@@ -1,6 +1,6 @@
 /** Brute-force reference checker for isolation levels: tries every order of the transactions. */
 
-export interface Step {
+interface Step {
   readonly key: string;
   /** What is appended or written; null for a read. */
   readonly written: number | null;
