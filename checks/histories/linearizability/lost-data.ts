@@ -93,7 +93,7 @@ class Sweep {
     } else {
       this.#latest = later(latest, done);
       if (latest?.left !== done.left)
-        this.#runnerUp = later(this.#runnerUp, this.#latest === done ? latest : done);
+        this.#runnerUp = this.#latest === done ? latest : later(this.#runnerUp, done);
     }
     return done.found && this.#conflictOf(done, done.found);
   }

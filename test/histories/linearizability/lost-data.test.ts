@@ -65,6 +65,21 @@ describe("the sweep for lost data", () => {
     expect({ verdict, size: conflict?.length }).toEqual({ verdict: "no", size });
   });
 
+  it("names the write, not a read of the old value that was invoked at the same time", () => {
+    const spans = [
+      [0, 2],
+      [0, 1],
+      [1, 2],
+      [3, 3],
+    ] as const;
+    const all = after(read(null), write(1), read(null), read(null)).map((one, at) => ({
+      ...one,
+      start: spans[at]![0],
+      end: spans[at]![1],
+    }));
+    expect(refuteWithoutSearch([all], SPEC)?.conflict).toEqual([all[1], all[3]]);
+  });
+
   it("lets a pending write restore a value", () => {
     const [late, ...others] = after(write(8), write(8), read(8), write(9), read(8));
     expect(refuteWithoutSearch([[pending(late!), ...others]], SPEC)).toBeNull();
