@@ -2,7 +2,7 @@
  * Checks recorded histories against their known verdicts, with the built program. The data is
  * public, but under other licences, so it is not in this repository.
  *
- *     node --import tsx scripts/public-histories.ts FOLDER
+ *     npm run histories -- FOLDER
  *
  * `FOLDER/histories/verdicts.tsv` has the columns file and verdict of `linearize`.
  * `FOLDER/workloads/verdicts.tsv` has a header, and the columns file, arguments and verdict.

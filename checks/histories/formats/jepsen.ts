@@ -133,7 +133,7 @@ export class JepsenReader {
     client: Client,
     f: string,
   ): Completion | null {
-    const { fields, line, index } = entry;
+    const { line, index } = entry;
     const { name, notation, kafka } = client;
     // Jepsen also logs events of the network as `:info`, at any time.
     if (client.f === null) return { kind, client: name, line, index, answer: null };
@@ -156,7 +156,7 @@ export class JepsenReader {
       if (notation.argument === "repeated") call = this.#betterCall(value, client, line);
       else usually = this.#pass.usually;
     } else if (kind === "failed" && notation === NOTATIONS.get("cas") && isPair(client.value))
-      usually = interpretationOf(fields["error"] ?? null, client.value[0], this.#pass.usually);
+      usually = interpretationOf(errorIn(entry), client.value[0], this.#pass.usually);
     return { kind, client: name, line, index, answer, call, usually };
   }
 
@@ -200,6 +200,10 @@ const showsKeys = (notation: Notation, f: string, [key, own]: readonly [Json, Js
   const isNested = f === "txn" || notation === NOTATIONS.get("cas");
   return isNested && !isList(key) && isList(own);
 };
+
+/** Early tests put the error in place of the value, as in `:fail :cas :timed-out`. */
+const errorIn = ({ fields: { error, value } }: Entry): Json =>
+  error ?? (typeof value === "string" ? value : null);
 
 const isEqual = (one: Json, other: Json): boolean =>
   isList(one) && isList(other)

@@ -53,6 +53,13 @@ const RUNS: readonly (readonly [title: string, object: string, verdict: string, 
     lost("cas", "[nil 2]", ":not-found"),
     ["write", "1"],
   ],
+  [
+    "an error in place of the value",
+    "register",
+    "yes",
+    ["write", "1"],
+    ["cas", "[1 2]", ":timed-out", "fail"],
+  ],
   ["only failures", "register", "vacuous", lost("write", "1", ":refused")],
   [
     "a stale string",
