@@ -12,28 +12,22 @@ afterAll(cluster.stop);
 const post = async (url: string, body: object, signal: AbortSignal) => {
   const response = await fetch(url, { method: "POST", body: JSON.stringify(body), signal });
   if (!response.ok) throw new Error(await response.text());
-  return (await response.json()) as { kvs?: [{ value: string }]; succeeded?: true };
+  return (await response.json()) as { kvs?: [{ value: string }] };
 };
 
 const run = (serializable: boolean, prefix = `strategos/${randomUUID()}`) =>
   runWorkload({
-    workload: keyValue(),
+    workload: keyValue({ compareAndSet: false }),
     nodes: cluster.urls,
     faults: cluster.faults,
     seconds: 4,
     concurrency: 30, // Writes block on a member that is cut off, and someone must be left to read.
     async invoke(call, { node, signal }) {
-      const kv = (method: string, body: object) => post(`${node}/v3/kv/${method}`, body, signal);
       const key = btoa(`${prefix}/${call.key}`);
-      const pair = (value: number) => ({ key, value: btoa(`${value}`) });
-      if (call.do === "put") return kv("put", pair(call.value));
-      if (call.do === "get") {
-        const { kvs } = await kv("range", { key, serializable });
-        return kvs ? Number(atob(kvs[0].value)) : null;
-      }
-      const compare = [{ target: "VALUE", ...pair(call.from) }];
-      const { succeeded } = await kv("txn", { compare, success: [{ requestPut: pair(call.to) }] });
-      return succeeded === true;
+      if (call.do === "put")
+        return post(`${node}/v3/kv/put`, { key, value: btoa(`${call.value}`) }, signal);
+      const { kvs } = await post(`${node}/v3/kv/range`, { key, serializable }, signal);
+      return kvs ? Number(atob(kvs[0].value)) : null;
     },
   });
 

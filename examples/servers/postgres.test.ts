@@ -1,5 +1,5 @@
 // What PostgreSQL's isolation levels allow. Set POSTGRES_URL to test a server of your own.
-import { DatabaseError, Pool } from "pg";
+import { DatabaseError, Pool, type QueryResult } from "pg";
 import { assertPassed, Failed, type Level, listAppend, runWorkload } from "strategos/harness";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { startPostgres } from "./start-postgres.ts";
@@ -14,9 +14,12 @@ beforeEach(async () => {
   await pool.query("CREATE TABLE strategos_lists (key int PRIMARY KEY, list int[])");
 });
 
-const READ = "SELECT list FROM strategos_lists WHERE key = $1";
-const APPEND = `INSERT INTO strategos_lists AS old VALUES ($1, ARRAY[$2::int])
-  ON CONFLICT (key) DO UPDATE SET list = old.list || excluded.list`;
+// The sleep makes transactions overlap. Keys and values are integers, so they need no quoting.
+const read = (key: number) =>
+  `SELECT (SELECT list FROM strategos_lists WHERE key = ${key}), pg_sleep(0.003)`;
+const append = (key: number, value: number) =>
+  `INSERT INTO strategos_lists AS old VALUES (${key}, ARRAY[${value}])
+    ON CONFLICT (key) DO UPDATE SET list = old.list || excluded.list`;
 
 /** After a serialization failure or a deadlock, the transaction has certainly had no effect. */
 const isAbort = (error: unknown): error is DatabaseError =>
@@ -28,22 +31,13 @@ const run = (isolation: string, level: Level) =>
     seconds: 1,
     rate: 500,
     async invoke({ value: steps }) {
-      const [db, done] = [await pool.connect(), new Array<unknown>()];
-      try {
-        await db.query(`BEGIN ISOLATION LEVEL ${isolation}`);
-        for (const [f, key, value] of steps) {
-          const { rows } = await (f === "r"
-            ? db.query(READ, [key])
-            : db.query(APPEND, [key, value]));
-          done.push([f, key, value ?? rows[0]?.list ?? []]);
-        }
-        return await db.query("COMMIT").then(() => done);
-      } catch (error) {
-        await db.query("ROLLBACK");
+      const sql = steps.map(([f, key, value]) => (f === "r" ? read(key) : append(key, value)));
+      // The statements of one query are one transaction, and each has a result.
+      const query = `SET TRANSACTION ISOLATION LEVEL ${isolation}; ${sql.join("; ")}`;
+      const results = (await pool.query(query).catch((error: unknown) => {
         throw isAbort(error) ? new Failed(error.message) : error;
-      } finally {
-        db.release();
-      }
+      })) as unknown as QueryResult[];
+      return steps.map(([f, key, value], at) => [f, key, value ?? results[at + 1]!.rows[0].list]);
     },
   });
 

@@ -48,7 +48,6 @@ const reportOf = async (
     interval: seconds / 3,
     recovery: seconds * 0.7,
     seed: seconds,
-    patience: 120,
     ...options,
   });
   return isConclusive(report) || report.problem !== null || seconds > 20

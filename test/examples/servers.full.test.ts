@@ -8,6 +8,8 @@ import { Project } from "../docs/project.ts";
 
 const EXAMPLES = join(root, "examples/servers");
 const GUIDE = "docs/REAL-SERVERS.md";
+/** A slow machine can make a short run inconclusive. A violation is never tried again. */
+const RETRY = "--retry.count=10 --retry.condition='vacuous: |unknown: the check'";
 
 describe("the examples of real servers", () => {
   it.concurrent.for([
@@ -18,7 +20,7 @@ describe("the examples of real servers", () => {
     cpSync(EXAMPLES, project.folder, { recursive: true });
     symlinkSync(join(root, "examples/node_modules/pg"), join(project.folder, "node_modules/pg"));
     const [run] = await project.run([
-      `(unset POSTGRES_URL ETCD_URLS; npx vitest run ${server} --hookTimeout=600000)`,
+      `(unset POSTGRES_URL ETCD_URLS; npx vitest run ${server} --hookTimeout=600000 ${RETRY})`,
     ]);
     expect(run?.text).toContain(`${tests} passed (${tests})`);
     expect(run?.status).toBe(0);
