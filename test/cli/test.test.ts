@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { programOptions } from "../../checks/cli/input/program-options.ts";
+import { idleFlags, programOptions } from "../../checks/cli/input/program-options.ts";
 import { strategosHere, temporaryFolder } from "./strategos.ts";
 
 describe("test", () => {
@@ -47,6 +47,17 @@ describe("test", () => {
       names: ["n0", "n1"],
       concurrency: 3,
     });
+  });
+
+  it("warns of flags that a run has no use for", () => {
+    const flags = { topology: "line", keyCount: 2, nemesisInterval: 1 } as const;
+    expect(idleFlags({ ...flags, workload: "kafka" })).toEqual([
+      "--topology has no effect in the workload kafka",
+      "--nemesis-interval has no effect without --nemesis",
+    ]);
+    expect(idleFlags({ ...flags, workload: "broadcast", nemesis: ["drop"] })).toEqual([
+      "--key-count has no effect in the workload broadcast",
+    ]);
   });
 
   it("never clears a folder that is not a run's, even with --force", async () => {

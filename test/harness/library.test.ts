@@ -5,12 +5,17 @@ import { describe, expect, it } from "vitest";
 import { UsageError } from "../../checks/base/errors.ts";
 import {
   assertPassed,
+  echo,
+  Failed,
   keyValue,
+  type KeyValueCall,
   listAppend,
+  type Request,
   type RunOptions,
   runText,
   runWorkload,
   saveRun,
+  uniqueIds,
   type Workload,
 } from "../../checks/harness.ts";
 import { strategos, temporaryFolder } from "../cli/strategos.ts";
@@ -67,11 +72,34 @@ describe("a run of the library", () => {
     const [run, folder] = [await forgetful(), join(temporaryFolder(), "new")];
     saveRun(run, folder);
     const read = (name: string): string => readFileSync(join(folder, name), "utf8");
-    expect(JSON.parse(read("report.json")).conflict).toEqual(run.report.conflict);
-    expect(read("report.html")).toContain("violated: not linearizable");
-    const { out } = await strategos(["linearize", join(folder, "history.jsonl")]);
+    expect(JSON.parse(read("test.json")).conflict).toEqual(run.report.conflict);
+    expect(read("test.html")).toContain("violated: not linearizable");
+    const { out } = await strategos(["linearize", folder]);
     expect(out).toContain("not linearizable");
   });
+
+  it("is saved with why it did not pass, which the command repeats", async () => {
+    const invoke = (call: KeyValueCall) =>
+      call.do === "get" ? null : Promise.reject(new Failed());
+    const options = { ...short, workload: keyValue({ compareAndSet: false }), invoke };
+    const folder = temporaryFolder();
+    saveRun(await inVirtualTime(() => runWorkload(options)), folder);
+    const { err } = await strategos(["linearize", folder]);
+    expect(err).toContain("this run did not pass: no put succeeded");
+  });
+
+  it.each([echo(), uniqueIds()])(
+    "is no pass of $name if the system stops for good",
+    async (workload) => {
+      let count = 0;
+      const invoke = ({ value }: Request) =>
+        ++count > 5 ? Promise.reject(new Failed()) : (value ?? count);
+      const { report } = await inVirtualTime(() =>
+        runWorkload<Request>({ ...short, workload, invoke }),
+      );
+      expect(report.reasons).toEqual(["a final read got no response from any node"]);
+    },
+  );
 
   it("keeps the results of an own object's calls, whatever their names", async () => {
     const workload: Workload<{ do: "add" }> = {

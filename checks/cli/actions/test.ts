@@ -13,12 +13,13 @@ import { progressLine } from "../../reports/terminal/progress.ts";
 import { jsonText, sanitize } from "../../reports/text/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
-import { programOptions, type ProgramFlags } from "../input/program-options.ts";
+import { idleFlags, programOptions, type ProgramFlags } from "../input/program-options.ts";
 import { reporterIn } from "../input/reporter-flags.ts";
 import { destinationIn } from "../output/destination.ts";
 import type { OutFlags } from "../output/page-files.ts";
 import { published } from "../output/published.ts";
 import { clearRun, REPORT_FILES, runFolder } from "../output/run-folder.ts";
+import { printError } from "../print-error.ts";
 
 /** The flags of `test`, as parsed by `commander`. */
 export interface TestFlags extends ProgramFlags, OutFlags {
@@ -50,6 +51,7 @@ export const runTest = async (args: readonly string[], flags: TestFlags): Promis
   const { testCount = 1 } = flags;
   if (options.seed + testCount > 2 ** 31) throw new UsageError("--test-count: too many seeds");
   const folder = runFolder(options.workload, flags);
+  for (const warning of idleFlags(flags)) printError(warning);
   const { signal, stopListening } = onInterrupt();
   process.once("SIGTERM", interrupt);
   for (let count = 1; ; count++) {
@@ -66,6 +68,7 @@ export const runTest = async (args: readonly string[], flags: TestFlags): Promis
     const status = STATUSES[run.report.verdict];
     if (status === 0 && count < testCount) {
       process.stderr.write(`${what}: nothing found with seed ${seed}\n`);
+      for (const warning of run.report.warnings) printError(warning);
       clearRun(folder);
       continue;
     }

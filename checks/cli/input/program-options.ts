@@ -76,6 +76,25 @@ export const programOptions = (
   };
 };
 
+/** Warnings about flags that this run has no use for. Maelstrom accepts them, so they are no errors. */
+export const idleFlags = (flags: ProgramFlags): readonly string[] => {
+  const { workload = "lin-kv", latency = 0, nemesis } = flags;
+  const isTxn = workload.startsWith("txn-");
+  const hasKeys = isTxn || workload === "lin-kv" || workload === "kafka";
+  const here = `in the workload ${workload}`;
+  const uses = [
+    ["--topology", flags.topology, workload === "broadcast", here],
+    ["--key-count", flags.keyCount, hasKeys, here],
+    ["--max-writes-per-key", flags.maxWritesPerKey, hasKeys, here],
+    ["--max-txn-length", flags.maxTxnLength, isTxn, here],
+    ["--latency-dist", flags.latencyDist, latency > 0, "without --latency"],
+    ["--nemesis-interval", flags.nemesisInterval, nemesis !== undefined, "without --nemesis"],
+  ] as const;
+  return uses.flatMap(([flag, value, isUsed, when]) =>
+    value === undefined || isUsed ? [] : [`${flag} has no effect ${when}`],
+  );
+};
+
 const atMost = <T extends number | undefined>(option: string, value: T, max: number): T => {
   if (value === undefined || value <= max) return value;
   throw new UsageError(`${option}: expected at most ${max}, actual ${value}`);

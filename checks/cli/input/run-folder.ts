@@ -3,6 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/records.ts";
+import { printError } from "../print-error.ts";
 import { readText } from "./text-file.ts";
 
 /** The files that hold a run's history, the most exact first. The last is only refused by name. */
@@ -32,7 +33,7 @@ export const historyFileOf = (argument: string): string => {
 
 /**
  * The report that `strategos test` left in a run's folder, which says what the run checked; empty
- * for any other argument.
+ * for any other argument. Warns if the run failed for a reason that its history does not show.
  * @throws UsageError if it is damaged
  */
 export const runReportOf = (argument: string): Readonly<Record<string, unknown>> => {
@@ -41,7 +42,12 @@ export const runReportOf = (argument: string): Readonly<Record<string, unknown>>
   const text = readText(file);
   try {
     const report: unknown = JSON.parse(text);
-    return isRecord(report) ? report : {};
+    if (!isRecord(report)) return {};
+    const { reasons, problem } = report;
+    const why = isRecord(problem) ? ["a node broke the protocol"] : reasons;
+    if (Array.isArray(why) && why.length > 0)
+      printError(`${argument}: whatever its history shows, this run did not pass: ${why[0]}`);
+    return report;
   } catch {
     throw new UsageError(`${file}: not JSON`);
   }

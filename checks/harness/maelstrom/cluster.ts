@@ -1,4 +1,5 @@
 /** The nodes and services of a run, and the clients' calls to them. */
+import { setTimeout } from "node:timers/promises";
 import { grouped } from "../../base/counted.ts";
 import type { Random } from "../../base/random.ts";
 import { Failed } from "../run/recorder.ts";
@@ -91,6 +92,7 @@ export class Cluster {
           command,
           // A node may be silent while it waits for a few round trips.
           patience: options.patience ?? Math.max(10, latency / 50),
+          isFaulty: () => this.#isFaulty,
           onLine: (node, line, at) => this.#route(node, line, at),
           onDrain: () => this.network.flushSoon(),
           onProblem: (node, message, line) => this.#fail(node, message, line),
@@ -112,17 +114,13 @@ export class Cluster {
     return [
       ...(this.#strays === 0 ? [] : [`${strays}, such as ${this.#firstStray}`]),
       ...this.#journal.warnings,
-      ...this.nodes.flatMap((node) => node.warnings),
+      ...this.nodes.flatMap(({ log }) => log.warnings),
     ];
   }
 
-  /** A fault excuses the silence of every node, since one may wait for another. */
   setFaulty(isFaulty: boolean): void {
     this.#isFaulty = isFaulty;
-    for (const node of this.nodes) {
-      node.excuse();
-      this.#storm.excuse(node.name);
-    }
+    for (const { name } of this.nodes) this.#storm.excuse(name);
   }
 
   /** Starts nodes, and resolves once they are set up, or the cluster has stopped. */
@@ -156,6 +154,11 @@ export class Cluster {
       this.#storm.called(name);
     }
     return this.#request(client, node, body, interpret);
+  }
+
+  /** Waits until each silent node prints or counts as hung, so that a short run hides no hang. */
+  async settle(): Promise<void> {
+    while (this.nodes.some((node) => node.isSilent)) await setTimeout(50);
   }
 
   /** Kills all nodes, and completes the files. May be called repeatedly. */

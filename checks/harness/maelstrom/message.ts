@@ -61,12 +61,15 @@ const mapNumbers = (json: string, replace: (number: string) => string): string =
   });
 };
 
-const isUnsafe = (number: string): boolean =>
-  /^-?\d+$/.test(number) && !Number.isSafeInteger(Number(number));
+const quotedIfLarge = (text: string): string => {
+  const number = Number(text);
+  if (Math.abs(number) <= Number.MAX_SAFE_INTEGER) return text;
+  return `"${/^-?\d+$/.test(text) || !Number.isFinite(number) ? text : BigInt(number)}"`;
+};
 
-/** Turns integers beyond 2^53 into strings of their digits, so that they stay distinct. */
+/** Turns numbers beyond 2^53 into strings of their digits, so that they are compared exactly. */
 export const quoteLargeIntegers = (json: string): string =>
-  /\d{16}/.test(json) ? mapNumbers(json, (text) => (isUnsafe(text) ? `"${text}"` : text)) : json;
+  /\d{16}|\d[eE]\+?\d\d/.test(json) ? mapNumbers(json, quotedIfLarge) : json;
 
 /** Hides each number that JavaScript would print differently in a string, behind a noncharacter. */
 export const maskNumbers = (json: string): string =>

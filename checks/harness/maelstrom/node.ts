@@ -13,6 +13,8 @@ export interface NodeOptions {
   /** Seconds after which a node counts as hung. */
   readonly patience: number;
   readonly now: () => number;
+  /** A fault excuses the silence of every node, since one may wait for another. */
+  readonly isFaulty: () => boolean;
   readonly onLog?: ((node: string, line: string) => void) | undefined;
   readonly onLine: (node: ProgramNode, line: string, at: number) => void;
   /** Called when the node's input can take more. */
@@ -55,11 +57,9 @@ export class ProgramNode {
     return this.state !== "paused" && this.#group?.stdin.writableLength === 0;
   }
 
-  /** Includes a hang that the run was too short to confirm. */
-  get warnings(): readonly string[] {
-    const seconds = Math.floor(((this.#awaited?.ticks ?? 0) * this.#options.patience) / TICKS);
-    const hang = `${this.name} may hang: it got requests, but printed nothing in the last ${seconds} s`;
-    return [...(seconds < 2 ? [] : [hang]), ...this.log.warnings];
+  /** Whether it runs, but has printed nothing since a call. */
+  get isSilent(): boolean {
+    return this.state === "up" && this.#awaited !== null;
   }
 
   /** Resolves once the process runs, or has failed to. Waits for the end of the previous one. */
@@ -83,8 +83,8 @@ export class ProgramNode {
 
   /** Lets all messages through, after the setup or a pause. */
   serve(): void {
+    if (this.state === "starting") this.#awaited = null;
     this.state = "up";
-    this.excuse();
     this.#options.onDrain();
   }
 
@@ -110,11 +110,6 @@ export class ProgramNode {
     if (this.state === "starting" || this.#awaited === null) this.#awaited = { type, ticks: 0 };
   }
 
-  /** Stops the watchdog, since the node has responded or a fault excuses its silence. */
-  excuse(): void {
-    this.#awaited = null;
-  }
-
   async #run(group: ProcessGroup): Promise<void> {
     const { now, patience, onLine, onProblem } = this.#options;
     if (this.state === "down") group.signal("SIGKILL");
@@ -129,7 +124,7 @@ export class ProgramNode {
         const limit = megabytes(MAX_LINE);
         onProblem(this, `printed a line of more than ${limit}: ${excerptOf(line)}`, this.lines);
       } else if (line !== "") {
-        if (this.state !== "starting") this.excuse();
+        if (this.state !== "starting") this.#awaited = null;
         onLine(this, line, at);
       }
     }));
@@ -152,15 +147,16 @@ export class ProgramNode {
 
   #watch(): void {
     if (this.state === "paused" || this.state === "down") return;
-    const { patience, onProblem } = this.#options;
+    const { patience, isFaulty, onProblem } = this.#options;
     if (!this.takesInput && ++this.#blockedTicks > TICKS)
       onProblem(this, `has not read its standard input for ${patience} s`);
+    if (this.state === "up" && isFaulty()) return;
     if (this.#awaited === null || ++this.#awaited.ticks <= TICKS) return;
     const { type } = this.#awaited;
     const what =
       this.state === "starting"
         ? `did not answer ${type} within ${patience} s`
-        : `hangs: it got the request ${type}, and has printed nothing for ${patience} s`;
+        : `hangs: it got the request ${type}, and has printed nothing for ${patience} s since line ${this.lines}`;
     if (this.#output!.isInLine)
       onProblem(this, `${what}; its last line lacks a newline`, this.lines + 1);
     else onProblem(this, `${what}; does it flush standard output after each line?`);

@@ -44,8 +44,8 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
     ...options,
     names,
     wire,
-    // A stream of the seed that the workload and the nemesis do not use.
-    random: new Random(seed, -2),
+    // A stream of the seed that the workload, the clients and the nemesis do not use.
+    random: new Random(seed, -3),
     now: () => recorder.now(),
     onProblem: () => ending.abort(),
   });
@@ -105,6 +105,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 
 /** Precedes the check, which may take long, and which the nodes would slow down. */
 const saveRun = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
+  await cluster.settle();
   await cluster.stop();
   await pipeline(
     function* () {

@@ -8,6 +8,7 @@ import type { Level } from "../../histories/transactions/levels.ts";
 import { LimitedCheck } from "../../histories/transactions/limited-check.ts";
 import { operationOf, type Recorder } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
+import { readsAnothersWrite } from "./responses.ts";
 import { statisticsOf } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
 
@@ -35,7 +36,7 @@ export const checkRun = async (
   recorder: Recorder,
   options: CheckRunOptions,
   unfinished: readonly string[],
-  signal: AbortSignal | undefined,
+  signal?: AbortSignal,
 ): Promise<Omit<RunReport, "version" | "workload" | "bounds" | "faults" | "warnings">> => {
   const statistics = statisticsOf(recorder.calls);
   const { ok, failed, unknown, byKind } = statistics.calls;
@@ -121,9 +122,12 @@ const checkTransactions = async (
   const involved = worst.isExcluded ? worst.anomalies[0]!.transactions : [];
   const ends = new Set(involved.map(({ operation }) => operation));
   const calls = recorder.calls.filter(({ start, end }) => ends.has(end ?? start));
+  // A system that aborts or forgets every write has no anomalies.
+  const isVacuous = worst.verdict === "possible" && !recorder.calls.some(readsAnothersWrite);
+  const reason = isVacuous ? "no transaction read what another had written" : worst.reason;
   return {
-    verdict: VERDICTS[worst.verdict!],
-    reasons: worst.isExcluded || !worst.reason ? [] : [worst.reason],
+    verdict: isVacuous ? "vacuous" : VERDICTS[worst.verdict!],
+    reasons: worst.isExcluded || !reason ? [] : [reason],
     history: null,
     transactions,
     conflict: calls.map(({ start }) => start),

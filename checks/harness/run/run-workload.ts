@@ -106,10 +106,10 @@ export const runWorkload = async <R extends Request>(
     const incomplete = await clients.readFinally(isEventual, recovery).catch(fail);
     if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
     if (errors.length > 0) throw errors[0];
+    await options.beforeCheck?.();
     const unfinished = signal.aborted ? [INTERRUPTED] : incomplete;
 
     state.phase = "check";
-    await options.beforeCheck?.();
     const absent = names.filter((name) => !periods.some((period) => period.name === name));
     const limited = rate === Infinity ? null : rate;
     // The history of an interrupted run is still checked.

@@ -25,9 +25,9 @@ export interface CallGenerator<R extends Request = Request> {
   /** Learns of each completed call, final reads included. */
   observe?(client: string, request: R, completion: Completion): void;
   /**
-   * Reads that cover everything that was written; without them a lost write can go unnoticed. Each
-   * inner sequence is run by one client in order, and is advanced only after `observe` has seen a
-   * response to its last read.
+   * Reads that cover everything that was written; without them a lost write, or a system that has
+   * stopped for good, can go unnoticed. Each inner sequence is run by one client in order, and is
+   * advanced only after `observe` has seen a response to its last read.
    */
   readonly finalReads?: () => Iterable<Iterable<R>>;
 }

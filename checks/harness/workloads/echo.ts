@@ -8,6 +8,7 @@ export const echo = (): Workload<EchoCall> => ({
   check: { object: "echo" },
   start: () => {
     let count = 0;
-    return { next: () => ({ do: "echo", value: `hello ${++count}` }) };
+    const next = (): EchoCall => ({ do: "echo", value: `hello ${++count}` });
+    return { next, finalReads: () => [[next()]] };
   },
 });

@@ -4,5 +4,5 @@ import type { Workload } from "../run/workload.ts";
 export const uniqueIds = (): Workload<{ readonly do: "generate" }> => ({
   name: "unique-ids",
   check: { object: "ids" },
-  start: () => ({ next: () => ({ do: "generate" }) }),
+  start: () => ({ next: () => ({ do: "generate" }), finalReads: () => [[{ do: "generate" }]] }),
 });

@@ -16,13 +16,13 @@ export const assertPassed = (run: WorkloadRun): void => {
   throw Object.assign(error, { showDiff: false });
 };
 
-/** Writes `history.jsonl`, `report.json` and the page `report.html`, replacing earlier ones. */
+/** Writes `history.jsonl`, `test.json` and the page `test.html`, as `strategos test` does. */
 export const saveRun = (run: WorkloadRun, folder: string): void => {
   const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
   const lines = historyOf(run.calls).map((line) => `${JSON.stringify(line)}\n`);
   const command = `runWorkload({ ...options, seed: ${run.report.bounds.seed} })`;
   mkdirSync(folder, { recursive: true });
   write("history.jsonl", lines.join(""));
-  write("report.json", `${JSON.stringify(run.report, null, 2)}\n`);
-  write("report.html", htmlOf(pageOfRun(run, command)));
+  write("test.json", `${JSON.stringify(run.report, null, 2)}\n`);
+  write("test.html", htmlOf(pageOfRun(run, command)));
 };

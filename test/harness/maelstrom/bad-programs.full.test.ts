@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
 import { MAX_LOG } from "../../../checks/harness/maelstrom/limits.ts";
+import type { ProgramOptions } from "../../../checks/harness/maelstrom/test-program.ts";
 import { linesOf, nodeThat, run, shellThat } from "./programs.ts";
 
 const shell = (code: string) => ["sh", "-c", code];
@@ -9,14 +10,33 @@ const messageTo = (dest: string, body = "{}") => `'{"src":"n0","dest":"${dest}",
 const PADDED = `{"pad":"${"x".repeat(20_000)}"}`;
 const SOME_LINE = -1;
 
-/** Each program, the line at fault, and a part of the message. The slow ones come first. */
-const BAD: Record<string, readonly [readonly string[], number | null, string]> = {
-  "hangs after init": [shellThat("sleep 600"), null, "hangs: it got the request echo"],
+type Case = readonly [
+  program: readonly string[],
+  line: number | null,
+  message: string,
+  options?: Partial<ProgramOptions>,
+];
+
+/** The slow ones come first. */
+const BAD: Record<string, Case> = {
+  "hangs after init, in a run that is shorter than the patience": [
+    shellThat("sleep 600"),
+    null,
+    "hangs: it got the request echo",
+    { patience: undefined, seconds: 0.5, timeout: 0.1, recovery: 0 },
+  ],
+  "hangs between faults that come more often than the patience": [
+    shellThat("sleep 600"),
+    null,
+    "hangs: it got the request echo",
+    { patience: 5, faults: ["pause"], interval: 0.9 },
+  ],
   "stops reading": [
     shellThat(`for i in $(seq 99); do echo ${messageTo("n0", PADDED)}; done
       while sleep 1; do echo ${messageTo("c0")}; done`),
     null,
     "has not read its standard input for 10 s",
+    { patience: undefined },
   ],
   "does not exist": [["./absent"], null, "cannot start: ./absent was not found"],
   exits: [shell("exit 3"), null, "exited with status 3 while it was starting"],
@@ -60,8 +80,8 @@ const BAD: Record<string, readonly [readonly string[], number | null, string]> =
 
 it.concurrent.for(Object.entries(BAD))(
   "reports a program that %s",
-  async ([, [program, line, message]], { expect }) => {
-    const { report, folder, calls } = await run(program, { concurrency: 1 });
+  async ([, [program, line, message, options]], { expect }) => {
+    const { report, folder, calls } = await run(program, { concurrency: 1, ...options });
     expect(report).toMatchObject({ verdict: "invalid-model", reasons: [] });
     expect(report.problem).toMatchObject({
       node: "n0",
@@ -84,7 +104,7 @@ it.concurrent("shows the last lines that a program logged before its exit", asyn
 });
 
 it.concurrent("reports a flood of standard error, and caps the log", async ({ expect }) => {
-  const { report, folder, logs } = await run(shellThat("cat /dev/zero >&2"), { patience: 500 });
+  const { report, folder, logs } = await run(shellThat("cat /dev/zero >&2"));
   expect(report.problem!.message).toContain("floods its standard error");
   expect(statSync(join(folder, logs[0]!.file)).size).toBeLessThan(1.01 * MAX_LOG);
   expect(logs[0]!.isCut).toBe(true);

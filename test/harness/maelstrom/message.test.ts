@@ -43,3 +43,12 @@ it("shortens long and deep fields for display", () => {
   const entry = shortened({ from: "n0", to: "n1", body, sentAt: 0, receivedAt: 1 });
   expect(entry.body).toEqual({ type: "a", long: `"${"x".repeat(1999)}…`, deep: "…" });
 });
+
+it("gives a large number the same digits, however it is written", () => {
+  expect(JSON.parse(quoteLargeIntegers("[1e+20, 1.0E20, 1e15, 1e999]"))).toEqual([
+    String(10n ** 20n),
+    String(10n ** 20n),
+    1e15,
+    "1e999",
+  ]);
+});

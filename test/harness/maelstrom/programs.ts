@@ -38,9 +38,15 @@ export const shellThat = (code: string): readonly string[] => [
   `read _; echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'; ${code}`,
 ];
 
-/** By default the run is so long that only a problem or an abort ends it. */
+/** By default only a problem or an abort ends the run, and slowness is never taken for a hang. */
 export const run = async (program: readonly string[], options: Partial<ProgramOptions> = {}) => {
   const folder = newFolder();
-  const defaults = { workload: "echo", nodeCount: 1, seconds: 500, seed: 1 } as const;
+  const defaults = {
+    workload: "echo",
+    nodeCount: 1,
+    seconds: 500,
+    seed: 1,
+    patience: 500,
+  } as const;
   return { folder, ...(await testProgram({ ...defaults, program, folder, ...options })) };
 };

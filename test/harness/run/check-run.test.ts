@@ -22,6 +22,16 @@ describe("a run of transactions", () => {
     expect(transactions.map((one) => one.verdict)).toEqual(["possible", "excluded"]);
   });
 
+  it.each([
+    ["vacuous", ["x=", "y="]],
+    ["vacuous", ["x+1 x=1", "x="]],
+    ["nothing-found", ["x+1", "y+1 x=1"]],
+  ])("is %s for %j: it passes only if one reads another's write", async (verdict, steps) => {
+    const workload = listAppend({ levels: ["read-committed"] });
+    const report = await checkRun(await recorded(committed(...steps)), { workload }, []);
+    expect(report.verdict).toBe(verdict);
+  });
+
   it("is no pass if the checker reaches its time limit", async () => {
     const reads = Array.from({ length: 5000 }, () => "x=").join(" ");
     const options = { workload: listAppend(), checkSeconds: 0 };
