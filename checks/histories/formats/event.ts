@@ -21,6 +21,8 @@ export interface Invocation extends Placed, Pick<Operation, "key" | "call"> {
   readonly isFinal: boolean;
   /** Whether `index` is written in the record, so that reports can cite it. */
   readonly hasIndex?: boolean;
+  /** Whether the record is in our own format, and not in Jepsen's. */
+  readonly isNative?: true;
 }
 
 export interface Completion extends Placed {

@@ -78,6 +78,7 @@ export class NativeReader {
       call: purpose === "own" ? ownCallIn(entry) : callIn(name, fields),
       node: typeof node === "string" ? node : undefined,
       isFinal: final === true,
+      isNative: true,
     };
   }
 

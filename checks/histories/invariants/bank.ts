@@ -21,17 +21,19 @@ interface Expected<T> {
 
 export const bank: Checker<Name> = {
   anomalies: ANOMALIES,
-  vacuity: "no read succeeded",
+  vacuity: "no read could be compared with an initial total or with another read",
   check(operations, findings, { initial, negativeBalances = false }) {
     const given = givenBy(initial);
     for (const part of byKey(operations)) {
       const reads = readsOf(part);
       if (reads.length === 0) continue;
-      findings.hasChecked = true;
       const accounts = given.accounts ?? commonest(reads, (one) => Object.keys(one).toSorted());
       const whole = reads.filter((read) => checkAccounts(read, accounts, findings));
       if (whole.length === 0) continue;
       const total = given.total ?? commonest(whole, totalOf);
+      // A total that was inferred from a single read, or from no accounts, cannot be wrong.
+      if (given.total !== undefined || (whole.length > 1 && accounts.value.length > 0))
+        findings.hasChecked = true;
       if (given.total === undefined)
         findings.note(`no initial total is given: ${total.value} was inferred from the reads`);
       for (const read of whole) checkBalances(read, total, negativeBalances, findings);

@@ -16,9 +16,10 @@ export function* analyse(history: History, findings: Findings): Work {
   if (history.size === 0) throw new UsageError("no transactions in this history");
   const graph = new Dependencies(history);
   const analyseKeys = history.hasRegisters ? analyseRegisters : analyseLists;
-  const explain = yield* analyseKeys(history, graph, findings);
+  const { explain, conclude } = yield* analyseKeys(history, graph, findings);
   graph.addProcessOrder();
   graph.addRealTimeOrder();
   yield;
   yield* findCycles(graph, { history, explain, findings });
+  conclude?.();
 }

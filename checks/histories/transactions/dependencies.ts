@@ -4,6 +4,7 @@
  * The vertices are the transactions, followed by junctions: auxiliary vertices that keep the number
  * of edges linear where many transactions all precede many others.
  */
+import { firstIndex } from "../../base/sorted.ts";
 import { Column } from "./column.ts";
 import { type History, NONE } from "./history.ts";
 import { type Order, ORDERS } from "./levels.ts";
@@ -38,6 +39,12 @@ export interface Edge extends Cause {
 
 /** Explains an edge that a key causes. `call` gives a transaction's name, such as `T1`. */
 export type Explain = (edge: Edge, call: (by: number) => string) => string;
+
+/** What the analysis of the keys leaves for the search for cycles, and for after it. */
+export interface KeyAnalysis {
+  readonly explain: Explain;
+  readonly conclude?: () => void;
+}
 
 const NO_CAUSE: Cause = { order: "none", key: NONE, version: NONE };
 
@@ -145,7 +152,7 @@ export class Dependencies {
     const [first, commits] = [this.size, [] as number[]];
     for (let by = 0; by < this.transactions; by++) {
       if (starts.get(by) === NONE || !this.isCommitted(by)) continue;
-      const earlier = countBelow(commits, starts.get(by));
+      const earlier = firstIndex(commits, (end) => end >= starts.get(by));
       if (earlier > 0) this.add(first + earlier - 1, by, "junction");
       if (outcomes[by] !== "committed") continue;
       const junction = this.size++;
@@ -165,14 +172,3 @@ export class Dependencies {
     });
   }
 }
-
-/** How many numbers of an ascending list are below a limit, by binary search. */
-export const countBelow = (sorted: readonly number[], limit: number): number => {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-};

@@ -42,7 +42,12 @@ export class History {
   /** How transactions write; null if none does. */
   writes: "append" | "w" | null = null;
   hasInvocations = false;
+  /** Whether a committed transaction has a read, and whether another one has. */
   hasReads = false;
+  hasFailedReads = false;
+  isNative = false;
+  /** How many commits report another number of steps than was invoked. */
+  altered = 0;
   /** Called often by all work on this history. Throws to end that work at a limit. */
   readonly poll: () => void;
 
@@ -129,7 +134,8 @@ export class History {
     const { index, client } = (completed ?? invoked).event;
     const outcome = OUTCOMES[completed?.event.kind ?? "unknown"];
     const answer = completed?.event.answer ?? null;
-    const steps = outcome === "committed" ? answer : (answer ?? invoked?.event.call["value"]);
+    const asked = invoked?.event.call["value"];
+    const steps = outcome === "committed" ? answer : (answer ?? asked);
     if (!Array.isArray(steps)) throw syntaxError(index, "a list of writes and reads", steps);
     if (!this.#processNumbers.has(client))
       this.#processNumbers.set(client, this.#processNumbers.size);
@@ -141,6 +147,9 @@ export class History {
     this.ends.push(completed?.at ?? NONE);
     this.processes.push(client === "null" ? NONE : this.#processNumbers.get(client)!);
     this.hasInvocations ||= invoked !== null;
+    this.isNative ||= invoked?.event.isNative === true;
+    if (outcome === "committed" && Array.isArray(asked) && asked.length !== steps.length)
+      this.altered++;
     this.#firstSteps.push(this.steps);
     for (const step of steps) this.#addStep(step, index, outcome === "committed");
   }
@@ -151,6 +160,7 @@ export class History {
     if (key === undefined || !(isRead || does === "append" || does === "w" || does === "write"))
       throw syntaxError(index, STEP, step);
     if (!isRead) return this.#addWrite(does === "append" ? does : "w", key, value, index);
+    this.hasFailedReads ||= !isCommitted;
     if (!isCommitted) return;
     this.hasReads = true;
     if (Array.isArray(value)) return this.#addListRead(this.#link(key), value);

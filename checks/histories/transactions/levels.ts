@@ -33,6 +33,15 @@ export type Level = keyof typeof STRENGTHS;
 /** All isolation levels, each after the weaker ones that it implies. */
 export const LEVELS = Object.keys(STRENGTHS) as readonly Level[];
 
+/** The levels that every report lists, besides the one that is checked. */
+export const USUAL_LEVELS: ReadonlySet<Level> = new Set([
+  "read-uncommitted",
+  "read-committed",
+  "snapshot-isolation",
+  "serializable",
+  "strict-serializable",
+]);
+
 export const strengthOf = (level: Level): readonly [Isolation, Order] => STRENGTHS[level];
 
 /** The levels that are at least as strong as the given isolation and order. */
@@ -91,11 +100,19 @@ export const ANOMALIES = {
     excludes: "snapshot-isolation",
     title: "reads that see writes in contradictory orders",
   },
+  "no-snapshot-order": {
+    excludes: "strong-snapshot-isolation",
+    title: "reads of registers that no order of snapshots and commits explains",
+  },
   "write-skew": {
     excludes: "serializable",
     title: "G2 of two transactions, which overwrite what the other has read",
   },
   G2: { excludes: "serializable", title: "anti-dependency cycle" },
+  "no-serial-order": {
+    excludes: "strict-serializable",
+    title: "reads of registers that no serial order explains",
+  },
   "real-time": {
     excludes: "strict-serializable",
     title: "a dependency cycle that violates real-time order",

@@ -1,5 +1,5 @@
 /** Analyses a list-append history: the anomalies within each list, and the edges that it causes. */
-import type { Dependencies, Edge, Explain, Kind } from "./dependencies.ts";
+import type { Dependencies, Edge, KeyAnalysis, Kind } from "./dependencies.ts";
 import type { Findings } from "./finding.ts";
 import type { History } from "./history.ts";
 import { internalFindings } from "./internal.ts";
@@ -13,7 +13,7 @@ export function* analyseLists(
   history: History,
   graph: Dependencies,
   findings: Findings,
-): Work<Explain> {
+): Work<KeyAnalysis> {
   const uncertain = new Set<number>();
   for (const [by, outcome] of history.outcomes.entries())
     if (outcome === "unknown") for (const { key } of history.stepsOf(by)) uncertain.add(key);
@@ -29,7 +29,9 @@ export function* analyseLists(
     yield;
   }
   const listAt = memoised((key) => listOf(history, key));
-  return (edge, call) => reasonOf(edge, listAt(edge.key), call(edge.from), call(edge.to));
+  return {
+    explain: (edge, call) => reasonOf(edge, listAt(edge.key), call(edge.from), call(edge.to)),
+  };
 }
 
 /** The `version` of an edge counts the versions that its source read or wrote. */

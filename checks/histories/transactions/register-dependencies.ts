@@ -1,8 +1,9 @@
 /** Analyses a history of registers: the anomalies within each, and the edges that it causes. */
-import type { Dependencies, Edge, Explain } from "./dependencies.ts";
+import type { Dependencies, Edge, KeyAnalysis } from "./dependencies.ts";
 import type { Findings } from "./finding.ts";
 import { type History, NONE } from "./history.ts";
 import { type Order, ORDERS } from "./levels.ts";
+import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register } from "./registers.ts";
 import { type Name, nameText } from "./steps.ts";
 import { INITIAL, type Succession, type VersionOrder, versionOrderOf } from "./version-order.ts";
@@ -14,15 +15,14 @@ export function* analyseRegisters(
   history: History,
   graph: Dependencies,
   findings: Findings,
-): Work<Explain> {
+): Work<KeyAnalysis> {
   const { writers, initial } = yield* traceReads(history, graph);
   const evidence = { history, graph, writers };
   const registerAt = (key: number): Register => ({ ...writesOf(history, key), initial });
-  findings.notes.push(history.writes === null ? ONLY_READS : INEXACT);
   if (initial !== null)
     findings.notes.push(
       `${nameText(initial)} was read but never written, and no read returned null: ` +
-        "it is taken for the initial value",
+        "it is taken for the initial value; if it is not, that is a garbage read",
     );
   for (const key of history.keys.keys()) {
     const register = registerAt(key);
@@ -31,21 +31,27 @@ export function* analyseRegisters(
     else addEdges(graph, register, versionOrderOf(register, evidence), key);
     yield;
   }
+  if (history.writes === null) {
+    findings.notes.push(ONLY_READS);
+    return { explain: (edge, call) => reasonOfReads(edge, history, call) };
+  }
   const indexed = memoised(registerAt);
   const ordered = memoised((key) => versionOrderOf(indexed(key), evidence));
-  return (edge, call) =>
-    history.writes === null
-      ? reasonOfReads(edge, history, call)
-      : reasonOf(edge, indexed(edge.key), ordered(edge.key), call);
+  return {
+    explain: (edge, call) => reasonOf(edge, indexed(edge.key), ordered(edge.key), call),
+    conclude: () => {
+      if (!searchOrders(evidence, findings)) findings.notes.push(INEXACT);
+    },
+  };
 }
 
 const INEXACT =
-  "reads of registers reveal only part of the order of writes, so an anomaly can be missed";
+  "this history of registers is too long to try every order of writes, so an anomaly can be missed";
 const ONLY_READS = "this history has no writes, so its reads are compared only with each other";
 
 /**
- * Finds the writer of each read, and the initial value. That is null, unless a single other value
- * stands in for it throughout, as 0 does in a store that has no null.
+ * Finds the writer of each read, and the initial value. That is null. Only in a history of Jepsen,
+ * where Elle accepts any value that nobody wrote, a single other value may stand in for it throughout.
  */
 function* traceReads(
   history: History,
@@ -63,7 +69,8 @@ function* traceReads(
     }
     yield;
   }
-  const [initial = null] = unwritten.size === 1 && history.writes !== null ? unwritten : [];
+  const mayStandIn = !history.isNative && history.writes !== null && unwritten.size === 1;
+  const [initial = null] = mayStandIn ? unwritten : [];
   if (initial === null) return { writers, initial };
   for (let at = 0; at < history.steps; at++) {
     const { isWrite, value } = history.stepAt(at);

@@ -1,23 +1,36 @@
 /** The result of checking a history of transactions against one isolation level. */
+import { counted } from "../../base/counted.ts";
 import type { Ignored } from "../formats/event.ts";
 import { type Dependency, type Finding, type Findings, forbiddenBy } from "./finding.ts";
 import { type History, NONE } from "./history.ts";
-import { ANOMALIES, type AnomalyName, type Level, LEVELS, strengthOf } from "./levels.ts";
+import {
+  ANOMALIES,
+  type AnomalyName,
+  type Level,
+  LEVELS,
+  strengthOf,
+  USUAL_LEVELS,
+} from "./levels.ts";
 
 export const VERDICTS = ["possible", "excluded", "vacuous", "unknown"] as const;
 
 export interface TransactionsReport {
   /** The isolation level that was checked. */
   readonly level: Level;
-  /** Only `possible` is a pass. `vacuous`: nothing committed. `unknown`: a limit was reached. */
+  /** Only `possible` is a pass. `vacuous`: no commit or no read succeeded. `unknown`: a limit was reached. */
   readonly verdict?: (typeof VERDICTS)[number];
   /** Why the history was not checked, or not in full. */
   readonly reason?: string;
   /** Whether the history violates the checked isolation level. */
   readonly isExcluded: boolean;
-  /** The levels that the history does not rule out, weakest first; none if there is a `reason`. */
+  /**
+   * Of the five usual levels and `level`, those that the history does not rule out, weakest first;
+   * none if there is a `reason`.
+   */
   readonly possible: readonly Level[];
   readonly excluded: readonly Level[];
+  /** The other levels that the history rules out. Checking one of them shows its anomaly. */
+  readonly alsoExcluded?: readonly Level[];
   readonly committed: number;
   readonly aborted: number;
   /** The number of indeterminate transactions, which may or may not have committed. */
@@ -61,9 +74,11 @@ export interface Analysis {
 
 export const reportOf = (analysis: Analysis, level: Level): TransactionsReport => {
   const { history, findings, ignored, stopped } = analysis;
-  const excluded = LEVELS.filter((one) => findings.excludes(one));
+  const levels = LEVELS.filter((one) => one === level || USUAL_LEVELS.has(one));
+  const excluded = levels.filter((one) => findings.excludes(one));
+  const alsoExcluded = LEVELS.filter((one) => !levels.includes(one) && findings.excludes(one));
   const isExcluded = excluded.includes(level);
-  const reason = stopped ?? (history.counts.committed === 0 ? "no transaction committed" : null);
+  const reason = stopped ?? vacuityOf(history);
   const undecided = stopped === null ? "vacuous" : "unknown";
   const notes = reason === null ? [...findings.notes, ...gapsOf(history, level)] : [];
   const rankOf = (finding: Finding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
@@ -72,16 +87,31 @@ export const reportOf = (analysis: Analysis, level: Level): TransactionsReport =
     verdict: isExcluded ? "excluded" : reason === null ? "possible" : undecided,
     ...(reason !== null && { reason }),
     isExcluded,
-    possible: reason === null ? LEVELS.filter((one) => !excluded.includes(one)) : [],
+    possible: reason === null ? levels.filter((one) => !excluded.includes(one)) : [],
     excluded,
+    ...(alsoExcluded.length > 0 && { alsoExcluded }),
     ...history.counts,
     ...(Object.keys(ignored).length > 0 && { ignored }),
     ...(notes.length > 0 && { notes }),
-    anomalies: findings
-      .all()
+    anomalies: telling(findings.all(), levels)
       .toSorted((one, other) => rankOf(one) - rankOf(other))
       .map((finding) => anomalyOf(finding, history)),
   };
+};
+
+/** Omits a cycle through real time or a process unless it is the first to exclude one of the levels. */
+const telling = (findings: readonly Finding[], levels: readonly Level[]): readonly Finding[] =>
+  findings.filter((finding, at) => {
+    const known = new Set(findings.slice(0, at).flatMap(forbiddenBy));
+    return (
+      (finding.name !== "real-time" && finding.name !== "session") ||
+      forbiddenBy(finding).some((one) => levels.includes(one) && !known.has(one))
+    );
+  });
+
+const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: History): string | null => {
+  if (counts.committed === 0) return "no transaction committed";
+  return !hasReads && (hasFailedReads || altered > 0) ? "no read succeeded" : null;
 };
 
 /** What the level demands, and the history does not record. */
@@ -91,6 +121,9 @@ const gapsOf = (history: History, level: Level): readonly string[] => {
     history.operations.some((_, by) => history.processes.get(by) !== NONE);
   return [
     !history.hasReads && "no committed transaction has a read, so no anomaly can show",
+    history.altered > 0 &&
+      `in ${counted(history.altered, "transaction")} the completion has more or fewer steps than ` +
+        "the invocation; only those of the completion are checked",
     order === "real-time" &&
       !history.hasInvocations &&
       "this history has no invocations, so real-time order is not checked",

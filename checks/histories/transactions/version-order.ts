@@ -4,7 +4,8 @@
  *
  * A version is the last write of a transaction, and has that transaction's number.
  */
-import { countBelow, type Dependencies } from "./dependencies.ts";
+import { firstIndex } from "../../base/sorted.ts";
+import type { Dependencies } from "./dependencies.ts";
 import { type History, NONE } from "./history.ts";
 import type { Order } from "./levels.ts";
 import type { Register } from "./registers.ts";
@@ -113,7 +114,7 @@ const followRealTime = (accesses: readonly Access[], history: History, follow: F
   for (const access of accesses) {
     const { by, first } = access;
     if (starts.get(by) === NONE) continue;
-    const count = countBelow(times, starts.get(by));
+    const count = firstIndex(times, (end) => end >= starts.get(by));
     // What ended before one of the predecessors began follows by transitivity.
     let covered = NONE;
     for (let at = count - 1; at >= Math.max(0, count - NEAR) && times[at]! > covered; at--) {

@@ -40,12 +40,16 @@ const History = S.Struct({
   }),
   verdict: optional(
     S.Literal(...VERDICTS),
-    "Only possible is a pass. vacuous: nothing committed. unknown: a limit was reached.",
+    "Only possible is a pass. vacuous: no commit or no read succeeded. unknown: a limit was reached.",
   ),
   reason: optional(S.String, "Why the history was not checked, or not in full."),
   isExcluded: S.Boolean,
   possible: S.Array(Level),
   excluded: S.Array(Level),
+  alsoExcluded: optional(
+    S.Array(Level),
+    "The other levels that are excluded. `possible` and `excluded` have the five usual ones and `level`.",
+  ),
   committed: count,
   aborted: count,
   unknown: count,

@@ -1,5 +1,6 @@
 /** Builds the HTML page data for `transactions`: each history's verdict, levels and anomalies. */
 import { counted } from "../../base/counted.ts";
+import { LEVELS } from "../../histories/transactions/levels.ts";
 import { sanitize } from "../text/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { countsOf, type FileReport, verdictOf } from "../transactions/transactions-summary.ts";
@@ -18,12 +19,13 @@ export const pageOfTransactions = (
 });
 
 const viewOf = (report: FileReport): TransactionsView => {
-  const { file, possible, excluded, anomalies, reason, notes = [] } = report;
+  const { file, anomalies, reason, notes = [], alsoExcluded = [] } = report;
+  const excluded = LEVELS.filter((one) => [...report.excluded, ...alsoExcluded].includes(one));
   return {
     file: sanitize(file),
     ...verdictOf(report),
     counts: sanitize(countsOf(report).join(", ")),
-    possible,
+    possible: reason === undefined ? LEVELS.filter((one) => !excluded.includes(one)) : [],
     excluded,
     notes: (reason === undefined ? notes : [reason]).map(sanitize),
     anomalies: anomalies.map(anomalyViewOf),

@@ -27,6 +27,8 @@ describe("a bank", () => {
     ["another account", "wrong-accounts 1 2", balances(5, 0), read({ a: 5, b: 0, c: 0 })],
     ["a balance of nil", "nil-balance 2", balances(5, 0), balances(5, null)],
     ["a debt", "negative-balance 2", balances(5, 5), balances(-1, 11)],
+    ["one read, which has nothing to differ from", "vacuous", transfer, balances(4, 5)],
+    ["reads of no account", "vacuous", read({}), transfer, read({})],
     ["no read", "vacuous", transfer, pending(read({}))],
   ])("judges %s: %s", async (_, outcome, ...steps) => {
     expect(await outcomeOf(BANK, ...steps)).toBe(outcome);
@@ -46,7 +48,9 @@ describe("a bank", () => {
     expect(await outcomeOf({ ...BANK, initial: { a: 10 } }, balances(5, 5))).toBe(
       "wrong-accounts 1",
     );
-    expect(await outcomeOf({ ...BANK, negativeBalances: true }, balances(-5, 5))).toBe("yes");
+    expect(await outcomeOf({ ...BANK, initial: 0, negativeBalances: true }, balances(-5, 5))).toBe(
+      "yes",
+    );
     await expect(outcomeOf({ ...BANK, initial: "ten" }, transfer)).rejects.toThrow(
       'the initial value of a bank is a total or a map of balances, actual "ten"',
     );

@@ -54,12 +54,12 @@ describe("a history", () => {
     [
       "in which two transactions overwrite what the other has read",
       committed("x+1 y=", "y+1 x="),
-      ["repeatable-read", "write-skew"],
+      ["serializable", "write-skew"],
     ],
     [
       "with an anti-dependency cycle of three transactions",
       committed("x= y+1", "y= z+1", "z= x+1"),
-      ["repeatable-read", "G2"],
+      ["serializable", "G2"],
     ],
     [
       "with two reads of which neither is a prefix of the other",
@@ -99,7 +99,7 @@ describe("a history", () => {
     [
       "with a stale read",
       inTurn("x+1", "x+2", "x=1", "x=12"),
-      ["strong-snapshot-isolation", "real-time"],
+      ["strict-serializable", "real-time"],
     ],
   ])("%s has the expected anomalies", (_, history, found) => {
     expect(foundIn(history)).toEqual(found);

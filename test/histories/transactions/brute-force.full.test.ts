@@ -93,13 +93,14 @@ const missedOf = (
   for (let run = 0; run < runs; run++) {
     const history = adapt(drawn(random));
     const records = recordsOf(history, hasRegisters);
-    const { excluded } = transactions(records);
+    const report = transactions(records);
+    const excluded = new Set([...report.excluded, ...(report.alsoExcluded ?? [])]);
     for (const tally of tallies) {
       const level = levelsFrom(isolation, tally.order)[0]!;
       if (!ORACLES[isolation](history, { hasRegisters, precedes: PRECEDES[tally.order]! })) {
         tally.invalid++;
-        if (!excluded.includes(level)) tally.missed++;
-      } else if (excluded.includes(level)) expect.fail(`${level}: ${JSON.stringify(records)}`);
+        if (!excluded.has(level)) tally.missed++;
+      } else if (excluded.has(level)) expect.fail(`${level}: ${JSON.stringify(records)}`);
     }
   }
   for (const { invalid } of tallies) expect(invalid / runs).toBeCloseTo(0.5, 0);
@@ -115,15 +116,11 @@ describe("with no order, process order and real-time order, brute force agrees",
     expect(missedOf("snapshots", false, withFinalRead)).toBe(0);
   });
 
-  it("on read committed for registers", () => {
-    expect(missedOf("reads", true)).toBe(0);
+  it.each(["reads", "snapshots", "serial"] as const)("on registers, isolating %s", (isolation) => {
+    expect(missedOf(isolation, true)).toBe(0);
   });
 
-  it.each([
-    ["snapshot isolation of lists", "snapshots", false],
-    ["snapshot isolation of registers", "snapshots", true],
-    ["the serializability of registers", "serial", true],
-  ] as const)("on each violation of %s, and finds few more", (_, isolation, hasRegisters) => {
-    expect(missedOf(isolation, hasRegisters)).toBeLessThan(0.02);
+  it("on each violation of snapshot isolation of lists, and finds few more", () => {
+    expect(missedOf("snapshots", false)).toBeLessThan(0.02);
   });
 });

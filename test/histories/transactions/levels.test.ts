@@ -9,7 +9,7 @@ describe("levels", () => {
   it("are partially ordered, and the anomaly that excludes the checked one comes first", () => {
     const namesAt = (level: "serializable" | "strong-session-snapshot-isolation") =>
       transactions(skewedAndStale, { level }).anomalies.map(({ name }) => name);
-    expect(namesAt("serializable")).toEqual(["write-skew", "session"]);
+    expect(namesAt("serializable")).toEqual(["write-skew"]);
     expect(namesAt("strong-session-snapshot-isolation")).toEqual(["session", "write-skew"]);
     expect(transactions(inSession("x+1", "x=")).possible).toContain("serializable");
   });
@@ -21,7 +21,21 @@ describe("levels", () => {
     ["strong-read-committed", inTurn("x=1", "x+1")],
     ["strong-session-serializable", [...inSession("x+1", "y="), ...committed("y+1 x=")]],
   ])("include %s", (weakest, history) => {
-    expect(transactions(history).excluded[0]).toBe(weakest);
+    expect(transactions(history, { level: levelNamed(weakest) }).excluded[0]).toBe(weakest);
+    expect(transactions(history).excluded).toEqual(["strict-serializable"]);
+  });
+
+  it("show one cycle for a stale read of a process, and list the other levels apart", () => {
+    const history = ["x+1", "x="].flatMap((text) => [operation(text, "invoke"), operation(text)]);
+    expect(transactions(history)).toMatchObject({
+      excluded: ["strict-serializable"],
+      alsoExcluded: [
+        "strong-session-snapshot-isolation",
+        "strong-snapshot-isolation",
+        "strong-session-serializable",
+      ],
+      anomalies: [{ name: "real-time" }],
+    });
   });
 
   it("say which order a history does not record", () => {
@@ -35,6 +49,18 @@ describe("levels", () => {
   it("are neither possible nor excluded if nothing committed", () => {
     const report = transactions([operation("x+1", "fail"), operation("x+2", "info")]);
     expect(report).toMatchObject({ verdict: "vacuous", possible: [], excluded: [] });
+  });
+
+  it("are not possible if every read failed", () => {
+    expect(transactions([operation("x+1"), operation("x=", "fail")])).toMatchObject({
+      verdict: "vacuous",
+      possible: [],
+    });
+  });
+
+  it("come with a note if a completion omits a step of its invocation", () => {
+    const history = [operation("x+1 y=", "invoke"), operation("y="), ...inTurn("x=")];
+    expect(transactions(history).notes).toEqual([expect.stringContaining("fewer steps")]);
   });
 
   it("have Elle's names too, and its other models are called unsupported", () => {

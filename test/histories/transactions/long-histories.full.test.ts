@@ -46,7 +46,7 @@ describe("a long history", () => {
 describe.each(["append", "w"] as const)("a simulated database with %s", (writes) => {
   it.each([
     ["serial", "strict-serializable", undefined],
-    ["snapshots", "strong-snapshot-isolation", "repeatable-read"],
+    ["snapshots", "strong-snapshot-isolation", "serializable"],
     ["stale", "strong-read-committed", "snapshot-isolation"],
   ] as const)("of the kind %s satisfies %s and no more", (store, level, weakestExcluded) => {
     const history = [...simulated({ writes, store, transactions: sized(1_000, 50_000) })];

@@ -1,12 +1,18 @@
 import { describe, expect, it } from "vitest";
+import { LEVELS } from "../../../checks/histories/transactions/levels.ts";
 import { transactions } from "../../../checks/index.ts";
 import { committed, inSession, inTurn, operation, type Operation } from "./notation.ts";
 
 /** The weakest isolation level that a history violates, followed by the names of all anomalies. */
 const foundIn = (history: readonly Operation[]): string => {
-  const { excluded, anomalies } = transactions(history);
-  return [excluded[0], ...anomalies.map(({ name }) => name)].join(" ");
+  const { anomalies, excluded, alsoExcluded = [] } = transactions(history);
+  const weakest = LEVELS.find((one) => excluded.includes(one) || alsoExcluded.includes(one));
+  return [weakest, ...anomalies.map(({ name }) => name)].join(" ");
 };
+
+/** Each of two writes to x precedes the reader of the other, but only through further keys. */
+const RELAYED = ["x<1 a<1", "x<2 b<1", "a>1 c<1", "b>1 d<1", "x>1 d>1", "x>2 c>1"];
+const CROSSED = ["x<1 a>", "x<2 b>", "x>1 b<1", "x>2 a<1"];
 
 describe("a history of registers", () => {
   it.each<[string, readonly Operation[]]>([
@@ -25,6 +31,8 @@ describe("a history of registers", () => {
     ["repeatable-read write-skew", committed("x> y<1", "y> x<1")],
     ["strong-session-snapshot-isolation session", inSession("x<1", "x<2", "x>1")],
     ["strong-snapshot-isolation real-time", inTurn("x<1", "x<2", "x>1")],
+    ["snapshot-isolation no-snapshot-order", committed(...RELAYED)],
+    ["repeatable-read no-serial-order", committed(...CROSSED)],
     ["", committed("x<1", "x<2", "x>1", "x>2", "x>")],
     ["", committed("x> y>", "x>1 y>", "x>1 y>1")],
     ["", [operation("x<1", "info"), ...inSession("x>", "x>1")]],
@@ -32,11 +40,29 @@ describe("a history of registers", () => {
     expect(foundIn(history)).toBe(found);
   });
 
-  it("has a note that anomalies can be missed", () => {
-    expect(transactions(committed("x<1", "x>1")).notes).toEqual([expect.stringMatching(/missed/)]);
+  it("has a note that anomalies can be missed only if it is long", () => {
+    const notesOf = (reads: number) =>
+      transactions(committed("x<1", ...Array<string>(reads).fill("x>1"))).notes;
+    expect([notesOf(50), notesOf(1000)]).toEqual([undefined, [expect.stringMatching(/missed/)]]);
   });
 
-  it("may start with one other value than null, if that is never written", () => {
+  it("that no order explains is reduced to the transactions that matter", () => {
+    const [anomaly] = transactions(committed("x<3 y<1", ...CROSSED, "y>1 x>3")).anomalies;
+    expect(anomaly?.transactions.map((one) => one.operation)).toEqual([1, 2, 3, 4]);
+  });
+
+  it("starts with null if it is native, as that of a test is", () => {
+    const native = [
+      ["w", "x", 1],
+      ["r", "x", 7],
+    ].flatMap((step) => [
+      { client: "ann", do: "txn", value: [step] },
+      { client: "ann", answer: [step] },
+    ]);
+    expect(transactions(native).anomalies.map(({ name }) => name)).toEqual(["garbage-read"]);
+  });
+
+  it("of Jepsen may start with one other value than null, if that is never written", () => {
     const { verdict, notes } = transactions(committed("x>0 y>0 x<1", "x>1"));
     expect([verdict, notes]).toEqual([
       "possible",

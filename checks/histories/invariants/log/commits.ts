@@ -3,9 +3,9 @@
  * after it or a lower one, and lets a commit overwrite a higher one.
  */
 import { groupedBy } from "../../../base/grouped.ts";
+import { runningBest } from "../../../base/sorted.ts";
 import type { LogFindings } from "./anomalies.ts";
 import { isCommit, placeText, type OffsetCall, type Partition } from "./partitions.ts";
-import { runningBest } from "./sorted.ts";
 
 /** The highest offset whose commit had begun at a position of the history, or `-Infinity`. */
 export type CommittedBy = (position: number) => number;

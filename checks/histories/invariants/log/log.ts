@@ -1,4 +1,5 @@
 /** Checks Kafka-style logs: one append-only log of messages for each key. */
+import type { Operation } from "../../linearizability/history.ts";
 import { hasFinalMarks } from "../final-reads.ts";
 import type { Checker } from "../findings.ts";
 import { failedWriteOf } from "../writes.ts";
@@ -13,6 +14,7 @@ export const log: Checker<LogAnomaly> = {
   vacuity: "no poll returned a message",
   check(operations, findings, options) {
     const isMarked = hasFinalMarks(operations, findings, options);
+    const finalStart = isMarked ? lastFinalStart([...operations, ...(options.failed ?? [])]) : null;
     const failedSend = failedWriteOf(options);
     for (const partition of partitionsOf(operations)) {
       const entries = contentsOf(partition, findings);
@@ -20,8 +22,14 @@ export const log: Checker<LogAnomaly> = {
       checkOrigins(partition, entries, failedSend, findings);
       checkSendOrder(partition, findings);
       checkPolls(partition, entries, committedBy, findings);
-      checkDelivery(partition, entries, committedBy, isMarked, findings);
+      checkDelivery(partition, entries, committedBy, finalStart, findings);
       checkCommits(partition, committedBy, findings);
     }
   },
 };
+
+const lastFinalStart = (operations: readonly Operation[]): number =>
+  operations.reduce(
+    (last, { isFinal, start }) => (isFinal ? Math.max(last, start) : last),
+    -Infinity,
+  );

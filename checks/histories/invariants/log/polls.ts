@@ -1,10 +1,10 @@
 /** Checks that polls return runs of consecutive messages, and that together they miss none. */
+import { firstIndex, runningBest } from "../../../base/sorted.ts";
 import { shown } from "../findings.ts";
 import type { LogFindings } from "./anomalies.ts";
 import type { CommittedBy } from "./commits.ts";
 import type { Entry } from "./contents.ts";
 import { placeText, type Partition, type Poll } from "./partitions.ts";
-import { firstIndex, runningBest } from "./sorted.ts";
 
 /** A poll may lag and may stop early, but what it returns starts where it asked, without gaps. */
 export const checkPolls = (
@@ -46,16 +46,17 @@ export const checkPolls = (
 
 /**
  * Checks that every message was polled, unless no poll could have returned it.
- * @param isMarked whether the history says which polls are final. If not, the last one may be.
+ * @param finalStart when the last final poll of any key began; null if the history does not say
+ * which polls are final. Then the last one may be.
  */
 export const checkDelivery = (
   partition: Partition,
   entries: readonly Entry[],
   committedBy: CommittedBy,
-  isMarked: boolean,
+  finalStart: number | null,
   findings: LogFindings,
 ): void => {
-  const { polls } = partition;
+  const [{ polls }, isMarked] = [partition, finalStart !== null];
   const fromOf = ({ from }: Poll): number => from ?? -Infinity;
   const lastOf = ({ messages }: Poll): number => messages.at(-1)?.[0] ?? -Infinity;
   const furthest = runningBest(polls, fromOf, lastOf);
@@ -72,7 +73,10 @@ export const checkDelivery = (
         [witness, passing.operation],
       ]);
     else if (empty === undefined || empty.start <= witness.end!) {
-      if (poll === null) findings.tally("message", "not checked: no poll reached that far");
+      if (poll !== null) continue;
+      if (witness.end! < (finalStart ?? -Infinity))
+        findings.undecided ??= `${message()} was never polled, and no final poll reached it`;
+      else findings.tally("message", "not checked: no poll reached that far");
     } else if (!isMarked)
       findings.undecided ??=
         `${message()} was never polled; the last poll came back empty, ` +
