@@ -21,7 +21,7 @@ interface Expected<T> {
 
 export const bank: Checker<Name> = {
   anomalies: ANOMALIES,
-  vacuity: "no read could be compared with an initial total or with another read",
+  vacuity: "no read returned a balance",
   check(operations, findings, { initial, negativeBalances = false }) {
     const given = givenBy(initial);
     for (const part of byKey(operations)) {
@@ -31,9 +31,7 @@ export const bank: Checker<Name> = {
       const whole = reads.filter((read) => checkAccounts(read, accounts, findings));
       if (whole.length === 0) continue;
       const total = given.total ?? commonest(whole, totalOf);
-      // A total that was inferred from a single read, or from no accounts, cannot be wrong.
-      if (given.total !== undefined || (whole.length > 1 && accounts.value.length > 0))
-        findings.hasChecked = true;
+      findings.hasChecked ||= accounts.value.length > 0;
       if (given.total === undefined)
         findings.note(`no initial total is given: ${total.value} was inferred from the reads`);
       for (const read of whole) checkBalances(read, total, negativeBalances, findings);

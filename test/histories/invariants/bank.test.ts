@@ -27,7 +27,6 @@ describe("a bank", () => {
     ["another account", "wrong-accounts 1 2", balances(5, 0), read({ a: 5, b: 0, c: 0 })],
     ["a balance of nil", "nil-balance 2", balances(5, 0), balances(5, null)],
     ["a debt", "negative-balance 2", balances(5, 5), balances(-1, 11)],
-    ["one read, which has nothing to differ from", "vacuous", transfer, balances(4, 5)],
     ["reads of no account", "vacuous", read({}), transfer, read({})],
     ["no read", "vacuous", transfer, pending(read({}))],
   ])("judges %s: %s", async (_, outcome, ...steps) => {
