@@ -66,7 +66,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
       signal: ending.signal,
       invoke: (request, { client, node }) =>
         cluster.call(client, node!, wire.bodyOf(request), (reply) => wire.answerOf(request, reply)),
-      beforeCheck: () => saveRun(cluster, recorder, folder),
+      beforeCheck: () => finish(cluster, recorder, folder),
     });
   } finally {
     options.signal?.removeEventListener("abort", interrupt);
@@ -103,8 +103,8 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   return { report, calls, ...(await messagesBehind(folder, conflict)), logs };
 };
 
-/** Precedes the check, which may take long, and which the nodes would slow down. */
-const saveRun = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
+/** Stops the nodes and writes the history before the check, which may take long, and which the nodes would slow down. */
+const finish = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
   await cluster.settle();
   await cluster.stop();
   await pipeline(

@@ -4,7 +4,7 @@ import { groupedBy } from "../../base/grouped.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
-import { byKey } from "../linearizability/values.ts";
+import { byKey, textOf } from "../linearizability/values.ts";
 import { readsOf } from "./elements.ts";
 import { shown, type Checker, type Findings } from "./findings.ts";
 
@@ -21,7 +21,7 @@ interface Expected<T> {
 
 export const bank: Checker<Name> = {
   anomalies: ANOMALIES,
-  vacuity: "no read returned a balance",
+  vacuity: "no read returned a balance, or none showed a transfer",
   check(operations, findings, { initial, negativeBalances = false }) {
     const given = givenBy(initial);
     for (const part of byKey(operations)) {
@@ -38,8 +38,16 @@ export const bank: Checker<Name> = {
     }
     if (!operations.some(({ call, end }) => call.do === "transfer" && end !== null))
       findings.note("no transfer succeeded");
+    // A bank that ignores all transfers keeps its total too.
+    else if (isRecord(initial) && readsOf(operations).every(shows(initial)))
+      findings.hasChecked = false;
   },
 };
+
+const shows =
+  (balances: Json) =>
+  ({ answer }: Operation): boolean =>
+    textOf(answer!) === textOf(balances);
 
 const givenBy = (
   initial: Json | undefined,

@@ -41,6 +41,12 @@ describe("a bank", () => {
     });
   });
 
+  it("is vacuous if acknowledged transfers never change the initial balances", async () => {
+    const bank = { ...BANK, initial: { b: 5, a: 5 } };
+    expect(await outcomeOf(bank, transfer, balances(5, 5))).toBe("vacuous");
+    expect(await outcomeOf(bank, transfer, balances(5, 5), balances(4, 6))).toBe("yes");
+  });
+
   it("takes the total, the accounts and leave for debts from its options", async () => {
     expect(await outcomeOf({ ...BANK, initial: 11 }, balances(5, 5))).toBe("wrong-total 1");
     expect(await outcomeOf({ ...BANK, initial: { a: 0, b: 10 } }, balances(5, 5))).toBe("yes");
