@@ -45,7 +45,7 @@ const compareAndSet: Notation = {
     if (!isPair(pair)) throw syntaxError(line, "[FROM, TO] of a compare-and-set", value);
     return { do: "compare-and-set", from: pair[0], to: pair[1] };
   },
-  responseOf: () => true,
+  responseOf: (value) => value !== false,
   argument: "repeated",
 };
 
@@ -93,6 +93,10 @@ const isStep = (step: Json): boolean => isList(step) && STEP_NAMES.has(step[0]);
 /** Whether a value has the form of a transaction, such as `[[:r 1 nil] [:append 2 3]]`. */
 export const isSteps = (value: Json): boolean =>
   isList(value) && value.length > 0 && value.every(isStep);
+
+/** Whether a value holds a step, even beside unknown ones or under a key. */
+export const hasSteps = (value: Json): boolean =>
+  isList(value) && value.some((item) => isStep(item) || isSteps(item));
 
 const hasOtherName = (step: Json): step is readonly Json[] =>
   isList(step) && step[0] !== "r" && step[0] !== "append" && step[0] !== "w" && isStep(step);

@@ -4,6 +4,7 @@ import { EdnParser } from "./edn-parser.ts";
 import { briefly, type Entry } from "./entry.ts";
 import { entriesOfLog, LOGGED_CALL } from "./jepsen-log.ts";
 import { entriesOfJson } from "./json.ts";
+import type { Remarks } from "./reading.ts";
 import type { Spellings } from "./spellings.ts";
 import { TextWindow } from "./text-window.ts";
 import { entriesOfTimeline } from "./timeline.ts";
@@ -22,11 +23,10 @@ const HEAD = 2 ** 15;
 const RECORDS = /^(?:[{(;#]|\[\s*[{\];#]|\[?\s*$)/;
 const LOG = /\b(?:INFO|WARN|DEBUG)\b|jepsen\./;
 
-/** @param skipLine is called for each line of a log that is no operation. */
 export const recordsOf = (
   chunks: Iterable<string>,
   spellings: Spellings,
-  skipLine: () => void,
+  { ignore, warn }: Remarks,
 ): Records => {
   const window = new TextWindow(chunks);
   while (!window.isLast && window.text.trimStart().length < HEAD) window.slide(0);
@@ -42,12 +42,16 @@ export const recordsOf = (
   if (RECORDS.test(head) || (head.startsWith("[") && !isLog))
     // The first key of a record is a string in JSON, and a keyword in EDN.
     return /^[^{;]*\{\s*"/.test(head)
-      ? { format: "json", entries: entriesOfJson(window), ifEmpty: null }
+      ? { format: "json", entries: entriesOfJson(window, warn), ifEmpty: null }
       : { format: "edn", entries: parser.entries(window), ifEmpty: null };
   const ifEmpty = isLog
     ? new UsageError("this log has no calls, which look like 0 :invoke :read nil")
     : noHistory(head);
-  return { format: "log", entries: entriesOfLog(window, parser, skipLine), ifEmpty };
+  return {
+    format: "log",
+    entries: entriesOfLog(window, parser, () => ignore("other line")),
+    ifEmpty,
+  };
 };
 
 export const noHistory = (text: string): UsageError =>

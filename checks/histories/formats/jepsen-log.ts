@@ -2,7 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { EdnParser } from "./edn-parser.ts";
-import { entryOf, type Entry } from "./entry.ts";
+import { entryOf, type Entry, syntaxError } from "./entry.ts";
 import type { TextWindow } from "./text-window.ts";
 
 /**
@@ -35,9 +35,16 @@ export function* entriesOfLog(
     const [all, process = "", type = "", f = ""] = found;
     const rest = text.slice(found.index + all.length);
     const { value, error } = columnsOf(rest, type, line, parser);
+    if (typeof error === "string" && !isFailure(type) && LOGGED_CALL.test(`_ ${error}`))
+      throw syntaxError(line, "one operation on a line", text);
     yield entryOf({ process, type, f, value, error }, line);
   }
 }
+
+/** Several words in the column of the value; a keyword after the first would be an error. */
+const WORDS = /^\s*(?!(?:nil|true|false)\s)[a-z]\S* +[^\s:][^\t]*/i;
+
+const isFailure = (type: string): boolean => /^(?:fail|info)$/i.test(type);
 
 const columnsOf = (
   rest: string,
@@ -47,12 +54,15 @@ const columnsOf = (
 ): { readonly value: Json; readonly error: Json } => {
   try {
     const value = parser.first(rest, line);
+    // Some logs also print strings without quotes.
+    const [words] = WORDS.exec(rest) ?? [];
+    if (words !== undefined && !isFailure(type)) return { value: words.trim(), error: null };
     // The error is printed without quotes, so it is not EDN.
     const error = rest.slice(parser.at).trim();
     return { value, error: error === "" ? null : error };
   } catch (error) {
     // A failure may have the text of an exception in place of its value.
-    if (!(error instanceof UsageError) || /^(?:invoke|ok)$/i.test(type)) throw error;
+    if (!(error instanceof UsageError) || !isFailure(type)) throw error;
     return { value: null, error: rest.trim() };
   }
 };

@@ -1,10 +1,10 @@
 /** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { isRead } from "../linearizability/values.ts";
-import { isCompound, textOf } from "../linearizability/values.ts";
+import { isCompound, isRead, textOf } from "../linearizability/values.ts";
 import {
   exchange,
+  hasSteps,
   isSteps,
   type Notation,
   NOTATIONS,
@@ -86,7 +86,7 @@ export class JepsenReader {
     const { value = null } = entry.fields;
     const isInvoked = kind !== "call" && client.f !== null;
     const isTransaction =
-      f === "txn" || f === "" || (isInvoked && client.notation !== null) || isSteps(value);
+      f === "txn" || f === "" || (isInvoked && client.notation !== null) || hasSteps(value);
     client.notation = isTransaction ? TRANSACTION : null;
     if (!isTransaction && !isInvoked) this.#pass.ignore(`${briefly(f)} call`);
     if (!isTransaction) return null;
@@ -103,14 +103,19 @@ export class JepsenReader {
     client.notation = notation ?? null;
     if (notation === undefined && purpose === "built-in")
       return this.#kafkaInvocationOf(entry, client, f);
-    client.notation ??= exchange(nameOf(entry.fields["f"] ?? "").replace(/^:/, ""));
+    // A name such as `add` has no meaning of ours in an object of the user's own.
+    if (purpose === "own")
+      client.notation = exchange(nameOf(entry.fields["f"] ?? "").replace(/^:/, ""));
     if (key === null && isPair(value)) {
       if (layout.hasKeys === true) [key, value] = value;
-      else if (layout.hasKeys === null && showsKeys(client.notation, f, value)) this.#reread(true);
+      else if (layout.hasKeys === null && showsKeys(notation, f, value)) this.#reread(true);
     }
     if (purpose === "built-in" && isSteps(value) && isRead(f)) client.notation = TRANSACTION;
     [client.key, client.value] = [key, value];
-    const call = client.notation.callOf(value, entry.line);
+    const call = client.notation!.callOf(value, entry.line);
+    // Some tools copy the result of a read into its invocation.
+    if (value !== null && client.notation!.argument === "none" && !isRead(f) && f !== "dequeue")
+      this.#pass.warn(entry.line, `the value of ${f} is ignored; a key is written as [KEY nil]`);
     if (call.do === "add") layout.spellings.areSetsLists = true;
     return invocation(entry, client, key === null ? null : keyOf(key), call);
   }
@@ -137,7 +142,7 @@ export class JepsenReader {
     const { name, notation, kafka } = client;
     // Jepsen also logs events of the network as `:info`, at any time.
     if (client.f === null) return { kind, client: name, line, index, answer: null };
-    if (f !== client.f && kind === "answered")
+    if (f !== client.f && kind === "answered" && NOTATIONS.get(f) !== notation)
       throw syntaxError(line, `the response to the ${client.f} of process ${name}`, entry.written);
     if (notation === null) {
       const isSetup = KAFKA_SETUP.has(client.f);
@@ -161,12 +166,13 @@ export class JepsenReader {
   }
 
   /** The value of a successful completion, without its key. */
-  #valueIn({ fields, written, line }: Entry, { f, key }: Client): Json {
+  #valueIn({ fields, written, line }: Entry, { f, key, value: invoked }: Client): Json {
     const { value = null } = fields;
     if (this.#pass.layout.hasKeys !== true || key === null || !isList(value)) return value;
     if (fields["key"] !== undefined && fields["key"] !== null) return value;
     if (!isPair(value)) return isRead(f!) ? this.#reread(false) : value;
     if (isEqual(value[0], key)) return value[1];
+    if (isEqual(value, invoked)) return value;
     throw syntaxError(line, `a response for the key ${briefly(key)}`, written);
   }
 
@@ -178,11 +184,12 @@ export class JepsenReader {
   ): Call | undefined {
     if (value === null || isEqual(value, invoked)) return undefined;
     if (invoked === null) return notation!.callOf(value, line);
+    if (shapeOf(value) !== shapeOf(invoked) || wordOf(value) === "ok") return undefined;
     // What an `add` or an `append` returns may be the result.
-    const mayBeResponse = f === "add" || f === "append" || wordOf(value) === "ok";
-    if (mayBeResponse || typeof value !== typeof invoked) return undefined;
-    this.#pass.warn(line, "a completion has another value than its invocation, and overrides it");
-    return notation!.callOf(value, line);
+    const overrides = f !== "add" && f !== "append";
+    const effect = overrides ? "overrides it" : "is not checked";
+    this.#pass.warn(line, `a completion has another value than its invocation, and ${effect}`);
+    return overrides ? notation!.callOf(value, line) : undefined;
   }
 
   #reread(hasKeys: boolean): never {
@@ -195,8 +202,12 @@ export class JepsenReader {
  * Whether an invocation has a form that only Jepsen's independent keys explain: `[KEY nil]` for a
  * call without an argument, `[KEY [FROM TO]]`, or `[KEY STEPS]`.
  */
-const showsKeys = (notation: Notation, f: string, [key, own]: readonly [Json, Json]): boolean => {
-  if (notation.argument === "none") return own === null;
+const showsKeys = (
+  notation: Notation | undefined,
+  f: string,
+  [key, own]: readonly [Json, Json],
+): boolean => {
+  if (notation?.argument === "none") return own === null;
   const isNested = f === "txn" || notation === NOTATIONS.get("cas");
   return isNested && !isList(key) && isList(own);
 };
@@ -204,6 +215,8 @@ const showsKeys = (notation: Notation, f: string, [key, own]: readonly [Json, Js
 /** Early tests put the error in place of the value, as in `:fail :cas :timed-out`. */
 const errorIn = ({ fields: { error, value } }: Entry): Json =>
   error ?? (typeof value === "string" ? value : null);
+
+const shapeOf = (value: Json): string | number => (isList(value) ? value.length : typeof value);
 
 const isEqual = (one: Json, other: Json): boolean =>
   isList(one) && isList(other)

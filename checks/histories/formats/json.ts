@@ -3,13 +3,14 @@ import { UsageError } from "../../base/errors.ts";
 import { briefly, entryOf, type Entry, type Fields } from "./entry.ts";
 import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
 import { isTooLarge } from "./numbers.ts";
+import type { Pass } from "./reading.ts";
 import type { TextWindow } from "./text-window.ts";
 
 /** Matches the start of a number that a double may not hold: 16 digits, or a long exponent. */
 const LARGE = /\d{16}|\d[eE]\+?\d{3}/;
 
 /** Yields the top-level JSON objects. @throws UsageError prefixed with the line number */
-export function* entriesOfJson(window: TextWindow): Generator<Entry> {
+export function* entriesOfJson(window: TextWindow, warn: Pass["warn"]): Generator<Entry> {
   let [isByLine, openLists] = [true, 0];
   for (let at = 0; ; window.slide(at), at = 0) {
     const { text, isLast } = window;
@@ -43,7 +44,7 @@ export function* entriesOfJson(window: TextWindow): Generator<Entry> {
     if (isLast) break;
   }
   if (openLists > 0)
-    throw new UsageError(`${window.lineAt(window.text.length)}: the file ends inside an array`);
+    warn(window.lineAt(window.text.length), "the file ends inside an array, so it may be cut off");
 }
 
 const noObject = (window: TextWindow, at: number): UsageError => {

@@ -46,9 +46,12 @@ export class NativeReader {
     if (start === undefined || fields["do"] === undefined)
       throw syntaxError(line, `a call with a time as "start", like the other lines`, written);
     const invocation = this.#invocationOf(entry);
-    const isPending = end === undefined && (fields["answer"] ?? fields["outcome"] ?? null) === null;
-    const completion =
-      isPending && (fields["end"] ?? null) === null ? null : this.#completionOf(entry);
+    // Null is also an answer, so it means that there is none only if the end is null too.
+    const ending = [fields["end"], fields["answer"], fields["outcome"]];
+    const isPending = ending.every(
+      (field) => field === undefined || (field === null && ending[0] === null),
+    );
+    const completion = isPending ? null : this.#completionOf(entry);
     if (invocation === null) return [];
     const invoked = { event: invocation, time: start };
     if (completion === null) return [invoked];
@@ -69,6 +72,12 @@ export class NativeReader {
     }
     if (this.#ignored.size > 0) this.#ignored.delete(client);
     const { key = null, node, final } = fields;
+    if (purpose === "transactions" && key !== null)
+      throw syntaxError(
+        line,
+        'a transaction whose keys are in its steps, without "key"',
+        entry.written,
+      );
     return {
       kind: "call",
       client,

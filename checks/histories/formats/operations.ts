@@ -49,7 +49,8 @@ export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): 
       operations.push(operation(invoked, answer, at, call));
     else if (answer === null && isRead(call.do)) skipped++;
     else if (call.do === "txn" && isList(answer) && isList(call["value"])) {
-      const isKept = (_: Json, step: number): boolean => !isReadOfNil(answer[step]);
+      const isKept = (step: Json, place: number): boolean =>
+        !(isList(step) && step[0] === "r" && isNil(answer[place]));
       const steps = answer.filter(isKept);
       skipped += answer.length - steps.length;
       if (steps.length > 0 || answer.length === 0)
@@ -71,8 +72,7 @@ const byStart = (operations: readonly Operation[]): readonly Operation[] => {
   return sorted;
 };
 
-const isReadOfNil = (step: Json | undefined): boolean =>
-  isList(step) && step[0] === "r" && step[2] === null;
+const isNil = (step: Json | undefined): boolean => isList(step) && step[2] === null;
 
 const operation = (
   { event, at: start }: Indexed<Invocation>,

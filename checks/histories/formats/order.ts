@@ -106,18 +106,34 @@ export interface Timed {
 }
 
 /**
- * Sorts events by time. Calls that touch in time overlap, as in Porcupine, even those of one client.
+ * Sorts events by time. Calls that touch in time overlap, as in Porcupine.
  * @param timed each client's events in its own order.
+ * @param isSequential whether a client calls only after its previous response. Its order is then
+ * kept at an instant where only it calls again; keeping that of two would order them by chance.
  */
-export const byTime = (timed: readonly Timed[]): readonly Event[] => {
+export const byTime = (timed: readonly Timed[], isSequential: boolean): readonly Event[] => {
+  const recalling = isSequential ? soleRecallers(timed) : new Map<Time, never>();
   const lastCall = new Map<string, number>();
   return timed
     .map(({ event, time }, at) => {
       if (event.kind === "call") lastCall.set(event.client, at);
       const id = lastCall.get(event.client) ?? at;
       if (event.kind !== "call") lastCall.delete(event.client);
-      return { event, time, id, rank: event.kind === "call" ? 0 : 1 };
+      const rank = recalling.get(time) === event.client ? 1 : event.kind === "call" ? 0 : 2;
+      return { event, time, id, rank };
     })
     .toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time) || a.rank - b.rank)
     .map(({ event, id }, index) => Object.assign(event, { id, index }));
+};
+
+/** For each instant, the client that has a response and then calls again; null if several do. */
+const soleRecallers = (timed: readonly Timed[]): ReadonlyMap<Time, string | null> => {
+  const [responded, recalling] = [new Map<string, Time>(), new Map<Time, string | null>()];
+  for (const { event, time } of timed) {
+    const { kind, client } = event;
+    if (kind !== "call") responded.set(client, time);
+    else if (responded.get(client) === time)
+      recalling.set(time, recalling.has(time) && recalling.get(time) !== client ? null : client);
+  }
+  return recalling;
 };

@@ -12,7 +12,7 @@ import type { Consumed, Consumer, Event } from "./event.ts";
 import { JepsenReader } from "./jepsen.ts";
 import { isNative, NativeReader } from "./native.ts";
 import { byIndex, byTime, indexWatch, type Timed, timeOf, TimeWatch } from "./order.ts";
-import { type Layout, type Pass, type Purpose, unknownLayout } from "./reading.ts";
+import { type Layout, type Pass, type Purpose, type Remarks, unknownLayout } from "./reading.ts";
 import { Reread } from "./reread.ts";
 
 /**
@@ -25,9 +25,7 @@ export const readEvents = <T>(
   purpose: Purpose,
   consume: Consumer<T>,
 ): Consumed<T> =>
-  readPasses(purpose, consume, ({ spellings }, ignore) =>
-    recordsOf(chunks(), spellings, () => ignore("other line")),
-  );
+  readPasses(purpose, consume, ({ spellings }, remarks) => recordsOf(chunks(), spellings, remarks));
 
 /**
  * Reads the transactions among Jepsen's maps or native records. Other operations are counted.
@@ -60,7 +58,7 @@ export const readTransactionRecords = <T>(
 const readPasses = <T>(
   purpose: Purpose,
   consume: Consumer<T>,
-  open: (layout: Layout, ignore: Pass["ignore"]) => Records,
+  open: (layout: Layout, remarks: Remarks) => Records,
 ): Consumed<T> => {
   const layout = unknownLayout();
   const { spellings } = layout;
@@ -71,7 +69,7 @@ const readPasses = <T>(
       if (!warnings.has(warning)) warnings.set(warning, `${line}: ${warning}`);
     };
     try {
-      const records = open(layout, ignore);
+      const records = open(layout, { ignore, warn });
       const usually = records.format === "log" ? "observed" : "skipped";
       const keyOf = records.format === "json" ? keyInJson : (key: Json) => spellings.keyOf(key);
       const events = eventsOf(records, { purpose, layout, usually, keyOf, ignore, warn });
@@ -129,7 +127,7 @@ function* eventsOf(records: Records, pass: Pass): Generator<Event> {
     else yield event;
   }
   times.end(pass);
-  yield* byTime(timed);
+  yield* byTime(timed, layout.order === "time");
 }
 
 /** Drops operations of the nemesis (Jepsen's fault injector), which may also use `:invoke`. */

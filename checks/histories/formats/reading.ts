@@ -36,3 +36,5 @@ export interface Pass {
   /** Only the first line of each warning is reported. */
   readonly warn: (line: number, warning: string) => void;
 }
+
+export type Remarks = Pick<Pass, "ignore" | "warn">;

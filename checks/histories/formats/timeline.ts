@@ -43,7 +43,7 @@ const placedIn = (box: string, line: number, parser: EdnParser) => {
   const at = (place: number, kind: string, label: string) => {
     const text = unescaped(label);
     // A string is printed without quotes.
-    const isWords = /^[a-z]/i.test(text) && !/^(?:nil|true|false)\s*$/.test(text);
+    const isWords = /^[a-z;,]/i.test(text) && !/^(?:nil|true|false)\s*$/.test(text);
     const value = isWords ? undefined : wholeValue(text, line, parser, true);
     const fields = {
       process,

@@ -22,7 +22,7 @@ import type { Step } from "./multi-register.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
-import { byKey, findGarbageRead, isRead } from "./values.ts";
+import { byKey, findGarbageRead, observedBy } from "./values.ts";
 
 /** The default time limit in seconds and memory limit in MiB. */
 const SECONDS = 60;
@@ -49,9 +49,13 @@ export const checkHistory = async (
   const result =
     checkInvariants(operations, { ...options, guarantee }) ??
     (await checkOrder(operations, { ...options, guarantee }));
-  return result.verdict === "yes" && !operations.some(hasSucceeded)
-    ? { ...result, verdict: "vacuous", reason: "no call succeeded" }
-    : result;
+  if (result.verdict !== "yes" || operations.some(hasSucceeded)) return result;
+  const holds = guarantee === "linearizable" ? guarantee : "consistent";
+  return {
+    ...result,
+    verdict: "vacuous",
+    reason: `no call succeeded, so it is trivially ${holds}`,
+  };
 };
 
 /** A refused compare-and-set does not count, since some formats drop it and others keep it. */
@@ -72,7 +76,7 @@ const checkOrder = async (
   return { ...result, conflict, ...(hasInitial && { initial }) };
 };
 
-/** Null, unless no read returns it and the calls suggest that a missing value reads as "" or 0. */
+/** Null, unless no call observes it and the calls suggest that a missing value reads as "" or 0. */
 const defaultInitial = (operations: readonly Operation[]): Json => {
   const has = (name: string): boolean => operations.some(({ call }) => call.do === name);
   if (operations.some(readsNull)) return null;
@@ -80,10 +84,13 @@ const defaultInitial = (operations: readonly Operation[]): Json => {
   return has("increment") || has("txn") ? 0 : null;
 };
 
-const readsNull = ({ call, answer }: Operation): boolean =>
-  call.do === "txn"
-    ? ((answer ?? []) as readonly Step[]).some(([kind, , value]) => kind === "r" && value === null)
-    : isRead(call.do) && answer === null;
+const readsNull = (operation: Operation): boolean => {
+  const { call, answer } = operation;
+  if (answer === undefined) return false;
+  return call.do === "txn"
+    ? (answer as readonly Step[]).some(([kind, , value]) => kind === "r" && value === null)
+    : observedBy(operation) === null;
+};
 
 /** @param keyOf the key that an operation had before it was put in normal form. */
 const checkNormal = async (

@@ -112,6 +112,30 @@ const RUNS: readonly (readonly [title: string, object: string, verdict: string, 
     ["enqueue", "nil", "3"],
     ["dequeue", "nil", "3"],
   ],
+  [
+    "a reply to a swap",
+    "register",
+    "yes",
+    ["write", "1"],
+    ["cas", "[1 2]", "{:old 1}"],
+    ["read", "nil", "2"],
+  ],
+  [
+    "a swap that returns false",
+    "register",
+    "no",
+    ["write", "1"],
+    ["cas", "[1 2]", "false"],
+    ["read", "nil", "2"],
+  ],
+  [
+    "a completion without its key",
+    "store",
+    "yes",
+    ["write", "[7 1]"],
+    ["cas", "[7 [1 2]]", "[1 2]"],
+  ],
+  ["an increment after a swap of nil", "register", "yes", ["cas", "[nil 1]"], ["incr", "1", "2"]],
   ["two locks", "lock", "yes", ["acquire", "[0 nil]"], ["acquire", "[1 nil]"]],
   ["one lock with a key", "lock", "no", ["acquire", "[0 nil]"], ["acquire", "[0 nil]"]],
   [
@@ -269,6 +293,29 @@ it("an object of the user's own gets calls of any name, with all their fields", 
   expect(operationsIn(edn(["swap", "1", "2"]), { object })).toMatchObject([
     { call: { do: "swap", value: 1 }, answer: 2 },
   ]);
+  for (const name of ["add", "delete", "get"])
+    expect(operationsIn(edn([name, "1", "true"]), { object })).toMatchObject([
+      { call: { do: name, value: 1 }, answer: true },
+    ]);
+});
+
+it.each([table, timeline])("%o keeps strings without quotes apart", async (format) => {
+  const words = format === table ? ["value one", "value two"] : [";a", ";b"];
+  const writes = words.map((word): Op => ["write", word]);
+  expect(await verdictOf(format(...writes, ["read", "nil", words[0]!]))).toBe("no");
+});
+
+it.each([
+  [edn(["acquire", ":a"]), "1: the value of acquire is ignored"],
+  [edn(["add", "1", "5"]), "2: a completion has another value than its invocation, and is not"],
+  [`[${jsonLines({ client: 0, do: "read" })}`, "2: the file ends inside an array"],
+])("warns of what it cannot check: %#", (text, warning) => {
+  expect(readHistory(text).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it("skips no write of a transaction for a read of nil in its response", async () => {
+  const text = edn(["txn", "[[:w :x 1] [:w :y 2]]", "[[:w :x 1] [:r :y nil]]"]);
+  await expect(verdictOf(text)).rejects.toThrow("txn returned other steps");
 });
 
 const page = timeline(["write", "1"], ["read", "nil", "2"]);
@@ -280,6 +327,7 @@ it.each([
   ],
   [page.slice(0, page.lastIndexOf("<div")), "only a part"],
   [page.replace("top:32", "top:"), "3: expected the box of an operation"],
+  ["0 :invoke :read nil1 :ok :read 2", "1: expected one operation on a line"],
   [log(), "this log has no calls"],
   [edn(["drain", "nil"]), "actual drain, which is not supported"],
   [

@@ -81,11 +81,29 @@ describe("one line per call", () => {
   it.each([
     [{ ...write, end: 9 }, '2: expected a time as "end" that is not before "start"'],
     [{ ...write, end: undefined, answer: 1 }, '2: expected a time as "end"'],
+    [{ ...write, end: undefined, answer: null }, '2: expected a time as "end"'],
     [{ ...write, answer: undefined }, "2: expected do, answer, or outcome"],
     [{ client: 0, answer: 1 }, '2: expected a call with a time as "start"'],
   ])("refuses %j", (line, message) => {
     expect(() => readHistory(jsonLines(write, line))).toThrow(message);
   });
+});
+
+it("keeps a client's own order at an instant, but orders no two clients by chance", async () => {
+  const calls = (client: string, first: object, time: number) => [
+    { client, ...first, time },
+    { client, answer: null, time: 6 },
+    { client, do: "read", time: 6 },
+  ];
+  const writer = calls("ann", { do: "write", value: 1 }, 5);
+  const early = [
+    { client: "bob", do: "read", time: 1 },
+    { client: "bob", answer: null, time: 2 },
+  ];
+  const read = (client: string, answer: number | null) => ({ client, answer, time: 7 });
+  expect(await verdictOf(jsonLines(...writer, read("ann", null), ...early))).toBe("no");
+  const reader = [...calls("bob", { do: "read" }, 1), read("bob", null)];
+  expect(await verdictOf(jsonLines(...writer, read("ann", 1), ...reader))).toBe("yes");
 });
 
 describe("transactions", () => {
@@ -135,6 +153,18 @@ describe("transactions", () => {
       events: ["2 call", "3 unknown"],
       ignored: { "init call": 1 },
     });
+  });
+
+  it.each(["[[:r :x nil] [:incr :y 1]]", "[5 [[:r :x nil]]]"])(
+    "are not skipped for %s",
+    (value) => {
+      expect(read(op(0, "invoke", `:f :read :value ${value}`)).events).toEqual(["0 call"]);
+    },
+  );
+
+  it("have no key beside their steps", () => {
+    const line = jsonLines({ client: 0, do: "txn", key: "a", value: [] });
+    expect(() => read(line)).toThrow('without "key"');
   });
 
   it("are read from history.txt and from the native format", () => {

@@ -39,7 +39,6 @@ it.each([
   ],
   ["deep EDN", edn(["write", "[".repeat(1e5)]), "1:534: nested more than 500 levels deep"],
   ["an open string", `{"a${'\\"'.repeat(5e4)}`, "1: this object is never closed"],
-  ["an open array", `[\n${write("1")}`, "3: the file ends inside an array"],
   [
     "a long ratio",
     edn(["write", `1/${"1".repeat(1e5)}x`]),

@@ -229,6 +229,8 @@ describe("checkHistory", () => {
       async (all) => (await checkHistory(all, { object: "register", initial: 0 })).verdict,
     );
     expect(await Promise.all(verdicts)).toEqual(["vacuous", "vacuous", "vacuous", "no"]);
+    const { reason } = await checkHistory([], { object: "register" });
+    expect(reason).toBe("no call succeeded, so it is trivially linearizable");
   });
 
   it("rejects operations that the object does not support", async () => {
