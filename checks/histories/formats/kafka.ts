@@ -30,7 +30,7 @@ const isSend = ([name]: readonly Json[]): boolean => name === "send" || name ===
 
 /**
  * One client. The history does not record from which offsets it polls: it continues after what it
- * has received, and where that is unknown, the first offset of the response is taken on trust.
+ * has received, and where that is unknown, the call names no offset.
  */
 export class KafkaClient {
   readonly #keyOf: (value: Json) => string;
@@ -70,7 +70,6 @@ export class KafkaClient {
     for (const [key, messages] of Object.entries(isRecord(answer) ? answer : {}))
       for (const [offset] of isList(messages) ? messages.filter(isPair) : []) {
         if (typeof offset !== "number") continue;
-        if (!offsets.has(key)) offsets.set(key, offset);
         this.#offsets.set(key, Math.max(offset + 1, this.#offsets.get(key) ?? 0));
       }
     return { answer, call: { do: "poll", offsets: Object.fromEntries(offsets) } };

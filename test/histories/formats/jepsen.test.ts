@@ -209,6 +209,13 @@ const RUNS: readonly (readonly [title: string, object: string, verdict: string, 
     poll("[0 10]"),
     poll("[2 12]"),
   ],
+  [
+    "a message before the first poll that nobody polls",
+    "log",
+    "no",
+    ...sent,
+    poll("[1 11] [2 12]"),
+  ],
   ["a poll that goes back", "log", "no", ...sent, poll("[0 10] [1 11]"), poll("[1 11]")],
   [
     "a poll after one that timed out",

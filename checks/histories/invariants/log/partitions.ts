@@ -7,7 +7,7 @@ export type Message = readonly [offset: number, value: Json];
 
 export interface Poll {
   readonly operation: Operation;
-  /** The offset that it asked for; null if the key came unasked. */
+  /** The offset that it asked for. If null, all that precedes its messages must have been polled. */
   readonly from: number | null;
   readonly messages: readonly Message[];
 }
