@@ -142,7 +142,8 @@ export class ProgramNode {
     clearInterval(watchdog);
     if (this.#group !== group) return;
     const when = this.state === "starting" ? "while it was starting" : "before the end of the run";
-    onProblem(this, `${how} ${when}`);
+    const after = this.lines === 0 ? "" : `, after line ${this.lines} of its output`;
+    onProblem(this, `${how} ${when}${after}`);
   }
 
   #watch(): void {

@@ -40,7 +40,11 @@ const BAD: Record<string, Case> = {
   ],
   "does not exist": [["./absent"], null, "cannot start: ./absent was not found"],
   exits: [shell("exit 3"), null, "exited with status 3 while it was starting"],
-  "dies of a signal": [shellThat("read _; kill -s TERM $$"), null, "was killed by SIGTERM before"],
+  "dies of a signal": [
+    shellThat("read _; kill -s TERM $$"),
+    null,
+    "was killed by SIGTERM before the end of the run, after line 1 of",
+  ],
   "leaves a child behind": [shell("sleep 600 & exit 0"), null, "exited with status 0"],
   "logs to standard output": [shellThat("echo; echo hi; sleep 600"), 3, "standard error): hi"],
   "prints an infinite line": [shellThat("cat /dev/zero"), 2, "a line of more than 16 MB"],
