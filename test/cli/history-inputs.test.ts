@@ -87,7 +87,9 @@ describe("linearize", () => {
     );
     expect(await run("none.edn")).toMatchObject({
       status: 1,
-      out: expect.stringMatching(/vacuous.*\n {2}left out: 1 failed call, 1 nemesis event\n$/),
+      out: expect.stringMatching(
+        /vacuous.*\n {2}no call succeeded.*\n {2}left out: 1 failed call, 1 nemesis event\n$/,
+      ),
     });
     expect(JSON.parse((await run("none.edn", "--json")).out).histories[0].ignored).toEqual({
       "failed call": 1,

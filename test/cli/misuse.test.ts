@@ -161,7 +161,7 @@ describe("help", () => {
     expect(groups).toEqual([
       ["Checking a model:", "check", "simulate", "bounds"],
       ["Understanding a result:", "replay", "witness", "scenes"],
-      ["Real code and recorded histories:", "conform", "linearize", "transactions"],
+      ["Real code and recorded histories:", "conform", "test", "linearize", "transactions"],
       ["The catalogue:", "list", "gallery", "compare", "split-brain"],
       ["Projects and CI:", "init", "merge"],
       ["Help:", "help"],

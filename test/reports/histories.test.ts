@@ -76,7 +76,7 @@ describe("the report of a check without search", () => {
 
   it("says why it is vacuous", async () => {
     expect(textOf(await reportOf("set", add(1)))).toMatch(
-      /^h.edn: vacuous \(set, 1 call of 1 client\); no final read came after a successful add\n/,
+      /^h.edn: vacuous \(set, 1 call of 1 client\)\n {2}no final read came after a successful add\n/,
     );
   });
 });

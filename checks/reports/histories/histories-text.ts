@@ -40,9 +40,11 @@ export const historiesText = (reports: readonly HistoryReport[], unreadable: num
 const linesOf = (report: HistoryReport): readonly string[] => {
   const { file, verdict, conflict, reason } = report;
   const start = `${sanitize(file)}: ${paint(STYLES[verdict], nonBreaking(verdictText(report)))}`;
-  const why = reason === null ? "" : `; ${sentenceText(reason)}`;
+  // A vacuous verdict's reason ends in the guarantee, which must not wrap onto a line of its own.
+  const apart = verdict === "vacuous" && reason !== null ? [sentenceText(reason)] : [];
+  const why = reason === null || apart.length > 0 ? "" : `; ${sentenceText(reason)}`;
   const heading = wrapped("", `${start} (${subjectText(report)})${why}`, INDENT.length);
-  const remarks = remarksOf(report).map((remark) => wrapped(INDENT, remark));
+  const remarks = [...apart, ...remarksOf(report)].map((remark) => wrapped(INDENT, remark));
   if (conflict === null) return [heading, ...remarks];
   const axis = timeAxisOf(conflict);
   const table = tableOf(axis);

@@ -53,7 +53,7 @@ export type Kind = (typeof KINDS)[number];
  * A stack that changes its state in place. Its calls have the names of built-in ones with other
  * meanings: `read` pops, `write` pushes and returns the size, and `add` waits for an element.
  */
-export const STACK: OwnObject = {
+const STACK: OwnObject = {
   initial: [],
   apply: (stack: unknown[], call: Call) => {
     if (call.do === "get") return { state: stack, answer: { top: stack.at(-1) ?? 0 } };

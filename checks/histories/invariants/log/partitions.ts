@@ -3,7 +3,7 @@ import type { Json } from "../../../results/trace.ts";
 import { byInvocation, type Operation } from "../../linearizability/history.ts";
 import { shown } from "../findings.ts";
 
-export type Message = readonly [offset: number, value: Json];
+type Message = readonly [offset: number, value: Json];
 
 export interface Poll {
   readonly operation: Operation;
