@@ -9,6 +9,8 @@ import { explainedCalls, type JournalEntry, type ProgramRun } from "./report.ts"
 const MAX_MESSAGES = 60;
 /** Of the messages of one type on one link that carry a call's data, this many are shown. */
 const MAX_REPEATS = 2;
+/** The relevance of a call's own request and reply. */
+const OWN = 100;
 
 interface Suspect {
   readonly call: RecordedCall;
@@ -16,7 +18,10 @@ interface Suspect {
   readonly until: number;
   /** Sets of values. A message that has all of one set plausibly carries the call's data. */
   readonly marks: readonly (readonly string[])[];
-  readonly repeats: Map<string, number>;
+  /** What it writes. No other call writes the same, so these need no key, which nodes may rename. */
+  readonly written: readonly string[];
+  /** The places of its messages, by link, type, loss and whether they carry its data. */
+  readonly picked: Map<string, readonly number[]>;
   /** The replies that the picked messages with such data await, by link and `in_reply_to`. */
   readonly awaited: Set<string>;
 }
@@ -36,13 +41,15 @@ export const messagesBehind = async (
   await readJournal(folder, [suspects[0]!.call.invokedAt, end], (entry) => {
     const place = times.push(entry.sentAt);
     const values = new Set(valuesOf(entry.body));
-    const score = Math.max(...suspects.map((one) => relevanceOf(entry, values, one, nodes)));
+    const score = Math.max(...suspects.map((one) => relevanceOf(entry, place, values, one, nodes)));
     if (score === 0 || (best.length === MAX_MESSAGES && score <= best.at(-1)!.score)) return;
     best = [...best, { entry: shortened(entry), score, place }]
       .toSorted((one, other) => other.score - one.score)
       .slice(0, MAX_MESSAGES);
   });
+  const kept = new Set(suspects.flatMap(({ picked }) => [...picked.values()].flat()));
   const messages = best
+    .filter(({ score, place }) => score === OWN || kept.has(place))
     .toSorted((one, other) => one.entry.sentAt - other.entry.sentAt || one.place - other.place)
     .map(({ entry, score }) => ({ ...entry, relevance: score }));
   const [first = 0, last = -1] = [messages[0]?.sentAt, messages.at(-1)?.sentAt];
@@ -60,7 +67,10 @@ const suspectOf = (call: RecordedCall, end: number): Suspect => {
     call,
     until: call.completion?.outcome === "unknown" ? end : call.completedAt!,
     marks: [[call.client], ...marks.map(valuesOf).filter(({ length }) => length > 0)],
-    repeats: new Map(),
+    written: valuesOf(
+      isTransaction ? marks.map((step) => step[1]!) : (fields.to ?? fields.value ?? null),
+    ),
+    picked: new Map(),
     awaited: new Set(),
   };
 };
@@ -85,27 +95,31 @@ const valuesOf = (value: Json): string[] => {
 /** 0 if the message has nothing to do with the call. */
 const relevanceOf = (
   { from, to, body, sentAt, receivedAt }: JournalEntry,
+  place: number,
   values: ReadonlySet<string>,
-  { call, until, marks, repeats, awaited }: Suspect,
+  { call, until, marks, written, picked, awaited }: Suspect,
   nodes: ReadonlySet<string | null>,
 ): number => {
   if (sentAt < call.invokedAt) return 0;
   if (isClient(from) || isClient(to))
-    return sentAt <= until && [from, to].includes(call.client) ? 100 : 0;
+    return sentAt <= until && [from, to].includes(call.client) ? OWN : 0;
+  const isDuring = sentAt <= call.completedAt! && [from, to].includes(call.node!);
   const carries =
     awaited.delete(`${from} ${to} ${labelOf(body.in_reply_to)}`) ||
-    marks.some((mark) => mark.every((value) => values.has(value)));
-  const isDuring = sentAt <= call.completedAt! && [from, to].includes(call.node!);
+    marks.some((mark) => mark.every((value) => values.has(value))) ||
+    (isDuring && from === call.node && written.some((value) => values.has(value)));
   // A read's data spreads no further once it has returned.
   if (!isDuring && !(carries && (sentAt <= until || !isRead(call)))) return 0;
   const isLost = receivedAt === null;
-  const kind = `${from} ${to} ${labelOf(body.type)} ${isLost} ${carries}`;
-  const count = (repeats.get(kind) ?? 0) + 1;
-  repeats.set(kind, count);
-  if (count > (carries ? MAX_REPEATS : 1)) return 0;
+  const kind = `${from} ${to} ${labelOf(body.type)} ${isLost}`;
+  // A message without the call's data only stands in until one of its kind has it.
+  if (carries) picked.set(`${kind} false`, []);
+  const earlier = picked.get(`${kind} ${carries}`);
+  if (carries ? earlier?.length === MAX_REPEATS : earlier !== undefined) return 0;
+  picked.set(`${kind} ${carries}`, [...(earlier ?? []), place]);
   if (carries && body.msg_id !== undefined) awaited.add(`${to} ${from} ${labelOf(body.msg_id)}`);
   const weights = [4 * +carries, 3 * +isDuring, +isLost, +nodes.has(from), +nodes.has(to)];
-  return weights.reduce((sum, weight) => sum + weight) / count;
+  return weights.reduce((sum, weight) => sum + weight) / (1 + (earlier?.length ?? 0));
 };
 
 const labelOf = (field: Json | undefined): string => (typeof field === "object" ? "" : `${field}`);

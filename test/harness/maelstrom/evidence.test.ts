@@ -39,7 +39,7 @@ const explain = async (others: readonly Sent[]) => {
   }
   journal.close();
   const { messages, omitted } = await messagesBehind(folder, CONFLICT);
-  return { types: messages.map(({ body }) => body.type as string), omitted };
+  return { types: messages.map(({ body }) => body.type as string), messages, omitted };
 };
 
 it("picks the calls' own messages and the lost one that had the value, but no others", async () => {
@@ -75,4 +75,15 @@ it("keeps few of many retries, and the most relevant of many links", async () =>
   expect(types.filter((type) => type !== "gossip").join(" ")).toBe(
     "write write_ok retry read read_ok",
   );
+});
+
+it("prefers the write of the value under another key to the node's other writes", async () => {
+  const { messages } = await explain([
+    [10.1, "n0", "lin-kv", { type: "write", key: "c2", value: 0, msg_id: 1 }],
+    [10.2, "lin-kv", "n0", { type: "write_ok", in_reply_to: 1 }],
+    [10.3, "n0", "lin-kv", { type: "write", key: "l7", value: [1, 42], msg_id: 2 }],
+    [10.4, "lin-kv", "n0", { type: "write_ok", in_reply_to: 2 }],
+    [10.5, "n0", "lin-kv", { type: "write", key: "c3", value: 0, msg_id: 3 }],
+  ]);
+  expect(messages.map(({ sentAt }) => sentAt)).toEqual([10, 10.3, 10.4, 12, 500, 502]);
 });
