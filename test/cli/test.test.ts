@@ -9,6 +9,10 @@ describe("test", () => {
   it.for([
     ["-w raft", "--workload: expected one of echo, unique-ids"],
     ["--nemesis partition,crsh", 'unknown fault "crsh"; did you mean "crash"?'],
+    ["--nemesis partition crash", '"crash" would go to the program: list it in --nemesis'],
+    ["--nemesis drop kill,pause -- x", '"kill,pause" would go to the program'],
+    ["-w txn-rw-register --consistency-models pl-2 serializable", "in --consistency-models"],
+    ["--force stale-reads serializable -- crash", "--force is for --out only"],
     ["--concurrency 2x", "--concurrency: expected a number of clients"],
     ["--concurrency 9999n", "--concurrency: expected at most 10000"],
     ["--node-count 0", "--node-count: expected a whole number of at least 1"],
@@ -50,6 +54,9 @@ describe("test", () => {
   });
 
   it("warns of flags that a run has no use for", () => {
+    expect(idleFlags({ nodes: "n1,n2", nodeCount: 1 })).toEqual([
+      "--nodes has no effect with --node-count",
+    ]);
     const flags = { topology: "line", keyCount: 2, nemesisInterval: 1 } as const;
     expect(idleFlags({ ...flags, workload: "kafka" })).toEqual([
       "--topology has no effect in the workload kafka",

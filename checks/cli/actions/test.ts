@@ -13,7 +13,12 @@ import { progressLine } from "../../reports/terminal/progress.ts";
 import { jsonText, sanitize } from "../../reports/text/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { onInterrupt } from "../explore.ts";
-import { idleFlags, programOptions, type ProgramFlags } from "../input/program-options.ts";
+import {
+  idleFlags,
+  programOptions,
+  refuseStrayNames,
+  type ProgramFlags,
+} from "../input/program-options.ts";
 import { reporterIn } from "../input/reporter-flags.ts";
 import { destinationIn } from "../output/destination.ts";
 import type { OutFlags } from "../output/page-files.ts";
@@ -45,9 +50,15 @@ const LOG_PERIOD = 10;
 /** CI services cancel a job with SIGTERM; as after Ctrl-C, what was recorded is still checked. */
 const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
 
-export const runTest = async (args: readonly string[], flags: TestFlags): Promise<ExitStatus> => {
+/** @param bare the arguments that do not follow `--`. */
+export const runTest = async (
+  args: readonly string[],
+  flags: TestFlags,
+  bare: readonly string[],
+): Promise<ExitStatus> => {
   const reporter = reporterIn(flags) ?? "text";
   const options = programOptions(args, flags);
+  refuseStrayNames(bare, flags);
   const { testCount = 1 } = flags;
   if (options.seed + testCount > 2 ** 31) throw new UsageError("--test-count: too many seeds");
   const folder = runFolder(options.workload, flags);

@@ -145,6 +145,8 @@ export const addTest = (program: Command, done: (status: number) => void): void 
     )
     .action(async (args: readonly string[], flags: TestFlags) => {
       const { runTest } = await import("../actions/test.ts");
-      done(await runTest(args, flags));
+      const dashes = program.args.indexOf("--");
+      const literal = dashes < 0 ? 0 : program.args.length - dashes - 1;
+      done(await runTest(args, flags, args.slice(0, args.length - literal)));
     });
 };

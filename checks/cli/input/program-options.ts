@@ -10,6 +10,7 @@ import type { TopologyName, WorkloadName } from "../../harness/maelstrom/names.t
 import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
+import { LEVELS } from "../../histories/transactions/levels.ts";
 import { quote } from "../../model/schema/print.ts";
 import { randomGiven } from "./random-flags.ts";
 
@@ -36,6 +37,8 @@ export interface ProgramFlags {
   readonly availability?: number;
   readonly checkTimeout?: number;
 }
+
+const FAULTS: readonly FaultName[] = [...FAULT_NAMES, "kill"];
 
 /** Larger values are mistakes that would exhaust the machine's processes or memory. */
 const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 86_400 };
@@ -76,6 +79,23 @@ export const programOptions = (
   };
 };
 
+/** After a space in place of a comma, a fault or a level would go to the program, and not be tested. */
+export const refuseStrayNames = (args: readonly string[], flags: ProgramFlags): void => {
+  const lists: readonly (readonly [string, readonly string[]])[] = [
+    ["--nemesis", FAULTS],
+    ["--consistency-models", flags.consistencyModels === undefined ? [] : LEVELS],
+  ];
+  for (const [option, names] of lists) {
+    const stray = args.find((arg) =>
+      arg.split(",").some((name) => names.includes(name.toLowerCase())),
+    );
+    if (stray !== undefined)
+      throw new UsageError(
+        `${quote(stray)} would go to the program: list it in ${option}, with commas and no spaces, or put it after --`,
+      );
+  }
+};
+
 /** Warnings about flags that this run has no use for. Maelstrom accepts them, so they are no errors. */
 export const idleFlags = (flags: ProgramFlags): readonly string[] => {
   const { workload = "lin-kv", latency = 0, nemesis } = flags;
@@ -83,6 +103,7 @@ export const idleFlags = (flags: ProgramFlags): readonly string[] => {
   const hasKeys = isTxn || workload === "lin-kv" || workload === "kafka";
   const here = `in the workload ${workload}`;
   const uses = [
+    ["--nodes", flags.nodes, flags.nodeCount === undefined, "with --node-count"],
     ["--topology", flags.topology, workload === "broadcast", here],
     ["--key-count", flags.keyCount, hasKeys, here],
     ["--max-writes-per-key", flags.maxWritesPerKey, hasKeys, here],
@@ -126,7 +147,7 @@ const concurrencyOf = (typed: string, nodes: number): number => {
 };
 
 const faultNamed = (name: string): FaultName => {
-  const fault = [...FAULT_NAMES, "kill" as const].find((known) => known === name);
+  const fault = FAULTS.find((known) => known === name);
   if (fault === undefined)
     throw new UsageError(`--nemesis: ${unknownName("fault", name, FAULT_NAMES)}`);
   return fault;

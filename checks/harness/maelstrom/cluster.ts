@@ -181,7 +181,10 @@ export class Cluster {
       await this.#request(SETUP_CLIENT, node, body, (reply) => {
         if (reply.type === `${type}_ok`) return;
         const found = excerptOf(JSON.stringify(reply));
-        throw new MalformedReply(`expected ${type}_ok, but got ${found}`);
+        if (reply.type !== "error")
+          throw new MalformedReply(`expected ${type}_ok, but got ${found}`);
+        const hint = body === init ? "" : "; does -w name a workload that it implements?";
+        this.#fail(node, `refused ${type} with ${found}${hint}`, node.lines);
       }).catch(() => {});
     }
     if (node.state === "starting") node.serve();

@@ -24,8 +24,10 @@ export const commandOf = ([program = "", ...args]: readonly string[]): readonly 
 /** Null if nothing is known against the program. */
 export const whyCannotStart = (program: string): string | null => {
   const path = locate(program);
-  if (path === null)
-    return existsSync(program) ? `${program} is a folder` : `${program} was not found`;
+  if (path === null) {
+    const hint = /\s/.test(program) ? `; for arguments, omit the quotes: --bin ${program}` : "";
+    return existsSync(program) ? `${program} is a folder` : `${program} was not found${hint}`;
+  }
   if (!permits(path, constants.X_OK)) return `${program} is not executable; run chmod +x on it`;
   const shebang = permits(path, constants.R_OK) ? /^#!(.*)(\r?)/.exec(headOf(path)) : null;
   if (shebang === null) return null;
@@ -34,6 +36,16 @@ export const whyCannotStart = (program: string): string | null => {
   const isEnv = interpreter.endsWith("/env") && /^\w[^=]*$/.test(argument);
   const missing = [interpreter, ...(isEnv ? [argument] : [])].find((name) => !locate(name));
   return missing ? `the #! line of ${program} names ${missing}, which was not found` : null;
+};
+
+/** What may explain the failure of a program that did start. */
+export const suspicionsOf = (program: string): readonly string[] => {
+  const path = locate(program);
+  if (path === null || !permits(path, constants.R_OK | constants.X_OK)) return [];
+  const head = headOf(path);
+  return head.startsWith("#!") || head.includes("\0")
+    ? []
+    : [`${program} does not begin with a line such as #!/usr/bin/env python3, so sh ran it`];
 };
 
 /** Prefers an executable in the current folder, as Maelstrom does, to one on the PATH. */

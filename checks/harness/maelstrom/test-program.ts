@@ -10,6 +10,7 @@ import type { RunReport } from "../run/report.ts";
 import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
+import { suspicionsOf } from "./command.ts";
 import { messagesBehind } from "./evidence.ts";
 import type { FaultName } from "./fault-names.ts";
 import { faultOf, isLinkFault } from "./faults.ts";
@@ -86,7 +87,11 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
       ...cluster.warnings,
     ],
     // A problem cuts the run short, which explains all else that is amiss.
-    ...(problem !== null && { verdict: "invalid-model", reasons: [], warnings: [] }),
+    ...(problem !== null && {
+      verdict: "invalid-model",
+      reasons: [],
+      warnings: suspicionsOf(program[0] ?? ""),
+    }),
     program,
     problem,
     messages: {

@@ -59,7 +59,13 @@ const BAD: Record<string, Case> = {
   "refuses init": [
     shell(`echo ${messageTo("c0", '{"type":"error","in_reply_to":1}')}; sleep 600`),
     1,
-    'expected init_ok, but got {"type":"error"',
+    'refused init with {"type":"error"',
+  ],
+  "refuses the topology": [
+    shellThat(`read _; echo ${messageTo("c0", '{"type":"error","in_reply_to":2}')}; sleep 600`),
+    2,
+    "does -w name a workload that it implements?",
+    { workload: "broadcast" },
   ],
   "omits in_reply_to": [
     shell(`echo ${messageTo("c0", '{"type":"init_ok"}')}; sleep 600`),

@@ -1,7 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
-import { commandOf, whyCannotStart } from "../../../checks/harness/maelstrom/command.ts";
+import {
+  commandOf,
+  suspicionsOf,
+  whyCannotStart,
+} from "../../../checks/harness/maelstrom/command.ts";
 import { newFolder } from "./programs.ts";
 
 it.each([
@@ -20,6 +24,20 @@ it.each([
 it("tells a missing program from a folder", () => {
   expect(whyCannotStart("./absent")).toBe("./absent was not found");
   expect(whyCannotStart("checks")).toBe("checks is a folder");
+});
+
+it("suggests to omit the quotes around a program with its arguments", () => {
+  expect(whyCannotStart("python3 kv.py")).toContain("omit the quotes: --bin python3 kv.py");
+});
+
+it.each([
+  ["import sys\n", [expect.stringContaining("#!")]],
+  ["#!/bin/sh\n", []],
+  ["\x7FELF\0", []],
+])("suspects only a text without a #! line: %j", (text, suspicions) => {
+  const file = join(newFolder(), "node");
+  writeFileSync(file, text, { mode: 0o755 });
+  expect(suspicionsOf(file)).toEqual(suspicions);
 });
 
 it("makes paths absolute, but not a word that happens to name a folder", () => {
