@@ -55,6 +55,7 @@ export const validatedOptions = <Options extends object>(
 /** A value as an error message shows it. */
 export const shown = (value: unknown): string => {
   if (typeof value === "function") return "a function";
+  if (Array.isArray(value) && value.some(isFunction)) return "a list with functions";
   if (typeof value === "number" || typeof value === "bigint") return String(value);
   try {
     return JSON.stringify(value) ?? typeof value;

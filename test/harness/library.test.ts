@@ -45,7 +45,7 @@ describe("the options of runWorkload", () => {
     [{ ...valid, interval: 0 }, "interval: expected a number of seconds"],
     [{ ...valid, rate: Number.NaN }, "rate: expected a number of calls a second, actual NaN"],
     [{ ...valid, concurrency: 0 }, "concurrency: expected a whole number of at least 1"],
-    [{ ...valid, faults: [() => {}] }, "faults: expected functions by name"],
+    [{ ...valid, faults: [() => {}] }, "by name, as in { pause }, actual a list with functions"],
     [{ ...valid, availability: 99 }, "availability: expected a fraction"],
   ])("are refused with one message: %#", async (options, message) => {
     const running = runWorkload(options as RunOptions);
@@ -113,6 +113,27 @@ describe("a run of the library", () => {
     assertPassed(
       await inVirtualTime(() => runWorkload({ ...short, workload, invoke: () => ++count })),
     );
+  });
+
+  it("stops at the first response of a wrong type, heals, and names the call", async () => {
+    const events: string[] = [];
+    const pause = () => (events.push("paused"), () => events.push("healed"));
+    const invoke = (call: KeyValueCall) => {
+      if (call.do !== "compare-and-set") return null;
+      return events.length === 0 ? false : (events.push("wrong"), 0);
+    };
+    const options = { ...short, seconds: 20, workload: keyValue(), faults: { pause }, invoke };
+    await expect(inVirtualTime(() => runWorkload(options))).rejects.toThrow(
+      /^invoke\(\{"do":"compare-and-set","key":.*\): compare-and-set returned 0: expected a boolean$/,
+    );
+    expect(events).toEqual(["paused", "wrong", "healed"]);
+  });
+
+  it("says that nobody wrote a value that is read with another type", async () => {
+    const stored = memory();
+    const invoke: typeof stored = async (call, caller) => String(await stored(call, caller));
+    const run = await inVirtualTime(() => runWorkload({ ...short, workload: register(), invoke }));
+    expect(runText(run)).toMatch(/note +no other call has written "\d+"; a string never equals/);
   });
 
   it("does not pass a client that leaves out the reads of its transactions", async () => {

@@ -1,9 +1,9 @@
 /** The client loop: concurrent clients that each make one call at a time, at a shared rate. */
 import type { Random } from "../../base/random.ts";
 import type { Completion, Recorder, Request } from "./recorder.ts";
-import { expectSameSteps, isAcknowledged } from "./responses.ts";
+import { expectSameSteps, expectValid, isAcknowledged } from "./responses.ts";
 import { sleep } from "./sleep.ts";
-import type { CallGenerator } from "./workload.ts";
+import type { CallGenerator, Workload } from "./workload.ts";
 
 export interface Caller {
   /** `c1`, `c2`, ... A client gets a new name after a call with an unknown outcome. */
@@ -25,8 +25,7 @@ export interface ClientOptions<R extends Request> {
   readonly concurrency: number;
   /** Seconds after which the outcome of a call is unknown. */
   readonly timeout: number;
-  /** Whether the calls are those of a user's own object, whose responses may be anything. */
-  readonly isOwnObject: boolean;
+  readonly check: Workload["check"];
 }
 
 /** The pause before a final read is repeated, in ms. */
@@ -121,7 +120,10 @@ export class Clients<R extends Request> {
     worker: number,
     isFinal: boolean,
   ): (node: number, next: (client: string) => R) => Promise<Completion> {
-    const { invoke, nodes, timeout, isOwnObject } = this.#options;
+    const { invoke, nodes, timeout, check } = this.#options;
+    const object = "object" in check ? check.object : null;
+    // The responses of a user's own object may be anything.
+    const isOwnObject = object !== null && typeof object !== "string";
     let name: string | null = null;
     return async (number, next) => {
       const client = (name ??= `c${++this.#named}`);
@@ -146,7 +148,10 @@ export class Clients<R extends Request> {
         name = null;
         waiting.abort();
       }
-      if (completion.outcome === "ok" && !isOwnObject) expectSameSteps(request, completion.answer);
+      if (completion.outcome === "ok" && !isOwnObject) {
+        expectSameSteps(request, completion.answer);
+        if (object !== null) expectValid(request, completion.answer, object);
+      }
       this.#generator.observe?.(client, request, completion);
       return completion;
     };

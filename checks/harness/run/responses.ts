@@ -1,6 +1,8 @@
 /** What `invoke` may return for the calls of the built-in objects, and for transactions. */
 import { UsageError } from "../../base/errors.ts";
 import { truncated } from "../../base/truncated.ts";
+import type { ObjectKind } from "../../histories/linearizability/history.ts";
+import { callErrorOf } from "../../histories/linearizability/validate.ts";
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall, Request } from "./recorder.ts";
 
@@ -10,6 +12,15 @@ const ACKNOWLEDGED = new Set(
 
 /** Whether a call has no result, so that whatever a client returns for it is ignored. */
 export const isAcknowledged = (request: Request): boolean => ACKNOWLEDGED.has(request.do);
+
+/** @throws UsageError if the checker would refuse the call or its response. */
+export const expectValid = (call: Request, answer: Json, object: ObjectKind): void => {
+  const error = callErrorOf({ call, answer }, object);
+  if (error !== null)
+    throw new UsageError(
+      `invoke(${truncated(JSON.stringify(call), 200)}): ${truncated(error, 400)}`,
+    );
+};
 
 /**
  * The checker takes a transaction's steps from its response, and would miss any that it lacks.

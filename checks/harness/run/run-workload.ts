@@ -86,9 +86,8 @@ export const runWorkload = async <R extends Request>(
     });
   const ticking = setInterval(() => void showProgress().catch(fail), PROGRESS_MS);
   try {
-    const isOwnObject = "object" in workload.check && typeof workload.check.object !== "string";
     const clients = new Clients(
-      { invoke, nodes, concurrency, timeout, isOwnObject },
+      { invoke, nodes, concurrency, timeout, check: workload.check },
       workload.start(new Random(seed)),
       recorder,
       signal,

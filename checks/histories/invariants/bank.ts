@@ -33,7 +33,11 @@ export const bank: Checker<Name> = {
       const total = given.total ?? commonest(whole, totalOf);
       findings.hasChecked ||= accounts.value.length > 0;
       if (given.total === undefined)
-        findings.note(`no initial total is given: ${total.value} was inferred from the reads`);
+        findings.note(
+          whole.length === 1
+            ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
+            : `no initial total is given: ${total.value} was inferred from the reads`,
+        );
       for (const read of whole) checkBalances(read, total, negativeBalances, findings);
     }
     if (!operations.some(({ call, end }) => call.do === "transfer" && end !== null))

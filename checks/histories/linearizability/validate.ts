@@ -99,7 +99,11 @@ const keyErrorOf = (
   return `${call.do} without a "key": an object of one value has the calls read and write`;
 };
 
-const callErrorOf = ({ call, answer }: Operation, object: ObjectKind): string | null => {
+/** What is wrong with the name, the fields or the response of a call, if anything. */
+export const callErrorOf = (
+  { call, answer }: Pick<Operation, "call" | "answer">,
+  object: ObjectKind,
+): string | null => {
   const forms = FORMS[object];
   const form = Object.hasOwn(forms, call.do) ? forms[call.do] : undefined;
   if (form === undefined)

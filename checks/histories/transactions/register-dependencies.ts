@@ -16,13 +16,16 @@ export function* analyseRegisters(
   graph: Dependencies,
   findings: Findings,
 ): Work<KeyAnalysis> {
-  const { writers, initial } = yield* traceReads(history, graph);
+  const { writers, initial: standIn } = yield* traceReads(history, graph);
+  const initial = history.isNative ? null : standIn;
   const evidence = { history, graph, writers };
   const registerAt = (key: number): Register => ({ ...writesOf(history, key), initial });
-  if (initial !== null)
+  if (standIn !== null)
     findings.notes.push(
-      `${nameText(initial)} was read but never written, and no read returned null: ` +
-        "it is taken for the initial value; if it is not, that is a garbage read",
+      `${nameText(standIn)} was read but never written, and no read returned null: ` +
+        (history.isNative
+          ? "keys start as null, so record a read of the initial value as null"
+          : "it is taken for the initial value; if it is not, that is a garbage read"),
     );
   for (const key of history.keys.keys()) {
     const register = registerAt(key);
@@ -50,8 +53,8 @@ const INEXACT =
 const ONLY_READS = "this history has no writes, so its reads are compared only with each other";
 
 /**
- * Finds the writer of each read, and the initial value. That is null. Only in a history of Jepsen,
- * where Elle accepts any value that nobody wrote, a single other value may stand in for it throughout.
+ * Finds the writer of each read, and the apparent initial value: null, or a single other value that
+ * stands in for it throughout. Only a history of Jepsen may have one, since Elle accepts it.
  */
 function* traceReads(
   history: History,
@@ -69,7 +72,7 @@ function* traceReads(
     }
     yield;
   }
-  const mayStandIn = !history.isNative && history.writes !== null && unwritten.size === 1;
+  const mayStandIn = history.writes !== null && unwritten.size === 1;
   const [initial = null] = mayStandIn ? unwritten : [];
   if (initial === null) return { writers, initial };
   for (let at = 0; at < history.steps; at++) {

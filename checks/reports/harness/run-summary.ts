@@ -6,7 +6,13 @@ import { quoted } from "../../base/command-line.ts";
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { CallCounts, Latencies, RunReport } from "../../harness/run/report.ts";
-import { notesOf, verdictText, type HistoryReport } from "../histories/history-report.ts";
+import {
+  furtherAnomaliesOf,
+  notesOf,
+  unwrittenOf,
+  verdictText,
+  type HistoryReport,
+} from "../histories/history-report.ts";
 import { capitalised, listed } from "../text/listed.ts";
 import { sanitize } from "../text/terminal.ts";
 
@@ -180,9 +186,15 @@ const figuresOf = (
 };
 
 const remarksOf = ({ warnings, history }: RunReport): readonly Row[] => [
+  ...(history === null ? [] : furtherAnomaliesOf(history)).map((text) => ["also", text] as const),
   ...warnings.map((warning) => ["warning", excerpt(warning, 400)] as const),
-  ...(history === null ? [] : notesOf(history)).map((note) => ["note", note] as const),
+  ...(history === null ? [] : [...unwrittenOf(history, typeAdvice), ...notesOf(history)]).map(
+    (note) => ["note", note] as const,
+  ),
 ];
+
+const typeAdvice = (value: unknown): string =>
+  typeof value === "string" ? "; a string never equals a number" : "";
 
 const totalOf = ({ ok, failed, unknown }: CallCounts): number => ok + failed + unknown;
 

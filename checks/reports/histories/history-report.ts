@@ -95,6 +95,7 @@ export const subjectText = ({ object, calls, clients, skipped }: HistoryReport):
 /** What a reader should know besides the verdict and the conflict, escaped and of limited length. */
 export const remarksOf = (report: HistoryReport): readonly string[] => [
   ...ignoredOf(report),
+  ...furtherAnomaliesOf(report),
   ...notesOf(report),
   ...hintsOf(report),
 ];
@@ -104,11 +105,13 @@ const ignoredOf = ({ ignored }: HistoryReport): readonly string[] => {
   return parts.length === 0 ? [] : [sentenceText(`left out: ${parts.join(", ")}`)];
 };
 
-/** The anomalies besides that of the conflict, and the checker's notes. */
-export const notesOf = ({ anomalies = [], notes = [] }: CheckHistoryResult): readonly string[] => {
+/** The anomalies besides that of the conflict. */
+export const furtherAnomaliesOf = ({ anomalies = [] }: CheckHistoryResult): readonly string[] =>
+  anomalies.slice(1).map(anomalyText);
+
+export const notesOf = ({ notes = [] }: CheckHistoryResult): readonly string[] => {
   const more = notes.length - MAX_NOTES;
   return [
-    ...anomalies.slice(1).map(anomalyText),
     ...notes.slice(0, MAX_NOTES).map(sentenceText),
     ...(more > 0 ? [`--json lists ${counted(more, "further note")}`] : []),
   ];
@@ -118,18 +121,23 @@ const MAX_NOTES = 6;
 
 /** Suggests a command-line option that may change the verdict, if one is likely to. */
 const hintsOf = (report: HistoryReport): readonly string[] => {
-  const { verdict, skipped, conflict, initial, anomalies } = report;
+  const { verdict, skipped } = report;
   if ((verdict === "yes" || verdict === "vacuous") && skipped > 0)
     return [
       "ambiguous responses can hide a lost write: " +
         "--reads-of-nil observed and --failed-cas observed check them",
     ];
+  return unwrittenOf(report, () => "; if that is the initial value, pass it with --initial");
+};
+
+/** Says so if the conflict is one call, which saw a value that nobody wrote. */
+export const unwrittenOf = (
+  { conflict, initial, anomalies }: CheckHistoryResult,
+  adviceOn: (value: unknown) => string,
+): readonly string[] => {
   const found = conflict?.length === 1 ? observedBy(conflict[0]!) : undefined;
   if (found === undefined || initial === undefined || anomalies !== undefined) return [];
-  return [
-    `no other call has written ${valueText(found)}; if that is the initial value, ` +
-      `pass it with --initial`,
-  ];
+  return [`no other call has written ${valueText(found)}${adviceOn(found)}`];
 };
 
 type Violation = Pick<HistoryReport, "guarantee" | "conflict" | "isFewest" | "anomalies">;

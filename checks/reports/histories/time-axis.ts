@@ -87,7 +87,8 @@ const callText = ({ call, answer }: Operation): string => {
   if (call.do === "txn") return `${name} ${valueText(answer ?? call["value"] ?? null)}`;
   const invocation = `${name} ${argumentsText(call)}`.trimEnd();
   const isBareAck = answer === undefined || (answer === null && !READ_OPERATIONS.has(call.do));
-  return isBareAck ? invocation : `${invocation}: ${valueText(answer)}`;
+  const label = call.do === "send" && typeof answer === "number" ? "offset " : "";
+  return isBareAck ? invocation : `${invocation}: ${label}${valueText(answer)}`;
 };
 
 const argumentsText = ({ do: name, ...fields }: Call): string => {

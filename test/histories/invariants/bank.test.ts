@@ -41,6 +41,13 @@ describe("a bank", () => {
     });
   });
 
+  it("says that the total of a single read was not checked", async () => {
+    expect(await checkAll(inTurn(transfer, balances(4, 5)), BANK)).toMatchObject({
+      verdict: "yes",
+      notes: [expect.stringContaining("the only read, 9, was compared with nothing")],
+    });
+  });
+
   it("is vacuous if acknowledged transfers never change the initial balances", async () => {
     const bank = { ...BANK, initial: { b: 5, a: 5 } };
     expect(await outcomeOf(bank, transfer, balances(5, 5))).toBe("vacuous");

@@ -60,6 +60,7 @@ describe("a history of registers", () => {
       { client: "ann", answer: [step] },
     ]);
     expect(transactions(native).anomalies.map(({ name }) => name)).toEqual(["garbage-read"]);
+    expect(transactions(native).notes).toContainEqual(expect.stringContaining("start as null"));
   });
 
   it("of Jepsen may start with one other value than null, if that is never written", () => {

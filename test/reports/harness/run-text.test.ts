@@ -32,6 +32,23 @@ describe("the text of a run", () => {
     `);
   });
 
+  it("names a send's offset, a commit that is not listed, and a further violation as such", async () => {
+    const run = await runOf({
+      check: { object: "log" },
+      calls: [
+        [1000, "c1", "n0", { do: "send", key: "k", value: 9 }, 4],
+        [2000, "c2", "n1", { do: "send", key: "k", value: 10 }, 4],
+        [3000, "c1", "n0", { do: "commit-offsets", offsets: { k: 4 } }],
+        [4000, "c1", "n0", { do: "list-committed-offsets", keys: ["k"] }, {}],
+      ],
+    });
+    const text = textOf(run).replaceAll(/\s+/g, " ");
+    expect(text).toContain("send 9: offset 4");
+    expect(text).toContain(
+      'also nonmonotonic-commit: the committed offset 4 of the key "k" was later missing',
+    );
+  });
+
   it("draws a conflict with its nodes, times, faults and messages", () => {
     expect(textOf(stale)).toMatchInlineSnapshot(`
       "sample: './my node' --fast

@@ -40,8 +40,11 @@ export const checkCommits = (
       ]);
     else if (before !== undefined && offset < before.offset && !mayOverwrite(call))
       findings.report("nonmonotonic-commit", () => [
-        `the committed offset went back from ${before.offset} to ${placeText(partition, offset)}, ` +
-          "for one client of one node and without a commit that explains it",
+        `the committed ${placeText(partition, before.offset)} ` +
+          (Object.hasOwn(operation.answer as object, partition.key)
+            ? `went back to ${offset}`
+            : "was later missing from the list") +
+          ", for one client of one node and without a commit that explains it",
         [before.operation, operation],
       ]);
   }
