@@ -56,6 +56,7 @@ const { output } = await build({
       includeDependenciesRecursively: false,
       groups: [
         { name: "effect", test: /node_modules.@effect.schema/ },
+        { name: "base", test: /checks.base.(?!names)[\w-]+\.ts/ },
         { name: "memory", test: /checks.base.memory./ },
         { name: "engine", test: ENGINE },
       ],

@@ -6,14 +6,16 @@ import { setFlagsFromString } from "node:v8";
 const SMALL_INPUT = 2 ** 21;
 
 /**
- * Sets V8 flags for the whole process; fewer if the arguments name a large input.
+ * Sets V8 flags for the whole process; others if the arguments name a large input.
  * `npm run bench -- --only histories` measures the effect.
  */
 export const preferSmallMemory = (args: readonly string[]): void => {
   // Each JIT thread retains the memory of its largest compilation, which inlining inflates. On
   // histories, inlining also costs more time than it saves.
   setFlagsFromString("--no-turbo-inlining");
-  if (args.reduce((sum, word) => sum + bytesOf(word), 0) > SMALL_INPUT) return;
+  // A large input needs the whole young generation anyway, and each step towards it costs a GC.
+  if (args.reduce((sum, word) => sum + bytesOf(word), 0) > SMALL_INPUT)
+    return setFlagsFromString("--semi-space-growth-factor=16");
   // By default, V8's young generation grows by 30 MiB once a few MiB of objects have survived.
   setFlagsFromString("--semi-space-growth-factor=1");
   // Makes V8 collect the old generation sooner.

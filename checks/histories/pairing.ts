@@ -23,14 +23,15 @@ export type Pair<E> =
   | { readonly invoked: Indexed<Invocation<E>> | null; readonly completed: Indexed<Completion<E>> };
 
 /**
- * Yields each operation when it ends: at its completion, at its client's next invocation, or at the
+ * Visits each operation when it ends: at its completion, at its client's next invocation, or at the
  * end of the history.
  * @param onOverlap called if a client invokes an operation while another is pending; may throw.
  */
-export function* pairsOf<E extends Event>(
+export const forEachPair = <E extends Event>(
   events: Iterable<E>,
+  visit: (pair: Pair<E>) => void,
   onOverlap?: (pending: Invocation<E>, next: Invocation<E>) => void,
-): Generator<Pair<E>> {
+): void => {
   // A client keeps its entry between calls, since deleting it would make the map rehash often.
   const pending = new Map<unknown, Indexed<Invocation<E>> | null>();
   let at = 0;
@@ -41,16 +42,16 @@ export function* pairsOf<E extends Event>(
       pending.set(slot, { event, at: at++ });
       if (invoked === null) continue;
       onOverlap?.(invoked.event, event);
-      yield { invoked, completed: null };
+      visit({ invoked, completed: null });
     } else {
       if (event.id === undefined) pending.set(slot, null);
       else pending.delete(slot);
-      yield { invoked, completed: { event: event as Completion<E>, at: at++ } };
+      visit({ invoked, completed: { event: event as Completion<E>, at: at++ } });
     }
   }
   const unfinished = [...pending.values()].filter((invoked) => invoked !== null);
   for (const invoked of unfinished.toSorted((one, other) => one.at - other.at))
-    yield { invoked, completed: null };
-}
+    visit({ invoked, completed: null });
+};
 
 const isInvocation = <E extends Event>(event: E): event is Invocation<E> => event.kind === "call";

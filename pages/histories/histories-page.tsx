@@ -1,5 +1,6 @@
 /** Shows a verdict for each history, and the calls that cannot be ordered on a time axis. */
 import type { HistoriesPage as Page, HistoryView } from "../../checks/reports/page/document.ts";
+import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
 import { Calls, TimeAxis } from "./time-axis.tsx";
 import "./histories.css";
@@ -11,10 +12,7 @@ export const HistoriesPage = ({ page }: { readonly page: Page }) => (
       {page.histories.map((view, at) => (
         <History key={at} view={view} />
       ))}
-      <section class="again" aria-label="to see it again">
-        <h2>To see it again</h2>
-        <pre>{page.command}</pre>
-      </section>
+      <Again command={page.command} />
     </main>
   </>
 );

@@ -4,6 +4,7 @@
  */
 import type { ScenesPage as Page } from "../../checks/reports/page/document.ts";
 import { Cases } from "./cases.tsx";
+import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
 import { ChainPage } from "./chain-page.tsx";
 import "./scenes.css";
@@ -33,10 +34,7 @@ export const ScenesBody = ({ page }: { readonly page: Page }) => {
       </section>
       {chain.length === 0 ? null : <ChainPage page={page} />}
       {cases.length === 0 ? null : <Cases cases={cases} />}
-      <section class="again" aria-label="to see it again">
-        <h2>To see it again</h2>
-        <pre>{command}</pre>
-      </section>
+      <Again command={command} />
     </div>
   );
 };

@@ -3,6 +3,7 @@ import type {
   TransactionsPage as Page,
   TransactionsView,
 } from "../../checks/reports/page/document.ts";
+import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
 import { Anomaly } from "./anomaly.tsx";
 import "./transactions.css";
@@ -14,10 +15,7 @@ export const TransactionsPage = ({ page }: { readonly page: Page }) => (
       {page.histories.map((view, at) => (
         <History key={at} view={view} />
       ))}
-      <section class="again" aria-label="to see it again">
-        <h2>To see it again</h2>
-        <pre>{page.command}</pre>
-      </section>
+      <Again command={page.command} />
     </main>
   </>
 );

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { pairsOf } from "../../checks/histories/pairing.ts";
+import { forEachPair, type Pair } from "../../checks/histories/pairing.ts";
 
-it("pairs events by client, and yields unmatched ones alone", () => {
+it("pairs events by client, and visits unmatched ones alone", () => {
   const events = [
     { client: "ann", kind: "call" },
     { client: "bob", kind: "call" },
@@ -10,7 +10,12 @@ it("pairs events by client, and yields unmatched ones alone", () => {
     { client: "ann", kind: "call" },
   ] as const;
   const overlaps: unknown[] = [];
-  const pairs = [...pairsOf(events, (...both) => overlaps.push(both))];
+  const pairs: Pair<(typeof events)[number]>[] = [];
+  forEachPair(
+    events,
+    (pair) => pairs.push(pair),
+    (...both) => overlaps.push(both),
+  );
   expect(pairs.map(({ invoked, completed }) => [invoked?.at, completed?.at])).toEqual([
     [1, 2],
     [undefined, 3],

@@ -6,7 +6,7 @@ import { isRecord } from "../../base/records.ts";
 import type { AmbiguityPolicy } from "../../histories/formats/operations.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
-import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import { checkValidHistory } from "../../histories/linearizability/check-history.ts";
 import {
   type CheckHistoryOptions,
   type Guarantee,
@@ -176,7 +176,7 @@ const checkHistories = async (
   try {
     for (const { file, operations, skipped, ignored, warnings, options } of histories) {
       const result = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
-        checkHistory(operations, { ...options, signal }),
+        checkValidHistory(operations, { ...options, signal }),
       ).catch((error: unknown) => {
         throw inFile(file, error);
       });

@@ -13,7 +13,7 @@ import type { Spellings } from "./spellings.ts";
 import type { TextWindow } from "./text-window.ts";
 
 /** Thrown if a value continues beyond the text in view. */
-class Incomplete extends Error {}
+const INCOMPLETE = new Error("the value continues");
 
 /** A parsed keyword. Histories repeat a few, so they are cached by hash. */
 interface Keyword {
@@ -70,7 +70,7 @@ export class EdnParser {
           if (this.#skip(0) === END) this.#fail(start, "a tag has no value");
         } else yield this.#entry(window);
       } catch (error) {
-        if (!(error instanceof Incomplete)) throw error;
+        if (error !== INCOMPLETE) throw error;
         window.slide(start);
         [this.#text, this.#isLast, this.at] = [window.text, window.isLast, 0];
       }
@@ -90,7 +90,7 @@ export class EdnParser {
     const text = this.#text;
     for (let at = this.at; at < text.length; at++) {
       const code = text.charCodeAt(at);
-      if (kindOf(code) === SPACE) continue;
+      if (KINDS[code] === SPACE) continue;
       if (code === SEMICOLON) {
         at = text.indexOf("\n", at);
         if (at === -1) break;
@@ -117,7 +117,7 @@ export class EdnParser {
     if (code === PARENTHESIS) return this.#list("(", ")", depth + 1);
     if (code === HASH) return this.#dispatch(depth);
     if (code === BACKSLASH) return this.#character();
-    if (kindOf(code) === CLOSER) this.#fail(start, `${this.#text[start]} closes nothing`);
+    if (KINDS[code] === CLOSER) this.#fail(start, `${this.#text[start]} closes nothing`);
     return this.#word(depth);
   }
 
@@ -148,7 +148,7 @@ export class EdnParser {
     this.at += prefix.length;
     const code = this.#skip(depth + 1);
     if (code === END) this.#fail(start, `${prefix} has no value`);
-    if (kindOf(code) === CLOSER) this.#failToClose(start, prefix, "has no value");
+    if (KINDS[code] === CLOSER) this.#failToClose(start, prefix, "has no value");
     return this.#value(depth + 1);
   }
 
@@ -199,7 +199,7 @@ export class EdnParser {
   #hasItem(start: number, opening: string, closing: string, depth: number): boolean {
     const code = this.#skip(depth);
     if (code === END) this.#fail(start, `${opening} is never closed`);
-    if (kindOf(code) !== CLOSER) return true;
+    if (KINDS[code] !== CLOSER) return true;
     if (code !== closing.charCodeAt(0)) this.#failToClose(start, opening, `needs ${closing}`);
     this.at++;
     return false;
@@ -212,7 +212,7 @@ export class EdnParser {
     let hash = 0;
     for (; end < text.length; end++) {
       const code = text.charCodeAt(end);
-      if (kindOf(code) !== WORD) break;
+      if (KINDS[code] !== WORD) break;
       hash = (hash * 31 + code) & 1023;
     }
     if (this.#within(end) === start) return this.#word(depth);
@@ -234,7 +234,7 @@ export class EdnParser {
     for (; end < text.length && (code = text.charCodeAt(end)) >= ZERO && code <= NINE; end++)
       value = value * 10 + (code - ZERO);
     const hasLeadingZero = end - start > 1 && text.charCodeAt(start) === ZERO;
-    if (kindOf(code) === WORD || end - start > 15 || hasLeadingZero) return this.#word(depth);
+    if (KINDS[code] === WORD || end - start > 15 || hasLeadingZero) return this.#word(depth);
     this.at = end;
     return this.#spellings.isSurveying ? this.#plain(value) : value;
   }
@@ -295,13 +295,13 @@ export class EdnParser {
   #endOfWord(start: number): number {
     const text = this.#text;
     let end = start;
-    while (end < text.length && kindOf(text.charCodeAt(end)) === WORD) end++;
+    while (end < text.length && KINDS[text.charCodeAt(end)] === WORD) end++;
     return this.#within(end);
   }
 
-  /** Returns an offset. @throws Incomplete if it lies in text that is still to come */
+  /** Returns an offset. @throws INCOMPLETE if it lies in text that is still to come */
   #within(offset: number): number {
-    if (offset >= this.#text.length && !this.#isLast) throw new Incomplete();
+    if (offset >= this.#text.length && !this.#isLast) throw INCOMPLETE;
     return offset;
   }
 
@@ -355,10 +355,8 @@ const SPACE = 1;
 const MARK = 2;
 const CLOSER = 3;
 
-/** Lexer table: classifies each ASCII character as part of a token, whitespace or a delimiter. */
-const KINDS = new Uint8Array(128);
+/** Lexer table: classifies each UTF-16 code unit as part of a token, whitespace or a delimiter. */
+const KINDS = new Uint8Array(2 ** 16);
 for (const space of " ,\t\n\v\f\r") KINDS[space.charCodeAt(0)] = SPACE;
 for (const mark of '([{";\\') KINDS[mark.charCodeAt(0)] = MARK;
 for (const closer of ")]}") KINDS[closer.charCodeAt(0)] = CLOSER;
-
-const kindOf = (code: number): number => (code < 128 ? KINDS[code]! : WORD);

@@ -39,7 +39,7 @@ export function* entriesOfJson(window: TextWindow, warn: Pass["warn"]): Generato
       if (record === null)
         throw new UsageError(`${line}: not JSON: ${briefly(text.slice(at, end))}`);
       yield entryOf(record, line);
-      at = end;
+      at = text[end] === "\n" ? end + 1 : end;
     }
     if (isLast) break;
   }

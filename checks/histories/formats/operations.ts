@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call, Operation } from "../linearizability/history.ts";
 import { isRead } from "../linearizability/values.ts";
-import { pairsOf, type Indexed } from "../pairing.ts";
+import { forEachPair, type Indexed, type Pair } from "../pairing.ts";
 import { briefly, isList } from "./entry.ts";
 import type { Event, Interpretation, Invocation } from "./event.ts";
 
@@ -28,11 +28,11 @@ export interface Operations {
 export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): Operations => {
   const [operations, failed]: [Operation[], Operation[]] = [[], []];
   let [skipped, strays] = [0, 0];
-  for (const { invoked, completed } of pairsOf(events, rejectOverlap)) {
+  const add = ({ invoked, completed }: Pair<Event>): void => {
     if (completed === null || completed.event.kind === "unknown") {
       if (invoked === null) strays++;
       else operations.push(operation(invoked, undefined, null));
-      continue;
+      return;
     }
     const { event, at } = completed;
     if (invoked === null)
@@ -58,7 +58,8 @@ export const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): 
           operation(invoked, steps, at, { ...call, value: call["value"].filter(isKept) }),
         );
     } else operations.push(operation(invoked, answer, at, call));
-  }
+  };
+  forEachPair(events, add, rejectOverlap);
   return { operations: byStart(operations), failed, skipped, strays };
 };
 
@@ -68,7 +69,8 @@ const byStart = (operations: readonly Operation[]): readonly Operation[] => {
   const numbers = new Uint32Array(last + 1);
   for (let at = 0; at < operations.length; at++) numbers[operations[at]!.start] = at + 1;
   const sorted: Operation[] = [];
-  for (const number of numbers) if (number > 0) sorted.push(operations[number - 1]!);
+  for (let at = 0; at <= last; at++)
+    if (numbers[at]! > 0) sorted.push(operations[numbers[at]! - 1]!);
   return sorted;
 };
 

@@ -13,8 +13,13 @@ export const rereadBy = (layout: Layout, order: Layout["order"]): never => {
 const indexIn = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
 
 /** Sorts Jepsen's operations by `index`, provided that each has a distinct one. */
-export const byIndex = (unsorted: Iterable<Entry>, layout: Layout): readonly Entry[] => {
-  const entries = [...unsorted];
+export const byIndex = (
+  unsorted: Iterable<Entry>,
+  isKept: (entry: Entry) => boolean,
+  layout: Layout,
+): readonly Entry[] => {
+  const entries: Entry[] = [];
+  for (const entry of unsorted) if (isKept(entry)) entries.push(entry);
   for (const entry of entries) entry.index = indexIn(entry);
   entries.sort((one, other) => one.index - other.index);
   const isUsable = entries.every(({ index }, at) => index > (entries[at - 1]?.index ?? -Infinity));

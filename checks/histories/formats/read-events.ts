@@ -92,7 +92,7 @@ const keyInJson = (key: Json): string => (typeof key === "string" ? key : textOf
 const consumed = <T>(events: Iterator<Event>, consume: Consumer<T>): T => {
   try {
     // Without `return`, an iterator stays open when a loop ends early.
-    return consume({ [Symbol.iterator]: () => ({ next: () => events.next() }) });
+    return consume({ [Symbol.iterator]: () => ({ next: events.next.bind(events) }) });
   } catch (error) {
     try {
       if (error instanceof UsageError) drain(events);
@@ -107,12 +107,16 @@ const drain = (events: Iterator<Event>): void => {
   while (events.next().done !== true);
 };
 
-function* eventsOf(records: Records, pass: Pass): Generator<Event> {
+function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> {
   const { layout } = pass;
   const [hasIndex, times, timed] = [indexWatch(layout), new TimeWatch(), [] as Timed[]];
-  const entries = ofClients(records, pass);
+  let isEmpty = true;
+  const isClient = clientFilter(pass);
+  const isKept = (entry: Entry): boolean => ((isEmpty = false), isClient(entry));
+  const sorted = layout.order === "index" ? byIndex(entries, isKept, layout) : null;
   let reader: NativeReader | JepsenReader | undefined;
-  for (const entry of layout.order === "index" ? byIndex(entries, layout) : entries) {
+  for (const entry of sorted ?? entries) {
+    if (sorted === null && !isKept(entry)) continue;
     reader ??= isNative(entry) ? new NativeReader(pass) : new JepsenReader(pass);
     if (layout.order === "spans") {
       timed.push(...(reader as NativeReader).spanOf(entry));
@@ -126,23 +130,25 @@ function* eventsOf(records: Records, pass: Pass): Generator<Event> {
     if (layout.order === "time") timed.push({ event, time: time! });
     else yield event;
   }
+  if (isEmpty && ifEmpty !== null) throw ifEmpty;
+  if (isEmpty && pass.purpose !== "transactions") throw noHistory("nothing");
   times.end(pass);
   yield* byTime(timed, layout.order === "time");
 }
 
-/** Drops operations of the nemesis (Jepsen's fault injector), which may also use `:invoke`. */
-function* ofClients({ entries, ifEmpty }: Records, pass: Pass): Generator<Entry> {
+/**
+ * Returns a function that numbers each record, and tells whether it is a client's. The nemesis
+ * (Jepsen's fault injector) may also use `:invoke`.
+ */
+const clientFilter = (pass: Pass): ((entry: Entry) => boolean) => {
   const isNemesis = cached((process) => wordOf(process) === "nemesis");
   let position = 0;
-  for (const entry of entries) {
+  return (entry) => {
     const { process } = entry.fields;
     const isOfClient = typeof process !== "string" || !isNemesis(process);
     pass.layout.spellings.endRecord(isOfClient);
     entry.index = position++;
-    if (isOfClient) yield entry;
-    else pass.ignore("nemesis event");
-  }
-  if (position > 0) return;
-  if (ifEmpty !== null) throw ifEmpty;
-  if (pass.purpose !== "transactions") throw noHistory("nothing");
-}
+    if (!isOfClient) pass.ignore("nemesis event");
+    return isOfClient;
+  };
+};

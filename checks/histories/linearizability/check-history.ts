@@ -46,9 +46,16 @@ export const checkHistory = async (
   else validateOwnObject(object);
   expectOne("guarantee", guarantee, GUARANTEES);
   validateOperations(operations, object);
-  const result =
-    checkInvariants(operations, { ...options, guarantee }) ??
-    (await checkOrder(operations, { ...options, guarantee }));
+  return checkValidHistory(operations, { ...options, guarantee });
+};
+
+/** `checkHistory` for options and operations that are already validated. */
+export const checkValidHistory = async (
+  operations: readonly Operation[],
+  options: CheckHistoryOptions & Pick<HistorySpec, "guarantee">,
+): Promise<CheckHistoryResult> => {
+  const { guarantee } = options;
+  const result = checkInvariants(operations, options) ?? (await checkOrder(operations, options));
   if (result.verdict !== "yes" || operations.some(hasSucceeded)) return result;
   const holds = guarantee === "linearizable" ? guarantee : "consistent";
   return {

@@ -46,10 +46,11 @@ export const findLostData = (
   const sweep = new Sweep(initial);
   const invoked = byInvocation(part);
   const opened: Open[] = [];
-  const ends = invoked.map(({ end }) => end);
-  const completed = ends.map((_, at) => at).filter((at) => ends[at] !== null);
-  for (const at of completed.toSorted((one, other) => ends[one]! - ends[other]!)) {
-    while (opened.length < invoked.length && invoked[opened.length]!.start <= ends[at]!)
+  const completed: number[] = [];
+  for (let at = 0; at < invoked.length; at++) if (invoked[at]!.end !== null) completed.push(at);
+  completed.sort((one, other) => invoked[one]!.end! - invoked[other]!.end!);
+  for (const at of completed) {
+    while (opened.length < invoked.length && invoked[opened.length]!.start <= invoked[at]!.end!)
       opened.push(sweep.invoke(invoked[opened.length]!));
     const conflict = sweep.complete(opened[at]!);
     if (conflict !== null) return conflict;

@@ -60,10 +60,7 @@ export const realTimeOrder = (
   }
   return {
     chains,
-    readOnly: operations.map(isReadOnly),
-    optional: operations.map(isOptional),
-    starts: operations.map(({ start }) => start),
-    ends: operations.map(({ end }) => end ?? Infinity),
+    ...columnsOf(operations, isOptional),
     pending: groupIdentical(incomplete, effectOf).map((equal) =>
       equal.map((operation) => ({ operation, chain: 0, position: 0 })),
     ),
@@ -89,8 +86,7 @@ export const programOrder = (
   };
   return {
     chains,
-    readOnly: operations.map(isReadOnly),
-    optional: operations.map(isOptional),
+    ...columnsOf(operations, isOptional),
     starts: operations.map(() => 0),
     ends: operations.map(() => Infinity),
     pending: groupIdentical(incomplete, (index) => {
@@ -98,6 +94,23 @@ export const programOrder = (
       return textOf([client, key, call]);
     }).map((equal) => equal.map(pendingOf)),
   };
+};
+
+/** In one loop: the kind of array that `map` returns changes once V8 optimises it. */
+const columnsOf = (operations: readonly Operation[], isOptional: IsOptional) => {
+  const [readOnly, optional, starts, ends]: [boolean[], boolean[], number[], number[]] = [
+    [],
+    [],
+    [],
+    [],
+  ];
+  for (const operation of operations) {
+    readOnly.push(isReadOnly(operation));
+    optional.push(isOptional(operation));
+    starts.push(operation.start);
+    ends.push(operation.end ?? Infinity);
+  }
+  return { readOnly, optional, starts, ends };
 };
 
 /**

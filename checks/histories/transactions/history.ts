@@ -2,7 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import { truncated } from "../../base/truncated.ts";
 import type { Event } from "../formats/event.ts";
-import { type Pair, pairsOf } from "../pairing.ts";
+import { forEachPair, type Pair } from "../pairing.ts";
 import { Column } from "./column.ts";
 import { jsonOf, listText, type Name, nameOf, nameText, type Step } from "./steps.ts";
 
@@ -80,7 +80,7 @@ export class History {
 
   /** @throws UsageError that names the invalid operation */
   read(events: Iterable<Event>): this {
-    for (const pair of pairsOf(events)) this.#add(pair);
+    forEachPair(events, (pair) => this.#add(pair));
     if (this.writes === "append" && this.#notAList !== null) throw this.#notAList;
     return this;
   }
