@@ -163,9 +163,10 @@ export class Cluster {
 
   /** Kills all nodes, and completes the files. May be called repeatedly. */
   stop(): Promise<void> {
+    // First, or what is still in flight would reach killed nodes, and count as lost.
+    if (this.#stopped === null) this.network.close();
     return (this.#stopped ??= Promise.all(this.nodes.map((node) => node.kill())).then(async () => {
       await this.crash(this.nodes);
-      this.network.close();
       this.#journal.close();
       for (const { log } of this.nodes) log.close();
     }));

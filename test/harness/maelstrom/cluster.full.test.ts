@@ -142,3 +142,11 @@ it("keeps the messages of a paused node until it resumes", async () => {
   cluster.nodes[1]!.resume();
   expect(await types).toEqual(["init", "topology", "waits"]);
 });
+
+it("does not count as lost what is in flight when the run ends", async () => {
+  const { cluster, on, journal } = await started({ latency: 3 });
+  await on("n0", 'setInterval(() => send("n1", {type: "beat"}), 1), 0');
+  await vi.waitUntil(() => journal.length > 30, PATIENTLY);
+  await cluster.stop();
+  expect(cluster.network.counts.lost).toBe(0);
+});
