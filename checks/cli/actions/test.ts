@@ -85,8 +85,9 @@ export const runTest = async (
     }
     stopListening();
     process.off("SIGTERM", interrupt);
-    const text = (): string => runText(run) + footerText(run, folder, command);
-    process.stdout.write({ json: jsonText(run.report), junit }[reporter as string] ?? text());
+    if (reporter === "json") process.stdout.write(jsonText(run.report));
+    else if (reporter === "junit") process.stdout.write(junit);
+    else process.stdout.write(runText(run) + footerText(run, folder, command));
     return status;
   }
 };

@@ -1,4 +1,5 @@
 /** Reads the messages that programs print, without rounding their numbers. */
+import { mapNumbers } from "../../base/json-numbers.ts";
 import { isRecord } from "../../base/records.ts";
 import { truncated } from "../../base/truncated.ts";
 import { MAX_DEPTH } from "./limits.ts";
@@ -50,15 +51,6 @@ export const shortened = (entry: JournalEntry): JournalEntry => {
       return [name, text.length > MAX_FIELD_LENGTH ? truncated(text, MAX_FIELD_LENGTH) : value];
     });
   return { ...entry, body: Object.fromEntries(fields) };
-};
-
-/** Replaces each number of a JSON text. Scans, as a pattern for strings overflows on long ones. */
-const mapNumbers = (json: string, replace: (number: string) => string): string => {
-  let isInString = false;
-  return json.replaceAll(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
-    if (token === '"') isInString = !isInString;
-    return isInString || token === '"' ? token : replace(token);
-  });
 };
 
 const quotedIfLarge = (text: string): string => {

@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
 import { stableLatencies } from "../../histories/invariants/stable-latencies.ts";
-import { Recorder } from "../run/recorder.ts";
+import { historyLines, Recorder } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
 import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
@@ -112,12 +112,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 const finish = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
   await cluster.settle();
   await cluster.stop();
-  await pipeline(
-    function* () {
-      for (const record of recorder.history()) yield `${JSON.stringify(record)}\n`;
-    },
-    createWriteStream(join(folder, "history.jsonl")),
-  );
+  await pipeline(historyLines(recorder.calls), createWriteStream(join(folder, "history.jsonl")));
 };
 
 const stableLatencyOf = (recorder: Recorder): ProgramReport["stableLatency"] => {

@@ -91,7 +91,9 @@ const checkCalls = async (
   signal: AbortSignal | undefined,
 ): Promise<Checked> => {
   if ("levels" in check) return checkTransactions(recorder, check.levels, seconds, signal);
-  const failed = recorder.calls.map(operationOf).filter(({ isFailed }) => isFailed);
+  const failed = recorder.calls
+    .filter(({ completion }) => completion?.outcome === "failed")
+    .map(operationOf);
   const { guarantee = defaultGuarantee(check.object) } = check;
   const options = { ...check, failed, marksFinalReads: true, seconds, signal };
   const result = await checkHistory(recorder.operations(), options);

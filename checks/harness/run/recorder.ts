@@ -116,8 +116,12 @@ export class Recorder {
   }
 }
 
-/** All calls of a recorder in the native format: one record for each line of a `history.jsonl`. */
-export const historyOf = (
+/** The lines of a `history.jsonl`, for all calls of a recorder. */
+export function* historyLines(calls: readonly RecordedCall[]): Generator<string> {
+  for (const record of historyOf(calls)) yield `${JSON.stringify(record)}\n`;
+}
+
+const historyOf = (
   calls: readonly RecordedCall[],
 ): readonly { readonly [field: string]: Json }[] => {
   const length = calls.reduce((sum, { end }) => sum + (end === null ? 1 : 2), 0);

@@ -1,5 +1,6 @@
 /** Reads a sequence of JSON objects: one per line, pretty-printed, or inside an array. */
 import { UsageError } from "../../base/errors.ts";
+import { mapNumbers } from "../../base/json-numbers.ts";
 import { briefly, entryOf, type Entry, type Fields } from "./entry.ts";
 import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
 import { isTooLarge } from "./numbers.ts";
@@ -83,16 +84,5 @@ const parsed = (object: string, mayBeLarge: boolean): Fields | null => {
 };
 
 /** Quotes the numbers that a double cannot hold, so that distinct ones stay distinct. */
-const withLargeQuoted = (object: string): string => {
-  const tokens = /"|-?\d[\d.eE+-]*/g;
-  let [quoted, copied] = ["", 0];
-  for (let found = tokens.exec(object); found !== null; found = tokens.exec(object)) {
-    const { 0: token, index } = found;
-    if (token === '"') tokens.lastIndex = endOfString(object, index) + 1;
-    else if (isTooLarge(token)) {
-      quoted += `${object.slice(copied, index)}"${token}"`;
-      copied = tokens.lastIndex;
-    }
-  }
-  return quoted + object.slice(copied);
-};
+const withLargeQuoted = (object: string): string =>
+  mapNumbers(object, (number) => (isTooLarge(number) ? `"${number}"` : number));

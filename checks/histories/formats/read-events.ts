@@ -110,9 +110,12 @@ const drain = (events: Iterator<Event>): void => {
 function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> {
   const { layout } = pass;
   const [hasIndex, times, timed] = [indexWatch(layout), new TimeWatch(), [] as Timed[]];
-  let isEmpty = true;
+  let position = 0;
   const isClient = clientFilter(pass);
-  const isKept = (entry: Entry): boolean => ((isEmpty = false), isClient(entry));
+  const isKept = (entry: Entry): boolean => {
+    entry.index = position++;
+    return isClient(entry);
+  };
   const sorted = layout.order === "index" ? byIndex(entries, isKept, layout) : null;
   let reader: NativeReader | JepsenReader | undefined;
   for (const entry of sorted ?? entries) {
@@ -130,24 +133,22 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
     if (layout.order === "time") timed.push({ event, time: time! });
     else yield event;
   }
-  if (isEmpty && ifEmpty !== null) throw ifEmpty;
-  if (isEmpty && pass.purpose !== "transactions") throw noHistory("nothing");
+  if (position === 0 && ifEmpty !== null) throw ifEmpty;
+  if (position === 0 && pass.purpose !== "transactions") throw noHistory("nothing");
   times.end(pass);
   yield* byTime(timed, layout.order === "time");
 }
 
 /**
- * Returns a function that numbers each record, and tells whether it is a client's. The nemesis
+ * Returns a function that tells whether a record is a client's, and counts the others. The nemesis
  * (Jepsen's fault injector) may also use `:invoke`.
  */
 const clientFilter = (pass: Pass): ((entry: Entry) => boolean) => {
   const isNemesis = cached((process) => wordOf(process) === "nemesis");
-  let position = 0;
   return (entry) => {
     const { process } = entry.fields;
     const isOfClient = typeof process !== "string" || !isNemesis(process);
     pass.layout.spellings.endRecord(isOfClient);
-    entry.index = position++;
     if (!isOfClient) pass.ignore("nemesis event");
     return isOfClient;
   };

@@ -6,6 +6,7 @@ import {
   type SharedObject,
 } from "../../../models/language/objects.ts";
 import { isPendingDequeue } from "./validate.ts";
+import { firstIndex } from "../../base/sorted.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject } from "./any-object.ts";
 import type { Call, Operation, HistorySpec } from "./history.ts";
@@ -132,16 +133,8 @@ const visibleIn = (operations: readonly Operation[]): ((value: unknown) => boole
 };
 
 /** Binary search: whether any of the sorted strings has the given prefix. */
-const hasPrefix = (texts: readonly string[], start: string): boolean => {
-  let low = 0;
-  let high = texts.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (texts[middle]! < start) low = middle + 1;
-    else high = middle;
-  }
-  return texts[low]?.startsWith(start) === true;
-};
+const hasPrefix = (texts: readonly string[], start: string): boolean =>
+  texts[firstIndex(texts, (text) => text >= start)]?.startsWith(start) === true;
 
 /** The product of one sequential object per key. */
 const storeOf = (parts: readonly (readonly Operation[])[], spec: HistorySpec): AnyObject => {

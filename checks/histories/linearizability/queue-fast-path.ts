@@ -3,6 +3,7 @@
  * After Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs" (2013): there are
  * four kinds of violation, each visible in the intervals of a few operations.
  */
+import { firstIndex } from "../../base/sorted.ts";
 import { isPendingDequeue } from "./validate.ts";
 import { byInvocation, type Operation } from "./history.ts";
 import { textOf } from "./values.ts";
@@ -88,13 +89,5 @@ const latestStart = (operations: readonly Span[]): ((time: number) => number) =>
   const ended = operations.toSorted((one, other) => one.end - other.end);
   const starts: number[] = [];
   for (const { start } of ended) starts.push(Math.max(start, starts.at(-1) ?? -Infinity));
-  return (time) => {
-    let [low, high] = [0, ended.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (ended[middle]!.end < time) low = middle + 1;
-      else high = middle;
-    }
-    return starts[low - 1] ?? -Infinity;
-  };
+  return (time) => starts[firstIndex(ended, ({ end }) => end >= time) - 1] ?? -Infinity;
 };

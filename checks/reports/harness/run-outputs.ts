@@ -3,7 +3,7 @@ import { AssertionError } from "node:assert";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { WorkloadRun } from "../../harness/run/library.ts";
-import { historyOf } from "../../harness/run/recorder.ts";
+import { historyLines } from "../../harness/run/recorder.ts";
 import { htmlOf } from "../page/html.ts";
 import { pageOfRun } from "../page/run-page.ts";
 import { runText } from "./run-text.ts";
@@ -19,10 +19,9 @@ export const assertPassed = (run: WorkloadRun): void => {
 /** Writes `history.jsonl`, `test.json` and the page `test.html`, as `strategos test` does. */
 export const saveRun = (run: WorkloadRun, folder: string): void => {
   const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
-  const lines = historyOf(run.calls).map((line) => `${JSON.stringify(line)}\n`);
   const command = `runWorkload({ ...options, seed: ${run.report.bounds.seed} })`;
   mkdirSync(folder, { recursive: true });
-  write("history.jsonl", lines.join(""));
+  write("history.jsonl", [...historyLines(run.calls)].join(""));
   write("test.json", `${JSON.stringify(run.report, null, 2)}\n`);
   write("test.html", htmlOf(pageOfRun(run, command)));
 };
