@@ -2,7 +2,7 @@
  * Helpers for conformance adapters: map an implementation's node numbers to the model's node ids.
  */
 import type { Context, NodeId, Send } from "../models/language/protocol.ts";
-import type { Addressed, Output } from "./output.ts";
+import type { Addressed, Step } from "./step.ts";
 
 interface Sites {
   /** The model's node id for each node number of the implementation. */
@@ -24,7 +24,7 @@ export const sitesOf = ({ nodes }: Context, ...roles: readonly string[]): Sites 
 
 /** Logs the disk writes of an implementation's step, and translates its messages for the model. */
 export const carryOut = <Message extends Addressed, Record>(
-  { records, messages }: Output<Message, Record>,
+  { records, messages }: Step<Message, Record>,
   log: Record[],
   sendOf: (message: Message) => Send,
 ): readonly Send[] => {

@@ -9,7 +9,7 @@
  *
  * Site 0 is the broker. It may receive and deliver a message more than once.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 /**
  * An application message. Its id must be unique forever, since the inbox drops duplicates. Do not
@@ -57,7 +57,7 @@ export class Outbox {
   }
 
   /** Returns the outbox inserts of the open transaction. Call it as the transaction's last step. */
-  commit(): Output<never, Change> {
+  commit(): Step<never, Change> {
     const letters = this.#drafts;
     this.#drafts = [];
     for (const letter of letters) this.#rows.set(letter.id, letter);
@@ -69,13 +69,13 @@ export class Outbox {
   }
 
   /** Publishes up to `limit` unacknowledged messages, oldest first. Call it periodically. */
-  relay(limit: number): Output<Message> {
+  relay(limit: number): Step<Message> {
     const letters = [...this.#rows.values()].slice(0, limit);
     return send(...letters.map((letter) => ({ to: [BROKER], kind: "publish" as const, letter })));
   }
 
   /** Handles the broker's acknowledgement: only now is it safe to delete the outbox row. */
-  stored(id: string): Output<never, Change> {
+  stored(id: string): Step<never, Change> {
     return this.#rows.delete(id) ? { records: [{ kind: "delete", id }], messages: [] } : NOTHING;
   }
 }
@@ -96,7 +96,7 @@ export class Inbox {
    * Deduplicates: returns the message as a record only if it is new. The host writes that record
    * and the message's effect in one transaction.
    */
-  receive(letter: Letter): Output<never, Letter> {
+  receive(letter: Letter): Step<never, Letter> {
     if (this.#seen.has(letter.id)) return NOTHING;
     this.#seen.add(letter.id);
     return { records: [letter], messages: [] };

@@ -9,7 +9,7 @@
  *
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export type Kind = "prepare" | "yes" | "no" | "commit" | "abort" | "ack" | "inquiry";
 
@@ -19,7 +19,7 @@ export interface Message extends Addressed {
 
 const COORDINATOR = 0;
 
-const reply = (to: number, kind: Kind): Output<Message> => send({ to: [to], kind });
+const reply = (to: number, kind: Kind): Step<Message> => send({ to: [to], kind });
 
 /**
  * A coordinator log record. After `end` no participant needs the decision, so the transaction's log
@@ -55,21 +55,21 @@ export class Coordinator {
   }
 
   /** Resends a logged commit, which may not have reached every participant. Call after recovery. */
-  wake(): Output<Message> {
+  wake(): Step<Message> {
     return this.#phase === "committed" ? this.#broadcast("commit") : NOTHING;
   }
 
-  begin(): Output<Message, CoordinatorRecord> {
+  begin(): Step<Message, CoordinatorRecord> {
     if (this.#phase !== "idle") return NOTHING;
     this.#phase = "collecting";
     return this.#broadcast("prepare");
   }
 
-  voteTimeout(): Output<Message, CoordinatorRecord> {
+  voteTimeout(): Step<Message, CoordinatorRecord> {
     return this.#phase === "collecting" ? this.#giveUp() : NOTHING;
   }
 
-  receive(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
+  receive(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
     if (!(from >= 1 && from <= this.#participants.length)) return NOTHING;
     if (kind === "inquiry") return this.#handleInquiry(from);
     if (kind === "ack" && this.#phase === "committed") return this.#acknowledge(from);
@@ -78,14 +78,14 @@ export class Coordinator {
     return kind === "yes" ? this.#count(from) : NOTHING;
   }
 
-  #count(from: number): Output<Message, CoordinatorRecord> {
+  #count(from: number): Step<Message, CoordinatorRecord> {
     this.#missing.delete(from);
     if (this.#missing.size > 0) return NOTHING;
     this.#settle("committed");
     return { ...this.#broadcast("commit"), records: ["commit"] };
   }
 
-  #acknowledge(from: number): Output<Message, CoordinatorRecord> {
+  #acknowledge(from: number): Step<Message, CoordinatorRecord> {
     this.#missing.delete(from);
     if (this.#missing.size > 0) return NOTHING;
     this.#settle("forgotten");
@@ -93,12 +93,12 @@ export class Coordinator {
   }
 
   /** Aborts without logging: under presumed abort, a missing record means abort. */
-  #giveUp(): Output<Message, CoordinatorRecord> {
+  #giveUp(): Step<Message, CoordinatorRecord> {
     this.#settle("aborted");
     return this.#broadcast("abort");
   }
 
-  #handleInquiry(inquirer: number): Output<Message, CoordinatorRecord> {
+  #handleInquiry(inquirer: number): Step<Message, CoordinatorRecord> {
     if (this.#phase === "committed") return reply(inquirer, "commit");
     const undecided = this.#phase === "idle" || this.#phase === "collecting";
     return undecided ? NOTHING : reply(inquirer, "abort");
@@ -109,7 +109,7 @@ export class Coordinator {
     for (const site of this.#participants) this.#missing.add(site);
   }
 
-  #broadcast(kind: Kind): Output<Message> {
+  #broadcast(kind: Kind): Step<Message> {
     return send({ to: this.#participants, kind });
   }
 }
@@ -149,24 +149,24 @@ export class Participant {
    * Cooperative termination: an uncertain participant requests the decision from all other sites.
    * Call after recovery and on each timeout.
    */
-  wake(): Output<Message> {
+  wake(): Step<Message> {
     return this.#phase === "ready" ? send({ to: this.#others, kind: "inquiry" }) : NOTHING;
   }
 
   /** Aborts unilaterally, which is allowed before voting yes and needs no log record. */
-  giveUp(): Output<Message, ParticipantRecord> {
+  giveUp(): Step<Message, ParticipantRecord> {
     if (this.#phase === "working") this.#phase = "aborted";
     return NOTHING;
   }
 
-  receive(from: number, kind: Kind): Output<Message, ParticipantRecord> {
+  receive(from: number, kind: Kind): Step<Message, ParticipantRecord> {
     if (!this.#others.includes(from)) return NOTHING;
     if (kind === "prepare") return from === COORDINATOR ? this.#vote() : NOTHING;
     if (kind === "inquiry") return this.#handleInquiry(from);
     return kind === "commit" || kind === "abort" ? this.#learn(kind) : NOTHING;
   }
 
-  #vote(): Output<Message, ParticipantRecord> {
+  #vote(): Step<Message, ParticipantRecord> {
     if (this.#phase === "working") return this.#enter("yes", { to: [COORDINATOR], kind: "yes" });
     return this.#phase === "aborted" ? reply(COORDINATOR, "no") : NOTHING;
   }
@@ -175,7 +175,7 @@ export class Participant {
    * Handles a decision request. A participant that has not voted aborts, so that it can never vote
    * yes afterwards.
    */
-  #handleInquiry(inquirer: number): Output<Message, ParticipantRecord> {
+  #handleInquiry(inquirer: number): Step<Message, ParticipantRecord> {
     if (this.#phase === "ready") return NOTHING;
     if (this.#phase === "committed") return reply(inquirer, "commit");
     this.giveUp();
@@ -183,7 +183,7 @@ export class Participant {
   }
 
   /** Repeated commits are acknowledged too, since the coordinator may have missed the first ack. */
-  #learn(decision: "commit" | "abort"): Output<Message, ParticipantRecord> {
+  #learn(decision: "commit" | "abort"): Step<Message, ParticipantRecord> {
     if (decision === "abort") return this.#phase === "ready" ? this.#enter("abort") : this.giveUp();
     if (this.#phase === "ready") return this.#enter("commit", { to: [COORDINATOR], kind: "ack" });
     return this.#phase === "committed" ? reply(COORDINATOR, "ack") : NOTHING;
@@ -192,7 +192,7 @@ export class Participant {
   #enter(
     record: ParticipantRecord,
     ...messages: readonly Message[]
-  ): Output<Message, ParticipantRecord> {
+  ): Step<Message, ParticipantRecord> {
     this.#phase = REACHED[record];
     return { records: [record], messages };
   }

@@ -11,7 +11,7 @@
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants, in the order in which they
  * take over as backup coordinator.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export type Kind =
   | "canCommit"
@@ -31,8 +31,8 @@ export interface Message extends Addressed {
 
 export type Phase = "initial" | "waiting" | "prepared" | "committed" | "aborted";
 
-const reply = (to: number, kind: Kind): Output<Message> => send({ to: [to], kind });
-const announce = (to: readonly number[], kind: Kind): Output<Message> =>
+const reply = (to: number, kind: Kind): Step<Message> => send({ to: [to], kind });
+const announce = (to: readonly number[], kind: Kind): Step<Message> =>
   to.length === 0 ? NOTHING : send({ to, kind });
 
 /** Returns the site numbers from `first` to `last`, inclusive. */
@@ -58,30 +58,30 @@ export class Coordinator {
     return isWaiting ? this.#participants.filter((site) => !this.#pending.has(site)) : [];
   }
 
-  begin(): Output<Message> {
+  begin(): Step<Message> {
     return this.#phase === "initial" ? this.#enter("waiting", "canCommit") : NOTHING;
   }
 
-  receive(from: number, kind: Kind): Output<Message> {
+  receive(from: number, kind: Kind): Step<Message> {
     if (this.#phase === "waiting" && kind === "no") return this.#enter("aborted", "abort");
     if (this.#phase === "waiting" && kind === "yes") return this.#markDone(from);
     return this.#phase === "prepared" && kind === "ack" ? this.#markDone(from) : NOTHING;
   }
 
   /** Handles a participant's crash: a missing vote aborts; a missing pre-commit ack is skipped. */
-  stopped(site: number): Output<Message> {
+  stopped(site: number): Step<Message> {
     if (!this.#pending.has(site)) return NOTHING;
     return this.#phase === "waiting" ? this.#enter("aborted", "abort") : this.#markDone(site);
   }
 
-  #markDone(site: number): Output<Message> {
+  #markDone(site: number): Step<Message> {
     if (!this.#pending.delete(site) || this.#pending.size > 0) return NOTHING;
     return this.#phase === "waiting"
       ? this.#enter("prepared", "preCommit")
       : this.#enter("committed", "commit");
   }
 
-  #enter(phase: Phase, kind: Kind): Output<Message> {
+  #enter(phase: Phase, kind: Kind): Step<Message> {
     this.#phase = phase;
     const isFinal = phase === "committed" || phase === "aborted";
     this.#pending = new Set(isFinal ? [] : this.#participants);
@@ -126,12 +126,12 @@ export class Participant {
   }
 
   /** Aborts unilaterally, which a participant may do until it has voted. */
-  refuse(): Output<Message> {
+  refuse(): Step<Message> {
     if (this.#phase === "initial") this.#phase = "aborted";
     return NOTHING;
   }
 
-  receive(from: number, kind: Kind): Output<Message> {
+  receive(from: number, kind: Kind): Step<Message> {
     switch (kind) {
       case "canCommit":
         return this.#vote(from);
@@ -159,7 +159,7 @@ export class Participant {
    * Handles a crash reported by the failure detector. Participants monitor the current coordinator;
    * a backup coordinator monitors the higher-numbered sites.
    */
-  stopped(site: number): Output<Message> {
+  stopped(site: number): Step<Message> {
     if (this.#leader === this.#self) return this.#isMoving ? this.#markDone(site) : NOTHING;
     if (site !== this.#leader) return NOTHING;
     this.refuse();
@@ -167,13 +167,13 @@ export class Participant {
     return this.#leader === this.#self ? this.#lead() : NOTHING;
   }
 
-  #vote(from: number): Output<Message> {
+  #vote(from: number): Step<Message> {
     if (this.#phase !== "initial" || this.#leader !== from) return reply(from, "no");
     this.#phase = "waiting";
     return reply(from, "yes");
   }
 
-  #follow(backup: number, phase: Phase): Output<Message> {
+  #follow(backup: number, phase: Phase): Step<Message> {
     if (this.#decision) return reply(backup, this.#decision);
     // Ignore a former coordinator that is slow or was falsely suspected.
     if (backup < this.#leader) return NOTHING;
@@ -182,7 +182,7 @@ export class Participant {
     return reply(backup, "moved");
   }
 
-  #lead(): Output<Message> {
+  #lead(): Step<Message> {
     if (this.#decision) return announce(this.#successors, this.#decision);
     this.#pending = new Set(this.#successors);
     if (this.#pending.size === 0) return this.#conclude();
@@ -192,15 +192,15 @@ export class Participant {
     );
   }
 
-  #markDone(site: number): Output<Message> {
+  #markDone(site: number): Step<Message> {
     return this.#pending.delete(site) && this.#pending.size === 0 ? this.#conclude() : NOTHING;
   }
 
-  #conclude(): Output<Message> {
+  #conclude(): Step<Message> {
     return this.#decide(this.#phase === "prepared" ? "commit" : "abort");
   }
 
-  #decide(decision: "commit" | "abort"): Output<Message> {
+  #decide(decision: "commit" | "abort"): Step<Message> {
     this.#phase = decision === "commit" ? "committed" : "aborted";
     return this.#leader === this.#self ? announce(this.#successors, decision) : NOTHING;
   }

@@ -9,7 +9,7 @@
  *
  * Sites are numbered: 1 to n are the branches. Managers have other numbers.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export type Call = Addressed & { readonly transaction: string } & (
     | { readonly kind: "try"; readonly amount: number }
@@ -21,7 +21,7 @@ export interface Reply extends Addressed {
   readonly kind: "reserved" | "refused" | "done";
 }
 
-const reply = (to: number, kind: Reply["kind"], transaction: string): Output<Reply> =>
+const reply = (to: number, kind: Reply["kind"], transaction: string): Step<Reply> =>
   send({ to: [to], kind, transaction });
 
 export type Phase = "idle" | "trying" | "confirming" | "cancelling" | "confirmed" | "cancelled";
@@ -67,12 +67,12 @@ export class Manager {
     return [...this.#amounts.keys()].filter((site) => !this.#missing.has(site));
   }
 
-  begin(): Output<Call, Phase> {
+  begin(): Step<Call, Phase> {
     return this.#phase === "idle" ? this.#enter("trying") : NOTHING;
   }
 
   /** Cancels the transaction. Call it when a reply to a try request times out. */
-  tryTimeout(): Output<Call, Phase> {
+  tryTimeout(): Step<Call, Phase> {
     return this.#phase === "trying" ? this.#enter("cancelling") : NOTHING;
   }
 
@@ -80,11 +80,11 @@ export class Manager {
    * Resends confirm or cancel, since messages may be lost. Call it periodically until the
    * transaction ends.
    */
-  retry(): Output<Call> {
+  retry(): Step<Call> {
     return this.#phase === "trying" ? NOTHING : send(...this.#calls());
   }
 
-  receive(from: number, { kind, transaction }: Reply): Output<Call, Phase> {
+  receive(from: number, { kind, transaction }: Reply): Step<Call, Phase> {
     if (transaction !== this.#transaction || !this.#amounts.has(from)) return NOTHING;
     if (kind === "refused") return this.tryTimeout();
     const [awaited, next] = STEPS[this.#phase] ?? [];
@@ -93,7 +93,7 @@ export class Manager {
     return this.#missing.size === 0 ? this.#enter(next) : NOTHING;
   }
 
-  #enter(phase: Phase): Output<Call, Phase> {
+  #enter(phase: Phase): Step<Call, Phase> {
     this.#phase = phase;
     this.#missing = new Set(this.#amounts.keys());
     return { records: [phase], messages: this.#calls() };
@@ -152,26 +152,26 @@ export class Branch {
     return this.#fence.get(transaction)?.status ?? null;
   }
 
-  receive(from: number, call: Call): Output<Reply, Row> {
+  receive(from: number, call: Call): Step<Reply, Row> {
     if (call.kind === "try") return this.#reserve(from, call.transaction, call.amount);
     return call.kind === "confirm"
       ? this.#confirm(from, call.transaction)
       : this.#cancel(from, call.transaction);
   }
 
-  #reserve(from: number, transaction: string, amount: number): Output<Reply, Row> {
+  #reserve(from: number, transaction: string, amount: number): Step<Reply, Row> {
     if (this.#fence.has(transaction)) return NOTHING;
     if (!(amount >= 0 && amount <= this.available)) return reply(from, "refused", transaction);
     return this.#enter(from, "reserved", { transaction, status: "tried", amount });
   }
 
-  #confirm(from: number, transaction: string): Output<Reply, Row> {
+  #confirm(from: number, transaction: string): Step<Reply, Row> {
     const row = this.#fence.get(transaction);
     if (row?.status === "tried") return this.#enter(from, "done", { ...row, status: "committed" });
     return row?.status === "committed" ? reply(from, "done", transaction) : NOTHING;
   }
 
-  #cancel(from: number, transaction: string): Output<Reply, Row> {
+  #cancel(from: number, transaction: string): Step<Reply, Row> {
     const row = this.#fence.get(transaction);
     // The cancel overtook its try request: record it, so that the late try reserves no funds.
     if (row === undefined)
@@ -180,7 +180,7 @@ export class Branch {
     return row.status === "committed" ? NOTHING : reply(from, "done", transaction);
   }
 
-  #enter(from: number, kind: Reply["kind"], row: Row): Output<Reply, Row> {
+  #enter(from: number, kind: Reply["kind"], row: Row): Step<Reply, Row> {
     this.#write(row);
     return { records: [row], messages: [{ to: [from], kind, transaction: row.transaction }] };
   }

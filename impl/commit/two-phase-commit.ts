@@ -9,7 +9,7 @@
  *
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export type Kind = "prepare" | "yes" | "no" | "commit" | "abort" | "ack";
 
@@ -18,7 +18,7 @@ export interface Message extends Addressed {
 }
 
 const COORDINATOR: readonly number[] = [0];
-const ACKNOWLEDGED: Output<Message> = send({ to: COORDINATOR, kind: "ack" });
+const ACKNOWLEDGED: Step<Message> = send({ to: COORDINATOR, kind: "ack" });
 
 /** A set of participants, with a constant-time check that it contains all of them. */
 class ParticipantSet {
@@ -99,30 +99,30 @@ export class Coordinator {
   }
 
   /** Two-phase commit, step 1: sends a vote request to all participants. */
-  begin(): Output<Message, CoordinatorRecord> {
+  begin(): Step<Message, CoordinatorRecord> {
     return this.#phase === "idle" ? this.#enter("begin", "prepare") : NOTHING;
   }
 
   /** Two-phase commit, timeout action of step 3: a missing vote counts as a no. */
-  voteTimeout(): Output<Message, CoordinatorRecord> {
+  voteTimeout(): Step<Message, CoordinatorRecord> {
     return this.#phase === "collecting" ? this.#enter("abort", "abort") : NOTHING;
   }
 
-  receive(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
+  receive(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
     if (!this.#acks.isParticipant(from)) return NOTHING;
     if (kind === "ack") this.#acks.add(from);
     return this.#phase === "collecting" ? this.#count(from, kind) : NOTHING;
   }
 
   /** Two-phase commit, step 3: commits if all vote yes, and aborts on the first no. */
-  #count(from: number, kind: Kind): Output<Message, CoordinatorRecord> {
+  #count(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
     if (kind === "no") return this.#enter("abort", "abort");
     if (kind !== "yes") return NOTHING;
     this.#yes.add(from);
     return this.#yes.isComplete ? this.#enter("commit", "commit") : NOTHING;
   }
 
-  #enter(record: CoordinatorRecord, kind: Kind): Output<Message, CoordinatorRecord> {
+  #enter(record: CoordinatorRecord, kind: Kind): Step<Message, CoordinatorRecord> {
     this.#phase = AFTER[record];
     return { records: [record], messages: [{ to: this.#participants, kind }] };
   }
@@ -156,17 +156,17 @@ export class Participant {
    * Two-phase commit, timeout action of step 2: aborts if no vote request has arrived. After voting
    * yes, a participant must not decide unilaterally.
    */
-  prepareTimeout(): Output<Message, ParticipantRecord> {
+  prepareTimeout(): Step<Message, ParticipantRecord> {
     return this.#phase === "working" ? this.#enter("abort", null) : NOTHING;
   }
 
   /** Two-phase commit, step 2: casts the vote of the site's local transaction manager. */
-  castVote(isYes: boolean): Output<Message, ParticipantRecord> {
+  castVote(isYes: boolean): Step<Message, ParticipantRecord> {
     if (this.#phase !== "asked") return NOTHING;
     return isYes ? this.#enter("yes", "yes") : this.#enter("no", "no");
   }
 
-  receive(from: number, kind: Kind): Output<Message, ParticipantRecord> {
+  receive(from: number, kind: Kind): Step<Message, ParticipantRecord> {
     if (from !== COORDINATOR[0]) return NOTHING;
     if (kind === "prepare" && this.#phase === "working") return this.#enter("asked", null);
     // Two-phase commit, step 4: an abort can precede this node's vote if another node voted no.
@@ -176,7 +176,7 @@ export class Participant {
     return this.#phase === "aborted" ? ACKNOWLEDGED : this.#enter("abort", "ack");
   }
 
-  #enter(record: ParticipantRecord, reply: Kind | null): Output<Message, ParticipantRecord> {
+  #enter(record: ParticipantRecord, reply: Kind | null): Step<Message, ParticipantRecord> {
     this.#apply(record);
     return {
       records: [record],

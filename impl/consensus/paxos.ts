@@ -6,7 +6,7 @@
  * after a crash needs only a node's last record. Unexpected inputs (duplicate, stale, or from an
  * unknown site) do not change the state. The next ballot compensates for lost messages.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export type Value = string | Uint8Array;
 
@@ -52,7 +52,7 @@ export class Client {
     return this.#chosen;
   }
 
-  request(value: Value): Output<Message> {
+  request(value: Value): Step<Message> {
     if (this.#chosen !== null) return NOTHING;
     return send({ to: this.#cluster.proposers, kind: "request", value });
   }
@@ -116,7 +116,7 @@ export class Proposer {
    *
    * @param value defaults to the first value requested by a client
    */
-  propose(value = this.#value): Output<Message, number> {
+  propose(value = this.#value): Step<Message, number> {
     if (value === null) return NOTHING;
     this.#highest = this.#ballot = this.nextBallot;
     [this.#phase, this.#value] = ["preparing", value];
@@ -126,7 +126,7 @@ export class Proposer {
     return { records: [this.#ballot], messages: [prepare] };
   }
 
-  receive(from: number, message: Content): Output<Message> {
+  receive(from: number, message: Content): Step<Message> {
     if (message.kind === "request") this.#value ??= message.value;
     if (message.kind === "refused") this.#highest = Math.max(this.#highest, message.promised);
     if (message.kind !== "promise" || message.ballot !== this.#ballot) return NOTHING;
@@ -139,7 +139,7 @@ export class Proposer {
    * Paxos phase 2a: proposes the highest-ballot value among the promises, which may already be
    * chosen, or else the proposer's own value (section 2.2).
    */
-  #sendAccept(): Output<Message> {
+  #sendAccept(): Step<Message> {
     const [latest] = [...this.#promises.values()]
       .filter((accepted) => accepted !== null)
       .toSorted((one, other) => other.ballot - one.ballot);
@@ -174,7 +174,7 @@ export class Acceptor {
     return this.#state;
   }
 
-  receive(from: number, message: Content): Output<Message, AcceptorRecord> {
+  receive(from: number, message: Content): Step<Message, AcceptorRecord> {
     if (message.kind !== "prepare" && message.kind !== "accept") return NOTHING;
     const { promised, accepted } = this.#state;
     const { ballot } = message;
@@ -186,7 +186,7 @@ export class Acceptor {
     ]);
   }
 
-  #accept(proposal: Proposal): Output<Message, AcceptorRecord> {
+  #accept(proposal: Proposal): Step<Message, AcceptorRecord> {
     const { ballot } = proposal;
     if (this.#state.accepted?.ballot === ballot) return NOTHING;
     return this.#write({ promised: ballot, accepted: proposal }, [
@@ -194,7 +194,7 @@ export class Acceptor {
     ]);
   }
 
-  #write(state: AcceptorRecord, messages: readonly Message[]): Output<Message, AcceptorRecord> {
+  #write(state: AcceptorRecord, messages: readonly Message[]): Step<Message, AcceptorRecord> {
     this.#state = state;
     return { records: [state], messages };
   }
@@ -220,7 +220,7 @@ export class Learner {
     return this.#votes;
   }
 
-  receive(from: number, message: Content): Output<Message> {
+  receive(from: number, message: Content): Step<Message> {
     if (this.#learned !== null) return NOTHING;
     if (message.kind === "learned") this.#learn(message.value);
     if (message.kind !== "accepted" || !this.#cluster.acceptors.includes(from)) return NOTHING;

@@ -6,7 +6,7 @@
  * that has taken over the election. They must be accurate: a false suspicion or a network partition
  * can produce two leaders.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export interface Message extends Addressed {
   readonly kind: "Election" | "Alive" | "Victory";
@@ -44,7 +44,7 @@ export class Contender {
   }
 
   /** Starts an election. Also call this after a restart. */
-  elect(): Output<Message> {
+  elect(): Step<Message> {
     if (this.#greater.length === 0) return this.#lead();
     this.#leader = null;
     this.#deputy = null;
@@ -52,21 +52,21 @@ export class Contender {
     return send({ to: this.#greater, kind: "Election" });
   }
 
-  leaderTimeout(site: number): Output<Message> {
+  leaderTimeout(site: number): Step<Message> {
     return site === this.#leader && site !== this.#site ? this.elect() : NOTHING;
   }
 
-  aliveTimeout(site: number): Output<Message> {
+  aliveTimeout(site: number): Step<Message> {
     if (!this.#pending.has(site)) return NOTHING;
     this.#pending = new Set(this.pending.filter((other) => other !== site));
     return this.#pending.size === 0 ? this.#lead() : NOTHING;
   }
 
-  victoryTimeout(site: number): Output<Message> {
+  victoryTimeout(site: number): Step<Message> {
     return site === this.#deputy ? this.elect() : NOTHING;
   }
 
-  receive(from: number, kind: Message["kind"]): Output<Message> {
+  receive(from: number, kind: Message["kind"]): Step<Message> {
     if (kind === "Election") return this.#handleElection(from);
     if (kind === "Alive") this.#yieldTo(from);
     else if (from < this.#site) return this.elect();
@@ -74,7 +74,7 @@ export class Contender {
     return NOTHING;
   }
 
-  #handleElection(from: number): Output<Message> {
+  #handleElection(from: number): Step<Message> {
     const isElecting = this.#leader === null;
     const { messages } = isElecting ? NOTHING : this.elect();
     return send({ to: [from], kind: "Alive" }, ...messages);
@@ -93,7 +93,7 @@ export class Contender {
     this.#deputy = null;
   }
 
-  #lead(): Output<Message> {
+  #lead(): Step<Message> {
     this.#follow(this.#site);
     return send({ to: this.#others, kind: "Victory" });
   }

@@ -6,7 +6,7 @@
  * been received for `timeout_ms`. The host may drop a queued notification once there is a newer one
  * for the same server.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 import type { Quorums } from "./quorums.ts";
 
 /** The bounds of the exponential backoff while waiting for another server's vote. */
@@ -86,7 +86,7 @@ export class Elector {
   }
 
   /** Starts the next election round. */
-  look(log: LogEnd): Output<Message> {
+  look(log: LogEnd): Step<Message> {
     this.#state = "looking";
     this.#own = this.#quorums.isVoter(this.#sid) ? { leader: this.#sid, ...log } : NO_VOTE;
     this.#timeout_ms = MIN_TIMEOUT_MS;
@@ -94,7 +94,7 @@ export class Elector {
     return this.#propose();
   }
 
-  elapse(): Output<Message> {
+  elapse(): Step<Message> {
     if (this.#state !== "looking") return NOTHING;
     if (this.#isFinal) {
       this.#leave(this.#round, this.#vote);
@@ -104,7 +104,7 @@ export class Elector {
     return this.#propose();
   }
 
-  receive(from: number, received: Notification): Output<Message> {
+  receive(from: number, received: Notification): Step<Message> {
     if (this.#state === "stopped") return NOTHING;
     const isVoter = this.#quorums.isVoter(from);
     const isSettled = this.#state !== "looking";
@@ -119,7 +119,7 @@ export class Elector {
     return reply;
   }
 
-  #compare(from: number, { round, vote }: Notification): Output<Message> {
+  #compare(from: number, { round, vote }: Notification): Step<Message> {
     const isNew = round > this.#round;
     if (isNew) this.#enter(round);
     const isConvinced = this.#isBetter(vote);
@@ -167,7 +167,7 @@ export class Elector {
     this.#settled.clear();
   }
 
-  #propose(): Output<Message> {
+  #propose(): Step<Message> {
     if (this.#quorums.isVoter(this.#sid)) this.#receivedVotes.set(this.#sid, this.#vote);
     this.#count();
     return this.#notify(this.#quorums.voters.filter((sid) => sid !== this.#sid));
@@ -188,7 +188,7 @@ export class Elector {
     return isGreater && this.#quorums.mayLead(vote.leader);
   }
 
-  #notify(to: readonly number[]): Output<Message> {
+  #notify(to: readonly number[]): Step<Message> {
     if (this.#state === "stopped") return NOTHING;
     return send({ to, state: this.#state, round: this.#round, vote: this.#vote });
   }

@@ -7,7 +7,7 @@
  * has seen. Recovery after a crash needs only the last record. Unexpected inputs (duplicate, stale,
  * or from an unknown node) are ignored.
  */
-import { type Addressed, NOTHING, type Output } from "../output.ts";
+import { type Addressed, NOTHING, type Step } from "../step.ts";
 
 /** Orders Elasticsearch's cluster states: by election term, then by version. */
 export interface Stamp {
@@ -32,7 +32,7 @@ export interface Saved<T> {
   readonly state: ClusterState<T>;
 }
 
-type Effects<T> = Output<Message<T>, Saved<T>>;
+type Effects<T> = Step<Message<T>, Saved<T>>;
 
 const isAfter = (one: Stamp, other: Stamp): boolean =>
   one.term === other.term ? one.version > other.version : one.term > other.term;

@@ -8,7 +8,7 @@
  * versions and needs a new number. If a site crashes before sending its last change of a key, the
  * others may keep different older values of that key.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 /** A version vector: the highest known version of each site, indexed by site number. */
 export type Digest = readonly number[];
@@ -87,11 +87,11 @@ export class Gossip {
     this.write(HEARTBEAT, "");
   }
 
-  gossipWith(peer: number): Output<Message> {
+  gossipWith(peer: number): Step<Message> {
     return send({ to: [peer], kind: "ask", digest: this.#digest() });
   }
 
-  receive(from: number, content: Content): Output<Message> {
+  receive(from: number, content: Content): Step<Message> {
     if (!this.#isPeer(from)) return NOTHING;
     if (content.kind === "ask") return this.#handleDigest(from, content.digest);
     for (const change of content.changes) this.#learn(change);
@@ -100,7 +100,7 @@ export class Gossip {
     return changes.length === 0 ? NOTHING : send({ to: [from], kind: "news", changes });
   }
 
-  #handleDigest(from: number, theirs: Digest): Output<Message> {
+  #handleDigest(from: number, theirs: Digest): Step<Message> {
     const digest = this.#digest();
     if (digest.every((version, site) => version === theirs[site])) return NOTHING;
     return send({ to: [from], kind: "answer", digest, changes: this.#changesAfter(theirs) });

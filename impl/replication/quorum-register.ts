@@ -7,7 +7,7 @@
  * message to `receive`. The operation is complete when the coordinator is idle again. Messages may
  * be lost, delayed or duplicated: the host calls `retry` periodically.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 /** A register value with its version: a sequence number, and the writer's id as tie-breaker. */
 export interface Copy {
@@ -83,21 +83,21 @@ export class Coordinator {
     return this.#copy;
   }
 
-  read(): Output<Message> {
+  read(): Step<Message> {
     return this.#begin(null);
   }
 
-  write(value: string): Output<Message> {
+  write(value: string): Step<Message> {
     return this.#begin(value);
   }
 
   /** Resends the current request to the replicas that have not responded. */
-  retry(): Output<Message> {
+  retry(): Step<Message> {
     const to = this.#options.replicas.filter((site) => !this.#responders.has(site));
     return this.#phase === "idle" ? NOTHING : send({ to, ...this.#request() });
   }
 
-  receive(from: number, content: Content): Output<Message> {
+  receive(from: number, content: Content): Step<Message> {
     const isExpected = content.kind === (this.#phase === "asking" ? "holds" : "stored");
     if (this.#phase === "idle" || !isExpected || content.call !== this.#call) return NOTHING;
     if (!this.#options.replicas.includes(from)) return NOTHING;
@@ -107,7 +107,7 @@ export class Coordinator {
     return this.#responders.size < this.#options.read ? NOTHING : this.#finishQuery();
   }
 
-  #begin(input: string | null): Output<Message> {
+  #begin(input: string | null): Step<Message> {
     if (this.#phase !== "idle") return NOTHING;
     this.#call++;
     this.#input = input;
@@ -115,7 +115,7 @@ export class Coordinator {
     return this.#enter("asking");
   }
 
-  #finishQuery(): Output<Message> {
+  #finishQuery(): Step<Message> {
     const { repair } = this.#options;
     if (this.#input !== null)
       this.#copy = { number: this.#copy.number + 1, by: this.#self, value: this.#input };
@@ -125,11 +125,11 @@ export class Coordinator {
     return stored;
   }
 
-  #countStored(): Output<Message> {
+  #countStored(): Step<Message> {
     return this.#responders.size < this.#options.write ? NOTHING : this.#enter("idle");
   }
 
-  #enter(phase: "idle" | "asking" | "storing"): Output<Message> {
+  #enter(phase: "idle" | "asking" | "storing"): Step<Message> {
     this.#phase = phase;
     this.#responders.clear();
     return this.retry();
@@ -157,7 +157,7 @@ export class Replica {
     return this.#copy;
   }
 
-  receive(from: number, content: Content): Output<Message, Copy> {
+  receive(from: number, content: Content): Step<Message, Copy> {
     const { call } = content;
     if (content.kind === "ask") return send({ to: [from], kind: "holds", call, copy: this.#copy });
     if (content.kind !== "store") return NOTHING;

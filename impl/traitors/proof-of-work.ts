@@ -6,7 +6,7 @@
  * parent has arrived. Block payloads are also left to the host.
  */
 import { createHash } from "node:crypto";
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export interface Block {
   /** The hash of the parent block. */
@@ -78,14 +78,14 @@ export class Miner {
   }
 
   /** Mines the next block on this miner's chain and broadcasts it. Runs until a nonce is found. */
-  find(): Output<Message> {
+  find(): Step<Message> {
     const block = solved(this.#last, this.#self, this.#rules.zeros);
     this.#last = this.#keep(block);
     return send({ to: this.#others, block });
   }
 
   /** Validates another miner's block, and switches to its chain if that is longer. */
-  receive(block: Block): Output<Message> {
+  receive(block: Block): Step<Message> {
     if (!this.#heights.has(block.previous) || !isSolved(block, this.#rules.zeros)) return NOTHING;
     const hash = this.#keep(block);
     const lead = this.#heights.get(hash)! - this.#heights.get(this.#last)!;

@@ -7,7 +7,7 @@
  * creates one object per broadcast, and may drop it after delivery. Only a site's first message of
  * each kind counts, which bounds memory. A site that crashes and loses its votes counts as faulty.
  */
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 
 export type Value = string;
 
@@ -89,12 +89,12 @@ export class ReliableBroadcast {
   }
 
   /** Starts the broadcast at the source. A second call is ignored. */
-  broadcast(value: Value): Output<Message> {
+  broadcast(value: Value): Step<Message> {
     if (this.#self !== this.#group.source || this.#echoed !== null) return NOTHING;
     return send(this.#multicast("initial", value), ...this.#echo(value));
   }
 
-  receive(from: number, { kind, value }: Content): Output<Message> {
+  receive(from: number, { kind, value }: Content): Step<Message> {
     if (!this.#others.includes(from)) return NOTHING;
     if (kind === "echo") return send(...this.#countEcho(from, value));
     if (kind === "ready") return send(...this.#countReady(from, value));

@@ -7,7 +7,7 @@
  * Generals are numbered: 0 is the commander, 1 to n are the lieutenants.
  */
 import type { KeyObject } from "node:crypto";
-import { type Addressed, NOTHING, type Output, send } from "../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../step.ts";
 import { type Order, RETREAT } from "./oral-messages.ts";
 import { decode, encode, isGenuine, signOrder } from "./signed-orders.ts";
 
@@ -37,7 +37,7 @@ export class Commander {
   }
 
   /** SM(m), step 1: the commander signs its order and sends it to every lieutenant. */
-  endRound(round: number): Output<Message> {
+  endRound(round: number): Step<Message> {
     if (round > 0) return NOTHING;
     const { campaign, privateKey, keys } = this.#config;
     const signatures = new Map([[COMMANDER, signOrder(campaign, this.order, privateKey)]]);
@@ -70,7 +70,7 @@ export class Lieutenant {
    * SM(m), step 2: records a new order, countersigns it and relays it. Ignores messages that are
    * malformed, late or incorrectly signed.
    */
-  receive(round: number, bytes: Uint8Array): Output<Message> {
+  receive(round: number, bytes: Uint8Array): Step<Message> {
     const { campaign, self, privateKey, keys } = this.#config;
     const read = this.#decision === null ? decode(bytes) : null;
     if (read === null || this.#orders.has(read.order)) return NOTHING;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Contender, type Message } from "../../impl/elections/bully.ts";
-import { NOTHING, send } from "../../impl/output.ts";
+import { NOTHING, send } from "../../impl/step.ts";
 import { expectGreatestToLead } from "./crashing-sites.ts";
 
 const election = (...to: number[]): Message => ({ to, kind: "Election" });

@@ -10,7 +10,7 @@ import {
   type Notification,
 } from "../../impl/elections/fast-leader-election.ts";
 import { Quorums } from "../../impl/elections/quorums.ts";
-import { NOTHING, type Output, send } from "../../impl/output.ts";
+import { NOTHING, type Step, send } from "../../impl/step.ts";
 import model from "../../models/elections/fast-leader-election.ts";
 import { sized } from "../support/tiers.ts";
 
@@ -116,7 +116,7 @@ describe("an ensemble of any size", () => {
   const ensembleOf = (quorums: Quorums, logs: readonly LogEnd[]) => {
     const servers = logs.map((_, at) => new Elector(at + 1, quorums));
     const links = new Map<string, () => void>();
-    const post = (from: number, { messages }: Output<Message>): void => {
+    const post = (from: number, { messages }: Step<Message>): void => {
       for (const { to, ...notification } of messages)
         for (const sid of to)
           links.set(`${from} ${sid}`, () =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NOTHING, type Output, send } from "../../impl/output.ts";
+import { NOTHING, type Step, send } from "../../impl/step.ts";
 import {
   type Change,
   Gossip,
@@ -15,7 +15,7 @@ const valuesIn = (site: Gossip): readonly string[] =>
   site.changes.map(({ site: by, key, value }) => `${by} ${key}=${value}`);
 
 /** Delivers messages immediately until quiescence. Returns the number of messages. */
-const talk = (sites: readonly Gossip[], from: number, { messages }: Output<Message>): number => {
+const talk = (sites: readonly Gossip[], from: number, { messages }: Step<Message>): number => {
   let count = 0;
   for (const message of messages)
     for (const to of message.to) count += 1 + talk(sites, to, sites[to]!.receive(from, message));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Inbox, type Letter, Outbox } from "../../impl/commit/message-table.ts";
-import { NOTHING } from "../../impl/output.ts";
+import { NOTHING } from "../../impl/step.ts";
 
 const letter = (id: string): Letter => ({ id, content: `order ${id}` });
 const [first, second, third] = [letter("a"), letter("b"), letter("c")];

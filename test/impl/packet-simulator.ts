@@ -1,5 +1,5 @@
 /** A simulated network that drops, duplicates and delays packets, and can be partitioned. */
-import type { Addressed } from "../../impl/output.ts";
+import type { Addressed } from "../../impl/step.ts";
 import type { Prng } from "../fuzz/prng.ts";
 
 /** The per-packet probability of each network fault. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Acceptor, type Cluster, Learner, Proposer } from "../../impl/consensus/paxos.ts";
-import { NOTHING, send } from "../../impl/output.ts";
+import { NOTHING, send } from "../../impl/step.ts";
 
 const CLUSTER: Cluster = {
   proposers: [1, 2, 3],

@@ -1,6 +1,6 @@
 /** Tests the parts of PBFT that the model omits: batches, real signatures and bounded memory. */
 import { describe, expect, it } from "vitest";
-import type { Output } from "../../impl/output.ts";
+import type { Step } from "../../impl/step.ts";
 import type {
   Batch,
   Certificate,
@@ -90,7 +90,7 @@ const changeBy = (by: number, certificate: Certificate, view = 1): ViewChange =>
   const unsigned = { view, stable: null, prepared: [certificate] };
   return { ...unsigned, by, signature: keys[by]!.sign(viewChangeStatement(unsigned)) };
 };
-const kindsOf = ({ messages }: Output<Message>): readonly string[] =>
+const kindsOf = ({ messages }: Step<Message>): readonly string[] =>
   messages.map(({ kind }) => kind);
 
 describe("a PBFT replica", () => {

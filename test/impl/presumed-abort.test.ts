@@ -7,7 +7,7 @@ import {
   Participant,
   type ParticipantRecord,
 } from "../../impl/commit/presumed-abort.ts";
-import { NOTHING, type Output, send } from "../../impl/output.ts";
+import { NOTHING, type Step, send } from "../../impl/step.ts";
 
 const committed = (participants: number): Coordinator => {
   const node = new Coordinator(participants);
@@ -140,7 +140,7 @@ describe("a presumed-abort transaction", () => {
     const logs: ParticipantRecord[][] = [[], [], []];
     const inFlight: (() => void)[] = [];
 
-    const post = (from: number, { messages }: Output<Message, unknown>): void => {
+    const post = (from: number, { messages }: Step<Message, unknown>): void => {
       for (const { to, kind } of messages)
         for (const site of to) inFlight.push(() => deliver(site, from, kind));
     };
@@ -150,7 +150,7 @@ describe("a presumed-abort transaction", () => {
       logs[to - 1]!.push(...output.records);
       post(to, output);
     };
-    const lead = (output: Output<Message, CoordinatorRecord>): void => {
+    const lead = (output: Step<Message, CoordinatorRecord>): void => {
       log.push(...output.records);
       post(0, output);
     };

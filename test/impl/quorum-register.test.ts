@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NOTHING, type Output, send } from "../../impl/output.ts";
+import { NOTHING, type Step, send } from "../../impl/step.ts";
 import {
   BLANK,
   Coordinator,
@@ -68,7 +68,7 @@ const play = (run: number, options: Options) => {
   let history = clients.initial;
   let responses = 0;
 
-  const post = (from: number, { messages }: Output<Message, Copy>, now: number): void => {
+  const post = (from: number, { messages }: Step<Message, Copy>, now: number): void => {
     for (const message of messages) network.post(from, message, now, networkOptions);
   };
   const call = (site: number, now: number): void => {

@@ -5,7 +5,7 @@ import {
   type Message,
   Participant,
 } from "../../impl/commit/three-phase-commit.ts";
-import { NOTHING, type Output, send } from "../../impl/output.ts";
+import { NOTHING, type Step, send } from "../../impl/step.ts";
 
 const reply = (to: number, kind: Kind) => send({ to: [to], kind });
 const announce = (to: readonly number[], kind: Kind) => send({ to, kind });
@@ -61,7 +61,7 @@ describe("a three-phase commit coordinator", () => {
 });
 
 describe("a three-phase commit participant", () => {
-  const after = (self: number, ...steps: readonly ((node: Participant) => Output<Message>)[]) => {
+  const after = (self: number, ...steps: readonly ((node: Participant) => Step<Message>)[]) => {
     const node = new Participant(self, 3);
     for (const step of steps) step(node);
     return node;
@@ -138,7 +138,7 @@ describe("a three-phase commit transaction", () => {
     const inFlight: (() => void)[] = [];
     let budget = left;
 
-    const post = (from: number, { messages }: Output<Message>): void => {
+    const post = (from: number, { messages }: Step<Message>): void => {
       for (const { to, kind } of messages)
         for (const site of to)
           if (from > 0 || budget-- > 0) inFlight.push(() => deliver(site, from, kind));

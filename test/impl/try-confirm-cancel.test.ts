@@ -7,7 +7,7 @@ import {
   type Phase,
   type Row,
 } from "../../impl/commit/try-confirm-cancel.ts";
-import { NOTHING, type Output, send } from "../../impl/output.ts";
+import { NOTHING, type Step, send } from "../../impl/step.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/tiers.ts";
 import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
@@ -139,7 +139,7 @@ describe("concurrent payments from shared accounts on a faulty network", () => {
         return { name, amounts, manager: new Manager(name, amounts), log: [] as Phase[] };
       });
 
-      const carryOut = (index: number, now: number, output: Output<Call, Phase>): void => {
+      const carryOut = (index: number, now: number, output: Step<Call, Phase>): void => {
         payments[index]!.log.push(...output.records);
         for (const call of output.messages) calls.post(index, call, now, networkOptions);
       };

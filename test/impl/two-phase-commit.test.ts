@@ -7,18 +7,18 @@ import {
   Participant,
   type ParticipantRecord,
 } from "../../impl/commit/two-phase-commit.ts";
-import { NOTHING, type Output } from "../../impl/output.ts";
+import { NOTHING, type Step } from "../../impl/step.ts";
 
 /** Feeds inputs to a new participant. Returns the participant, its log and its last output. */
 const participantAfter = (
-  ...steps: readonly ((node: Participant) => Output<Message, ParticipantRecord>)[]
+  ...steps: readonly ((node: Participant) => Step<Message, ParticipantRecord>)[]
 ) => {
   const node = new Participant();
   const outputs = steps.map((step) => step(node));
   return { node, log: recordsOf(outputs), last: outputs.at(-1) ?? NOTHING };
 };
 
-const recordsOf = <R>(outputs: readonly Output<Message, R>[]): readonly R[] =>
+const recordsOf = <R>(outputs: readonly Step<Message, R>[]): readonly R[] =>
   outputs.flatMap(({ records }) => records);
 
 const prepared = (node: Participant) => node.receive(0, "prepare");
@@ -199,15 +199,15 @@ describe("a two-phase commit transaction", () => {
     const logs: ParticipantRecord[][] = votes.map(() => []);
     const inFlight: (() => void)[] = [];
 
-    const post = (from: number, { messages }: Output<Message, unknown>): void => {
+    const post = (from: number, { messages }: Step<Message, unknown>): void => {
       for (const { to, kind } of messages)
         for (const site of to) inFlight.push(() => deliver(site, from, kind));
     };
-    const lead = (output: Output<Message, CoordinatorRecord>): void => {
+    const lead = (output: Step<Message, CoordinatorRecord>): void => {
       log.push(...recordsOf([output]));
       post(0, output);
     };
-    const follow = (site: number, output: Output<Message, ParticipantRecord>): void => {
+    const follow = (site: number, output: Step<Message, ParticipantRecord>): void => {
       logs[site - 1]!.push(...recordsOf([output]));
       post(site, output);
     };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Coordinator } from "../../impl/elections/zen-terms.ts";
-import { NOTHING } from "../../impl/output.ts";
+import { NOTHING } from "../../impl/step.ts";
 
 const first = { term: 0, version: 0, contents: "none" };
 

@@ -1,7 +1,7 @@
 /** Conformance adapter for presumed abort: maps node ids, and keeps each log across restarts. */
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import type { Output } from "../../output.ts";
+import type { Step } from "../../step.ts";
 import { carryOut, sitesOf } from "../../sites.ts";
 import {
   Coordinator,
@@ -38,7 +38,7 @@ const runCoordinator = (
 ): RunningNode => {
   const { ids, siteOf, idsOf } = sites;
   const disk = [...log];
-  const handle = ({ tag, from }: NodeEvent): Output<Message, CoordinatorRecord> => {
+  const handle = ({ tag, from }: NodeEvent): Step<Message, CoordinatorRecord> => {
     if (tag === "Begin") return core.begin();
     if (tag === "VoteTimeout") return core.voteTimeout();
     return core.receive(siteOf(from), KINDS.get(tag)!);
@@ -67,7 +67,7 @@ const runParticipant = (
 ): RunningNode => {
   const { ids, siteOf } = sites;
   const disk = [...log];
-  const handle = ({ tag, from }: NodeEvent): Output<Message, ParticipantRecord> => {
+  const handle = ({ tag, from }: NodeEvent): Step<Message, ParticipantRecord> => {
     if (tag === "GiveUp") return core.giveUp();
     if (tag === "DecisionTimeout") return core.wake();
     return core.receive(siteOf(from), KINDS.get(tag)!);

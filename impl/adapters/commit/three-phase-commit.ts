@@ -4,7 +4,7 @@
  */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import type { Output } from "../../output.ts";
+import type { Step } from "../../step.ts";
 import { sitesOf } from "../../sites.ts";
 import {
   Coordinator,
@@ -56,7 +56,7 @@ const hostOf = (context: Context) => {
       unsent.delete(receiver as NodeId);
       return message === undefined ? [] : [message];
     },
-    perform: ({ messages }: Output<Message>): readonly Send[] =>
+    perform: ({ messages }: Step<Message>): readonly Send[] =>
       messages.flatMap(({ to, kind }) => {
         if (to.every((site) => site < self)) return [sendTo(idsOf(to), kind)];
         unsent.clear();
@@ -69,7 +69,7 @@ const hostOf = (context: Context) => {
 const coordinator: StartNode = (context): RunningNode => {
   const { ids, untold, siteOf, namesOf, sendOne, perform } = hostOf(context);
   const core = new Coordinator(ids.length - 1);
-  const handle = (event: NodeEvent): Output<Message> => {
+  const handle = (event: NodeEvent): Step<Message> => {
     if (event.tag === "Begin") return core.begin();
     if (event.tag === "ParticipantTimeout") return core.stopped(siteOf(event.fields["peer"]));
     return core.receive(siteOf(event.from), kindOf(event));
@@ -84,7 +84,7 @@ const coordinator: StartNode = (context): RunningNode => {
 const participant: StartNode = (context): RunningNode => {
   const { ids, untold, siteOf, namesOf, sendOne, perform } = hostOf(context);
   const core = new Participant(siteOf(context.self), ids.length - 1);
-  const handle = (event: NodeEvent): Output<Message> => {
+  const handle = (event: NodeEvent): Step<Message> => {
     if (event.tag === "Refuse") return core.refuse();
     if (event.tag === "PeerTimeout") return core.stopped(siteOf(event.fields["peer"]));
     return core.receive(siteOf(event.from), kindOf(event));

@@ -1,7 +1,7 @@
 /** Conformance adapter for two-phase commit: maps site numbers to the model's node ids. */
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import type { Output } from "../../output.ts";
+import type { Step } from "../../step.ts";
 import { carryOut, sitesOf } from "../../sites.ts";
 import {
   Coordinator,
@@ -34,7 +34,7 @@ const hostOf = <R>(context: Context, written: readonly R[]) => {
     participants: ids.length - 1,
     siteOf: ({ from }: NodeEvent): number => siteOf(from),
     namesOf: (sites: readonly number[]): ReadonlySet<NodeId> => new Set(idsOf(sites)),
-    perform: (output: Output<Message, R>): readonly Send[] => carryOut(output, log, sendOf),
+    perform: (output: Step<Message, R>): readonly Send[] => carryOut(output, log, sendOf),
   };
 };
 
@@ -49,7 +49,7 @@ const runCoordinator = (
   written: readonly CoordinatorRecord[],
 ): RunningNode => {
   const { log, participants, siteOf, namesOf, perform } = hostOf(context, written);
-  const handle = (event: NodeEvent): Output<Message, CoordinatorRecord> => {
+  const handle = (event: NodeEvent): Step<Message, CoordinatorRecord> => {
     if (event.tag === "Begin") return core.begin();
     if (event.tag === "VoteTimeout") return core.voteTimeout();
     return core.receive(siteOf(event), kindOf(event));
@@ -73,7 +73,7 @@ const runParticipant = (
   written: readonly ParticipantRecord[],
 ): RunningNode => {
   const { log, siteOf, perform } = hostOf(context, written);
-  const handle = (event: NodeEvent): Output<Message, ParticipantRecord> => {
+  const handle = (event: NodeEvent): Step<Message, ParticipantRecord> => {
     if (event.tag === "VoteYes") return core.castVote(true);
     if (event.tag === "VoteNo") return core.castVote(false);
     if (event.tag === "CoordinatorTimeout") return core.prepareTimeout();

@@ -12,7 +12,7 @@ import {
   type Proposal,
   Proposer,
 } from "../../consensus/paxos.ts";
-import { NOTHING } from "../../output.ts";
+import { NOTHING } from "../../step.ts";
 import { sitesOf } from "../../sites.ts";
 
 type Parameters = Readonly<Record<"ballots" | "prepare" | "accept" | "distinguished", number>>;

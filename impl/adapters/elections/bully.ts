@@ -2,16 +2,16 @@
 import type { Context, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode } from "../../adapter.ts";
 import { Contender, type Message } from "../../elections/bully.ts";
-import type { Output } from "../../output.ts";
+import type { Step } from "../../step.ts";
 import { carryOut, sitesOf } from "../../sites.ts";
 
 const contenderOf = (context: Context): Contender =>
   new Contender(context.everyone.indexOf(context.self), context.everyone.length);
 
-const run = (context: Context, core: Contender, first?: Output<Message>): RunningNode => {
+const run = (context: Context, core: Contender, first?: Step<Message>): RunningNode => {
   const { ids, siteOf, idsOf } = sitesOf(context, "node");
   const sendOf = ({ to, kind }: Message): Send => ({ to: idsOf(to), tag: kind, payload: {} });
-  const handle = ({ tag, from, fields }: NodeEvent): Output<Message> => {
+  const handle = ({ tag, from, fields }: NodeEvent): Step<Message> => {
     const peer = siteOf(fields["peer"]);
     if (tag === "LeaderTimeout") return core.leaderTimeout(peer);
     if (tag === "AliveTimeout") return core.aliveTimeout(peer);

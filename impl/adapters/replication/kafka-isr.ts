@@ -11,7 +11,7 @@ import type {
   Message,
   Partition,
 } from "../../replication/kafka-isr/values.ts";
-import { NOTHING } from "../../output.ts";
+import { NOTHING } from "../../step.ts";
 import { carryOut, sitesOf } from "../../sites.ts";
 
 type Parameters = Readonly<{ minInSync: number }>;

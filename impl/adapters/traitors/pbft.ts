@@ -4,7 +4,7 @@
  */
 import type { NodeId } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
-import { NOTHING, type Output } from "../../output.ts";
+import { NOTHING, type Step } from "../../step.ts";
 import { sitesOf } from "../../sites.ts";
 import { Client } from "../../traitors/pbft/client.ts";
 import type { Message } from "../../traitors/pbft/messages.ts";
@@ -32,13 +32,13 @@ const replica: StartNode<Parameters> = (context) => {
   /**
    * Proposes a client request, if it and the next sequence number are within the model's bounds.
    */
-  const order = (request: Letter): Output<Message> => {
+  const order = (request: Letter): Step<Message> => {
     const slot = core.nextSlot;
     const isInBounds = request === "a" || parameters.requests > 1;
     if (!isInBounds || slot === null || slot > parameters.slots) return NOTHING;
     return core.propose(translator.batchOf({ slot, request }));
   };
-  const handle = (event: NodeEvent): Output<Message> => {
+  const handle = (event: NodeEvent): Step<Message> => {
     if (event.tag === "Request") return order(event.fields["request"] as Letter);
     if (event.tag === "Timeout") return core.view + 1 < parameters.views ? core.timeout() : NOTHING;
     const content = fromModel(translator, event, siteOf);

@@ -5,7 +5,7 @@
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import type { Output } from "../../output.ts";
+import type { Step } from "../../step.ts";
 import { sitesOf } from "../../sites.ts";
 import { ATTACK, type Order, RETREAT } from "../../traitors/oral-messages.ts";
 import {
@@ -41,7 +41,7 @@ const generalOf = (context: Context) => {
     privateKey: keysOf(self).privateKey,
     keys: ids.map((_, general) => keysOf(general).publicKey),
   };
-  const sendsOf = ({ messages }: Output<Message>): readonly Send[] =>
+  const sendsOf = ({ messages }: Step<Message>): readonly Send[] =>
     messages.map(({ to, bytes }) => {
       const { order, signatures } = decode(bytes)!;
       const signed = { order: wordOf(order), by: new Set(idsOf([...signatures.keys()])) };

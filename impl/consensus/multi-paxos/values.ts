@@ -1,5 +1,5 @@
 /** Message, disk record and output types of Multi-Paxos. The application chooses their encoding. */
-import type { Addressed, Output } from "../../output.ts";
+import type { Addressed, Step } from "../../step.ts";
 import type { ReadMessage } from "../reads.ts";
 
 /**
@@ -122,7 +122,7 @@ export type Message = Addressed & Content;
  * The I/O that the caller must perform, in this order: fsync the records, send the messages,
  * install the snapshot in the state machine, apply the requests, serve the reads.
  */
-export interface Effects extends Output<Message, DiskRecord> {
+export interface Effects extends Step<Message, DiskRecord> {
   readonly installed: Snapshot | null;
   /**
    * Requests to apply, in log order. A request that was chosen more than once appears only once.

@@ -1,5 +1,5 @@
 /** Message, disk record and output types of Raft. The application chooses their encoding. */
-import type { Addressed, Output } from "../../output.ts";
+import type { Addressed, Step } from "../../step.ts";
 import type { ReadMessage } from "../reads.ts";
 
 /** An opaque client command or serialized state machine. Raft looks only at its length. */
@@ -134,7 +134,7 @@ export type Message = Addressed & Termed & Content;
  * install the snapshot in the state machine, apply the entries, serve the reads. The I/O for
  * several inputs may be batched, provided that all records are fsynced first.
  */
-export interface Effects extends Output<Message, DiskRecord> {
+export interface Effects extends Step<Message, DiskRecord> {
   /**
    * Disk records that need not be durable before the messages are sent. The caller writes them in
    * order, after `records`, and then calls `synced`. Empty unless `syncsLater` is set.

@@ -1,5 +1,5 @@
 /** Message, disk record and output types of ZAB. The application chooses their encoding. */
-import type { Addressed, Output } from "../../output.ts";
+import type { Addressed, Step } from "../../step.ts";
 
 /** A ZooKeeper transaction id: the epoch in the high 32 bits, a counter in the low 32 bits. */
 export type Zxid = bigint;
@@ -86,6 +86,6 @@ export type Message = Addressed & Content;
  * The I/O that the caller must perform, in this order: execute the disk operations sequentially,
  * send the messages, apply the delivered transactions to the database.
  */
-export interface Effects extends Output<Message, DiskRecord> {
+export interface Effects extends Step<Message, DiskRecord> {
   readonly delivered: readonly Transaction[];
 }

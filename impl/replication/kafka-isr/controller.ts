@@ -1,5 +1,5 @@
 /** The Kafka controller: decides a partition's leader and its in-sync replica set (ISR). */
-import { NOTHING, type Output, send } from "../../output.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 import type { AlterIsr, Message, Partition } from "./values.ts";
 
 export class Controller {
@@ -16,22 +16,22 @@ export class Controller {
   }
 
   /** Sends a Kafka partition's state to all replicas, as a new controller does after failover. */
-  announce(): Output<Message> {
+  announce(): Step<Message> {
     return send({ to: this.#replicas, kind: "partition", ...this.#partition });
   }
 
   /** Elects a leader from the ISR only, since other replicas may lack acknowledged records. */
-  elect(leader: number): Output<Message> {
+  elect(leader: number): Step<Message> {
     const { isr, epoch } = this.#partition;
     return isr.includes(leader) ? this.#decide({ leader, epoch: epoch + 1 }) : NOTHING;
   }
 
   /** Applies a leader's change to the in-sync replica set, unless based on a stale version. */
-  alterIsr({ isr, version }: AlterIsr): Output<Message> {
+  alterIsr({ isr, version }: AlterIsr): Step<Message> {
     return version === this.#partition.version ? this.#decide({ isr }) : NOTHING;
   }
 
-  #decide(change: Partial<Partition>): Output<Message> {
+  #decide(change: Partial<Partition>): Step<Message> {
     const version = this.#partition.version + 1;
     this.#partition = { ...this.#partition, ...change, version };
     return this.announce();

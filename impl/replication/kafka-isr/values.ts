@@ -1,5 +1,5 @@
 /** Message and disk record types of a Kafka partition's replicas and controller. */
-import type { Addressed, Output } from "../../output.ts";
+import type { Addressed, Step } from "../../step.ts";
 
 /** A record of a Kafka log. Its offset is its index in the log. */
 export interface Entry {
@@ -67,4 +67,4 @@ export type DiskRecord =
  * The caller writes the records and then sends the messages. It need not fsync log entries,
  * provided that a replica that may have lost some leaves the in-sync set before it restarts.
  */
-export type Effects = Output<Message, DiskRecord>;
+export type Effects = Step<Message, DiskRecord>;

@@ -2,7 +2,7 @@
  * A PBFT client without I/O: sends each request to all replicas, and accepts a result after f + 1
  * matching replies. After a restart it needs a new client id, since its request counter is lost.
  */
-import { type Addressed, NOTHING, type Output, send } from "../../output.ts";
+import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
 import { type Group, type Reply, type Request, sitesOf } from "./messages.ts";
 import { type Keys, requestStatement } from "./signing.ts";
 
@@ -31,7 +31,7 @@ export class Client {
   }
 
   /** Sends a request to all replicas. Does nothing while the previous request is pending. */
-  invoke(operation: string): Output<RequestMessage> {
+  invoke(operation: string): Step<RequestMessage> {
     if (this.#number > 0 && this.#result === null) return NOTHING;
     this.#number++;
     this.#result = null;

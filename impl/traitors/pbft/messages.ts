@@ -1,5 +1,5 @@
 /** The message types of PBFT replicas and clients. */
-import type { Addressed } from "../../output.ts";
+import type { Addressed } from "../../step.ts";
 
 export interface Group {
   /** The number of replicas. They are numbered from 0; clients have the numbers after them. */

@@ -8,7 +8,7 @@
  * and window; `Server` buffers early ones. A replica that crashes and loses its votes counts as
  * faulty.
  */
-import { NOTHING, type Output, send } from "../../output.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 import { Agreement } from "./agreement.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import {
@@ -110,7 +110,7 @@ export class Replica {
   }
 
   /** As PBFT primary, assigns the next sequence number to a batch and sends the pre-prepare. */
-  propose(batch: Batch): Output<Message> {
+  propose(batch: Batch): Step<Message> {
     const slot = this.nextSlot;
     if (slot === null || !this.#verification.isAllowed(batch)) return NOTHING;
     const order = { kind: "pre-prepare", view: this.#view, slot, batch } as const;
@@ -118,12 +118,12 @@ export class Replica {
   }
 
   /** Handles a message from another replica. Invalid, stale and duplicate messages are ignored. */
-  receive(from: number, content: Content): Output<Message> {
+  receive(from: number, content: Content): Step<Message> {
     return this.#others.includes(from) ? send(...this.#handle(from, content)) : NOTHING;
   }
 
   /** Starts a view change. Call it when a request has not been executed in time. */
-  timeout(): Output<Message> {
+  timeout(): Step<Message> {
     this.#setView(this.#view + 1, true);
     const certificates = [...this.#certificates.values()];
     const unsigned = { view: this.#view, stable: this.#checkpoints.stable, prepared: certificates };
@@ -136,7 +136,7 @@ export class Replica {
   }
 
   /** Completes a state transfer. Ignores a snapshot that does not match the stable checkpoint. */
-  install(snapshot: string): Output<Message> {
+  install(snapshot: string): Step<Message> {
     const { missing } = this;
     if (missing === null || !this.#state.restore(snapshot, missing.digest)) return NOTHING;
     this.#checkpoints.keep(missing.slot, snapshot);

@@ -2,7 +2,7 @@
  * Wraps a PBFT replica for an application: queues client requests until they are executed, batches
  * them as soon as a sequence number is free, and buffers messages that arrive early.
  */
-import { NOTHING, type Output, send } from "../../output.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 import { ViewChangeTracker } from "./view-change-tracker.ts";
 import { EarlyMessages } from "./early-messages.ts";
 import { type Content, type Group, type Message, type Request, sitesOf } from "./messages.ts";
@@ -44,7 +44,7 @@ export class Server {
   }
 
   /** Handles a client request. If it was already executed, resends the cached reply. */
-  request(request: Request): Output<Message> {
+  request(request: Request): Step<Message> {
     const { client, number, operation } = request;
     const reply = this.#replica.state.replyTo(client);
     if (reply?.number === number) return send({ ...reply, to: [client] });
@@ -55,7 +55,7 @@ export class Server {
     return this.#flush(NOTHING);
   }
 
-  receive(from: number, content: Content): Output<Message> {
+  receive(from: number, content: Content): Step<Message> {
     this.#early.keep(from, content, this.#replica);
     const output = this.#replica.receive(from, content);
     if (content.kind !== "view-change") return this.#flush(output);
@@ -65,14 +65,14 @@ export class Server {
   }
 
   /** Handles the view-change timer: suspects the primary of the current or the pending view. */
-  timeout(): Output<Message> {
+  timeout(): Step<Message> {
     const { view, isChanging } = this.#replica;
     const isAlone = isChanging && !this.#viewChanges.hasQuorumFor(view);
     return isAlone ? NOTHING : this.#flush(send(...this.#changeInto(view + 1)));
   }
 
   /** Completes a state transfer with the snapshot of the checkpoint `replica.missing`. */
-  install(snapshot: string): Output<Message> {
+  install(snapshot: string): Step<Message> {
     return this.#flush(this.#replica.install(snapshot));
   }
 
@@ -91,7 +91,7 @@ export class Server {
   }
 
   /** After an input: replays buffered messages, drops executed requests, and proposes a batch. */
-  #flush({ messages }: Output<Message>): Output<Message> {
+  #flush({ messages }: Step<Message>): Step<Message> {
     const all = [...messages];
     for (let ready = this.#takeReady(); ready.length > 0; ready = this.#takeReady())
       for (const { from, content } of ready)

@@ -5,7 +5,7 @@
  */
 import { ClientTable } from "../../../impl/consensus/client-table.ts";
 import type { Request } from "../../../impl/consensus/multi-paxos/values.ts";
-import type { Addressed } from "../../../impl/output.ts";
+import type { Addressed } from "../../../impl/step.ts";
 import type { Prng } from "../../fuzz/prng.ts";
 import type { Replica, Step } from "./replica.ts";
 

@@ -3,7 +3,7 @@ import { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type * as paxos from "../../../impl/consensus/multi-paxos/values.ts";
 import { Raft } from "../../../impl/consensus/raft/raft.ts";
 import type * as raft from "../../../impl/consensus/raft/values.ts";
-import type { Addressed } from "../../../impl/output.ts";
+import type { Addressed } from "../../../impl/step.ts";
 
 export interface Step<Message extends Addressed> {
   readonly messages: readonly Message[];

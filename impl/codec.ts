@@ -1,0 +1,53 @@
+/** Derives codecs from schemas, and has the schemas that many protocols share. */
+import { Either, ParseResult, Schema as S } from "@effect/schema";
+import type { Codec } from "./core.ts";
+
+/** The longest text of an error: it quotes what arrived, which may be megabytes. */
+const MESSAGE_LENGTH_MAX = 200;
+
+/** Builds a codec. Both directions drop fields that the schema lacks, such as a message's `to`. */
+export const codecOf = <Value, Json>(schema: S.Schema<Value, Json>): Codec<Value> => {
+  const [encode, decode] = [
+    ParseResult.encodeEither(schema),
+    ParseResult.decodeUnknownEither(schema),
+  ];
+  return { encode: (value) => orThrow(encode(value)), decode: (json) => orThrow(decode(json)) };
+};
+
+const orThrow = <Value>(result: Either.Either<Value, ParseResult.ParseIssue>): Value => {
+  if (Either.isRight(result)) return result.right;
+  // Of a union's alternatives, the one that failed deepest is the one that was meant.
+  const { path, message } = ParseResult.ArrayFormatter.formatIssueSync(result.left).reduce(
+    (deepest, issue) => (issue.path.length > deepest.path.length ? issue : deepest),
+  );
+  const text = path.length === 0 ? message : `${path.map(String).join(".")}: ${message}`;
+  throw new TypeError(text.slice(0, MESSAGE_LENGTH_MAX));
+};
+
+/** A node number, term, index or count. */
+export const Natural = S.Number.pipe(
+  S.filter((value) => Number.isSafeInteger(value) && value >= 0, {
+    description: "a whole number from 0",
+  }),
+);
+
+/** Bytes, as base64 in JSON. */
+export const Bytes = S.Uint8ArrayFromBase64;
+
+/** A `Command`: text as it is, and bytes as `{ bytes: BASE64 }`, so that neither becomes the other. */
+export const TextOrBytes = S.Union(
+  S.String,
+  S.transform(S.Struct({ bytes: Bytes }), S.Uint8ArrayFromSelf, {
+    decode: ({ bytes }) => bytes,
+    encode: (bytes) => ({ bytes }),
+  }),
+);
+
+/** The schema of one alternative of a union that is distinguished by `kind`. */
+export const variant = <const Kind extends string, Fields extends S.Struct.Fields>(
+  kind: Kind,
+  fields: Fields,
+): S.Struct<{ kind: S.Literal<[Kind]> } & Fields> => S.Struct({ kind: S.Literal(kind), ...fields });
+
+/** The codec of a protocol that has no records, or no requests. */
+export const NO_VALUES: Codec<never> = codecOf(S.Never);
