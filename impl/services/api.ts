@@ -1,5 +1,5 @@
 /** The HTTP interface of a service, without I/O. The runtime serves it. */
-import type { Types } from "../core.ts";
+import type { Codec, Types } from "../core.ts";
 
 /** Translates an HTTP request to one of the core, or responds at once. Null for an unknown path. */
 export type Api<T extends Types> = (http: HttpRequest) => Call<T> | HttpResponse | null;
@@ -35,3 +35,20 @@ export const failure = (
   message: string,
   outcome: "failed" | "unknown" = "failed",
 ): HttpResponse => ({ status, body: { error, message, outcome } });
+
+/** Decodes a JSON body and passes it on, or responds with what is wrong and an `example`. */
+export const withBody = <Body, Reply>(
+  { body }: HttpRequest,
+  codec: Codec<Body>,
+  example: string,
+  use: (body: Body) => Reply,
+): Reply | HttpResponse => {
+  let decoded: Body;
+  try {
+    decoded = codec.decode(JSON.parse(body.replace(/^\uFEFF/, "")));
+  } catch (error) {
+    const { message } = error as Error;
+    return failure(400, "bad-request", `the body must be JSON such as ${example}: ${message}`);
+  }
+  return use(decoded);
+};

@@ -12,7 +12,7 @@ export interface StateMachine {
   query(query: string): string;
   /**
    * Captures the state as of this call. The chunks may be read while later commands are applied,
-   * and should have at most about a million characters each. Equal states give equal chunks.
+   * and should have at most about a million characters each. All replicas must give the same ones.
    */
   snapshot(): Iterable<string>;
   /** Replaces the state with that of a snapshot. */
