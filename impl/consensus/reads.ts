@@ -1,22 +1,32 @@
 /** Linearizable reads by ReadIndex, without a log entry. Shared by Raft and Multi-Paxos. */
+import { Natural, variant } from "../codec.ts";
+import { SortedQueue } from "./sorted-queue.ts";
+
+/**
+ * A follower's request to the leader for a read index, and the leader's response. Ids repeat after a
+ * restart, so the follower must ignore a response to another incarnation: its index may be stale.
+ */
+export const ReadRequest = variant("read-request", { incarnation: Natural, id: Natural });
+export const ReadIndex = variant("read-index", {
+  incarnation: Natural,
+  id: Natural,
+  index: Natural,
+});
+export type ReadMessage = typeof ReadRequest.Type | typeof ReadIndex.Type;
 
 export interface Read {
   readonly site: number;
+  readonly incarnation: number;
   readonly id: number;
   /** The read index: the log must be applied up to it before the read is served. */
   readonly index: number;
 }
 
-/** A follower's request to the leader for a read index, or the leader's response. */
-export type ReadMessage =
-  | { readonly kind: "read-request"; readonly id: number }
-  | { readonly kind: "read-index"; readonly id: number; readonly index: number };
-
 /**
  * Pending reads. Each waits for a quorum to confirm that no newer leader existed when it arrived.
  */
 export class Reads {
-  #waiting: (Read & { readonly round: number })[] = [];
+  readonly #waiting = new SortedQueue<Read>();
   #round = 1;
   #awaited = 0;
 
@@ -35,34 +45,30 @@ export class Reads {
   }
 
   add(read: Read, round: number): void {
-    this.#waiting.push({ ...read, round });
+    this.#waiting.add(round, read);
     this.#awaited = Math.max(this.#awaited, round);
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.length === 0;
+    return this.#waiting.size === 0;
   }
 
   /** @param ackedRound the latest heartbeat round that a quorum has acknowledged */
   takeConfirmed(ackedRound: number): readonly Read[] {
-    const confirmed = this.#waiting.filter(({ round }) => round <= ackedRound);
-    this.#waiting = this.#waiting.filter(({ round }) => round > ackedRound);
-    return confirmed;
+    return this.#waiting.takeUpTo(ackedRound);
   }
 }
 
 /** Reads confirmed by the leader, which wait for this server to apply up to their read index. */
 export class ConfirmedReads {
-  #reads: readonly Omit<Read, "site">[] = [];
+  readonly #ids = new SortedQueue<number>();
 
-  add(...reads: readonly Omit<Read, "site">[]): void {
-    this.#reads = [...this.#reads, ...reads];
+  add({ id, index }: Pick<Read, "id" | "index">): void {
+    this.#ids.add(index, id);
   }
 
   /** Removes and returns the ids of the reads whose read index has been applied. */
   takeReady(applied: number): readonly number[] {
-    const ready = this.#reads.filter(({ index }) => index <= applied);
-    if (ready.length > 0) this.#reads = this.#reads.filter(({ index }) => index > applied);
-    return ready.map(({ id }) => id);
+    return this.#ids.takeUpTo(applied);
   }
 }

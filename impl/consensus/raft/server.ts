@@ -75,7 +75,7 @@ export class Server {
    */
   confirmReads(): readonly Message[] {
     const confirmed = this.#leadership?.takeReads() ?? [];
-    this.#reads.add(...confirmed.filter(({ site }) => site === this.#self));
+    for (const read of confirmed) if (read.site === this.#self) this.#reads.add(read);
     return confirmed
       .filter(({ site }) => site !== this.#self)
       .map(({ site, id, index }) => this.#to(site, { kind: "read-index", id, index }));
