@@ -1,59 +1,38 @@
-/** Bugs planted in code that the model does not cover, which fault simulation must detect. */
-import { join } from "node:path";
+/** Bugs planted in code that the model does not cover, which random schedules must detect. */
 import { expect, it } from "vitest";
-import type { MultiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import type { Raft } from "../../../impl/consensus/raft/raft.ts";
+import type { ReplicatedLog } from "../../../impl/consensus/replicated-log.ts";
 import { temporaryFolder } from "../../cli/strategos.ts";
+import { prngOf } from "../../fuzz/prng.ts";
+import { type Probabilities, runRandomSchedule } from "../random-schedule.ts";
 import { copyOf, type Mutation } from "./defect.ts";
 
-export interface PlantedBug<Options, Probabilities> extends Mutation {
+export interface PlantedBug<Options> extends Mutation {
   readonly options?: Partial<Options>;
-  /** Fixed fault probabilities. By default, each run draws them at random. */
-  readonly probabilities?: Probabilities;
+  /** Fixed fault probabilities. Each run draws the others at random. */
+  readonly probabilities?: Partial<Probabilities>;
+  /** The number of nodes. Default: 5. */
+  readonly size?: number;
   /** Matches the error message of the first invariant violation that the planted bug causes. */
   readonly shows: RegExp;
 }
 
-interface Simulator<Probabilities> {
-  runWithFaults(time: number, probabilities?: Probabilities): void;
-  runUntilConverged(time: number): boolean;
-}
+const RUNS_MAX = 200;
 
-interface Cores {
-  readonly Raft: typeof Raft;
-  readonly MultiPaxos: typeof MultiPaxos;
-}
-
-/** Imports Raft and Multi-Paxos from a copy of the implementations with one planted bug. */
-const coresIn = async (folder: string, model: string, bug: Mutation): Promise<Cores> => {
-  const consensus = join(copyOf(folder, model, bug), "../../../consensus");
-  return {
-    ...(await import(join(consensus, "raft/raft.ts"))),
-    ...(await import(join(consensus, "multi-paxos/multi-paxos.ts"))),
-  };
-};
-
-/**
- * Defines tests that the simulation detects each planted bug within 50 runs.
- *
- * @param begin creates the simulator for a run number
- */
-export const testPlantedBugs = <Options, Probabilities>(
+/** Defines a test for each bug, planted in a copy of the replicated log that implements `model`. */
+export const testPlantedBugs = <Options>(
   model: string,
-  bugs: readonly PlantedBug<Options, Probabilities>[],
-  begin: (run: number, cores: Cores, options: Partial<Options>) => Simulator<Probabilities>,
+  bugs: readonly PlantedBug<Options>[],
 ): void => {
   const folder = temporaryFolder();
   it.each(bugs.map((bug) => [bug.name, bug] as const))(
     `${model} simulation detects the planted bug: %s`,
     async (_, bug) => {
-      const cores = await coresIn(folder, model, bug);
+      const file = copyOf(folder, model, bug).replace("/adapters/", "/");
+      const log: ReplicatedLog = (await import(file)).default(bug.options);
+      const { probabilities, size = 5 } = bug;
       expect(() => {
-        for (let run = 0; run < 50; run++) {
-          const simulator = begin(run, cores, bug.options ?? {});
-          simulator.runWithFaults(600, bug.probabilities);
-          if (!simulator.runUntilConverged(2_000)) throw new Error("the cluster did not converge");
-        }
+        for (let run = 0; run < RUNS_MAX; run++)
+          runRandomSchedule(log, prngOf(1, run), { ticks: 600, probabilities, size });
       }).toThrow(bug.shows);
     },
   );
