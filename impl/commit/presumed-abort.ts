@@ -17,7 +17,7 @@ export interface Message extends Addressed {
   readonly kind: Kind;
 }
 
-const COORDINATOR = 0;
+export const COORDINATOR = 0;
 
 const reply = (to: number, kind: Kind): Step<Message> => send({ to: [to], kind });
 
@@ -63,6 +63,13 @@ export class Coordinator {
     if (this.#phase !== "idle") return NOTHING;
     this.#phase = "collecting";
     return this.#broadcast("prepare");
+  }
+
+  /** Repeats the vote request or the commit to those that have not responded. */
+  retry(): Step<Message> {
+    const to = [...this.#missing];
+    if (this.#phase === "collecting") return send({ to, kind: "prepare" });
+    return this.#phase === "committed" ? send({ to, kind: "commit" }) : NOTHING;
   }
 
   voteTimeout(): Step<Message, CoordinatorRecord> {

@@ -36,6 +36,9 @@ export const failure = (
   outcome: "failed" | "unknown" = "failed",
 ): HttpResponse => ({ status, body: { error, message, outcome } });
 
+export const wrongMethod = (allowed: string): HttpResponse =>
+  failure(405, "method-not-allowed", `this path takes ${allowed}`);
+
 /** Decodes a JSON body and passes it on, or responds with what is wrong and an `example`. */
 export const withBody = <Body, Reply>(
   { body }: HttpRequest,

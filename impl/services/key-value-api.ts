@@ -8,6 +8,7 @@ import {
   type HttpRequest,
   type HttpResponse,
   withBody,
+  wrongMethod,
 } from "./api.ts";
 import { compareAndSet, get, put, valueOf } from "./key-value.ts";
 import { OPEN_SESSION, type Session, SESSION_ERRORS } from "./sessions.ts";
@@ -88,9 +89,6 @@ const sessionOf = ({ headers }: HttpRequest): Session | undefined | null => {
   const isValid = [id, sequence].every((text) => /^[1-9]\d{0,14}$/.test(String(text)));
   return isValid ? { id: Number(id), sequence: Number(sequence) } : null;
 };
-
-const wrongMethod = (allowed: string): HttpResponse =>
-  failure(405, "method-not-allowed", `this path takes ${allowed}`);
 
 const respondToRead = (result: string): HttpResponse => {
   const value = valueOf(result);
