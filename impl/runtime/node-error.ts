@@ -1,0 +1,16 @@
+/** A problem that an operator can fix, such as a port in use. Its message is all that they need. */
+export class NodeError extends Error {
+  override readonly name = "NodeError";
+}
+
+export const messageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
+
+/** The code of a system error, such as `ENOENT`. */
+export const codeOf = (error: unknown): unknown => (Object(error) as { code?: unknown }).code;
+
+/** Quotes a value that came from outside, and may be long or hold control characters. */
+export const quoted = (value: unknown): string => {
+  const text = JSON.stringify(value) ?? "nothing";
+  return text.length > 60 ? `${text.slice(0, 60)}...` : text;
+};
