@@ -51,3 +51,28 @@ export const variant = <const Kind extends string, Fields extends S.Struct.Field
 
 /** The codec of a protocol that has no records, or no requests. */
 export const NO_VALUES: Codec<never> = codecOf(S.Never);
+
+/** A text that fits in a frame, however much JSON inflates it. */
+export const Text = S.String.pipe(S.maxLength(2 ** 20));
+
+/** A duration in milliseconds, or a count, from 1. */
+export const Positive = S.Int.pipe(S.between(1, 2 ** 31 - 1));
+
+/**
+ * Adds the defaults to the options of a protocol, and validates them.
+ * @throws TypeError for an option that is unknown or wrong
+ */
+export const optionsOf = <Options extends object>(
+  protocol: string,
+  schema: S.Schema<Options>,
+  defaults: NoInfer<Options>,
+  given: Partial<NoInfer<Options>>,
+): Options => {
+  const defined = Object.entries(given).filter(([, value]) => value !== undefined);
+  const decode = ParseResult.decodeUnknownEither(schema, { onExcessProperty: "error" });
+  try {
+    return orThrow(decode({ ...defaults, ...Object.fromEntries(defined) }));
+  } catch (cause) {
+    throw new TypeError(`${protocol}: option ${(cause as Error).message}`, { cause });
+  }
+};

@@ -156,3 +156,9 @@ export const unknown = (id: number, reason: string): Event<never> => ({
   outcome: "unknown",
   reason,
 });
+
+/** A timer with a fixed duration. */
+export const after = (name: string, milliseconds: number): Timer => ({
+  name,
+  after: [milliseconds, milliseconds],
+});

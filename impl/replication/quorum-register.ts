@@ -1,169 +1,128 @@
 /**
- * A replicated register without I/O, read and written by quorums: the ABD algorithm of Attiya,
- * Bar-Noy & Dolev, "Sharing Memory Robustly in Message-Passing Systems" (1995), extended to
- * multiple writers.
+ * A replicated register, read and written by quorums: the ABD algorithm of Attiya, Bar-Noy & Dolev,
+ * "Sharing Memory Robustly in Message-Passing Systems" (1995), extended to multiple writers.
  *
- * The host creates one coordinator per client, calls `read` or `write`, and passes every incoming
- * message to `receive`. The operation is complete when the coordinator is idle again. Messages may
- * be lost, delayed or duplicated: the host calls `retry` periodically.
+ * Any node takes `read` and `write`, one at a time, and repeats its messages until a quorum has
+ * responded. The result is the value that was read or written.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, optionsOf, Positive, Text, variant } from "../codec.ts";
+import {
+  after,
+  type Boot,
+  type Core,
+  done,
+  type Input,
+  type Output,
+  output,
+  type Protocol,
+  refused,
+} from "../core.ts";
+import { NOTHING, type Step } from "../step.ts";
+import { Content, Coordinator, Copy, type Message, Replica } from "./quorum-register/roles.ts";
 
-/** A register value with its version: a sequence number, and the writer's id as tie-breaker. */
-export interface Copy {
-  readonly number: number;
-  readonly by: number;
-  readonly value: string | null;
+export { BLANK, type Content, Coordinator, type Copy, Replica } from "./quorum-register/roles.ts";
+
+const Request = S.Union(variant("read", {}), variant("write", { value: Text }));
+
+export interface RegisterTypes {
+  readonly message: Content;
+  readonly record: Copy;
+  readonly request: typeof Request.Type;
+  readonly result: string | null;
 }
 
-/** A replica's register value before the first write. */
-export const BLANK: Copy = { number: 0, by: -1, value: null };
+const Options = S.Struct({
+  /** The nodes that keep a copy; null for all. */
+  replicas: S.NullOr(S.Array(Natural)),
+  /** The sizes of the quorums; null for a majority. */
+  read: S.NullOr(Positive),
+  write: S.NullOr(Positive),
+  repair: S.Literal("none", "after", "before"),
+  /** The milliseconds after which unanswered messages are repeated. */
+  retry: Positive,
+});
+export type Options = typeof Options.Type;
 
-export type Content =
-  | { readonly kind: "ask"; readonly call: number }
-  | { readonly kind: "holds"; readonly call: number; readonly copy: Copy }
-  | { readonly kind: "store"; readonly call: number; readonly copy: Copy }
-  | { readonly kind: "stored"; readonly call: number };
+const DEFAULTS: Options = { replicas: null, read: null, write: null, repair: "before", retry: 100 };
 
-export type Message = Addressed & Content;
+/** A log of this many copies is replaced by its last. */
+const RECORDS_MAX = 64;
 
-export interface Options {
-  readonly replicas: readonly number[];
-  /**
-   * The read and write quorum sizes. Linearizability needs their sum to exceed the replica count.
-   */
-  readonly read: number;
-  readonly write: number;
-  /**
-   * Read repair: when a read writes back the value that it returns. Unless that is before
-   * returning, a later read may return an older value while a write is in progress.
-   */
-  readonly repair: "none" | "after" | "before";
-}
+export class RegisterNode implements Core<RegisterTypes> {
+  readonly coordinator: Coordinator;
+  readonly replica: Replica;
+  readonly #retry: number;
+  #records: number;
+  /** The id of the request in progress. */
+  #request: number | null = null;
 
-const isNewer = (one: Copy, other: Copy): boolean =>
-  one.number === other.number ? one.by > other.by : one.number > other.number;
-
-export class Coordinator {
-  readonly #self: number;
-  readonly #options: Options;
-  readonly #responders = new Set<number>();
-  #phase: "idle" | "asking" | "storing" = "idle";
-  #call = 0;
-  /** The value being written; null during a read. */
-  #input: string | null = null;
-  #copy = BLANK;
-
-  /** @param self a unique coordinator id, which must not be reused even after a restart */
-  constructor(self: number, options: Options) {
-    this.#self = self;
-    this.#options = options;
+  constructor({ self, peers, incarnation, records }: Boot<RegisterTypes>, options: Options) {
+    const replicas = options.replicas ?? peers;
+    const majority = Math.floor(replicas.length / 2) + 1;
+    const [read, write] = [options.read ?? majority, options.write ?? majority];
+    if (Math.max(read, write) > replicas.length)
+      throw new RangeError(`quorum-register: a quorum exceeds the ${replicas.length} replicas`);
+    this.coordinator = new Coordinator(self, incarnation, { ...options, replicas, read, write });
+    this.replica = Replica.recover(records);
+    [this.#retry, this.#records] = [options.retry, records.length];
   }
 
-  get phase(): "idle" | "asking" | "storing" {
-    return this.#phase;
+  take(input: Input<RegisterTypes>): Output<RegisterTypes> {
+    const { coordinator, replica } = this;
+    return match(input)
+      .returnType<Output<RegisterTypes>>()
+      .with({ kind: "message" }, ({ from, message }) =>
+        message.kind === "ask" || message.kind === "store"
+          ? this.#stored(replica.receive(from, message))
+          : this.#advanced(coordinator.receive(from, message)),
+      )
+      .with({ kind: "request" }, ({ id, request }) => this.#begin(id, request))
+      .with({ kind: "timer" }, () => this.#advanced(coordinator.retry()))
+      .with({ kind: "link" }, { kind: "synced" }, { kind: "flush" }, () => output(NOTHING))
+      .exhaustive();
   }
 
-  get isWriting(): boolean {
-    return this.#input !== null;
+  view(): object {
+    const { phase, call } = this.coordinator;
+    const { number, by } = this.replica.copy;
+    return { phase, call, version: { number, by } };
   }
 
-  /** The number of reads and writes started so far, which also identifies the current one. */
-  get call(): number {
-    return this.#call;
+  #begin(id: number, request: RegisterTypes["request"]): Output<RegisterTypes> {
+    if (this.#request !== null) return output({ events: [refused(id, "busy")] });
+    this.#request = id;
+    const { coordinator } = this;
+    return this.#advanced(
+      request.kind === "read" ? coordinator.read() : coordinator.write(request.value),
+    );
   }
 
-  /** The replicas that have responded in the current phase of a quorum read or write. */
-  get responders(): ReadonlySet<number> {
-    return this.#responders;
+  #advanced({ messages }: Step<Message>): Output<RegisterTypes> {
+    const [id, { phase, copy }] = [this.#request, this.coordinator];
+    if (id === null || phase !== "idle")
+      return output({ messages, timers: messages.length > 0 ? [after("retry", this.#retry)] : [] });
+    this.#request = null;
+    return output({ messages, events: [done(id, copy.value)] });
   }
 
-  /** The value and version that the last operation read or wrote, once it has completed. */
-  get copy(): Copy {
-    return this.#copy;
-  }
-
-  read(): Step<Message> {
-    return this.#begin(null);
-  }
-
-  write(value: string): Step<Message> {
-    return this.#begin(value);
-  }
-
-  /** Resends the current request to the replicas that have not responded. */
-  retry(): Step<Message> {
-    const to = this.#options.replicas.filter((site) => !this.#responders.has(site));
-    return this.#phase === "idle" ? NOTHING : send({ to, ...this.#request() });
-  }
-
-  receive(from: number, content: Content): Step<Message> {
-    const isExpected = content.kind === (this.#phase === "asking" ? "holds" : "stored");
-    if (this.#phase === "idle" || !isExpected || content.call !== this.#call) return NOTHING;
-    if (!this.#options.replicas.includes(from)) return NOTHING;
-    this.#responders.add(from);
-    if (content.kind !== "holds") return this.#countStored();
-    if (isNewer(content.copy, this.#copy)) this.#copy = content.copy;
-    return this.#responders.size < this.#options.read ? NOTHING : this.#finishQuery();
-  }
-
-  #begin(input: string | null): Step<Message> {
-    if (this.#phase !== "idle") return NOTHING;
-    this.#call++;
-    this.#input = input;
-    this.#copy = BLANK;
-    return this.#enter("asking");
-  }
-
-  #finishQuery(): Step<Message> {
-    const { repair } = this.#options;
-    if (this.#input !== null)
-      this.#copy = { number: this.#copy.number + 1, by: this.#self, value: this.#input };
-    else if (repair === "none") return this.#enter("idle");
-    const stored = this.#enter("storing");
-    if (this.#input === null && repair === "after") this.#enter("idle");
-    return stored;
-  }
-
-  #countStored(): Step<Message> {
-    return this.#responders.size < this.#options.write ? NOTHING : this.#enter("idle");
-  }
-
-  #enter(phase: "idle" | "asking" | "storing"): Step<Message> {
-    this.#phase = phase;
-    this.#responders.clear();
-    return this.retry();
-  }
-
-  #request(): Content {
-    const call = this.#call;
-    return this.#phase === "asking"
-      ? { kind: "ask", call }
-      : { kind: "store", call, copy: this.#copy };
+  #stored(step: Step<Message, Copy>): Output<RegisterTypes> {
+    this.#records += step.records.length;
+    if (this.#records < RECORDS_MAX) return output(step);
+    this.#records = 1;
+    return output({ ...step, checkpoint: [this.replica.copy] });
   }
 }
 
-export class Replica {
-  #copy = BLANK;
+const codecs = { message: codecOf(Content), record: codecOf(Copy), request: codecOf(Request) };
 
-  /** Restores the replica from its log. */
-  static recover(log: Iterable<Copy>): Replica {
-    const replica = new Replica();
-    for (const copy of log) replica.#copy = copy;
-    return replica;
-  }
-
-  get copy(): Copy {
-    return this.#copy;
-  }
-
-  receive(from: number, content: Content): Step<Message, Copy> {
-    const { call } = content;
-    if (content.kind === "ask") return send({ to: [from], kind: "holds", call, copy: this.#copy });
-    if (content.kind !== "store") return NOTHING;
-    const stored = { to: [from], kind: "stored", call } as const;
-    if (!isNewer(content.copy, this.#copy)) return send(stored);
-    this.#copy = content.copy;
-    return { records: [content.copy], messages: [stored] };
-  }
-}
+export default (given: Partial<Options> = {}): Protocol<RegisterTypes, RegisterNode> => {
+  const name = "quorum-register";
+  const options = optionsOf(name, Options, DEFAULTS, given);
+  const start = (boot: Boot<RegisterTypes>) => ({
+    core: new RegisterNode(boot, options),
+    output: output<RegisterTypes>(),
+  });
+  return { name, codecs, links: "lossy", start };
+};

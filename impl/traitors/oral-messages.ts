@@ -1,167 +1,75 @@
 /**
- * Oral Messages, OM(m), without I/O: one general of Lamport, Shostak & Pease, "The Byzantine
- * Generals Problem" (1982), section 3. The host runs the synchronous rounds: it supplies the round
- * of each report, signals the end of each round, and authenticates the sender.
- *
- * The paper's recursion is stored as a tree whose nodes are paths: the sequence of lieutenants that
- * relayed the order. Level r is an array of the paths of r relays, indexed by lexicographic rank,
- * so the children of a node are contiguous in the next level.
- *
- * Generals are numbered: 0 is the commander, 1 to n are the lieutenants.
+ * Oral Messages, OM(m): Lamport, Shostak & Pease, "The Byzantine Generals Problem" (1982), section
+ * 3. It tolerates m traitors among more than 3m generals, in synchronous rounds (`rounds.ts`).
  */
+import { Schema as S } from "@effect/schema";
+import { codecOf, Natural, NO_VALUES, optionsOf, variant } from "../codec.ts";
+import { output, type Protocol } from "../core.ts";
+import type { Group } from "../group.ts";
+import { ATTACK, Commander, Lieutenant, type Report, RETREAT } from "./oral-messages/generals.ts";
+import {
+  decideRequests,
+  type General,
+  Order,
+  ROUND_DEFAULTS,
+  RoundOptions,
+  Rounds,
+  type RoundTypes,
+} from "./rounds.ts";
 
-const SILENCE = 0;
-export const RETREAT = 1 as const;
-export const ATTACK = 2 as const;
-export type Order = typeof RETREAT | typeof ATTACK;
+export type { Order, RoundOptions as Options };
 
-export interface Report {
-  readonly to: readonly number[];
-  /** The lieutenants that relayed the order; empty if it comes directly from the commander. */
-  readonly path: readonly number[];
-  readonly order: Order;
-}
+const Message = variant("report", { round: Natural, path: S.Array(Natural), order: Order });
+export type Message = typeof Message.Type;
 
-const COMMANDER = 0;
-const NOWHERE = -1;
+const codeOf = (order: Order) => (order === "attack" ? ATTACK : RETREAT);
+const orderOf = (code: Report["order"]): Order => (code === ATTACK ? "attack" : "retreat");
 
-export class Commander {
-  readonly order: Order;
-  readonly #lieutenants: readonly number[];
+export class OralGeneral implements General<Message> {
+  readonly #role: Commander | Lieutenant;
 
-  constructor(lieutenants: number, order: Order) {
-    this.order = order;
-    this.#lieutenants = Array.from({ length: lieutenants }, (_, index) => index + 1);
-  }
-
-  /** OM(m), step 1: the commander sends its order to every lieutenant. */
-  endRound(round: number): readonly Report[] {
-    return round === 0 ? [{ to: this.#lieutenants, path: [], order: this.order }] : [];
-  }
-}
-
-export class Lieutenant {
-  readonly #self: number;
-  readonly #relays: number;
-  /** The other lieutenants (Byzantine Generals Problem), sorted by number. */
-  readonly #peers: readonly number[];
-  readonly #levels: readonly Uint8Array[];
-  #decision: Order | null = null;
-
-  /** @param relays the m of OM(m): the number of relay rounds */
-  constructor(self: number, lieutenants: number, relays: number) {
-    this.#self = self;
-    this.#relays = relays;
-    const everyone = Array.from({ length: lieutenants }, (_, index) => index + 1);
-    this.#peers = everyone.filter((general) => general !== self);
-    this.#levels = levelsOf(this.#peers.length, relays);
+  constructor({ self, size }: Group, { m, order }: RoundOptions) {
+    this.#role =
+      self === 0 ? new Commander(size - 1, codeOf(order)) : new Lieutenant(self, size - 1, m);
   }
 
   get decision(): Order | null {
-    return this.#decision;
+    const code = this.#role instanceof Commander ? this.#role.order : this.#role.decision;
+    return code === null ? null : orderOf(code);
   }
 
-  /**
-   * Records a relayed order. Ignores it if it is late, early, a duplicate, or has an invalid path.
-   */
-  receive(round: number, from: number, path: readonly number[], order: Order): void {
-    if (this.#decision !== null || round !== path.length + 1) return;
-    if (from !== (path.at(-1) ?? COMMANDER)) return;
-    const level = this.#levels[path.length];
-    const rank = this.#rankOf(path);
-    if (level !== undefined && level[rank] === SILENCE) level[rank] = order;
+  /** Every order that was received or defaulted, with the lieutenants that relayed it. */
+  get heard(): readonly Pick<Message, "path" | "order">[] {
+    if (this.#role instanceof Commander) return [];
+    return Array.from(this.#role.heard(), ({ path, order }) => ({ path, order: orderOf(order) }));
   }
 
-  /**
-   * OM(m), steps 2 and 3: missing orders default to retreat. Up to round m, each order of the round
-   * is relayed to all lieutenants not on its path; after that the lieutenant decides.
-   */
-  endRound(round: number): readonly Report[] {
-    const level = this.#levels[round - 1];
-    if (level === undefined) return [];
-    for (let rank = 0; rank < level.length; rank++) level[rank] ||= RETREAT;
-    if (round <= this.#relays) return this.#passOn(level, round - 1);
-    this.#decision = this.#decide();
+  receive(from: number, { round, path, order }: Message) {
+    if (this.#role instanceof Lieutenant) this.#role.receive(round, from, path, codeOf(order));
     return [];
   }
 
-  /** Yields every order that was received or defaulted, with its relay path, in round order. */
-  *heard(): Generator<Omit<Report, "to">> {
-    for (const [depth, level] of this.#levels.entries())
-      for (const [rank, order] of level.entries())
-        if (isOrder(order)) yield { path: this.#pathAt(depth, rank).path, order };
-  }
-
-  #passOn(level: Uint8Array, depth: number): readonly Report[] {
-    const reports: Report[] = [];
-    for (const [rank, order] of level.entries()) {
-      const { path, others } = this.#pathAt(depth, rank);
-      path.push(this.#self);
-      if (isOrder(order) && others.length > 0) reports.push({ to: others, path, order });
-    }
-    return reports;
-  }
-
-  /**
-   * Decides by recursive majority, from the leaves of the relay tree up. Each node takes the
-   * majority of its own value and its children's results; a tie defaults to retreat.
-   */
-  #decide(): Order {
-    let below = this.#levels[this.#relays]!;
-    for (let depth = this.#relays - 1; depth >= 0; depth--) {
-      const width = Math.max(0, this.#peers.length - depth);
-      const level = this.#levels[depth]!.slice();
-      for (let rank = 0; rank < level.length; rank++) {
-        let attacks = level[rank] === ATTACK ? 1 : 0;
-        for (let child = rank * width; child < (rank + 1) * width; child++)
-          if (below[child] === ATTACK) attacks++;
-        level[rank] = 2 * attacks > width + 1 ? ATTACK : RETREAT;
-      }
-      below = level;
-    }
-    return below[0] === ATTACK ? ATTACK : RETREAT;
-  }
-
-  /**
-   * Returns the lexicographic rank of a sequence of relaying lieutenants among those of its length;
-   * `NOWHERE` if invalid.
-   */
-  #rankOf(path: readonly number[]): number {
-    let rank = 0;
-    for (let step = 0; step < path.length; step++) {
-      const general = path[step]!;
-      let index = this.#peers.indexOf(general);
-      if (index === -1) return NOWHERE;
-      for (let before = 0; before < step; before++) {
-        if (path[before] === general) return NOWHERE;
-        if (path[before]! < general) index--;
-      }
-      rank = rank * (this.#peers.length - step) + index;
-    }
-    return rank;
-  }
-
-  /** Returns the sequence of relaying lieutenants with a given rank, and those not in it. */
-  #pathAt(depth: number, rank: number): { path: number[]; others: number[] } {
-    const indexes: number[] = [];
-    let remainder = rank;
-    for (let step = depth - 1; step >= 0; step--) {
-      const width = this.#peers.length - step;
-      indexes.push(remainder % width);
-      remainder = Math.floor(remainder / width);
-    }
-    const others = [...this.#peers];
-    const path = indexes.toReversed().flatMap((index) => others.splice(index, 1));
-    return { path, others };
+  endRound(round: number) {
+    return this.#role
+      .endRound(round)
+      .map(({ to, path, order }) => ({ to, kind: "report" as const, path, order: orderOf(order) }));
   }
 }
 
-/** Allocates the tree of relayed orders: one level per number of relays, empty beyond `peers`. */
-const levelsOf = (peers: number, relays: number): readonly Uint8Array[] => {
-  const levels = [new Uint8Array(1)];
-  for (let depth = 0; depth < relays; depth++)
-    levels.push(new Uint8Array(levels[depth]!.length * Math.max(0, peers - depth)));
-  return levels;
-};
+const codecs = { message: codecOf(Message), record: NO_VALUES, request: decideRequests };
 
-const isOrder = (value: number): value is Order => value !== SILENCE;
+export default (
+  given: Partial<RoundOptions> = {},
+): Protocol<RoundTypes<Message>, Rounds<Message, OralGeneral>> => {
+  const name = "oral-messages";
+  const options = optionsOf(name, RoundOptions, ROUND_DEFAULTS, given);
+  return {
+    name,
+    codecs,
+    links: "reliable",
+    start: (boot) => ({
+      core: new Rounds(boot, options, (group) => new OralGeneral(group, options)),
+      output: output(),
+    }),
+  };
+};

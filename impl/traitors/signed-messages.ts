@@ -8,7 +8,7 @@
  */
 import type { KeyObject } from "node:crypto";
 import { type Addressed, NOTHING, type Step, send } from "../step.ts";
-import { type Order, RETREAT } from "./oral-messages.ts";
+import { type Order, RETREAT } from "./oral-messages/generals.ts";
 import { decode, encode, isGenuine, signOrder } from "./signed-orders.ts";
 
 const COMMANDER = 0;

@@ -5,7 +5,7 @@
  * A signature covers the order and the campaign (run) name, so it is invalid in any other run.
  */
 import { type KeyObject, sign, verify } from "node:crypto";
-import { ATTACK, type Order, RETREAT } from "./oral-messages.ts";
+import { ATTACK, type Order, RETREAT } from "./oral-messages/generals.ts";
 
 const SIGNATURE = 64;
 const ENTRY = 1 + SIGNATURE;

@@ -6,7 +6,7 @@ import {
   type Order,
   type Report,
   RETREAT,
-} from "../../impl/traitors/oral-messages.ts";
+} from "../../impl/traitors/oral-messages/generals.ts";
 
 export interface Campaign {
   readonly lieutenants: number;

@@ -5,7 +5,7 @@ import {
   Commander,
   Lieutenant,
   RETREAT as R,
-} from "../../impl/traitors/oral-messages.ts";
+} from "../../impl/traitors/oral-messages/generals.ts";
 import { type Campaign, decisionsOf, referenceOm } from "./oral-messages-reference.ts";
 
 /** Builds the generals' behaviour: those in the table are traitors, all others relay correctly. */

@@ -1,13 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NOTHING, type Step, send } from "../../impl/step.ts";
-import {
-  BLANK,
-  Coordinator,
-  type Copy,
-  type Message,
-  type Options,
-  Replica,
-} from "../../impl/replication/quorum-register.ts";
+import quorumRegister, { BLANK, type Options } from "../../impl/replication/quorum-register.ts";
 import {
   linearizable,
   type NodeId,
@@ -17,105 +9,132 @@ import {
 } from "../../models/language/protocol.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/tiers.ts";
-import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
+import { Cluster } from "./cluster.ts";
 
-const OPTIONS: Options = { replicas: [3, 4, 5], read: 2, write: 2, repair: "before" };
+const clusterOf = (options: Partial<Options> = {}) =>
+  new Cluster(quorumRegister({ replicas: [3, 4, 5], ...options }), { size: 6 });
+
+const READ = { kind: "read" } as const;
+const write = (value: string) => ({ kind: "write", value }) as const;
 
 describe("a quorum register coordinator", () => {
-  const holds = { kind: "holds", call: 1, copy: BLANK } as const;
+  const message = { kind: "holds", incarnation: 1, call: 1, copy: BLANK } as const;
 
-  it("ignores duplicate responses and responses from unknown sites", () => {
-    const coordinator = new Coordinator(0, OPTIONS);
-    coordinator.write("x");
-    for (const site of [3, 3, 1]) expect(coordinator.receive(site, holds)).toEqual(NOTHING);
-    const copy: Copy = { number: 1, by: 0, value: "x" };
-    expect(coordinator.receive(5, holds)).toEqual(
-      send({ to: [3, 4, 5], kind: "store", call: 1, copy }),
-    );
+  it("ignores duplicate responses and responses from unknown nodes", () => {
+    const cluster = clusterOf();
+    const { coordinator } = cluster.node(0).core;
+    cluster.node(0).request(write("x"));
+    for (const from of [3, 3, 1]) cluster.deliver({ from, to: 0, message });
+    expect(coordinator.phase).toBe("asking");
+    cluster.deliver({ from: 5, to: 0, message });
+    expect(coordinator.phase).toBe("storing");
   });
 
   it("retries only the replicas that have not responded, and none when idle", () => {
-    const coordinator = new Coordinator(0, OPTIONS);
-    expect(coordinator.retry()).toEqual(NOTHING);
-    coordinator.read();
-    coordinator.receive(4, holds);
-    expect(coordinator.retry()).toEqual(send({ to: [3, 5], kind: "ask", call: 1 }));
+    const cluster = clusterOf();
+    const retried = () => cluster.node(0).core.take({ kind: "timer", name: "retry" }).messages;
+    expect(retried()).toEqual([]);
+    cluster.node(0).request(READ);
+    cluster.deliver({ from: 4, to: 0, message });
+    expect(retried()).toMatchObject([{ to: [3, 5], kind: "ask", call: 1 }]);
   });
 
-  it("ignores a second operation while the first is pending", () => {
-    const coordinator = new Coordinator(0, OPTIONS);
-    coordinator.read();
-    expect(coordinator.write("x")).toEqual(NOTHING);
-    expect(coordinator.isWriting).toBe(false);
+  it("refuses a second operation while the first is pending", () => {
+    const cluster = clusterOf();
+    const answers = [READ, write("x")].map((request) => cluster.node(0).request(request));
+    cluster.settle();
+    expect(answers.map((answer) => answer())).toMatchObject([{ result: null }, { reason: "busy" }]);
+  });
+
+  it("ignores late responses to a call of its previous incarnation", () => {
+    const cluster = clusterOf();
+    cluster.node(1).request(write("new"));
+    cluster.settle();
+    cluster.restart(0);
+    const answer = cluster.node(0).request(READ);
+    for (const from of [3, 4]) cluster.deliver({ from, to: 0, message });
+    cluster.settle();
+    expect(answer()).toMatchObject({ result: "new" });
+  });
+
+  it("does not reuse the version of a write that its crash interrupted", () => {
+    const cluster = clusterOf();
+    cluster.passes = ({ to, message }) => message.kind !== "store" || to === 3;
+    cluster.node(0).request(write("interrupted"));
+    cluster.settle();
+    cluster.restart(0);
+    cluster.passes = ({ to }) => to !== 3;
+    cluster.node(0).request(write("acknowledged"));
+    cluster.settle();
+    cluster.heal();
+    const answer = cluster.node(1).request(READ);
+    cluster.settle();
+    expect(answer()).toMatchObject({ result: "acknowledged" });
   });
 });
 
-const COORDINATORS = [0, 1, 2] as const;
-const networkOptions: PacketSimulatorOptions = {
-  packetLossProbability: 0.2,
-  packetDelayProbability: 0.2,
-  packetReplayProbability: 0.2,
-};
+it("a replica's log stays short, and keeps the last write", () => {
+  const cluster = clusterOf();
+  for (let count = 1; count <= 150; count++) {
+    cluster.node(0).request(write(`value ${count}`));
+    cluster.settle();
+  }
+  cluster.restart(3);
+  expect(cluster.node(3).disk.length).toBeLessThan(64);
+  expect(cluster.node(3).core.replica.copy.value).toBe("value 150");
+});
+
 const clients = linearizable(register<string | null>(null), registerOf(S.NullOr(S.String)));
 
 /** Runs three clients against restarting replicas, and checks the history for linearizability. */
-const play = (run: number, options: Options) => {
-  const prng = prngOf(1, run);
-  const network = new PacketSimulator<Message>(prng);
-  const coordinators = COORDINATORS.map((site) => new Coordinator(site, options));
-  const logs: Copy[][] = options.replicas.map(() => []);
-  const replicas = logs.map((log) => Replica.recover(log));
-  let history = clients.initial;
-  let responses = 0;
-
-  const post = (from: number, { messages }: Step<Message, Copy>, now: number): void => {
-    for (const message of messages) network.post(from, message, now, networkOptions);
+const play = (run: number, options: Partial<Options> = {}) => {
+  const [prng, cluster] = [prngOf(1, run), clusterOf(options)];
+  /** For each client with a pending operation, whether it is a read. */
+  const pending = new Map<number, boolean>();
+  let [history, answers] = [clients.initial, 0];
+  cluster.onEvent = ({ self }, event) => {
+    if (!("result" in event)) throw new Error(`node ${self} has refused an operation`);
+    history = clients.answered(
+      history,
+      String(self) as NodeId,
+      pending.get(self) ? event.result : null,
+    );
+    pending.delete(self);
+    answers++;
   };
-  const call = (site: number, now: number): void => {
-    const [core, id] = [coordinators[site]!, String(site) as NodeId];
-    const value = `${site} at ${now}`;
-    const isRead = prng.chance(0.6);
-    history = clients.called(history, id, isRead ? { do: "read" } : { do: "write", value });
-    post(site, isRead ? core.read() : core.write(value), now);
-  };
-  const deliver = (from: number, site: number, message: Message, now: number): void => {
-    const core = coordinators[site];
-    if (core === undefined) {
-      const output = replicas[site - COORDINATORS.length]!.receive(from, message);
-      logs[site - COORDINATORS.length]!.push(...output.records);
-      return post(site, output, now);
-    }
-    const { phase } = core;
-    post(site, core.receive(from, message), now);
-    if (phase === "idle" || core.phase !== "idle") return;
-    responses++;
-    const response = core.isWriting ? null : core.copy.value;
-    history = clients.answered(history, String(site) as NodeId, response);
-  };
-
   for (let now = 0; now < 400; now++) {
-    for (const site of COORDINATORS)
-      if (coordinators[site]!.phase === "idle") call(site, now);
-      else if (prng.chance(0.1)) post(site, coordinators[site]!.retry(), now);
-    for (const [index, log] of logs.entries())
-      if (prng.chance(0.05)) replicas[index] = Replica.recover(log);
-    for (const { from, to, message, arrives } of network.takeReady(now))
-      if (arrives) deliver(from, to, message, now);
+    for (const node of cluster.nodes)
+      if (node.self > 2) {
+        if (prng.chance(0.02)) cluster.restart(node.self);
+      } else if (!pending.has(node.self)) {
+        const [value, isRead] = [`${node.self} at ${now}`, prng.chance(0.6)];
+        history = clients.called(
+          history,
+          String(node.self) as NodeId,
+          isRead ? { do: "read" } : { do: "write", value },
+        );
+        pending.set(node.self, isRead);
+        node.request(isRead ? READ : write(value));
+      } else if (prng.chance(0.1)) node.fire("retry");
+    for (const node of cluster.nodes) node.endTurn();
+    for (const packet of cluster.inFlight.splice(0)) {
+      if (prng.chance(0.5)) cluster.deliver(packet);
+      if (prng.chance(0.6)) cluster.inFlight.push(packet);
+    }
   }
-  return { unexplained: history.unexplained, answers: responses };
+  return { unexplained: history.unexplained, answers };
 };
 
 describe("register clients on a faulty network", () => {
   const runs = Array.from({ length: sized(5, 200) }, (_, run) => run);
 
   it.each(runs)("observe a linearizable history, in run %i", (run) => {
-    const { unexplained, answers: responses } = play(run, OPTIONS);
+    const { unexplained, answers } = play(run);
     expect(unexplained).toBeNull();
-    expect(responses).toBeGreaterThan(25);
+    expect(answers).toBeGreaterThan(25);
   });
 
   it("observe stale reads if read and write quorums need not intersect", () => {
-    const seen = runs.map((run) => play(run, { ...OPTIONS, read: 1 }).unexplained);
-    expect(seen.some((unexplained) => unexplained !== null)).toBe(true);
+    expect(runs.some((run) => play(run, { read: 1 }).unexplained !== null)).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 /** Tests SM(m) with real signatures: which messages a lieutenant accepts and which it rejects. */
 import { generateKeyPairSync } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { ATTACK, type Order, RETREAT } from "../../impl/traitors/oral-messages.ts";
+import { ATTACK, type Order, RETREAT } from "../../impl/traitors/oral-messages/generals.ts";
 import { Commander, Lieutenant } from "../../impl/traitors/signed-messages.ts";
 import { encode, signOrder } from "../../impl/traitors/signed-orders.ts";
 

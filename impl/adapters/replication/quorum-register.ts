@@ -1,80 +1,65 @@
-/**
- * Conformance adapter for the quorum register. The writer's node id serves as the written value.
- */
-import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
-import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import {
+/** Conformance adapter for the quorum register. The model tracks versions only, not values. */
+import type { NodeId } from "../../../models/language/protocol.ts";
+import quorumRegister, {
   BLANK,
-  type Content,
-  Coordinator,
   type Copy,
-  type Message,
   type Options,
-  Replica,
 } from "../../replication/quorum-register.ts";
-import { carryOut, sitesOf } from "../../sites.ts";
+import { adapt } from "../adapt.ts";
+import type { ModelNode } from "../model-node.ts";
 
 interface Version {
   readonly number: number;
   readonly by: NodeId | null;
 }
 
-const TAGS = { ask: "Ask", holds: "Holds", store: "Store", stored: "Stored" } as const;
+/** The model's coordinators do not restart. */
+const incarnation = 1;
 
-const translatorOf = (context: Context) => {
-  const { siteOf, idsOf, ids } = sitesOf(context, "coordinator", "replica");
-  const versionOf = ({ number, by }: Copy): Version => ({ number, by: ids[by] ?? null });
-  const copyOf = ({ number, by }: Version): Copy =>
-    by === null ? BLANK : { number, by: siteOf(by), value: by };
+const versionOf = ({ number, by }: Copy, { idOf }: ModelNode): Version => ({
+  number,
+  by: number === 0 ? null : idOf(by),
+});
+const copyOf = ({ number, by }: Version, { numberOf }: ModelNode): Copy =>
+  by === null ? BLANK : { number, by: numberOf(by), incarnation, value: "" };
 
-  const contentOf = ({ tag, fields }: NodeEvent): Content => {
-    const { call, version } = fields as { readonly call: number; readonly version: Version };
-    if (tag === "Ask") return { kind: "ask", call };
-    if (tag === "Stored") return { kind: "stored", call };
-    return { kind: tag === "Holds" ? "holds" : "store", call, copy: copyOf(version) };
-  };
-  const sendOf = (message: Message): Send => {
-    const version = "copy" in message ? { version: versionOf(message.copy) } : {};
-    const payload = { call: message.call, ...version };
-    return { to: idsOf(message.to), tag: TAGS[message.kind], payload };
-  };
-  return { siteOf, idsOf, versionOf, contentOf, sendOf };
-};
+const protocolOf = ({ parameters: { read, write, repair }, numbersIn }: ModelNode<Options>) =>
+  quorumRegister({ read, write, repair, replicas: numbersIn("replica") });
 
-const coordinator: StartNode<Omit<Options, "replicas">> = (context) => {
-  const { self, nodes, parameters } = context;
-  const { siteOf, idsOf, versionOf, contentOf, sendOf } = translatorOf(context);
-  const replicas = nodes["replica"]!.map(siteOf);
-  const core = new Coordinator(siteOf(self), { ...parameters, replicas });
-  const handle = (event: NodeEvent) => {
-    if (event.tag === "Read") return core.read();
-    if (event.tag === "Write") return core.write(self);
-    return core.receive(siteOf(event.from), contentOf(event));
-  };
-  return {
-    take: (event) => carryOut(handle(event), [], sendOf),
-    state: () => ({
-      phase: core.phase,
-      does: core.isWriting ? "write" : "read",
-      call: core.call,
-      answers: new Set(idsOf([...core.responders])),
-      version: versionOf(core.copy),
+export default adapt(protocolOf, {
+  inputs: { Write: () => [{ kind: "request", request: { kind: "write", value: "" } }] },
+  receives: {
+    Ask: ({ call }) => ({ kind: "ask", incarnation, call }),
+    Holds: ({ call, version }, node) => ({
+      kind: "holds",
+      incarnation,
+      call,
+      copy: copyOf(version, node),
     }),
-  };
-};
-
-const replica: StartNode = (context) => {
-  const { siteOf, versionOf, contentOf, sendOf } = translatorOf(context);
-  const run = (written: readonly Copy[]): RunningNode => {
-    const [core, log] = [Replica.recover(written), [...written]];
-    return {
-      take: (event) => carryOut(core.receive(siteOf(event.from), contentOf(event)), log, sendOf),
-      state: () => ({ version: versionOf(core.copy) }),
-      restarted: () => run(log),
-    };
-  };
-  return run([]);
-};
-
-const adapter: Adapter = { roles: { coordinator, replica } };
-export default adapter;
+    Store: ({ call, version }, node) => ({
+      kind: "store",
+      incarnation,
+      call,
+      copy: copyOf(version, node),
+    }),
+    Stored: ({ call }) => ({ kind: "stored", incarnation, call }),
+  },
+  sends: {
+    ask: ({ call }) => ({ call }),
+    holds: ({ call, copy }, node) => ({ call, version: versionOf(copy, node) }),
+    store: ({ call, copy }, node) => ({ call, version: versionOf(copy, node) }),
+    stored: ({ call }) => ({ call }),
+  },
+  roles: {
+    coordinator: {
+      state: ({ coordinator: { phase, isWriting, call, responders, copy } }, node) => ({
+        phase,
+        does: isWriting ? "write" : "read",
+        call,
+        answers: node.setOf(responders),
+        version: versionOf(copy, node),
+      }),
+    },
+    replica: { state: ({ replica }, node) => ({ version: versionOf(replica.copy, node) }) },
+  },
+});

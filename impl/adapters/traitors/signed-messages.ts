@@ -7,7 +7,7 @@ import type { Context, NodeId, Send } from "../../../models/language/protocol.ts
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
 import type { Step } from "../../step.ts";
 import { sitesOf } from "../../sites.ts";
-import { ATTACK, type Order, RETREAT } from "../../traitors/oral-messages.ts";
+import { ATTACK, type Order, RETREAT } from "../../traitors/oral-messages/generals.ts";
 import {
   Commander,
   Lieutenant,

@@ -1,5 +1,5 @@
 /** Mutation testing of the implementations: a defect is one planted bug that tests must detect. */
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileNamed } from "../../../checks/base/host/paths.ts";
 import { root } from "../../cli/strategos.ts";
@@ -7,7 +7,7 @@ import { root } from "../../cli/strategos.ts";
 export interface Mutation {
   /** A kebab-case description of the faulty behaviour. */
   readonly name: string;
-  /** The file to mutate, if the implementation is a folder. */
+  /** The file to mutate, relative to the implementation's folder. Default: the one with the text. */
   readonly part?: string;
   /** The source text to replace. It must occur exactly once in the file. */
   readonly find: string;
@@ -65,16 +65,24 @@ export const mutate = (text: string, { name, find, replace }: Mutation): string 
 
 /**
  * Copies the implementations, plants a bug in the one for `model`, and returns the path of its
- * adapter. The copy is self-contained, since it imports only types from outside `impl`.
+ * adapter. The copy is self-contained, since it imports only types and packages.
  */
 export const copyOf = (folder: string, model: string, mutation?: Mutation): string => {
   const copy = join(folder, mutation?.name ?? "sound");
   cpSync(join(root, "impl"), copy, { recursive: true });
+  if (!existsSync(join(copy, "node_modules")))
+    symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
   const adapter = fileNamed(`${model}.ts`, join(copy, "adapters"));
   if (mutation === undefined) return adapter;
-  const core = adapter.replace("/adapters/", "/");
-  const { part } = mutation;
-  const file = part === undefined ? core : join(core.replace(/\.ts$/, ""), part);
+  const file = fileOf(adapter.replace("/adapters/", "/"), mutation);
   writeFileSync(file, mutate(readFileSync(file, "utf8"), mutation));
   return adapter;
+};
+
+const fileOf = (core: string, { part, find }: Mutation): string => {
+  const folder = core.replace(/\.ts$/, "");
+  if (part !== undefined) return join(folder, part);
+  const parts = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+  const files = [core, ...parts].filter((file) => file.endsWith(".ts") && existsSync(file));
+  return files.find((file) => readFileSync(file, "utf8").includes(find)) ?? core;
 };

@@ -1,0 +1,126 @@
+/**
+ * Builds the conformance adapter of any `Protocol`. Messages, requests and records pass through the
+ * protocol's codecs and JSON, so that a conformance check also tests those.
+ */
+import type { Send } from "../../models/language/protocol.ts";
+import type { Addressed, Core, Protocol } from "../core.ts";
+import { type HostInput, TurnHost, viaJson } from "./hosted.ts";
+import { type ModelNode, modelNodeOf } from "./model-node.ts";
+import type { Adaptation, KindedTypes, Role } from "./translation.ts";
+import type { Adapter, NodeEvent, RunningNode, StartNode } from "./types.ts";
+
+/** @param protocolOf the protocol that a node runs. It is reused for all starts of that node. */
+export const adapt = <T extends KindedTypes, C extends Core<T>, P = unknown>(
+  protocolOf: (node: ModelNode<P>) => Protocol<T, C>,
+  adaptation: NoInfer<Adaptation<T, C, P>>,
+): Adapter => {
+  const { roles, numbering = Object.keys(roles) } = adaptation;
+  const starterOf = (role: Role<T, C, P>): StartNode => {
+    // A check starts each node thousands of times, from the same context and initial state.
+    const known = new WeakMap<object, WeakMap<object, Translator<T, C, P>>>();
+    return (context, initial) =>
+      memoised(
+        memoised(known, context, () => new WeakMap()),
+        initial,
+        () => {
+          const node = modelNodeOf(context, initial, numbering) as ModelNode<P>;
+          return new Translator({ ...adaptation, ...role }, node, protocolOf(node));
+        },
+      ).start();
+  };
+  const starters = Object.entries(roles).map(
+    ([name, role]) => [name, role === "model" ? role : starterOf(role)] as const,
+  );
+  return { roles: Object.fromEntries(starters) };
+};
+
+/** Runs the cores of one node of the model. */
+class Translator<T extends KindedTypes, C extends Core<T>, P> {
+  readonly #role: Role<T, C, P>;
+  readonly #node: ModelNode<P>;
+  readonly #protocol: Protocol<T, C>;
+  readonly #peers: readonly number[];
+  readonly #linksUp: readonly HostInput<T>[];
+  readonly #inputs = new WeakMap<NodeEvent, readonly HostInput<T>[]>();
+  /** The model's tag for each kind of message. */
+  readonly #tags: Map<string, string>;
+
+  constructor(role: Role<T, C, P>, node: ModelNode<P>, protocol: Protocol<T, C>) {
+    [this.#role, this.#node, this.#protocol] = [role, node, protocol];
+    const all = [...node.ids.keys()];
+    this.#peers = role.peers?.(node) ?? all;
+    this.#linksUp = all
+      .filter((peer) => peer !== node.self)
+      .map((peer) => ({ kind: "link", peer, up: true }));
+    this.#tags = new Map(Object.entries(role.names ?? {}).map(([tag, kind]) => [kind, tag]));
+  }
+
+  start(): RunningNode {
+    const boot = { self: this.#node.self, peers: this.#peers, incarnation: 1, records: [] };
+    return this.#run(new TurnHost(this.#protocol, boot));
+  }
+
+  #run(host: TurnHost<T, C>): RunningNode {
+    const [role, node] = [this.#role, this.#node];
+    for (const input of this.#linksUp) host.take(input);
+    for (const input of role.started?.(node, host) ?? []) host.take(input);
+    return {
+      sent: this.#sendsOf(host.endTurn()),
+      take: (event) => {
+        const inputs =
+          role.inputs?.[event.tag]?.(event.fields, node, host, event) ??
+          memoised(this.#inputs, event, () => this.#inputsOf(event));
+        for (const input of inputs) host.take(input);
+        return this.#sendsOf(host.endTurn());
+      },
+      state: () => role.state(host.core, node, host),
+      restarted: (loss) => this.#run(host.restarted(loss)),
+    };
+  }
+
+  #inputsOf(event: NodeEvent): readonly HostInput<T>[] {
+    const { kind, tag, from, fields } = event;
+    const [{ names, receives }, node, { codecs }] = [this.#role, this.#node, this.#protocol];
+    const name = names?.[tag] ?? tag.replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
+    const named = { ...fields, kind: name };
+    if (kind === "request") return [{ kind, request: viaJson(codecs.request, named, kind) }];
+    if (kind !== "message") {
+      const numbered = (value: unknown) =>
+        node.numberOf(value) < 0 ? value : node.numberOf(value);
+      return [{ kind: "timer", name: [name, ...Object.values(fields).map(numbered)].join(":") }];
+    }
+    const message = receives?.[tag] === undefined ? named : receives[tag](fields, node, event);
+    if (message === null) return [];
+    return [{ kind, from: node.numberOf(from), message: viaJson(codecs.message, message, kind) }];
+  }
+
+  #sendsOf(messages: readonly (Addressed & T["message"])[]): readonly Send[] {
+    const sends: Send[] = [];
+    for (const sent of messages) {
+      const message = viaJson(this.#protocol.codecs.message, sent, "message");
+      const { kind, ...fields } = message;
+      const translate = this.#role.sends?.[kind as T["message"]["kind"]];
+      const translated = translate === undefined ? fields : translate(message as never, this.#node);
+      if (translated === null) continue;
+      const { tag = this.#tagOf(kind), ...payload } = translated as { readonly tag?: string };
+      sends.push({ to: this.#node.idsOf(sent.to), tag, payload });
+    }
+    return sends;
+  }
+
+  #tagOf(kind: string): string {
+    return memoised(this.#tags, kind, () =>
+      kind.replaceAll(/(?:^|-)(.)/g, (_, first: string) => first.toUpperCase()),
+    );
+  }
+}
+
+const memoised = <Key, Value>(
+  known: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  make: () => Value,
+): Value => {
+  let value = known.get(key);
+  if (value === undefined) known.set(key, (value = make()));
+  return value;
+};

@@ -1,0 +1,125 @@
+/**
+ * Runs a general of a synchronous protocol: a round is the timer `round`, and the first begins when
+ * all links are up. A round must outlast a message's delay plus the difference between those
+ * moments. Node 0 is the commander. The request `decide` is answered with the node's decision.
+ */
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, Positive, variant } from "../codec.ts";
+import {
+  type Addressed,
+  after,
+  type Boot,
+  type Core,
+  type Input,
+  type Output,
+  output,
+  refused,
+} from "../core.ts";
+import { Group, Waiting } from "../group.ts";
+
+export const Order = S.Literal("attack", "retreat");
+export type Order = typeof Order.Type;
+
+export const RoundOptions = S.Struct({
+  /** The number of rounds in which orders are relayed, and of the traitors to tolerate. */
+  m: Natural,
+  /** The commander's order. */
+  order: Order,
+  /** The milliseconds of a round. */
+  round: Positive,
+});
+export type RoundOptions = typeof RoundOptions.Type;
+
+export const ROUND_DEFAULTS: RoundOptions = { m: 1, order: "attack", round: 500 };
+
+export const decideRequests = codecOf(variant("decide", {}));
+
+/** A message names the round in which it is to be read. */
+interface InRound {
+  readonly kind: string;
+  readonly round: number;
+}
+
+export interface RoundTypes<Message extends InRound> {
+  readonly message: Message;
+  readonly record: never;
+  readonly request: { readonly kind: "decide" };
+  readonly result: Order;
+}
+
+type Sent<Message> = readonly (Addressed & Omit<Message, "round">)[];
+
+export interface General<Message extends InRound> {
+  readonly decision: Order | null;
+  receive(from: number, message: Message): Sent<Message>;
+  endRound(round: number): Sent<Message>;
+}
+
+export class Rounds<Message extends InRound, G extends General<Message>> implements Core<
+  RoundTypes<Message>
+> {
+  readonly general: G;
+  readonly #group: Group;
+  readonly #options: RoundOptions;
+  /** A restarted general has forgotten what it said, so it stays silent, as a traitor may. */
+  readonly #isSilent: boolean;
+  readonly #waiting = new Waiting<Order>();
+  #round = 0;
+  #hasBegun = false;
+
+  constructor(
+    boot: Boot<RoundTypes<Message>>,
+    options: RoundOptions,
+    generalOf: (group: Group) => G,
+  ) {
+    this.#group = new Group(boot);
+    this.#options = options;
+    this.#isSilent = boot.incarnation > 1;
+    this.general = generalOf(this.#group);
+  }
+
+  take(input: Input<RoundTypes<Message>>): Output<RoundTypes<Message>> {
+    if (this.#isSilent)
+      return output({ events: input.kind === "request" ? [refused(input.id, "restarted")] : [] });
+    return output(
+      match(input as Input<RoundTypes<InRound>>)
+        .returnType<Partial<Output<RoundTypes<Message>>>>()
+        .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message as Message))
+        .with({ kind: "timer" }, () => this.#endRound())
+        .with({ kind: "request" }, ({ id }) => ({ events: this.#waiting.add(id) }))
+        .with({ kind: "link" }, { kind: "synced" }, (link) => {
+          if (link.kind === "link") this.#group.link(link);
+          return {};
+        })
+        .with({ kind: "flush" }, () => this.#flush())
+        .exhaustive(),
+    );
+  }
+
+  view(): object {
+    return { round: this.#round, decision: this.general.decision };
+  }
+
+  /** An early message is read at once, since its sender's clock may be ahead. */
+  #receive(from: number, message: Message) {
+    if (message.round < this.#round || !this.#group.has(from)) return {};
+    return { messages: stamped(this.general.receive(from, message), message.round + 1) };
+  }
+
+  #endRound() {
+    const round = this.#round++;
+    const timers = round > this.#options.m ? [] : [after("round", this.#options.round)];
+    return { messages: stamped(this.general.endRound(round), round + 1), timers };
+  }
+
+  #flush() {
+    const begins = !this.#hasBegun && this.#group.isConnected;
+    this.#hasBegun ||= begins;
+    const timers = begins ? [after("round", this.#options.round)] : [];
+    return { timers, events: this.#waiting.answers(this.general.decision) };
+  }
+}
+
+const stamped = <Message extends InRound>(messages: Sent<Message>, round: number) =>
+  messages.map((message) => ({ ...message, round }) as Addressed & Message);
