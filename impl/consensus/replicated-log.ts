@@ -17,9 +17,10 @@ export const AdminRequest = S.Union(
 const LogRequest = S.Union(
   /**
    * Appends a command on the leader, at most once. The answer `done` follows its `apply`. It is
-   * refused as `not-leader`, as `busy` while too much is uncommitted, or as `too-large`.
+   * refused as `not-leader`, as `busy` while too much is uncommitted, or as `too-large`. The
+   * `origin` is a node that forwarded the command, and should learn at once that it is committed.
    */
-  variant("propose", { command: TextOrBytes }),
+  variant("propose", { command: TextOrBytes, origin: S.optional(Natural) }),
   /** On any node. Done once everything that was committed before the request has been applied. */
   variant("read", {}),
   /** Replaces the log up to the applied `index` with a snapshot of the state machine. */

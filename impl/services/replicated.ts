@@ -161,7 +161,7 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
   take(input: Input<ReplicatedTypes<L>>, now?: number): Output<ReplicatedTypes<L>> {
     if (input.kind === "request") this.#accept(input.id, input.request, now);
     else if (input.kind === "message" && isForward(input.message))
-      this.#ask({ kind: "propose", command: input.message.batch }, now);
+      this.#ask({ kind: "propose", command: input.message.batch, origin: input.from }, now);
     else if (input.kind === "timer" && input.name === "requests") this.#expire(now);
     else if (input.kind === "timer" && input.name === "snapshot") this.#snapshot(now);
     else {

@@ -1,28 +1,20 @@
-/** The volatile state and replication logic of a Raft leader. Discarded when it steps down. */
+/** The volatile state and the decisions of a Raft leader. Discarded when it steps down. */
+import type { Command } from "../../core.ts";
 import { type Read, Reads } from "../reads.ts";
 import type { Log } from "./log.ts";
 import {
-  nextMembership,
   isJoint,
+  leaveJoint,
   type Members,
   membersOf,
-  leaveJoint,
+  nextMembership,
   votersOf,
 } from "./membership.ts";
 import type { Options } from "./options.ts";
 import { Progress } from "./progress.ts";
 import { isQuorum, reachedByQuorum } from "./quorum.ts";
-import {
-  type Appended,
-  type Command,
-  type Content,
-  type Entry,
-  type EntryContent,
-  type Message,
-  type Position,
-  type Refused,
-  START,
-} from "./values.ts";
+import { Replication } from "./replication.ts";
+import { type Entry, type Membership, type Message, NONE, type Of } from "./values.ts";
 
 export class Leadership {
   readonly #self: number;
@@ -31,8 +23,10 @@ export class Leadership {
   readonly #options: Options;
   /** The first log index of this term. All entries committed in earlier terms precede it. */
   readonly #start: number;
+  /** The other members, and the removed servers that may not know of their removal. */
   readonly #progress = new Map<number, Progress>();
   readonly #reads = new Reads();
+  readonly #replication: Replication;
   /** The target of the leadership transfer in progress, if any. */
   #transferee: { readonly site: number; readonly isNotified: boolean } | null = null;
   /**
@@ -43,12 +37,14 @@ export class Leadership {
 
   constructor(self: number, term: number, log: Log, options: Options) {
     [this.#self, this.#term, this.#log, this.#options] = [self, term, log, options];
-    this.#start = log.last.index + 1;
+    this.#start = log.lastIndex + 1;
     this.#hasLease = options.checkQuorum;
+    this.#replication = new Replication(term, log, this.#reads, options);
+    for (const site of [...membersOf(log.membership), ...log.membership.removed]) this.#add(site);
   }
 
   get peers(): readonly number[] {
-    return membersOf(this.#log.membership).filter((site) => site !== this.#self);
+    return [...this.#progress.keys()];
   }
 
   get round(): number {
@@ -57,102 +53,138 @@ export class Leadership {
 
   /** Whether a membership change that removes this leader from the voters has been committed. */
   get isRemoved(): boolean {
-    const { membership, isMembershipCommitted } = this.#log;
-    return isMembershipCommitted && !votersOf(membership).includes(this.#self);
+    const { voters, outgoing } = this.#log.membership;
+    const isVoter = voters.includes(this.#self) || outgoing.includes(this.#self);
+    return !isVoter && this.#log.isMembershipCommitted;
   }
 
-  progressOf(peer: number): Progress {
-    const known = this.#progress.get(peer);
-    if (known !== undefined) return known;
-    const progress = new Progress(this.#start, this.#options.window);
-    this.#progress.set(peer, progress);
-    return progress;
+  get isTransferring(): boolean {
+    return this.#transferee !== null;
+  }
+
+  /** Whether too much is uncommitted, or the target of a leadership transfer must catch up. */
+  get isBusy(): boolean {
+    const { entries, commit, lastIndex } = this.#log;
+    const isFull = entries.lengthOf(commit, lastIndex) >= this.#options.uncommittedLengthMax;
+    return isFull || this.isTransferring;
+  }
+
+  /**
+   * Whether a membership change may start: only one at a time, and only after an entry of this term
+   * is committed. An earlier leader may have started another change whose quorums do not overlap
+   * with this one's.
+   */
+  get mayChangeMembers(): boolean {
+    const { membership, isMembershipCommitted, commit } = this.#log;
+    const isSettled = isMembershipCommitted && !isJoint(membership);
+    return !this.isTransferring && isSettled && this.#log.termAt(commit) === this.#term;
+  }
+
+  /** The index after which a reachable peer still needs all entries; Infinity without one. */
+  get needed(): number {
+    const reachable = [...this.#progress.values()].filter(({ isReachable }) => isReachable);
+    return Math.min(...reachable.map(({ transfer, match }) => transfer?.snapshot.index ?? match));
+  }
+
+  progressOf(peer: number): Progress | undefined {
+    return this.#progress.get(peer);
   }
 
   /** Appends a no-op: a new leader can commit older entries only along with one of its own term. */
   open(): void {
-    if (this.#options.noOp) this.#append({ kind: "no-op" });
+    if (this.#options.noOp) this.#append({ kind: "no-op", index: this.#start, term: this.#term });
   }
 
-  /** Appends a command. Drops it during a leadership transfer, so the transferee can catch up. */
-  propose(command: Command): void {
-    if (this.#transferee === null) this.#append({ kind: "command", command });
+  propose(command: Command, origin: number): void {
+    if (this.isBusy) return;
+    const index = this.#log.lastIndex + 1;
+    this.#await(origin, index);
+    this.#append({ kind: "command", index, term: this.#term, command });
   }
 
-  /**
-   * Starts a membership change, only one at a time and only after an entry of this term is
-   * committed: an earlier leader may have started another change whose quorums do not overlap with
-   * this one's.
-   */
   changeMembers(members: Members): void {
-    const { membership, isMembershipCommitted, commit } = this.#log;
-    const isSettled = isMembershipCommitted && !isJoint(membership);
-    if (this.#transferee === null && isSettled && this.#log.termAt(commit) === this.#term)
-      this.#append({ kind: "membership", membership: nextMembership(membership, members) });
+    if (this.mayChangeMembers) this.#change(nextMembership(this.#log.membership, members));
   }
 
-  /**
-   * Whether a follower lacks entries, the commit index or a heartbeat that confirms pending reads,
-   * and may be sent them now.
-   */
-  needsAppend(peer: number): boolean {
-    const { isInstalling, isPaused, next, lastSent } = this.progressOf(peer);
-    const { last, commit } = this.#log;
-    // The follower's next log entry has been compacted, so it needs the snapshot in any case.
-    if (this.#prevPosition(peer) === undefined) return !isInstalling;
-    return (
-      !isPaused &&
-      (next <= last.index || lastSent.commit < commit || lastSent.round < this.#reads.awaited)
-    );
+  /** Resumes replication to a removed server that has reappeared, until it knows of its removal. */
+  inform(site: number): void {
+    if (this.#log.membership.removed.includes(site)) this.#add(site);
   }
 
-  /**
-   * Returns at least one message for a follower, and more while it lags and flow control allows.
-   */
+  relink(peer: number, up: boolean): void {
+    if (up) this.inform(peer);
+    this.#progress.get(peer)?.relink(up);
+  }
+
+  flush(): readonly Message[] {
+    const messages: Message[] = [];
+    for (const [peer, progress] of this.#progress)
+      this.#replication.flush(peer, progress, messages);
+    return messages;
+  }
+
+  /** Sends a peer what `flush` would, or else an empty AppendEntries. */
   replicate(peer: number): readonly Message[] {
-    const messages = [this.#next(peer)];
-    while (this.needsAppend(peer)) messages.push(this.#next(peer));
+    const progress = this.#progress.get(peer);
+    if (progress === undefined) return NONE;
+    const messages = [...this.#replication.next(peer, progress)];
+    this.#replication.flush(peer, progress, messages);
     return messages;
   }
 
   heartbeat(peers: readonly number[]): readonly Message[] {
     this.#reads.beginRound();
-    return peers.map((peer) => this.#entries(peer, this.#prevPosition(peer) ?? START, []));
+    return [...this.#progress]
+      .filter(([peer]) => peers.includes(peer))
+      .map(([peer, progress]) => this.#replication.heartbeat(peer, progress));
   }
 
-  handleResponse(from: number, response: Appended | Refused): readonly Message[] {
-    if (!this.peers.includes(from)) return [];
-    const progress = this.progressOf(from);
-    progress.recordResponse(response.round);
-    if (response.kind === "appended") progress.accepted(response.index);
-    else progress.refused(response.index, this.#log.lastCommon(response.hint).index);
-    this.commit();
+  handleResponse(
+    from: number,
+    response: Of<"appended" | "refused" | "installing">,
+  ): readonly Message[] {
+    const progress = this.#progress.get(from);
+    const { index, round } = response;
+    // A response to something that was never sent must not count towards a quorum.
+    if (progress === undefined || index > this.#log.lastIndex || round > this.round) return NONE;
+    progress.recordResponse(round);
+    if (response.kind === "refused")
+      progress.refused(index, this.#log.lastCommon(response.hint).index);
+    else if (response.kind === "appended") this.#accept(from, progress, response);
+    else if (progress.transfer?.snapshot.index === index)
+      progress.transfer.sender.acknowledge(response.received);
     return this.#maybeSendTimeoutNow();
   }
 
   /** CheckQuorum: whether a quorum has responded since the previous check. */
   takeActivity(): boolean {
-    const isActive = (site: number) => site === this.#self || this.progressOf(site).isActive;
-    const hasQuorum = isQuorum(this.#log.membership, isActive);
-    for (const progress of this.#progress.values()) progress.isActive = false;
+    const { membership } = this.#log;
+    const isActive = (site: number) => site === this.#self || this.#progress.get(site)!.isActive;
+    const hasQuorum = isQuorum(membership, isActive);
+    for (const [peer, progress] of this.#progress) {
+      progress.tick();
+      if (!progress.isReachable && membership.removed.includes(peer)) this.#progress.delete(peer);
+    }
     return hasQuorum;
   }
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
-  read(site: number, id: number, freshFrom: number): void {
+  read({ site, incarnation, id }: Omit<Read, "index">, freshFrom: number): void {
     const ackedRound = this.#ackedRound;
     const isLeased = this.#hasLease && ackedRound > 0 && ackedRound >= freshFrom;
     const index = Math.max(this.#log.commit, this.#start);
-    this.#reads.add({ site, id, index }, isLeased ? ackedRound : this.#reads.beginRound());
+    const read = { site, incarnation, id, index };
+    this.#await(site, index);
+    this.#reads.add(read, isLeased ? ackedRound : this.#reads.beginRound());
   }
 
   takeReads(): readonly Read[] {
-    return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#ackedRound);
+    return this.#reads.isEmpty ? NONE : this.#reads.takeConfirmed(this.#ackedRound);
   }
 
   transferLeadership(transferee: number): readonly Message[] {
     if (transferee === this.#self || !votersOf(this.#log.membership).includes(transferee))
-      return [];
+      return NONE;
     this.#transferee = { site: transferee, isNotified: false };
     return this.#maybeSendTimeoutNow();
   }
@@ -162,31 +194,11 @@ export class Leadership {
     this.#transferee = null;
   }
 
-  /** Sends TimeoutNow to the transferee once its log is complete; before that it could not win. */
-  #maybeSendTimeoutNow(): readonly Message[] {
-    if (this.#transferee === null || this.#transferee.isNotified) return [];
-    const { site } = this.#transferee;
-    if (this.progressOf(site).match < this.#log.last.index) return [];
-    this.#transferee = { site, isNotified: true };
-    this.#hasLease = false;
-    return [this.#to(site, { kind: "timeout-now" })];
-  }
-
-  /** The latest heartbeat round that a quorum has acknowledged. */
-  get #ackedRound(): number {
-    return this.#reachedBy(({ ackedRound }) => ackedRound, this.#reads.round);
-  }
-
-  #reachedBy(valueOf: (progress: Progress) => number, own: number): number {
-    return reachedByQuorum(this.#log.membership, (site) =>
-      site === this.#self ? own : valueOf(this.progressOf(site)),
-    );
-  }
-
-  #append(content: EntryContent): void {
-    this.#log.append({ index: this.#log.last.index + 1, term: this.#term, ...content });
-    if (!this.#options.syncsLater) this.#log.write();
-    this.commit();
+  /** Returns a removed leader's last messages, which spare its successor the election timeout. */
+  resign(): readonly Message[] {
+    const matchOf = (site: number) => this.#progress.get(site)!.match;
+    const successor = this.#log.membership.voters.toSorted((a, b) => matchOf(b) - matchOf(a))[0]!;
+    return [...this.flush(), this.#timeoutNow(successor)];
   }
 
   /**
@@ -194,45 +206,69 @@ export class Leadership {
    * the current term. Older entries are never committed by counting replicas (Raft thesis, 3.6.2).
    */
   commit(): void {
-    const index = this.#reachedBy(({ match }) => match, this.#log.synced);
+    const index = this.#reachedBy("match", this.#log.synced);
     if (this.#log.termAt(index) !== this.#term || !this.#log.commitTo(index)) return;
     const { membership, isMembershipCommitted } = this.#log;
-    if (isMembershipCommitted && isJoint(membership))
-      this.#append({ kind: "membership", membership: leaveJoint(membership) });
+    if (isMembershipCommitted && isJoint(membership)) this.#change(leaveJoint(membership));
   }
 
-  #next(peer: number): Message {
-    const progress = this.progressOf(peer);
-    const after = this.#prevPosition(peer);
-    if (after === undefined) return this.#install(peer);
-    const { batchLengthMax } = this.#options;
-    const entries = progress.isFull ? [] : this.#log.batchAfter(after.index, batchLengthMax);
-    progress.sent(after.index + entries.length);
-    return this.#entries(peer, after, entries);
+  #accept(peer: number, progress: Progress, { index, round }: Of<"appended">): void {
+    progress.accepted(index);
+    if (index > this.#log.commit) this.commit();
+    const { membership, membershipIndex, isMembershipCommitted } = this.#log;
+    if (!isMembershipCommitted || !membership.removed.includes(peer)) return;
+    progress.removalRound = Math.min(progress.removalRound, this.round);
+    if (round > progress.removalRound && index >= membershipIndex) this.#progress.delete(peer);
   }
 
-  /**
-   * Returns prevLogIndex and prevLogTerm for a peer; undefined if that entry has been compacted.
-   */
-  #prevPosition(peer: number): Position | undefined {
-    const index = this.progressOf(peer).next - 1;
-    const term = this.#log.termAt(index);
-    return term === undefined ? undefined : { index, term };
+  /** Sends TimeoutNow to the transferee once its log is complete; before that it could not win. */
+  #maybeSendTimeoutNow(): readonly Message[] {
+    if (this.#transferee === null || this.#transferee.isNotified) return NONE;
+    const { site } = this.#transferee;
+    if (this.#progress.get(site)?.match !== this.#log.lastIndex) return NONE;
+    this.#transferee = { site, isNotified: true };
+    return [this.#timeoutNow(site)];
   }
 
-  #entries(peer: number, after: Position, entries: readonly Entry[]): Message {
-    const { commit } = this.#log;
-    this.progressOf(peer).lastSent = { commit, round: this.round };
-    return this.#to(peer, { kind: "append", after, entries, commit, round: this.round });
+  #timeoutNow(site: number): Message {
+    this.#hasLease = false;
+    return { to: [site], term: this.#term, kind: "timeout-now" };
   }
 
-  #install(peer: number): Message {
-    const { snapshot } = this.#log;
-    this.progressOf(peer).sentSnapshot(snapshot.index);
-    return this.#to(peer, { kind: "install", snapshot, round: this.round });
+  /** The latest heartbeat round that a quorum has acknowledged. */
+  get #ackedRound(): number {
+    return this.#reachedBy("ackedRound", this.#reads.round);
   }
 
-  #to(peer: number, content: Content): Message {
-    return { to: [peer], term: this.#term, ...content };
+  #reachedBy(field: "match" | "ackedRound", own: number): number {
+    return reachedByQuorum(this.#log.membership, (site) =>
+      site === this.#self ? own : this.#progress.get(site)![field],
+    );
+  }
+
+  #add(site: number): void {
+    if (site !== this.#self && !this.#progress.has(site))
+      this.#progress.set(site, new Progress(this.#start, this.#options.window));
+  }
+
+  /** Notes that a peer waits for an entry, so that it is told at once when that is committed. */
+  #await(site: number, index: number): void {
+    const progress = this.#progress.get(site);
+    if (progress !== undefined) progress.awaited = Math.max(progress.awaited, index);
+  }
+
+  #change(membership: Membership): void {
+    const index = this.#log.lastIndex + 1;
+    for (const site of membersOf(membership)) this.#add(site);
+    for (const progress of this.#progress.values())
+      [progress.awaited, progress.removalRound] = [index, Infinity];
+    this.#append({ kind: "membership", index, term: this.#term, membership });
+  }
+
+  #append(entry: Entry): void {
+    this.#log.append(entry);
+    if (!this.#options.syncsLater) this.#log.write();
+    // A new membership may commit earlier entries, since it changes the quorums.
+    if (!this.#options.syncsLater || entry.kind === "membership") this.commit();
   }
 }

@@ -1,20 +1,25 @@
-/** The log of a Raft server: a snapshot, the entries after it, and the commit index. */
+/** The log of a Raft server: a snapshot, the entries, the commit index, and their disk records. */
+import { piecesOf, SnapshotReceiver } from "../snapshot-transfer.ts";
+import { areConsecutive, Entries } from "./entries.ts";
+import type { Options } from "./options.ts";
 import {
-  type Command,
   type DiskRecord,
   type Entry,
   type Membership,
+  NONE,
   type Position,
   type Snapshot,
+  type SnapshotPiece,
   START,
 } from "./values.ts";
 
 type MembershipEntry = Extract<Entry, { readonly kind: "membership" }>;
 
 export class Log {
+  readonly #options: Options;
   #snapshot: Snapshot;
-  /** The consecutive log entries that follow the snapshot. */
-  #entries: Entry[] = [];
+  /** The entries that follow the snapshot, and a tail of those that it covers. */
+  readonly #entries = new Entries();
   /** The membership-change entries that follow the snapshot. */
   #changes: MembershipEntry[] = [];
   #commit = 0;
@@ -24,26 +29,33 @@ export class Log {
   #synced = 0;
   /** The last log index handed to the application for writing to disk, fsynced yet or not. */
   #emitted = 0;
-  #unwritten: DiskRecord[] = [];
+  #unwritten: readonly DiskRecord[] = NONE;
   /** A received snapshot that the application has not yet installed in its state machine. */
   #installed: Snapshot | null = null;
+  /** Whether there is a new snapshot since the last checkpoint. */
+  #isCompacted = false;
+  readonly #receiver = new SnapshotReceiver();
 
   /** @param membership the cluster's initial membership */
-  constructor(membership: Membership) {
-    this.#snapshot = { ...START, membership, state: "" };
+  constructor(membership: Membership, options: Options) {
+    this.#snapshot = { ...START, membership, chunks: [] };
+    this.#options = options;
   }
 
   get snapshot(): Snapshot {
     return this.#snapshot;
   }
 
-  get entries(): readonly Entry[] {
+  get entries(): Pick<Entries, "all" | "base" | "batchAfter" | "lengthOf"> {
     return this.#entries;
   }
 
+  get lastIndex(): number {
+    return this.#entries.lastIndex;
+  }
+
   get last(): Position {
-    const { index, term } = this.#entries.at(-1) ?? this.#snapshot;
-    return { index, term };
+    return { index: this.lastIndex, term: this.termAt(this.lastIndex)! };
   }
 
   get commit(): number {
@@ -59,8 +71,13 @@ export class Log {
     return this.#latestChange.membership;
   }
 
+  /** The index of the entry or snapshot that has the latest membership. */
+  get membershipIndex(): number {
+    return this.#latestChange.index;
+  }
+
   get isMembershipCommitted(): boolean {
-    return this.#latestChange.index <= this.#commit;
+    return this.membershipIndex <= this.#commit;
   }
 
   /** The last committed membership and all later ones: each may be in effect on some server. */
@@ -71,8 +88,7 @@ export class Log {
 
   /** Returns the term of an entry; undefined if the index is past the end or compacted. */
   termAt(index: number): number | undefined {
-    if (index === this.#snapshot.index) return this.#snapshot.term;
-    return this.#entries[index - this.#snapshot.index - 1]?.term;
+    return this.#entries.termAt(index);
   }
 
   /** The AppendEntries consistency check. Compacted entries are committed, so they always match. */
@@ -85,23 +101,9 @@ export class Log {
    * match beyond it. Like etcd's `findConflictByTerm`.
    */
   lastCommon({ index, term }: Position): Position {
-    let at = Math.min(index, this.last.index);
+    let at = Math.min(index, this.lastIndex);
     while ((this.termAt(at) ?? 0) > term) at--;
     return { index: at, term: this.termAt(at) ?? 0 };
-  }
-
-  /**
-   * Returns the log entries for one AppendEntries, up to a size limit that the first may exceed.
-   */
-  batchAfter(after: number, lengthMax: number): readonly Entry[] {
-    const start = after - this.#snapshot.index;
-    let [end, length] = [start, 0];
-    while (end < this.#entries.length) {
-      length += lengthOf(this.#entries[end]!);
-      if (length > lengthMax && end > start) break;
-      end++;
-    }
-    return this.#entries.slice(start, end);
   }
 
   append(entry: Entry): void {
@@ -113,12 +115,14 @@ export class Log {
     if (this.termAt(index) === term) this.#synced = Math.max(this.#synced, index);
   }
 
-  /** Emits all unsynced log entries as a record that must be fsynced before messages are sent. */
+  /**
+   * Emits a record that must be fsynced before messages are sent, unless the log is durable. It has
+   * no entries if all were emitted before: its fsync covers theirs.
+   */
   write(): void {
-    const after = this.#synced;
-    if (after === this.last.index) return;
-    this.#unwritten.push({ kind: "entries", after, entries: this.batchAfter(after, Infinity) });
-    this.#synced = this.#emitted = this.last.index;
+    if (this.#synced === this.lastIndex) return;
+    this.#unwritten = [...this.#unwritten, ...this.#recordsAfter(this.#emitted)];
+    this.#synced = this.#emitted = this.lastIndex;
   }
 
   /**
@@ -133,7 +137,9 @@ export class Log {
     const { index, term } = entries[first]!;
     if (index <= this.#commit)
       throw new Error(`entry ${index} of term ${term} conflicts with a committed entry`);
-    this.#replaceAfter(index - 1, entries.slice(first));
+    this.#replaceAfter(index - 1, first === 0 ? entries : entries.slice(first));
+    // The log grows without the snapshot, so its transfer was abandoned.
+    this.#receiver.clear();
   }
 
   /** Raises the commit index. Returns whether it advanced. */
@@ -143,45 +149,71 @@ export class Log {
     return advances;
   }
 
-  /** @param state the state machine's state after applying the entry at `index` */
-  compact(index: number, state: Command): void {
+  /**
+   * Takes a snapshot. Only the checkpoint stores it, so that no message waits for its fsync.
+   *
+   * @param chunks the state machine's state after applying the entry at `index`
+   * @param needed a follower still needs the entries after this index
+   */
+  compact(index: number, chunks: readonly string[], needed: number): void {
     const [term, membership] = [this.termAt(index)!, this.#membershipAt(index)];
-    this.#begin({ index, term, membership, state });
-  }
-
-  install(snapshot: Snapshot): void {
-    this.#begin(snapshot);
-    this.#installed = snapshot;
+    const { tailLength, tailLengthMax } = this.#options;
+    const held = Math.max(needed, this.#entries.tailOf(index, tailLengthMax));
+    const base = Math.min(held, this.#entries.tailOf(index, tailLength));
+    this.#begin({ index, term, membership, chunks }, base);
+    this.#isCompacted = true;
   }
 
   /**
-   * Replays a disk record during recovery.
+   * Takes a piece of a leader's snapshot, and installs the snapshot with the last one.
    *
-   * @throws Error if earlier records are missing
+   * @returns the number of pieces so far
    */
-  restore(record: DiskRecord): void {
-    if (record.kind === "snapshot") this.#begin(record.snapshot);
-    if (record.kind === "entries") {
-      if (this.termAt(record.after) === undefined)
-        throw new Error(`gap in the log records: entry ${record.after} is missing`);
-      this.#replaceAfter(record.after, record.entries);
+  receive(leaderTerm: number, { lastTerm, membership, piece }: SnapshotPiece): number {
+    const { received, chunks } = this.#receiver.receive(leaderTerm, piece);
+    if (chunks === null) return received;
+    this.#install({ index: piece.index, term: lastTerm, membership, chunks });
+    this.#unwritten = [...this.#unwritten, ...this.#snapshotRecords()];
+    this.#isCompacted = true;
+    return received;
+  }
+
+  /**
+   * Replays the disk records during recovery.
+   *
+   * @throws Error if records are missing
+   */
+  restore(records: readonly DiskRecord[]): void {
+    const receiver = new SnapshotReceiver();
+    for (const record of records) {
+      if (record.kind === "entries") this.#restoreEntries(record);
+      if (record.kind !== "snapshot") continue;
+      const { lastTerm: term, membership, piece } = record;
+      const chunks = receiver.restore(piece);
+      if (chunks !== null) this.#install({ index: piece.index, term, membership, chunks });
     }
-    this.#synced = this.#emitted = this.last.index;
-    this.#unwritten = [];
+    this.#synced = this.#emitted = this.lastIndex;
   }
 
   takeUnwritten(): readonly DiskRecord[] {
     const records = this.#unwritten;
-    this.#unwritten = [];
+    this.#unwritten = NONE;
     return records;
   }
 
   /** Returns the new log entries that may be written to disk in parallel with their replication. */
   takeLater(): readonly DiskRecord[] {
     const after = this.#emitted;
-    if (after === this.last.index) return [];
-    this.#emitted = this.last.index;
-    return [{ kind: "entries", after, entries: this.batchAfter(after, Infinity) }];
+    if (after === this.lastIndex) return NONE;
+    this.#emitted = this.lastIndex;
+    return this.#recordsAfter(after);
+  }
+
+  /** Returns the records of the whole log if it has a new snapshot; otherwise null. */
+  takeCheckpoint(): readonly DiskRecord[] | null {
+    if (!this.#isCompacted) return null;
+    this.#isCompacted = false;
+    return [...this.#snapshotRecords(), ...this.#recordsAfter(this.#snapshot.index)];
   }
 
   takeInstalled(): Snapshot | null {
@@ -191,30 +223,65 @@ export class Log {
   }
 
   takeCommitted(): readonly Entry[] {
-    const before = this.#snapshot.index;
-    const entries = this.#entries.slice(this.#applied - before, this.#commit - before);
+    const entries = this.#entries.slice(this.#applied, this.#commit);
     this.#applied = this.#commit;
     return entries;
   }
 
-  /** Starts the log at a snapshot. Keeps later entries if the log has the snapshot's last entry. */
-  #begin(snapshot: Snapshot): void {
+  #restoreEntries({ after, entries, commit }: Extract<DiskRecord, { kind: "entries" }>): void {
+    if (after > this.lastIndex || !areConsecutive(after, entries))
+      throw new Error(`gap in the log records: entry ${after} or one after it is missing`);
+    // A record may begin before the snapshot, if older records were deleted.
+    const { index, term } = this.#snapshot;
+    const covered = Math.max(0, index - after);
+    const isContinued = covered === 0 || entries[covered - 1]?.term === term;
+    this.#replaceAfter(after + covered, isContinued ? entries.slice(covered) : NONE);
+    this.commitTo(Math.min(commit, this.lastIndex));
+  }
+
+  /** Returns at least one record, and all entries after an index. */
+  #recordsAfter(start: number): readonly DiskRecord[] {
+    const { batchLengthMax, recordsCommit } = this.#options;
+    const records: DiskRecord[] = [];
+    let after = start;
+    do {
+      const entries = this.#entries.batchAfter(after, batchLengthMax);
+      records.push({ kind: "entries", after, entries, commit: recordsCommit ? this.#commit : 0 });
+      after += entries.length;
+    } while (after < this.lastIndex);
+    return records;
+  }
+
+  #snapshotRecords(): readonly DiskRecord[] {
+    const { index, term: lastTerm, membership, chunks } = this.#snapshot;
+    const pieces = piecesOf(index, chunks);
+    return pieces.map((piece) => ({ kind: "snapshot", lastTerm, membership, piece }));
+  }
+
+  /** Keeps later entries if the log has the snapshot's last entry. */
+  #install(snapshot: Snapshot): void {
     const isContinued = this.termAt(snapshot.index) === snapshot.term;
-    this.#entries = isContinued ? this.#entries.slice(snapshot.index - this.#snapshot.index) : [];
-    this.#changes = this.#entries.filter(isChange);
+    if (!isContinued) {
+      this.#entries.reset(snapshot);
+      this.#changes = [];
+    }
+    this.#begin(snapshot, snapshot.index);
+    this.#installed = snapshot;
+    this.#commit = this.#applied = snapshot.index;
+    this.#synced = this.#emitted = this.lastIndex;
+  }
+
+  /** Starts the log at a snapshot, and drops the entries up to `base`. */
+  #begin(snapshot: Snapshot, base: number): void {
+    this.#entries.dropUpTo(base);
+    this.#changes = this.#changes.filter(({ index }) => index > snapshot.index);
     this.#snapshot = snapshot;
-    this.#commit = Math.max(this.#commit, snapshot.index);
-    this.#applied = Math.max(this.#applied, snapshot.index);
-    this.#synced = isContinued ? Math.max(this.#synced, snapshot.index) : snapshot.index;
-    this.#emitted = Math.max(this.#synced, Math.min(this.#emitted, this.last.index));
-    this.#unwritten.push({ kind: "snapshot", snapshot });
   }
 
   #replaceAfter(after: number, entries: readonly Entry[]): void {
-    this.#entries.length = after - this.#snapshot.index;
-    while (this.#latestChange.index > after) this.#changes.pop();
-    for (const entry of entries) this.#entries.push(entry);
-    this.#changes.push(...entries.filter(isChange));
+    this.#entries.replaceAfter(after, entries);
+    while (this.membershipIndex > after) this.#changes.pop();
+    for (const entry of entries) if (entry.kind === "membership") this.#changes.push(entry);
     this.#synced = Math.min(this.#synced, after);
     this.#emitted = Math.min(this.#emitted, after);
   }
@@ -228,7 +295,3 @@ export class Log {
     return (change ?? this.#snapshot).membership;
   }
 }
-
-const isChange = (entry: Entry): entry is MembershipEntry => entry.kind === "membership";
-
-const lengthOf = (entry: Entry): number => (entry.kind === "command" ? entry.command.length : 0);

@@ -2,7 +2,16 @@
 import type { Membership } from "./values.ts";
 
 /** The target of a membership change: the new voters and learners. */
-export type Members = Omit<Membership, "outgoing">;
+export type Members = Pick<Membership, "voters" | "learners">;
+
+/** The most members of a cluster, and the most removed ones that it remembers. */
+const MEMBERS_MAX = 64;
+
+/** Whether there is a voter, no server is named twice, and the list is of a sensible length. */
+export const areValid = ({ voters, learners }: Members): boolean => {
+  const all = [...voters, ...learners];
+  return voters.length > 0 && all.length <= MEMBERS_MAX && new Set(all).size === all.length;
+};
 
 export const votersOf = ({ voters, outgoing }: Membership): readonly number[] => [
   ...new Set([...voters, ...outgoing]),
@@ -16,14 +25,25 @@ export const membersOf = (membership: Membership): readonly number[] => [
  * Returns the next cluster configuration in a membership change. A change of one voter is applied
  * directly, since the majorities overlap. A larger change goes through joint consensus.
  */
-export const nextMembership = ({ voters }: Membership, to: Members): Membership => {
+export const nextMembership = (from: Membership, to: Members): Membership => {
+  const { voters } = from;
   const isNew = (site: number): boolean => !voters.includes(site);
   const isGone = (site: number): boolean => !to.voters.includes(site);
   const differences = to.voters.filter(isNew).length + voters.filter(isGone).length;
-  return { ...to, outgoing: differences > 1 ? voters : [] };
+  return succeed(from, to, differences > 1 ? voters : []);
 };
 
 export const isJoint = ({ outgoing }: Membership): boolean => outgoing.length > 0;
 
 /** Leaves joint consensus: returns the membership without the outgoing voters. */
-export const leaveJoint = (joint: Membership): Membership => ({ ...joint, outgoing: [] });
+export const leaveJoint = (joint: Membership): Membership => succeed(joint, joint, []);
+
+const succeed = (
+  from: Membership,
+  { voters, learners }: Members,
+  outgoing: readonly number[],
+): Membership => {
+  const members = [...voters, ...outgoing, ...learners];
+  const removed = [...from.removed, ...membersOf(from)].filter((site) => !members.includes(site));
+  return { voters, outgoing, learners, removed: removed.slice(-MEMBERS_MAX) };
+};

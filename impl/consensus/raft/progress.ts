@@ -1,4 +1,15 @@
 /** A leader's view of one follower, as in etcd: match index, next index, messages in flight. */
+import { SnapshotSender } from "../snapshot-transfer.ts";
+import type { Snapshot } from "./values.ts";
+
+/** The CheckQuorum intervals without a response after which a peer is considered unreachable. */
+const SILENCE_MAX = 3;
+
+export interface Transfer {
+  readonly snapshot: Snapshot;
+  readonly sender: SnapshotSender;
+}
+
 export class Progress {
   #match = 0;
   #next: number;
@@ -8,17 +19,24 @@ export class Progress {
    */
   #phase: "probing" | "replicating" | "installing" = "probing";
   /** The last log index of each AppendEntries message in flight. */
-  #inFlight: readonly number[] = [];
+  #inFlight: number[] = [];
+  #transfer: Transfer | null = null;
   readonly #window: number;
   /** The commit index and heartbeat round last sent to the peer, whether or not they arrived. */
-  lastSent = { commit: -1, round: 0 };
-  /** Whether a follower has responded since the leader's last CheckQuorum; true for a new one. */
-  isActive = true;
+  sentCommit = 0;
+  sentRound = -1;
+  /** The peer waits for the entries up to this index to be committed. */
+  awaited: number;
+  /** Of a removed peer: the messages of later heartbeat rounds say that its removal is committed. */
+  removalRound = Infinity;
+  /** The leader's CheckQuorums since the peer's last response. */
+  #silence = 0;
+  #isReachable = true;
   #ackedRound = 0;
 
   /** @param window the maximum number of messages in flight; 0 disables pipelining */
   constructor(next: number, window: number) {
-    this.#next = next;
+    this.#next = this.awaited = next;
     this.#window = window;
   }
 
@@ -32,12 +50,27 @@ export class Progress {
     return this.#next;
   }
 
-  get isInstalling(): boolean {
-    return this.#phase === "installing";
+  /** The snapshot transfer in progress, if any. */
+  get transfer(): Transfer | null {
+    return this.#transfer;
+  }
+
+  get isReplicating(): boolean {
+    return this.#phase === "replicating";
   }
 
   get isFull(): boolean {
-    return this.#phase === "replicating" && this.#inFlight.length >= this.#window;
+    return this.isReplicating && this.#inFlight.length >= this.#window;
+  }
+
+  /** Whether the peer has responded since the leader's last CheckQuorum; true for a new one. */
+  get isActive(): boolean {
+    return this.#silence === 0;
+  }
+
+  /** Whether the peer is worth sending a snapshot, and keeping entries for. */
+  get isReachable(): boolean {
+    return this.#isReachable;
   }
 
   /** The latest heartbeat round that the peer has acknowledged. */
@@ -45,18 +78,28 @@ export class Progress {
     return this.#ackedRound;
   }
 
-  /** Whether replication to a follower is paused by flow control, a snapshot or a pending probe. */
-  get isPaused(): boolean {
-    return this.isFull || this.isInstalling || (this.#phase === "probing" && this.#isProbeOut);
+  /** Whether replication waits for the response to a log probe. */
+  get isProbeOut(): boolean {
+    return this.#phase === "probing" && this.#inFlight.length > 0;
   }
 
-  get #isProbeOut(): boolean {
-    return this.#inFlight.length > 0;
+  /** Begins the next CheckQuorum interval. */
+  tick(): void {
+    this.#transfer?.sender.retry();
+    if (++this.#silence === SILENCE_MAX) this.relink(false);
+  }
+
+  /** Messages in flight are lost with a connection: probes the peer, and ends a transfer. */
+  relink(up: boolean): void {
+    this.#probe();
+    this.#isReachable = up;
+    this.sentRound = -1;
   }
 
   /** Records any response from a follower, and allows a new log probe in case the last was lost. */
   recordResponse(round: number): void {
-    this.isActive = true;
+    this.#silence = 0;
+    this.#isReachable = true;
     this.#ackedRound = Math.max(this.#ackedRound, round);
     if (this.#phase === "probing") this.#inFlight = [];
   }
@@ -65,30 +108,27 @@ export class Progress {
   sent(last: number): void {
     if (this.#phase === "probing") this.#inFlight = [last];
     if (this.#phase !== "replicating" || last < this.#next) return;
-    this.#inFlight = [...this.#inFlight, last];
+    this.#inFlight.push(last);
     this.#next = last + 1;
   }
 
-  sentSnapshot(index: number): void {
+  install(snapshot: Snapshot): Transfer {
     this.#phase = "installing";
-    this.#next = index + 1;
-  }
-
-  probe(): void {
-    this.#phase = "probing";
-    this.#inFlight = [];
+    this.#next = snapshot.index + 1;
+    this.#transfer = { snapshot, sender: new SnapshotSender(snapshot.index, snapshot.chunks) };
+    return this.#transfer;
   }
 
   accepted(index: number): void {
     this.#match = Math.max(this.#match, index);
     if (this.#phase === "replicating") {
-      this.#inFlight = this.#inFlight.filter((last) => last > this.#match);
+      while ((this.#inFlight[0] ?? Infinity) <= this.#match) this.#inFlight.shift();
       this.#next = Math.max(this.#next, this.#match + 1);
       return;
     }
     // Ignore a stale response to an AppendEntries older than the pending log probe or snapshot.
     if (index < this.#next - 1) return;
-    this.probe();
+    this.#probe();
     if (this.#window > 0) this.#phase = "replicating";
     this.#next = this.#match + 1;
   }
@@ -101,8 +141,14 @@ export class Progress {
    */
   refused(index: number, common: number): void {
     const isExpected = this.#phase === "probing" ? index === this.#next - 1 : index > this.#match;
-    if (!isExpected || this.isInstalling) return;
-    this.probe();
+    if (!isExpected || this.#phase === "installing") return;
+    this.#probe();
     this.#next = Math.max(this.#match, Math.min(index - 1, common)) + 1;
+  }
+
+  #probe(): void {
+    this.#phase = "probing";
+    this.#inFlight = [];
+    this.#transfer = null;
   }
 }

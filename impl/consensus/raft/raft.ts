@@ -5,45 +5,60 @@
  * Each method takes one input and returns the effects for the host to perform. The host provides
  * clocks, disk, network and randomness. Duplicate and stale inputs do not change the state.
  */
+import type { Boot, Command } from "../../core.ts";
+import type { Leadership } from "./leadership.ts";
 import { Log } from "./log.ts";
-import type { Members } from "./membership.ts";
-import { withDefaults, type Options } from "./options.ts";
+import { type Members, votersOf } from "./membership.ts";
+import type { Options } from "./options.ts";
 import { Server } from "./server.ts";
-import type { Command, DiskRecord, Effects, Message, Position } from "./values.ts";
+import {
+  type Content,
+  type DiskRecord,
+  type Effects,
+  type Membership,
+  type Message,
+  NONE,
+  type Position,
+} from "./values.ts";
 import type { Voter } from "./voter.ts";
 
+type Founders = Extract<DiskRecord, { readonly kind: "founders" }>;
+
 export class Raft {
+  readonly #founders: Founders;
+  readonly #isNew: boolean;
   readonly #log: Log;
   readonly #server: Server;
 
   /**
-   * @param voters the cluster's initial voters; empty for a server that joins later, which then
-   * waits to be contacted by the leader
+   * Creates a server, or recovers it from its disk records; `start` comes next. A server that is
+   * not among the founding `peers` waits to be contacted by a leader. One that has lost its disk
+   * must rejoin as a new server, with a new id.
+   *
+   * @throws Error if the records are another server's or another cluster's, or some are missing
    */
-  constructor(self: number, voters: readonly number[], options: Partial<Options> = {}) {
-    this.#log = new Log({ voters, outgoing: [], learners: [] });
-    this.#server = new Server(self, this.#log, withDefaults(options));
-  }
-
-  /**
-   * Recovers a server from its disk records. It reapplies its log, starting from the snapshot. A
-   * server that has lost its disk must rejoin as a new server, with a new id.
-   */
-  static recover(
-    self: number,
-    voters: readonly number[],
-    records: Iterable<DiskRecord>,
-    options?: Partial<Options>,
-  ): Raft {
-    const raft = new Raft(self, voters, options);
-    const { voter } = raft.#server;
-    for (const record of records) {
-      voter.restore(record);
-      raft.#log.restore(record);
-    }
+  constructor(
+    {
+      self,
+      peers,
+      incarnation,
+      records,
+    }: Omit<Boot, "records"> & { readonly records: readonly DiskRecord[] },
+    options: Options,
+  ) {
+    const voters = [...new Set(peers)].toSorted((a, b) => a - b);
+    this.#founders = { kind: "founders", version: 1, self, voters };
+    const recorded = records.find((record) => record.kind === "founders");
+    this.#isNew = recorded === undefined;
+    if (recorded !== undefined && describe(recorded) !== describe(this.#founders))
+      throw new Error(`the log is of ${describe(recorded)}, not of ${describe(this.#founders)}`);
+    this.#log = new Log({ voters, outgoing: [], learners: [], removed: [] }, options);
+    this.#log.restore(records);
+    this.#server = new Server(self, incarnation, this.#log, options);
+    const { voter } = this.#server;
+    for (const record of records) voter.restore(record);
     // The server may have acknowledged a leader just before the crash: honour that leader's lease.
     voter.inLease = voter.term > 0;
-    return raft;
   }
 
   get phase(): "leader" | Voter["phase"] {
@@ -68,23 +83,34 @@ export class Raft {
     return this.#server.leader;
   }
 
-  get log(): Pick<Log, "snapshot" | "entries" | "last" | "synced" | "commit" | "membership"> {
+  get log(): Pick<Log, "snapshot" | "entries" | "last" | "lastIndex" | "commit" | "membership"> {
     return this.#log;
   }
 
-  /** The other cluster members if this server is the leader; otherwise empty. */
-  get peers(): readonly number[] {
-    return this.#server.leadership?.peers ?? [];
+  /** The leader-only state; null on other servers. */
+  get leadership(): Pick<
+    Leadership,
+    "peers" | "progressOf" | "round" | "isBusy" | "isTransferring" | "mayChangeMembers"
+  > | null {
+    return this.#server.leadership;
   }
 
-  /** Returns a peer's match index and next index; null if this server is not the leader. */
-  progressOf(peer: number): { readonly match: number; readonly next: number } | null {
-    return this.#server.leadership?.progressOf(peer) ?? null;
+  /** Whether this server knows that its removal from the cluster is committed. */
+  get isRemoved(): boolean {
+    const isOut = ({ removed }: Membership) => removed.includes(this.#founders.self);
+    return isOut(this.#log.membership) && this.#log.openMemberships.every(isOut);
   }
 
-  /** The leader's latest heartbeat round, from 1; 0 on other servers. For leases; see `read`. */
-  get round(): number {
-    return this.#server.leadership?.round ?? 0;
+  /**
+   * Reapplies the snapshot and the entries that are known to be committed. A cluster's only voter
+   * need not wait for anybody, and leads at once.
+   */
+  start(): Effects {
+    const voters = this.#log.openMemberships.flatMap(votersOf);
+    const isAlone = voters.every((site) => site === this.#founders.self);
+    const effects = this.#effects(isAlone ? this.#server.electionTimeout() : NONE);
+    const records = this.#isNew ? [this.#founders, ...effects.records] : effects.records;
+    return { ...effects, records, restartsTimer: true };
   }
 
   /**
@@ -104,36 +130,33 @@ export class Raft {
     return this.#effects(this.#server.electionTimeout());
   }
 
-  receive(from: number, message: Message): Effects {
-    return this.#effects(this.#server.receive(from, message));
+  /** @param freshFrom as for `read`, since the message may be a follower's read */
+  receive(from: number, message: Content, freshFrom = Infinity): Effects {
+    return this.#effects(this.#server.receive(from, message, freshFrom));
   }
 
   /**
-   * Appends a command to the leader's log; the new entry is in the output's records. The proposal
-   * is dropped if this server is not the leader or is transferring leadership.
+   * Appends a command to the log. It is dropped unless this server leads and is not `isBusy`.
+   *
+   * @param origin the server that waits for the command to be committed
    */
-  propose(command: Command): Effects {
-    this.#server.leadership?.propose(command);
+  propose(command: Command, origin = this.#founders.self): Effects {
+    this.#server.leadership?.propose(command, origin);
     return this.#effects();
   }
 
   /**
-   * Proposes a membership change (Raft thesis, chapter 4). It can be dropped like any proposal, and
-   * also while another change is in progress or before the leader has committed an entry of its
-   * term. Add new servers as learners until they have caught up.
-   *
-   * @throws RangeError if there are no voters
+   * Proposes a membership change (Raft thesis, chapter 4). It is dropped unless this server leads
+   * and `mayChangeMembers`. Add new servers as learners until they have caught up.
    */
   changeMembers(members: Members): Effects {
-    if (members.voters.length === 0) throw new RangeError("a cluster needs at least one voter");
     this.#server.leadership?.changeMembers(members);
     return this.#effects();
   }
 
-  /** The followers to which `replicate` has something to send. Delaying that call batches more. */
-  get peersToReplicate(): readonly number[] {
-    const { leadership } = this.#server;
-    return this.peers.filter((peer) => leadership?.needsAppend(peer));
+  /** Sends all peers what they lack. Delaying this call batches more. */
+  flush(): Effects {
+    return this.#effects(this.#server.leadership?.flush());
   }
 
   /** Sends a peer its pending entries, or an empty AppendEntries if there are none. */
@@ -142,20 +165,20 @@ export class Raft {
   }
 
   /** Sends heartbeats (empty AppendEntries). The responses reveal lost messages. */
-  heartbeat(peers: readonly number[] = this.peers): Effects {
+  heartbeat(peers = this.leadership?.peers ?? NONE): Effects {
     return this.#effects(this.#server.leadership?.heartbeat(peers));
   }
 
-  /** Reports that a snapshot transfer ended or failed. Until then the peer is sent no entries. */
-  snapshotSent(peer: number): Effects {
-    this.#server.leadership?.progressOf(peer).probe();
+  /** Reports that a connection was opened or closed. The next `flush` probes the peer's log. */
+  relink(peer: number, up: boolean): Effects {
+    this.#server.leadership?.relink(peer, up);
     return this.#effects();
   }
 
   /**
    * Starts a linearizable read by ReadIndex (Raft thesis, 6.4). Its id appears in the `reads` of an
-   * output once the read may be served. A lost message or a leader change can drop it: retry with a
-   * new id.
+   * output once the read may be served. A lost message or a leader change can drop it: call this
+   * again.
    *
    * @param freshFrom enables a lease read, which needs no messages: the first `round` that began
    * less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the cluster
@@ -176,34 +199,46 @@ export class Raft {
    * transferee is not elected by the next election timeout.
    */
   transferLeadership(transferee: number): Effects {
-    return this.#effects(this.#server.leadership?.transferLeadership(transferee));
+    return this.#effects(this.#server.transferLeadership(transferee));
   }
 
   /**
-   * Replaces all entries up to and including `index` with a snapshot (Raft thesis, chapter 5). A
-   * peer that lacks one of them is sent the snapshot; compact later to keep entries for slow peers.
+   * Replaces all entries up to and including a committed `index` with a snapshot (Raft thesis,
+   * chapter 5). A peer that lacks more of them than the tail that stays is sent the snapshot.
    *
-   * @param state the state machine's state after applying that entry
-   * @throws RangeError if the entry is not committed
+   * @param chunks the state machine's state after applying that entry
    */
-  compact(index: number, state: Command): Effects {
-    if (index > this.#log.commit) throw new RangeError(`entry ${index} is not committed yet`);
-    if (index > this.#log.snapshot.index) this.#log.compact(index, state);
+  compact(index: number, chunks: readonly string[]): Effects {
+    if (index > this.#log.snapshot.index && index <= this.#log.commit)
+      this.#log.compact(index, chunks, this.#server.leadership?.needed ?? Infinity);
     return this.#effects();
   }
 
   /** Drains pending messages and disk writes together, so no message is sent without its writes. */
-  #effects(messages: readonly Message[] = []): Effects {
-    const responses = this.#server.confirmReads();
-    this.#server.resignIfRemoved();
+  #effects(messages: readonly Message[] = NONE): Effects {
+    const server = this.#server;
+    const log = this.#log;
+    const responses = join(server.confirmReads(), server.resignIfRemoved());
+    const checkpoint = log.takeCheckpoint();
     return {
-      records: [...this.#server.voter.takeUnwritten(), ...this.#log.takeUnwritten()],
-      messages: [...messages, ...responses],
-      later: this.#log.takeLater(),
-      installed: this.#log.takeInstalled(),
-      committed: this.#log.takeCommitted(),
-      reads: this.#server.takeReads(),
-      restartsTimer: this.#server.takeTimer(),
+      records: join(server.voter.takeUnwritten(), log.takeUnwritten()),
+      messages: join(messages, responses),
+      later: log.takeLater(),
+      checkpoint:
+        checkpoint === null ? undefined : [this.#founders, server.voter.ballot, ...checkpoint],
+      installed: log.takeInstalled(),
+      committed: log.takeCommitted(),
+      reads: server.takeReads(),
+      restartsTimer: server.takeTimer(),
     };
   }
 }
+
+const describe = ({ self, voters }: Founders): string =>
+  `node ${self} in a cluster founded by ${voters.join(", ")}`;
+
+/** Concatenates two lists, without a copy if one is empty. */
+const join = <Item>(first: readonly Item[], second: readonly Item[]): readonly Item[] => {
+  if (second.length === 0) return first;
+  return first.length === 0 ? second : [...first, ...second];
+};

@@ -1,22 +1,17 @@
 /** The role logic of a Raft server: handles messages and timers, and tracks the leader. */
 import { ConfirmedReads } from "../reads.ts";
+import { areConsecutive } from "./entries.ts";
 import { handleAppend, handleSnapshot } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
 import type { Log } from "./log.ts";
 import { votersOf } from "./membership.ts";
 import type { Options } from "./options.ts";
-import {
-  type Append,
-  type Content,
-  type Install,
-  type Message,
-  type Termed,
-  type VoteRequest,
-} from "./values.ts";
+import { type Content, type Message, NONE, type Of } from "./values.ts";
 import { Voter } from "./voter.ts";
 
 export class Server {
   readonly #self: number;
+  readonly #incarnation: number;
   readonly #log: Log;
   readonly #options: Options;
   readonly voter: Voter;
@@ -25,8 +20,9 @@ export class Server {
   readonly #reads = new ConfirmedReads();
   #restartsTimer = false;
 
-  constructor(self: number, log: Log, options: Options) {
+  constructor(self: number, incarnation: number, log: Log, options: Options) {
     [this.#self, this.#log, this.#options] = [self, log, options];
+    this.#incarnation = incarnation;
     this.voter = new Voter(self, log, options);
   }
 
@@ -43,6 +39,7 @@ export class Server {
     this.#restartsTimer = true;
     if (this.#leadership === null) {
       this.voter.inLease = false;
+      this.#follow(null);
       return this.#campaign(this.#options.preVote ? "pre-vote" : "vote");
     }
     this.#leadership.abortTransfer();
@@ -50,7 +47,11 @@ export class Server {
     return [];
   }
 
-  receive(from: number, message: Message): readonly Message[] {
+  /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
+  receive(from: number, message: Content, freshFrom: number): readonly Message[] {
+    if (message.kind === "append" && !areConsecutive(message.after.index, message.entries))
+      throw new Error(`server ${from} sent entries that do not follow ${message.after.index}`);
+    if (message.kind === "vote-request" && isPreVote(message)) this.#leadership?.inform(from);
     if (message.kind === "vote-request" && this.voter.isBlockedByLease(message)) return [];
     if (message.term > this.voter.term && !isPreVote(message)) {
       this.voter.enter(message.term);
@@ -60,25 +61,36 @@ export class Server {
     if (message.kind === "append" || message.kind === "install")
       return this.#handleLeaderMessage(from, message);
     // Drop responses from earlier terms.
-    return message.term < this.voter.term ? [] : this.#handle(from, message);
+    return message.term < this.voter.term ? [] : this.#handle(from, message, freshFrom);
   }
 
   read(id: number, freshFrom: number): readonly Message[] {
+    const incarnation = this.#incarnation;
     if (this.#leadership === null && this.#leader !== null)
-      return [this.#to(this.#leader, { kind: "read-request", id })];
-    this.#leadership?.read(this.#self, id, freshFrom);
-    return [];
+      return [{ to: [this.#leader], term: this.voter.term, kind: "read-request", incarnation, id }];
+    this.#leadership?.read({ site: this.#self, incarnation, id }, freshFrom);
+    return NONE;
+  }
+
+  /** Gives a new transfer a whole election timeout. */
+  transferLeadership(transferee: number): readonly Message[] {
+    if (this.#leadership?.isTransferring !== false) return NONE;
+    const messages = this.#leadership.transferLeadership(transferee);
+    this.#restartsTimer ||= this.#leadership.isTransferring;
+    return messages;
   }
 
   /**
    * Once a quorum confirms the leader, queues its own reads and sends followers their read index.
    */
   confirmReads(): readonly Message[] {
-    const confirmed = this.#leadership?.takeReads() ?? [];
-    for (const read of confirmed) if (read.site === this.#self) this.#reads.add(read);
-    return confirmed
-      .filter(({ site }) => site !== this.#self)
-      .map(({ site, id, index }) => this.#to(site, { kind: "read-index", id, index }));
+    const confirmed = this.#leadership?.takeReads() ?? NONE;
+    if (confirmed.length === 0) return NONE;
+    const messages: Message[] = [];
+    for (const { site, ...read } of confirmed)
+      if (site === this.#self) this.#reads.add(read);
+      else messages.push({ to: [site], term: this.voter.term, kind: "read-index", ...read });
+    return messages;
   }
 
   /** Removes and returns the ids of quorum-confirmed reads whose read index has been committed. */
@@ -95,11 +107,14 @@ export class Server {
   /**
    * Steps down once the membership change that removes this leader commits (Raft thesis, 4.2.2).
    */
-  resignIfRemoved(): void {
-    if (this.#leadership?.isRemoved) this.#follow(null);
+  resignIfRemoved(): readonly Message[] {
+    if (this.#leadership?.isRemoved !== true) return NONE;
+    const messages = this.#leadership.resign();
+    this.#follow(null);
+    return messages;
   }
 
-  #vote(from: number, request: VoteRequest & Termed): readonly Message[] {
+  #vote(from: number, request: Of<"vote-request">): readonly Message[] {
     const { campaignType, term } = request;
     if (this.voter.grants(from, request)) {
       // Only a granted vote resets the election timer, so rejected candidates cannot delay an
@@ -107,26 +122,27 @@ export class Server {
       if (campaignType !== "pre-vote") this.#restartsTimer = true;
       return [{ to: [from], term, kind: "vote", campaignType }];
     }
-    return this.voter.isStale(request) ? [this.#to(from, { kind: "newer-term" })] : [];
+    return this.voter.isStale(request) ? [this.#newerTerm(from)] : [];
   }
 
-  #handleLeaderMessage(from: number, message: (Append | Install) & Termed): readonly Message[] {
+  #handleLeaderMessage(from: number, message: Of<"append" | "install">): readonly Message[] {
     // Report the newer term to a stale leader. Otherwise this server could never rejoin: it rejects
     // that leader, and the leader's followers ignore its vote requests.
-    if (message.term < this.voter.term) return [this.#to(from, { kind: "newer-term" })];
+    if (message.term < this.voter.term) return [this.#newerTerm(from)];
     if (this.#leadership !== null) return [];
     this.#follow(from);
     this.#restartsTimer = true;
-    const response =
+    return [
       message.kind === "append"
-        ? handleAppend(this.#log, message)
-        : handleSnapshot(this.#log, message);
-    return [this.#to(from, response)];
+        ? handleAppend(this.#log, [from], message)
+        : handleSnapshot(this.#log, [from], message),
+    ];
   }
 
   #handle(
     from: number,
-    message: Exclude<Message, VoteRequest | Append | Install>,
+    message: Exclude<Content, Of<"vote-request" | "append" | "install">>,
+    freshFrom: number,
   ): readonly Message[] {
     switch (message.kind) {
       case "vote":
@@ -136,19 +152,24 @@ export class Server {
         return [];
       case "appended":
       case "refused":
+      case "installing":
         return this.#leadership?.handleResponse(from, message) ?? [];
+      case "commit":
+        if (from === this.#leader && this.#log.agreesAt(message.upTo))
+          this.#log.commitTo(message.upTo.index);
+        return [];
       case "timeout-now":
         return this.#leadership === null ? this.#campaign("transfer") : [];
       case "read-request":
-        this.#leadership?.read(from, message.id, Infinity);
+        this.#leadership?.read({ ...message, site: from }, freshFrom);
         return [];
       case "read-index":
-        this.#reads.add(message);
+        if (message.incarnation === this.#incarnation) this.#reads.add(message);
         return [];
     }
   }
 
-  #campaign(campaignType: VoteRequest["campaignType"]): readonly Message[] {
+  #campaign(campaignType: Of<"vote">["campaignType"]): readonly Message[] {
     if (!this.voter.mayCampaign) return [];
     this.#follow(null);
     this.#restartsTimer = true;
@@ -178,12 +199,12 @@ export class Server {
     this.#leadership = null;
   }
 
-  #to(site: number, content: Content): Message {
-    return { to: [site], term: this.voter.term, ...content };
+  #newerTerm(site: number): Message {
+    return { to: [site], term: this.voter.term, kind: "newer-term" };
   }
 }
 
 /** Whether this is a pre-vote message. Its term is hypothetical and must not be adopted. */
-const isPreVote = (message: Message): boolean =>
+const isPreVote = (message: Content): boolean =>
   (message.kind === "vote-request" || message.kind === "vote") &&
   message.campaignType === "pre-vote";

@@ -1,138 +1,113 @@
-/** Message, disk record and output types of Raft. The application chooses their encoding. */
+/** The messages, disk records and effects of Raft, with their schemas. */
+import { Schema as S } from "@effect/schema";
+import { Natural, TextOrBytes, variant } from "../../codec.ts";
 import type { Addressed, Step } from "../../step.ts";
-import type { ReadMessage } from "../reads.ts";
-
-/** An opaque client command or serialized state machine. Raft looks only at its length. */
-export type Command = string | Uint8Array;
+import { ReadIndex, ReadRequest } from "../reads.ts";
+import { Piece } from "../snapshot-transfer.ts";
 
 /** The index and term that identify a log entry. */
-export interface Position {
-  readonly index: number;
-  readonly term: number;
-}
+const Position = S.Struct({ index: Natural, term: Natural });
+export type Position = typeof Position.Type;
 
 /** The log position before the first entry. */
 export const START: Position = { index: 0, term: 0 };
 
-export interface Membership {
-  readonly voters: readonly number[];
-  /**
-   * The old voters during joint consensus, which needs majorities of both sets; otherwise empty.
-   */
-  readonly outgoing: readonly number[];
+const Membership = S.Struct({
+  voters: S.Array(Natural),
+  /** The old voters during joint consensus, which needs majorities of both sets; otherwise empty. */
+  outgoing: S.Array(Natural),
   /** Non-voting servers that receive the log, such as new servers that are catching up. */
-  readonly learners: readonly number[];
-}
+  learners: S.Array(Natural),
+  /** The latest servers that have ceased to be members. Leaders inform them of that. */
+  removed: S.Array(Natural),
+});
+export type Membership = typeof Membership.Type;
 
-export type EntryContent =
-  | { readonly kind: "command"; readonly command: Command }
-  | { readonly kind: "membership"; readonly membership: Membership }
+const Entry = S.Union(
+  variant("command", { ...Position.fields, command: TextOrBytes }),
+  variant("membership", { ...Position.fields, membership: Membership }),
   /** A no-op entry lets a new leader commit the entries of earlier terms. */
-  | { readonly kind: "no-op" };
-
-export type Entry = Position & EntryContent;
+  variant("no-op", Position.fields),
+);
+export type Entry = typeof Entry.Type;
 
 /** A snapshot, which replaces all log entries up to and including its index. */
 export interface Snapshot extends Position {
   readonly membership: Membership;
-  /** The serialized state machine, or the name of a file that contains it. */
-  readonly state: Command;
+  /** The serialized state machine. */
+  readonly chunks: readonly string[];
 }
 
+const SnapshotPiece = S.Struct({ lastTerm: Natural, membership: Membership, piece: Piece });
+export type SnapshotPiece = typeof SnapshotPiece.Type;
+
+/** A durable record. Recovery replays the records in order. */
+export const DiskRecord = S.Union(
+  /** The first record: the format's version, whose log this is, and the cluster's first voters. */
+  variant("founders", { version: S.Literal(1), self: Natural, voters: S.Array(Natural) }),
+  variant("ballot", { term: Natural, votedFor: S.NullOr(Natural) }),
+  /** Replaces all log entries after the index `after`. Those up to `commit` are committed. */
+  variant("entries", { after: Natural, entries: S.Array(Entry), commit: Natural }),
+  /**
+   * With its last piece, a snapshot replaces the log entries it covers, or the whole log if that
+   * lacks the last one.
+   */
+  variant("snapshot", SnapshotPiece.fields),
+);
+export type DiskRecord = typeof DiskRecord.Type;
+
+/** Every message has its sender's term; in a pre-vote, the term that the election would have. */
+const termed = <const Kind extends string, Fields extends S.Struct.Fields>(
+  kind: Kind,
+  fields: Fields,
+) => variant(kind, { term: Natural, ...fields });
+
 /**
- * A durable record. Recovery replays the records in order; it needs only the last term and vote
- * (kind `ballot`), the last snapshot, and the entries after it.
+ * A `pre-vote` checks whether the receiver would grant its vote in the message's term, without
+ * changing any state. A `transfer` is an election started by a leadership transfer.
  */
-export type DiskRecord =
-  | { readonly kind: "ballot"; readonly term: number; readonly votedFor: number | null }
-  /** Replaces all log entries after the index `after`. */
-  | { readonly kind: "entries"; readonly after: number; readonly entries: readonly Entry[] }
-  /** A snapshot replaces the log entries it covers, or the whole log if that lacks the last one. */
-  | { readonly kind: "snapshot"; readonly snapshot: Snapshot };
+const campaignType = S.Literal("pre-vote", "vote", "transfer");
 
 /** A leader's messages carry its latest heartbeat round number, and responses echo it. */
-interface Round {
-  readonly round: number;
-}
+const round = Natural;
 
-/**
- * Raft's RequestVote. A `pre-vote` checks whether the receiver would grant its vote in the
- * message's term, without changing any state. A `transfer` is an election started by a leadership
- * transfer.
- */
-export interface VoteRequest {
-  readonly kind: "vote-request";
-  readonly campaignType: "pre-vote" | "vote" | "transfer";
-  readonly last: Position;
-}
+export const Content = S.Union(
+  /** Raft's RequestVote. */
+  termed("vote-request", { campaignType, last: Position }),
+  /** A granted vote. A server that denies its vote sends no such message. */
+  termed("vote", { campaignType }),
+  /** Notifies the sender of a stale request that there is a newer term. */
+  termed("newer-term", {}),
+  /** Raft's AppendEntries. Without entries it is a heartbeat. */
+  termed("append", { after: Position, entries: S.Array(Entry), commit: Natural, round }),
+  /** The follower's log matches the leader's up to `index`. */
+  termed("appended", { index: Natural, round }),
+  /** The follower has no matching entry at `index`. The logs may match up to `hint`. */
+  termed("refused", { index: Natural, hint: Position, round }),
+  /** Tells a waiting follower that an entry is committed. It has no response. */
+  termed("commit", { upTo: Position }),
+  /** Raft's InstallSnapshot. The response to the last piece is `appended`. */
+  termed("install", { ...SnapshotPiece.fields, round }),
+  /** The follower has the first `received` pieces of the snapshot up to `index`. */
+  termed("installing", { index: Natural, received: Natural, round }),
+  /** TimeoutNow: makes the target of a leadership transfer start an election immediately. */
+  termed("timeout-now", {}),
+  S.Struct({ term: Natural, ...ReadRequest.fields }),
+  S.Struct({ term: Natural, ...ReadIndex.fields }),
+);
+export type Content = typeof Content.Type;
 
-/** A granted vote. A server that denies its vote sends no such message. */
-export interface Vote {
-  readonly kind: "vote";
-  readonly campaignType: VoteRequest["campaignType"];
-}
+/** The message of one kind, or of several. */
+export type Of<Kind extends Content["kind"]> = Extract<Content, { readonly kind: Kind }>;
 
-/** Notifies the sender of a stale request that there is a newer term. */
-interface NewerTerm {
-  readonly kind: "newer-term";
-}
+export type Message = Addressed & Content;
 
-/** Raft's AppendEntries. Without entries it is a heartbeat. */
-export interface Append extends Round {
-  readonly kind: "append";
-  readonly after: Position;
-  readonly entries: readonly Entry[];
-  readonly commit: number;
-}
-
-/** A successful AppendEntries response: the follower's log matches the leader's up to `index`. */
-export interface Appended extends Round {
-  readonly kind: "appended";
-  readonly index: number;
-}
-
-/**
- * An AppendEntries rejection: the follower has no matching entry at `index`. The logs may match up
- * to `hint`.
- */
-export interface Refused extends Round {
-  readonly kind: "refused";
-  readonly index: number;
-  readonly hint: Position;
-}
-
-export interface Install extends Round {
-  readonly kind: "install";
-  readonly snapshot: Snapshot;
-}
-
-/** TimeoutNow: makes the target of a leadership transfer start an election immediately. */
-interface TimeoutNow {
-  readonly kind: "timeout-now";
-}
-
-export type Content =
-  | VoteRequest
-  | Vote
-  | NewerTerm
-  | Append
-  | Appended
-  | Refused
-  | Install
-  | TimeoutNow
-  | ReadMessage;
-
-/** The sender's term; in a pre-vote, the term that the election would have. */
-export interface Termed {
-  readonly term: number;
-}
-
-export type Message = Addressed & Termed & Content;
+/** An empty list that saves an allocation for each input. */
+export const NONE: readonly never[] = Object.freeze([]);
 
 /**
  * The I/O that the caller must perform, in this order: fsync the records, send the messages,
- * install the snapshot in the state machine, apply the entries, serve the reads. The I/O for
- * several inputs may be batched, provided that all records are fsynced first.
+ * install the snapshot in the state machine, apply the entries, serve the reads.
  */
 export interface Effects extends Step<Message, DiskRecord> {
   /**
@@ -140,6 +115,8 @@ export interface Effects extends Step<Message, DiskRecord> {
    * order, after `records`, and then calls `synced`. Empty unless `syncsLater` is set.
    */
   readonly later: readonly DiskRecord[];
+  /** After a new snapshot: records that may replace all so far. */
+  readonly checkpoint: readonly DiskRecord[] | undefined;
   readonly installed: Snapshot | null;
   readonly committed: readonly Entry[];
   /** The ids of reads that the state machine may serve now. */

@@ -3,7 +3,9 @@ import type { Log } from "./log.ts";
 import { votersOf } from "./membership.ts";
 import type { Options } from "./options.ts";
 import { isQuorum } from "./quorum.ts";
-import type { DiskRecord, Termed, Vote, VoteRequest } from "./values.ts";
+import { type DiskRecord, NONE, type Of } from "./values.ts";
+
+type VoteRequest = Of<"vote-request">;
 
 /** An election in which this server is a candidate. */
 interface Campaign {
@@ -34,6 +36,11 @@ export class Voter {
 
   get votedFor(): number | null {
     return this.#votedFor;
+  }
+
+  /** The record of the term and the vote. */
+  get ballot(): DiskRecord {
+    return { kind: "ballot", term: this.#term, votedFor: this.#votedFor };
   }
 
   get phase(): "follower" | "pre-candidate" | "candidate" {
@@ -71,14 +78,14 @@ export class Voter {
    * Starts an election. A pre-vote does not increment the term, so a server that cannot win does
    * not disrupt the cluster (Raft thesis, 9.6).
    */
-  campaign(campaignType: Campaign["campaignType"]): VoteRequest & Termed {
+  campaign(campaignType: Campaign["campaignType"]): VoteRequest {
     const term = this.#term + 1;
     if (campaignType !== "pre-vote") this.#write(term, this.#self);
     this.#campaign = { campaignType, term, votes: new Set([this.#self]) };
     return { kind: "vote-request", term, campaignType, last: this.#log.last };
   }
 
-  count(from: number, { campaignType, term }: Vote & Termed): void {
+  count(from: number, { campaignType, term }: Of<"vote">): void {
     const campaign = this.#campaign;
     if (campaign?.campaignType !== campaignType || campaign.term !== term) return;
     this.#campaign = { ...campaign, votes: new Set([...campaign.votes, from]) };
@@ -88,7 +95,7 @@ export class Voter {
    * Whether to ignore a vote request because there is a live leader. A leadership transfer
    * overrides this (Raft thesis, 4.2.3 and 9.6).
    */
-  isBlockedByLease(request: VoteRequest & Termed): boolean {
+  isBlockedByLease(request: VoteRequest): boolean {
     const { campaignType } = request;
     const respectsLease =
       campaignType === "pre-vote" || (campaignType === "vote" && this.#options.checkQuorum);
@@ -96,12 +103,12 @@ export class Voter {
   }
 
   /** Whether a vote request was sent from an earlier term than this server's. */
-  isStale({ campaignType, term }: VoteRequest & Termed): boolean {
+  isStale({ campaignType, term }: VoteRequest): boolean {
     return (campaignType === "pre-vote" ? term - 1 : term) < this.#term;
   }
 
   /** Decides whether to grant a vote, and records it. A pre-vote is granted without a record. */
-  grants(from: number, { campaignType, last, term }: VoteRequest & Termed): boolean {
+  grants(from: number, { campaignType, last, term }: VoteRequest): boolean {
     const mine = this.#log.last;
     const isUpToDate =
       last.term > mine.term || (last.term === mine.term && last.index >= mine.index);
@@ -116,9 +123,9 @@ export class Voter {
   }
 
   takeUnwritten(): readonly DiskRecord[] {
-    if (this.#isWritten) return [];
+    if (this.#isWritten) return NONE;
     this.#isWritten = true;
-    return [{ kind: "ballot", term: this.#term, votedFor: this.#votedFor }];
+    return [this.ballot];
   }
 
   #write(term: number, votedFor: number | null): void {

@@ -1,0 +1,247 @@
+/** A Raft server as a core: dispatches inputs to it, sets its timers and answers its requests. */
+import { match } from "ts-pattern";
+import type { Boot, Input, Output, Timer } from "../../core.ts";
+import { OutputBuilder } from "../../output-builder.ts";
+import { ElectionTimers, LeaseClock } from "../lease.ts";
+import type { LogCore, LogRequest, LogTypes, LogView } from "../replicated-log.ts";
+import { SortedQueue } from "../sorted-queue.ts";
+import { areValid, type Members, votersOf } from "./membership.ts";
+import type { Options } from "./options.ts";
+import { isQuorum } from "./quorum.ts";
+import { Raft } from "./raft.ts";
+import { Requests } from "./requests.ts";
+import { type Content, type DiskRecord, type Effects, NONE, type Position } from "./values.ts";
+
+export interface RaftTypes extends LogTypes {
+  readonly message: Content;
+  readonly record: DiskRecord;
+}
+
+export interface RaftView extends LogView {
+  readonly outgoing: readonly number[];
+  readonly learners: readonly number[];
+  /** On the leader: the index up to which each peer has its log. */
+  readonly match: Readonly<Record<number, number>>;
+}
+
+type Request<Kind> = Extract<LogRequest, { readonly kind: Kind }>;
+
+const COMMAND_LENGTH_MAX = 2 ** 20;
+
+export class RaftCore implements LogCore<RaftTypes> {
+  /** The server, for inspection. */
+  readonly raft: Raft;
+  readonly #self: number;
+  readonly #options: Options;
+  readonly #requests = new Requests();
+  readonly #timers: ElectionTimers;
+  readonly #clock: LeaseClock | null;
+  /** The timers `heartbeat` and `requests`, if they are set. */
+  #isBeating = false;
+  #isTicking = false;
+  readonly #links = new Set<number>();
+  /** The end of the log at each mark that is not fsynced yet. */
+  readonly #unsynced = new SortedQueue<Position>();
+  #marks = 0;
+  /** The term of the last known leader. */
+  #ledTerm = 0;
+  /** The time of the current input, if the host has a clock. */
+  #now: number | undefined;
+
+  constructor(boot: Boot<RaftTypes>, options: Options) {
+    const { electionTimeout, leaseReads, clockDrift } = options;
+    [this.raft, this.#self, this.#options] = [new Raft(boot, options), boot.self, options];
+    this.#timers = new ElectionTimers(electionTimeout);
+    this.#clock = leaseReads ? new LeaseClock(electionTimeout, clockDrift) : null;
+  }
+
+  /** A removed server no longer receives the log, so it knows no leader that would serve it. */
+  get leader(): number | null {
+    return this.raft.isRemoved ? null : this.raft.leader;
+  }
+
+  view(): RaftView {
+    const { term, log, leadership } = this.raft;
+    const { voters, outgoing, learners } = log.membership;
+    const matches = leadership?.peers.map((peer) => [peer, leadership.progressOf(peer)?.match]);
+    return {
+      role: this.#role,
+      leader: this.leader,
+      term,
+      snapshot: log.snapshot.index,
+      commit: log.commit,
+      last: log.lastIndex,
+      voters,
+      outgoing,
+      learners,
+      match: Object.fromEntries(matches ?? NONE),
+    };
+  }
+
+  start(): Output<RaftTypes> {
+    return this.#outputOf(this.raft.start());
+  }
+
+  take(input: Input<RaftTypes>, now?: number): Output<RaftTypes> {
+    this.#now = now;
+    const output = match(input)
+      .with({ kind: "flush" }, () => this.#outputOf(this.raft.flush()))
+      .with({ kind: "message" }, ({ from, message }) =>
+        this.#outputOf(this.raft.receive(from, message, this.#freshFrom)),
+      )
+      .with({ kind: "request" }, ({ id, request }) => this.#outputOf(this.#request(id, request)))
+      .with({ kind: "synced" }, ({ mark }) => this.#outputOf(this.#synced(mark)))
+      .with({ kind: "timer" }, ({ name }) => this.#fire(name))
+      .with({ kind: "link" }, ({ peer, up }) => this.#outputOf(this.#relink(peer, up)))
+      .exhaustive();
+    const { leader, term } = this.raft;
+    if (leader === null || term === this.#ledTerm) return output;
+    this.#ledTerm = term;
+    this.#requests.noteLeader(leader);
+    return this.#retryReads(output);
+  }
+
+  get #role(): string {
+    const { phase, isRemoved, log } = this.raft;
+    if (isRemoved) return "removed";
+    if (phase !== "follower") return phase;
+    return votersOf(log.membership).includes(this.#self) ? "follower" : "learner";
+  }
+
+  get #freshFrom(): number {
+    return this.#now === undefined ? Infinity : (this.#clock?.freshFrom(this.#now) ?? Infinity);
+  }
+
+  /**
+   * A host that schedules replication itself, as a model does, may fire `replicate PEER` in place of
+   * a flush, and `heartbeat PEER` for a single peer.
+   */
+  #fire(name: string): Output<RaftTypes> {
+    if (name === "lease") return this.#outputOf(this.raft.leaseTimeout(), this.#timers.expire());
+    if (name === "election") return this.#outputOf(this.raft.electionTimeout());
+    if (name === "heartbeat") {
+      this.#isBeating = false;
+      return this.#outputOf(this.raft.heartbeat());
+    }
+    if (name === "requests") {
+      this.#isTicking = false;
+      this.#requests.tick();
+      return this.#retryReads({});
+    }
+    const [action, peer] = name.split(" ");
+    if (action === "replicate") return this.#outputOf(this.raft.replicate(Number(peer)));
+    return this.#outputOf(action === "heartbeat" ? this.raft.heartbeat([Number(peer)]) : IDLE);
+  }
+
+  #synced(mark: number): Effects {
+    const last = this.#unsynced.takeUpTo(mark).at(-1);
+    return last === undefined ? IDLE : this.raft.synced(last);
+  }
+
+  #relink(peer: number, up: boolean): Effects {
+    if (up) this.#links.add(peer);
+    else this.#links.delete(peer);
+    return this.raft.relink(peer, up);
+  }
+
+  #request(id: number, request: LogRequest): Effects {
+    return match(request)
+      .with({ kind: "propose" }, (proposal) => this.#propose(id, proposal))
+      .with({ kind: "read" }, () => this.#read(id))
+      .with({ kind: "compact" }, (snapshot) => this.#compact(id, snapshot))
+      .with({ kind: "change-members" }, (members) => this.#changeMembers(id, members))
+      .with({ kind: "transfer-leadership" }, ({ to }) => this.#transfer(id, to))
+      .exhaustive();
+  }
+
+  #propose(id: number, { command, origin }: Request<"propose">): Effects {
+    const { leadership, log, term } = this.raft;
+    if (command.length > COMMAND_LENGTH_MAX) return this.#refuse(id, "too-large");
+    if (leadership === null) return this.#refuse(id, "not-leader");
+    if (leadership.isBusy) return this.#refuse(id, "busy");
+    this.#requests.awaitEntry(id, { index: log.lastIndex + 1, term });
+    return this.raft.propose(command, origin);
+  }
+
+  #read(id: number): Effects {
+    if (this.leader === null) return this.#refuse(id, "no-leader");
+    this.#requests.awaitRead(id);
+    return this.raft.read(id, this.#freshFrom);
+  }
+
+  #compact(id: number, { index, chunks }: Request<"compact">): Effects {
+    if (index > this.raft.log.commit) return this.#refuse(id, "not-applied");
+    this.#requests.complete(id);
+    return this.raft.compact(index, chunks);
+  }
+
+  #changeMembers(id: number, members: Members): Effects {
+    const { leadership, log, term } = this.raft;
+    if (!areValid(members)) return this.#refuse(id, "invalid-members");
+    if (leadership === null) return this.#refuse(id, "not-leader");
+    if (!leadership.mayChangeMembers) return this.#refuse(id, "busy");
+    // Without a quorum of the new voters, nothing could be committed again, not even an undo.
+    const isLinked = (site: number) => site === this.#self || this.#links.has(site);
+    if (!isQuorum({ voters: members.voters, outgoing: NONE }, isLinked))
+      return this.#refuse(id, "unreachable");
+    this.#requests.awaitEntry(id, { index: log.lastIndex + 1, term });
+    return this.raft.changeMembers(members);
+  }
+
+  #transfer(id: number, to: number): Effects {
+    const { leadership, log } = this.raft;
+    if (leadership === null) return this.#refuse(id, "not-leader");
+    if (!log.membership.voters.includes(to)) return this.#refuse(id, "not-a-voter");
+    if (leadership.isTransferring) return this.#refuse(id, "busy");
+    if (to === this.#self) this.#requests.complete(id);
+    else this.#requests.awaitLeader(id, to);
+    return this.raft.transferLeadership(to);
+  }
+
+  #refuse(id: number, reason: string): Effects {
+    this.#requests.refuse(id, reason);
+    return IDLE;
+  }
+
+  /** Asks again for the pending reads, which a lost message or a new leader may have dropped. */
+  #retryReads(first: Partial<Output<RaftTypes>>): Output<RaftTypes> {
+    const all = new OutputBuilder<RaftTypes>();
+    all.add(first);
+    all.add(this.#outputOf(IDLE));
+    for (const id of this.#requests.reads) all.add(this.#outputOf(this.raft.read(id)));
+    return all.take();
+  }
+
+  #outputOf(effects: Effects, set: readonly Timer[] = NONE): Output<RaftTypes> {
+    const { records, later, messages, checkpoint } = effects;
+    const { leadership, term, log } = this.raft;
+    const mark = later.length > 0 ? ++this.#marks : undefined;
+    if (mark !== undefined) this.#unsynced.add(mark, log.last);
+    if (leadership !== null && this.#now !== undefined)
+      this.#clock?.noteRound(term, leadership.round, this.#now);
+    const events = this.#requests.takeEvents(effects);
+    let timers = effects.restartsTimer ? this.#timers.restart() : set;
+    if (leadership !== null && !this.#isBeating) {
+      this.#isBeating = true;
+      timers = [...timers, after("heartbeat", this.#options.heartbeat)];
+    }
+    if (this.#requests.size > 0 && !this.#isTicking) {
+      this.#isTicking = true;
+      timers = [...timers, after("requests", this.#options.electionTimeout)];
+    }
+    return { records, later, mark, messages, timers, events, checkpoint };
+  }
+}
+
+const after = (name: string, time: number): Timer => ({ name, after: [time, time] });
+
+const IDLE: Effects = {
+  records: NONE,
+  later: NONE,
+  checkpoint: undefined,
+  messages: NONE,
+  installed: null,
+  committed: NONE,
+  reads: NONE,
+  restartsTimer: false,
+};
