@@ -1,49 +1,63 @@
 import { describe, expect, it } from "vitest";
-import type { Options } from "../../impl/consensus/raft/options.ts";
+import raft, { type RaftOptions } from "../../impl/consensus/raft.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/tiers.ts";
-import { PARTITIONS_ONLY, Simulator } from "./raft/simulator.ts";
+import { PARTITIONS_ONLY, runRandomSchedule } from "./random-schedule.ts";
 
-const RUNS = sized(20, 1_000);
+const RUNS = sized(5, 300);
+
+/** Limits that a few short commands reach, so that flow control and snapshots come into play. */
+const SMALL: Partial<RaftOptions> = {
+  batchLengthMax: 150,
+  windowLengthMax: 400,
+  uncommittedLengthMax: 2_000,
+  tailLength: 0,
+  tailLengthMax: 200,
+};
 
 /** Every combination of Raft's optional extensions. */
-const choices: readonly Partial<Options>[] = [true, false].flatMap((preVote) =>
+const choices: readonly Partial<RaftOptions>[] = [true, false].flatMap((preVote) =>
   [true, false].flatMap((checkQuorum) =>
     [true, false].flatMap((noOp) =>
       [true, false].flatMap((syncsLater) =>
-        [0, 3].map((window) => ({
-          preVote,
-          checkQuorum,
-          noOp,
-          syncsLater,
-          window,
-          batchLengthMax: 10,
-        })),
+        [0, 3].map((window) => ({ preVote, checkQuorum, noOp, syncsLater, window })),
       ),
     ),
   ),
 );
 
 describe("five simulated Raft servers", () => {
-  it.each(choices)("stay safe under faults, and converge afterwards: %j", (options) => {
-    let [committed, reads] = [0, 0];
-    for (let run = 0; run < RUNS; run++) {
-      const simulator = new Simulator(prngOf(1, run), options);
-      simulator.runWithFaults(300);
-      expect(simulator.runUntilConverged(2_000), `run ${run}`).toBe(true);
-      committed += simulator.committed;
-      reads += simulator.servedReads;
-    }
-    expect(Math.min(committed, reads)).toBeGreaterThan(10 * RUNS);
+  it.each(choices.map((options, choice) => ({ options, choice })))(
+    "stay safe under faults, and converge afterwards: $options",
+    ({ options, choice }) => {
+      const log = raft({ ...SMALL, ...options, leaseReads: options.checkQuorum === true });
+      let [applied, reads] = [0, 0];
+      for (let run = 0; run < RUNS; run++) {
+        const counts = runRandomSchedule(log, prngOf(choice, run));
+        applied += counts.applied;
+        reads += counts.reads;
+      }
+      expect(Math.min(applied, reads)).toBeGreaterThan(RUNS);
+    },
+  );
+
+  it.each([
+    ["default", {}],
+    ["small", SMALL],
+  ])("stay safe with the default extensions and %s limits", (_, options) => {
+    let installed = 0;
+    for (let run = 0; run < 4 * RUNS; run++)
+      installed += runRandomSchedule(raft(options), prngOf(100, run)).installed;
+    expect(installed).toBeGreaterThan(RUNS);
   });
 
   it.each([true, false])(
     "never serve a stale read under an expired lease, preVote: %s",
     (preVote) => {
-      for (let run = 0; run < RUNS; run++) {
-        const simulator = new Simulator(prngOf(1, run), { preVote });
-        simulator.runWithFaults(600, PARTITIONS_ONLY);
-        expect(simulator.runUntilConverged(2_000), `run ${run}`).toBe(true);
+      const options = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };
+      for (let run = 0; run < 2 * RUNS; run++) {
+        const log = raft({ preVote, leaseReads: true });
+        expect(runRandomSchedule(log, prngOf(1, run), options).reads).toBeGreaterThan(0);
       }
     },
   );

@@ -1,147 +1,87 @@
 /** Conformance adapter for Raft. The model represents a log entry by its term alone. */
-import type { Context } from "../../../models/language/protocol.ts";
-import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import type { Options } from "../../consensus/raft/options.ts";
-import { Raft } from "../../consensus/raft/raft.ts";
-import type { Content, DiskRecord, Effects, Message } from "../../consensus/raft/values.ts";
-import { sitesOf } from "../../sites.ts";
+import raft, { type RaftCore, type RaftTypes } from "../../consensus/raft.ts";
+import { adapt } from "../adapt.ts";
 
-/** Raft as in its paper, without extensions. */
-const PLAIN: Options = {
+/**
+ * Raft as in its paper, without extensions. It lingers, so that the model's timers decide when
+ * entries are sent.
+ */
+const plain = raft({
   preVote: false,
   checkQuorum: false,
   noOp: false,
   syncsLater: false,
+  recordsCommit: false,
   window: 0,
-  batchLengthMax: Infinity,
-};
+  linger: 1,
+});
 
-type Sites = ReturnType<typeof sitesOf>;
-
-type Parameters = Readonly<{ told: boolean }>;
-
-type Numbers = "term" | "index" | "lastIndex" | "lastTerm" | "prevIndex" | "prevTerm" | "commit";
-
-/** The union of the fields of the model's messages. Each message has a subset. */
-type Fields = Readonly<Record<Numbers, number>> & { readonly entries: readonly number[] };
-
-interface ModelMessage {
-  readonly tag: string;
-  readonly payload: Partial<Fields>;
-}
-
-/** Translates a message for the model. Drops `newer-term` responses, which the model omits. */
-const toModel = (message: Message, { told }: Parameters): readonly ModelMessage[] => {
-  const { term } = message;
-  switch (message.kind) {
-    case "vote-request": {
-      const { index: lastIndex, term: lastTerm } = message.last;
-      return [{ tag: "RequestVote", payload: { term, lastIndex, lastTerm } }];
-    }
-    case "vote":
-      return [{ tag: "Vote", payload: { term } }];
-    case "append": {
-      const { index: prevIndex, term: prevTerm } = message.after;
-      const entries = message.entries.map((entry) => entry.term);
-      const commit = told ? message.commit : 0;
-      return [{ tag: "AppendEntries", payload: { term, prevIndex, prevTerm, entries, commit } }];
-    }
-    case "appended":
-      return [{ tag: "Appended", payload: { term, index: message.index } }];
-    case "refused":
-      return [{ tag: "Refused", payload: { term, index: message.index } }];
-    case "newer-term":
-      return [];
-    case "install":
-    case "timeout-now":
-    case "read-request":
-    case "read-index":
-      // The model lacks these message types, so sending one fails the conformance check.
-      return [{ tag: message.kind, payload: {} }];
-  }
-};
-
-const fromModel = (tag: string, fields: Fields): Content => {
-  const { term, index, prevIndex, prevTerm, commit } = fields;
-  const round = 0;
-  switch (tag) {
-    case "RequestVote": {
-      const last = { index: fields.lastIndex, term: fields.lastTerm };
-      return { kind: "vote-request", campaignType: "vote", last };
-    }
-    case "Vote":
-      return { kind: "vote", campaignType: "vote" };
-    case "Appended":
-      return { kind: "appended", index, round };
-    case "Refused":
-      // A rejected AppendEntries in the model has no backtracking hint: make the leader decrement
-      // its nextIndex by one.
-      return { kind: "refused", index, hint: { index: index - 1, term }, round };
-    default: {
-      const after = { index: prevIndex, term: prevTerm };
-      const entries = fields.entries.map((termOfEntry, at) => ({
+export default adapt<RaftTypes, RaftCore, { readonly told: boolean }>(() => plain, {
+  names: { ElectionTimeout: "election", RequestVote: "vote-request", AppendEntries: "append" },
+  inputs: { Command: () => [{ kind: "request", request: { kind: "propose", command: "" } }] },
+  sends: {
+    "vote-request": ({ term, last }) => ({ term, lastIndex: last.index, lastTerm: last.term }),
+    vote: ({ term }) => ({ term }),
+    append: ({ term, after, entries, commit }, { parameters }) => ({
+      term,
+      prevIndex: after.index,
+      prevTerm: after.term,
+      entries: entries.map((entry) => entry.term),
+      commit: parameters.told ? commit : 0,
+    }),
+    appended: ({ term, index }) => ({ term, index }),
+    refused: ({ term, index }) => ({ term, index }),
+    "newer-term": () => null,
+  },
+  receives: {
+    RequestVote: ({ term, lastIndex, lastTerm }) => ({
+      kind: "vote-request",
+      term,
+      campaignType: "vote",
+      last: { index: lastIndex, term: lastTerm },
+    }),
+    Vote: ({ term }) => ({ kind: "vote", term, campaignType: "vote" }),
+    AppendEntries: ({ term, prevIndex, prevTerm, entries, commit }) => ({
+      kind: "append",
+      term,
+      after: { index: prevIndex, term: prevTerm },
+      entries: entries.map((termOfEntry: number, at: number) => ({
+        kind: "command",
         index: prevIndex + at + 1,
         term: termOfEntry,
-        kind: "command" as const,
         command: "",
-      }));
-      return { kind: "append", after, entries, commit, round };
-    }
-  }
-};
-
-const handle = (core: Raft, { siteOf }: Sites, { kind, tag, from, fields }: NodeEvent): Effects => {
-  if (kind === "message") {
-    const message = fields as unknown as Fields;
-    return core.receive(siteOf(from), { to: [], term: message.term, ...fromModel(tag, message) });
-  }
-  if (tag === "ElectionTimeout") return core.electionTimeout();
-  if (tag === "Command") return core.propose("");
-  const peer = siteOf(fields["peer"]);
-  return tag === "Heartbeat" ? core.heartbeat([peer]) : core.replicate(peer);
-};
-
-const run = (
-  context: Context<string, Parameters>,
-  core: Raft,
-  written: readonly DiskRecord[],
-): RunningNode => {
-  const sites = sitesOf(context, "server");
-  const { ids, idsOf } = sites;
-  const disk = [...written];
-  const ofPeers = (what: "match" | "next") =>
-    new Map(core.peers.map((peer) => [ids[peer], core.progressOf(peer)?.[what]]));
-  return {
-    take: (event) => {
-      const { records, messages } = handle(core, sites, event);
-      disk.push(...records);
-      return messages.flatMap((message) =>
-        toModel(message, context.parameters).map((translated) => ({
-          to: idsOf(message.to),
-          ...translated,
-        })),
-      );
-    },
-    state: () => ({
-      phase: core.phase,
-      term: core.term,
-      votedFor: core.votedFor === null ? null : ids[core.votedFor],
-      log: core.log.entries.map(({ term }) => term),
-      commit: core.log.commit,
-      votes: new Set(idsOf(core.votes)),
-      next: ofPeers("next"),
-      match: ofPeers("match"),
+      })),
+      commit,
+      round: 0,
     }),
-    restarted: () => run(context, start(context, disk), disk),
-  };
-};
-
-const start = (context: Context, records: readonly DiskRecord[]): Raft => {
-  const { ids, siteOf } = sitesOf(context, "server");
-  return Raft.recover(siteOf(context.self), [...ids.keys()], records, PLAIN);
-};
-
-const server: StartNode<Parameters> = (context) => run(context, start(context, []), []);
-
-const adapter: Adapter = { roles: { server } };
-export default adapter;
+    Appended: ({ term, index }) => ({ kind: "appended", term, index, round: 0 }),
+    // The model's rejection has no hint: this one makes the leader decrement its nextIndex by one.
+    Refused: ({ term, index }) => ({
+      kind: "refused",
+      term,
+      index,
+      hint: { index: index - 1, term },
+      round: 0,
+    }),
+  },
+  roles: {
+    server: {
+      state: ({ raft: { phase, term, votedFor, log, votes, leadership } }, node) => {
+        const ofPeers = (field: "match" | "next") =>
+          new Map(
+            leadership?.peers.map((peer) => [node.ids[peer], leadership.progressOf(peer)?.[field]]),
+          );
+        return {
+          phase,
+          term,
+          votedFor: node.idOf(votedFor),
+          log: log.entries.all.map((entry) => entry.term),
+          commit: log.commit,
+          votes: node.setOf(votes),
+          next: ofPeers("next"),
+          match: ofPeers("match"),
+        };
+      },
+    },
+  },
+});

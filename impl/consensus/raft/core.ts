@@ -39,6 +39,8 @@ export class RaftCore implements LogCore<RaftTypes> {
   /** The timers `heartbeat` and `requests`, if they are set. */
   #isBeating = false;
   #isTicking = false;
+  /** The peers whose timer `replicate:PEER` is set. */
+  readonly #lingering = new Set<number>();
   readonly #links = new Set<number>();
   /** The end of the log at each mark that is not fsynced yet. */
   readonly #unsynced = new SortedQueue<Position>();
@@ -85,7 +87,7 @@ export class RaftCore implements LogCore<RaftTypes> {
   take(input: Input<RaftTypes>, now?: number): Output<RaftTypes> {
     this.#now = now;
     const output = match(input)
-      .with({ kind: "flush" }, () => this.#outputOf(this.raft.flush()))
+      .with({ kind: "flush" }, () => this.#flush())
       .with({ kind: "message" }, ({ from, message }) =>
         this.#outputOf(this.raft.receive(from, message, this.#freshFrom)),
       )
@@ -112,10 +114,16 @@ export class RaftCore implements LogCore<RaftTypes> {
     return this.#now === undefined ? Infinity : (this.#clock?.freshFrom(this.#now) ?? Infinity);
   }
 
-  /**
-   * A host that schedules replication itself, as a model does, may fire `replicate PEER` in place of
-   * a flush, and `heartbeat PEER` for a single peer.
-   */
+  #flush(): Output<RaftTypes> {
+    const { linger } = this.#options;
+    if (linger === 0) return this.#outputOf(this.raft.flush());
+    const due = this.raft.leadership?.peersToReplicate.filter((peer) => !this.#lingering.has(peer));
+    const timers = (due ?? NONE).map((peer) => after(`replicate:${peer}`, linger));
+    for (const peer of due ?? NONE) this.#lingering.add(peer);
+    return this.#outputOf(IDLE, timers);
+  }
+
+  /** Besides the timers that the core sets, a host may fire `heartbeat:PEER` for a single peer. */
   #fire(name: string): Output<RaftTypes> {
     if (name === "lease") return this.#outputOf(this.raft.leaseTimeout(), this.#timers.expire());
     if (name === "election") return this.#outputOf(this.raft.electionTimeout());
@@ -128,9 +136,10 @@ export class RaftCore implements LogCore<RaftTypes> {
       this.#requests.tick();
       return this.#retryReads({});
     }
-    const [action, peer] = name.split(" ");
-    if (action === "replicate") return this.#outputOf(this.raft.replicate(Number(peer)));
-    return this.#outputOf(action === "heartbeat" ? this.raft.heartbeat([Number(peer)]) : IDLE);
+    const peer = Number(name.split(":")[1]);
+    if (name.startsWith("heartbeat:")) return this.#outputOf(this.raft.heartbeat([peer]));
+    this.#lingering.delete(peer);
+    return this.#outputOf(this.raft.replicate(peer));
   }
 
   #synced(mark: number): Effects {

@@ -47,6 +47,11 @@ export class Leadership {
     return [...this.#progress.keys()];
   }
 
+  /** The peers to which `flush` would send something. */
+  get peersToReplicate(): readonly number[] {
+    return this.peers.filter((peer) => this.#replication.isDue(this.#progress.get(peer)!));
+  }
+
   get round(): number {
     return this.#reads.round;
   }
@@ -65,8 +70,9 @@ export class Leadership {
   /** Whether too much is uncommitted, or the target of a leadership transfer must catch up. */
   get isBusy(): boolean {
     const { entries, commit, lastIndex } = this.#log;
-    const isFull = entries.lengthOf(commit, lastIndex) >= this.#options.uncommittedLengthMax;
-    return isFull || this.isTransferring;
+    // Entries of earlier terms do not count, since they commit only along with a new one.
+    const length = entries.lengthOf(Math.max(commit, this.#start - 1), lastIndex);
+    return length >= this.#options.uncommittedLengthMax || this.isTransferring;
   }
 
   /**
@@ -156,7 +162,7 @@ export class Leadership {
     return this.#maybeSendTimeoutNow();
   }
 
-  /** CheckQuorum: whether a quorum has responded since the previous check. */
+  /** Checks on the peers. Returns whether a quorum has responded since the previous check. */
   takeActivity(): boolean {
     const { membership } = this.#log;
     const isActive = (site: number) => site === this.#self || this.#progress.get(site)!.isActive;

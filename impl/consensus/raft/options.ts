@@ -28,6 +28,11 @@ export interface Options extends Timing {
   /** The fraction by which the rate of any server's clock may differ from real time. */
   readonly clockDrift: number;
   /**
+   * The milliseconds for which a leader collects more entries for a peer, which trades latency for
+   * fewer messages. With 0, it sends them at the end of the turn.
+   */
+  readonly linger: number;
+  /**
    * The maximum number of AppendEntries messages in flight to a peer. 0 disables pipelining: each
    * message waits for the response to the previous one.
    */
@@ -53,6 +58,7 @@ const DEFAULTS: Options = {
   recordsCommit: true,
   leaseReads: false,
   clockDrift: 0.1,
+  linger: 0,
   window: 64,
   windowLengthMax: 2 ** 21,
   batchLengthMax: 2 ** 20,

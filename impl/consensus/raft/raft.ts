@@ -90,7 +90,13 @@ export class Raft {
   /** The leader-only state; null on other servers. */
   get leadership(): Pick<
     Leadership,
-    "peers" | "progressOf" | "round" | "isBusy" | "isTransferring" | "mayChangeMembers"
+    | "peers"
+    | "peersToReplicate"
+    | "progressOf"
+    | "round"
+    | "isBusy"
+    | "isTransferring"
+    | "mayChangeMembers"
   > | null {
     return this.#server.leadership;
   }

@@ -18,13 +18,14 @@ export class Replication {
   /** Adds the messages that a peer needs, as far as flow control allows. */
   flush(peer: number, progress: Progress, messages: Message[]): void {
     while (this.#needsAppend(progress)) messages.push(...this.next(peer, progress));
-    // Other peers learn the commit index from the next AppendEntries, at the latest a heartbeat.
-    const index = Math.min(this.#log.commit, progress.next - 1);
-    if (progress.sentCommit >= Math.min(index, progress.awaited)) return;
-    const upTo = this.#positionAt(index);
-    if (upTo === undefined || progress.transfer !== null) return;
-    progress.sentCommit = index;
+    const upTo = this.#awaitedCommit(progress);
+    if (upTo === undefined) return;
+    progress.sentCommit = upTo.index;
     messages.push({ to: [peer], term: this.#term, kind: "commit", upTo });
+  }
+
+  isDue(progress: Progress): boolean {
+    return this.#needsAppend(progress) || this.#awaitedCommit(progress) !== undefined;
   }
 
   /** Returns a peer's next entries, or pieces of the snapshot if those have been compacted. */
@@ -49,6 +50,16 @@ export class Replication {
     if (next <= this.#log.entries.base.index) return progress.isReachable;
     if (next > this.#log.lastIndex && sentRound >= this.#reads.awaited) return false;
     return !progress.isProbeOut && !this.#isFull(progress);
+  }
+
+  /**
+   * Returns the last committed entry that a peer was sent, if it waits to learn of that. Other peers
+   * learn it from the next AppendEntries, which saves a message for each write.
+   */
+  #awaitedCommit({ next, sentCommit, awaited, transfer }: Progress): Position | undefined {
+    const index = Math.min(this.#log.commit, next - 1);
+    const isAwaited = sentCommit < Math.min(index, awaited) && transfer === null;
+    return isAwaited ? this.#positionAt(index) : undefined;
   }
 
   #isFull({ isFull, isReplicating, match, next }: Progress): boolean {

@@ -43,7 +43,7 @@ export class Server {
       return this.#campaign(this.#options.preVote ? "pre-vote" : "vote");
     }
     this.#leadership.abortTransfer();
-    if (this.#options.checkQuorum && !this.#leadership.takeActivity()) this.#follow(null);
+    if (!this.#leadership.takeActivity() && this.#options.checkQuorum) this.#follow(null);
     return [];
   }
 
