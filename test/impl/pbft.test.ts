@@ -1,102 +1,63 @@
-/** Tests the parts of PBFT that the model omits: batches, real signatures and bounded memory. */
+/** Tests the parts of PBFT's replica that the model omits: batches, signatures and recovery. */
 import { describe, expect, it } from "vitest";
-import type { Step } from "../../impl/step.ts";
 import type {
   Batch,
   Certificate,
   Content,
-  Message,
+  PbftRecord,
   Request,
   ViewChange,
 } from "../../impl/traitors/pbft/messages.ts";
 import { Replica } from "../../impl/traitors/pbft/replica.ts";
-import { Server } from "../../impl/traitors/pbft/server.ts";
-import {
-  viewChangeStatement,
-  digestOfBatch,
-  prepareStatement,
-  checkpointStatement,
-  requestStatement,
-  type Statement,
-} from "../../impl/traitors/pbft/signing.ts";
-import { State } from "../../impl/traitors/pbft/state.ts";
-import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/tiers.ts";
-import { Cluster, keysFor, Log } from "./pbft/cluster.ts";
+import { checkpointStatement, digestOfBatch } from "../../impl/traitors/pbft/signing.ts";
+import { changeBy, KEYS, keysFor, prepareBy, requestOf } from "./pbft/setup.ts";
 
-const group = { replicas: 4, faulty: 1, window: 4, interval: 2, batchLengthMax: 100 };
-
-/** Whether one list is a prefix of the other. */
-const isPrefixOfOther = (one: readonly string[], other: readonly string[]): boolean =>
-  one.every((line, at) => line === (other[at] ?? line));
-
-describe("correct PBFT servers", () => {
-  it("execute the same requests and reply to all clients, despite equivocating replicas", () => {
-    const ends = new Set<string>();
-    for (let run = 0; run < sized(20, 200); run++) {
-      const prng = prngOf(1, run);
-      const [size, traitors] =
-        run % 5 === 4
-          ? [{ replicas: 7, faulty: 2 }, [0, 1 + prng.below(6)]]
-          : [{}, [prng.below(4)]];
-      const cluster = new Cluster({ ...group, ...size }, traitors, 3, prng);
-      for (let round = 0; round < 5; round++) {
-        for (const client of cluster.clients.keys()) cluster.invoke(client, `${client} ${round}`);
-        for (let time = 0; cluster.clients.some(({ result }) => result === null); time++) {
-          expect(time, `run ${run}`).toBeLessThan(20);
-          if (time > 0) cluster.timeout();
-          // Fire some view-change timers prematurely, while the primary is still making progress.
-          if (prng.chance(0.3)) {
-            cluster.deliver(prng.below(60));
-            cluster.timeout();
-          }
-          cluster.deliverAll();
-        }
-      }
-      for (const { lines } of cluster.logs)
-        for (const other of cluster.logs) expect(isPrefixOfOther(lines, other.lines)).toBe(true);
-      const [longest] = cluster.logs.map(({ lines }) => lines.length).toSorted((a, b) => b - a);
-      expect(longest).toBe(15);
-      for (const { replica } of cluster.loyal) ends.add(`view ${replica.view}`);
-    }
-    expect(ends.size).toBeGreaterThan(1);
-  });
-});
-
-const everyone = [0, 1, 2, 3];
-const keys = everyone.map((site) => keysFor(site));
+const group = {
+  replicas: 4,
+  faulty: 1,
+  window: 4,
+  interval: 2,
+  batchLengthMax: 100,
+  snapshotAfter: 1e6,
+};
 const CLIENT = 4;
-
-const requestOf = (operation: string, number = 1, client = CLIENT): Request => {
-  const unsigned = { client, number, operation };
-  return { ...unsigned, signature: keysFor(client).sign(requestStatement(unsigned)) };
-};
 const BATCH = [requestOf("a")];
+const DIGEST = digestOfBatch(BATCH);
 
-const replicaAt = (site: number): Replica => new Replica(site, group, keys[site]!, new Log());
+/** A replica whose service appends to `lines`, and returns their number. */
+const replicaAt = (site: number, lines: string[] = []): Replica =>
+  new Replica(site, group, KEYS[site]!, {
+    execute: (operations) => operations.map((one) => String(lines.push(one))),
+    snapshot: () => [...lines],
+    restore: (chunks) => void lines.splice(0, lines.length, ...chunks),
+  });
 
-const prepareBy = (by: number, view: number, batch: Batch, name = "test") => {
-  const digest = digestOfBatch(batch);
-  const signature = keysFor(by, name).sign(prepareStatement(view, 1, digest));
-  return { kind: "prepare", view, slot: 1, digest, by, signature } as const;
+const restarted = (site: number, records: readonly PbftRecord[]): Replica => {
+  const replica = replicaAt(site);
+  replica.recover(records);
+  return replica;
 };
+
 const certificateBy = (...signers: readonly number[]): Certificate => ({
   view: 0,
   slot: 1,
-  batch: BATCH,
+  digest: DIGEST,
   signatures: signers.map((by) => prepareBy(by, 0, BATCH)),
 });
-const changeBy = (by: number, certificate: Certificate, view = 1): ViewChange => {
-  const unsigned = { view, stable: null, prepared: [certificate] };
-  return { ...unsigned, by, signature: keys[by]!.sign(viewChangeStatement(unsigned)) };
-};
-const kindsOf = ({ messages }: Step<Message>): readonly string[] =>
+
+const newViewOf = (certificate: Certificate): Content => ({
+  kind: "new-view",
+  view: 1,
+  changes: [1, 2, 3].map((by) => changeBy(by, 1, certificate)),
+});
+
+const kindsOf = ({ messages }: ReturnType<Replica["receive"]>): readonly string[] =>
   messages.map(({ kind }) => kind);
 
 describe("a PBFT replica", () => {
   it("executes all requests of a batch once a quorum has committed it", () => {
-    const log = new Log();
-    const replica = new Replica(1, group, keys[1]!, log);
+    const lines: string[] = [];
+    const replica = replicaAt(1, lines);
     const batch = [requestOf("a"), requestOf("b", 1, 5)];
     const digest = digestOfBatch(batch);
     replica.receive(0, { kind: "pre-prepare", view: 0, slot: 1, batch });
@@ -104,10 +65,10 @@ describe("a PBFT replica", () => {
     expect(kindsOf(replica.receive(2, prepareBy(2, 0, batch)))).toEqual(["commit"]);
     replica.receive(0, { kind: "commit", view: 0, slot: 1, digest });
     const { messages } = replica.receive(2, { kind: "commit", view: 0, slot: 1, digest });
-    expect(log.lines).toEqual(["a", "b"]);
+    expect(lines).toEqual(["a", "b"]);
     expect(messages).toEqual([
-      { to: [4], kind: "reply", number: 1, result: "1" },
-      { to: [5], kind: "reply", number: 1, result: "2" },
+      { to: [4], kind: "reply", incarnation: 1, number: 1, result: "1" },
+      { to: [5], kind: "reply", incarnation: 1, number: 1, result: "2" },
     ]);
   });
 
@@ -120,11 +81,10 @@ describe("a PBFT replica", () => {
     ["attributed to another replica", { ...good, by: 3 }],
     ["from a client", prepareBy(CLIENT, 0, BATCH)],
     ["from an unknown site", { ...good, by: 99 }],
-    ["from another group", prepareBy(2, 0, BATCH, "elsewhere")],
+    ["from another group", prepareBy(2, 0, BATCH, keysFor(2, "elsewhere"))],
     ["signed for another view", { ...prepareBy(2, 1, BATCH), view: 0 }],
     ["signed for another slot", { ...good, slot: 2 }],
     ["for a later view", prepareBy(2, 1, BATCH)],
-    ["for a fractional slot", { ...good, slot: 1.5 }],
   ])("ignores a prepare %s", (_, vote) => {
     const replica = replicaAt(1);
     replica.receive(2, vote);
@@ -154,12 +114,11 @@ describe("a PBFT replica", () => {
 
   it("accepts a new view only if its prepared certificates have a quorum", () => {
     const enter = (...signers: readonly number[]) => {
-      const changes = [1, 2, 3].map((by) => changeBy(by, certificateBy(...signers)));
       const replica = replicaAt(0);
-      replica.receive(1, { kind: "new-view", view: 1, changes });
-      return [replica.view, replica.agreements.get(1)?.batch];
+      replica.receive(1, newViewOf(certificateBy(...signers)));
+      return [replica.view, replica.agreements.get(1)?.digest];
     };
-    expect(enter(0, 2, 3)).toEqual([1, BATCH]);
+    expect(enter(0, 2, 3)).toEqual([1, DIGEST]);
     for (const signers of [[2, 3], [2, 3, 3], [2, 3, CLIENT], []])
       expect(enter(...signers)).toEqual([0, undefined]);
   });
@@ -171,7 +130,7 @@ describe("a PBFT replica", () => {
       replica.receive(1, { kind: "new-view", view: 1, changes });
       return replica.view;
     };
-    const [one, two, three] = [1, 2, 3].map((by) => changeBy(by, proof)) as [
+    const [one, two, three] = [1, 2, 3].map((by) => changeBy(by, 1, proof)) as [
       ViewChange,
       ViewChange,
       ViewChange,
@@ -180,81 +139,73 @@ describe("a PBFT replica", () => {
     expect(of(one, two)).toBe(0);
     expect(of(one, two, two)).toBe(0);
     expect(of(one, two, { ...three, prepared: [] })).toBe(0);
-    expect(of(one, two, changeBy(3, proof, 2))).toBe(0);
+    expect(of(one, two, changeBy(3, 2, proof))).toBe(0);
   });
 
-  it("installs only a snapshot that matches the stable checkpoint", () => {
-    const state = new State(new Log());
-    state.execute(BATCH);
-    state.execute([]);
-    const { slot, digest } = state;
+  it("executes a re-proposal once it has the batch with that digest", () => {
+    const lines: string[] = [];
+    const replica = replicaAt(0, lines);
+    replica.receive(1, newViewOf(certificateBy(1, 2, 3)));
+    for (const by of [1, 2]) {
+      replica.receive(by, prepareBy(by, 1, BATCH));
+      replica.receive(by, { kind: "commit", view: 1, slot: 1, digest: DIGEST });
+    }
+    replica.receive(3, { kind: "batch", slot: 1, batch: [requestOf("b")] });
+    expect([lines, replica.wanted]).toEqual([[], [{ slot: 1, digest: DIGEST }]]);
+    expect(replica.batches.all).toEqual([]);
+    replica.receive(3, { kind: "batch", slot: 1, batch: BATCH });
+    expect([lines, replica.wanted]).toEqual([["a"], []]);
+  });
+
+  it("asks for a state only if a quorum has signed its checkpoint", () => {
+    const state = { slot: 2, digest: DIGEST };
     const signatures = [0, 2, 3].map((by) => ({
       by,
-      signature: keys[by]!.sign(checkpointStatement({ slot, digest })),
+      signature: KEYS[by]!.sign(checkpointStatement(state)),
     }));
     const replica = replicaAt(1);
-    replica.receive(0, {
-      kind: "stable",
-      stable: { slot, digest, signatures: signatures.slice(1) },
-    });
+    replica.receive(0, { kind: "stable", stable: { ...state, signatures: signatures.slice(1) } });
     expect(replica.missing).toBeNull();
-    replica.receive(0, { kind: "stable", stable: { slot, digest, signatures } });
+    replica.receive(0, { kind: "stable", stable: { ...state, signatures } });
     expect(replica.missing?.slot).toBe(2);
-    replica.install(new State(new Log()).snapshot());
-    expect([replica.state.slot, replica.missing?.slot]).toEqual([0, 2]);
-    replica.install(state.snapshot());
-    expect([replica.state.slot, replica.missing]).toEqual([2, null]);
   });
 });
 
-describe("a PBFT server", () => {
-  it("batches the requests that arrive while its window is full", () => {
-    const cluster = new Cluster({ ...group, window: 1, interval: 1 }, [], 6, prngOf(1, 0));
-    for (const client of cluster.clients.keys()) cluster.invoke(client, `${client}`);
-    cluster.deliverAll();
-    const { slot } = cluster.loyal[0]!.replica.state;
-    expect(cluster.logs[0]!.lines.toSorted()).toEqual(["0", "1", "2", "3", "4", "5"]);
-    expect([slot > 1, slot < 6]).toEqual([true, true]);
+describe("a PBFT replica that restarts", () => {
+  const order = { kind: "pre-prepare", view: 0, slot: 1, batch: BATCH } as const;
+  const other = { ...order, batch: [requestOf("b")] };
+
+  it("prepares no second batch for a sequence number", () => {
+    const { records } = replicaAt(1).receive(0, order);
+    expect(kindsOf(restarted(1, []).receive(0, other))).toEqual(["prepare"]);
+    expect(kindsOf(restarted(1, records).receive(0, other))).toEqual([]);
   });
 
-  it("resends the cached reply to a duplicate request, without executing it again", () => {
-    const cluster = new Cluster(group, [], 1, prngOf(1, 0));
-    const [sent] = cluster.clients[0]!.invoke("a").messages;
-    const { request } = sent!;
-    for (let time = 0; time < 2; time++) {
-      cluster.send(request);
-      cluster.deliverAll();
-    }
-    expect(cluster.loyal[0]!.request(request).messages).toEqual([
-      { to: [CLIENT], kind: "reply", number: 1, result: "1" },
+  it("assigns no sequence number twice", () => {
+    expect(restarted(0, replicaAt(0).propose(BATCH).records).nextSlot).toBe(2);
+  });
+
+  it("shows its certificates in a view change", () => {
+    const replica = replicaAt(2);
+    const records = [order, prepareBy(0, 0, BATCH), prepareBy(1, 0, BATCH)].flatMap(
+      (content) => replica.receive(0, content).records,
+    );
+    expect(restarted(2, records).timeout().messages).toMatchObject([
+      { change: { prepared: [{ view: 0, slot: 1, digest: DIGEST }] } },
     ]);
-    expect(cluster.logs.map(({ lines }) => lines)).toEqual(everyone.map(() => ["a"]));
   });
 
-  it("stores at most one vote per site, slot and kind, even under flooding", () => {
-    const server = new Server(1, group, keys[1]!, new Log());
-    const [liar, near] = [2, 2 * group.window];
-    const say = (content: Content) => server.receive(liar, content);
-    const sign = (statement: Statement) => ({ by: liar, signature: keys[liar]!.sign(statement) });
-    for (let view = 0; view < 5; view++) {
-      const change = { view, stable: null, prepared: [] };
-      say({ kind: "view-change", change: { ...change, ...sign(viewChangeStatement(change)) } });
-      for (let slot = -1; slot < 2 * near; slot += 0.5)
-        for (const operation of ["a", "b"]) {
-          const batch = [requestOf(operation)];
-          const order = { view, slot, digest: digestOfBatch(batch) };
-          say({ kind: "pre-prepare", view, slot, batch });
-          say({ kind: "prepare", ...order, ...sign(prepareStatement(view, slot, order.digest)) });
-          say({ kind: "commit", ...order });
-          say({ kind: "checkpoint", ...order, ...sign(checkpointStatement(order)) });
-        }
-    }
-    const { agreements, checkpoints } = server.replica;
-    const polls = [...agreements.values()].flatMap(({ prepares, commits }) => [prepares, commits]);
-    const votes = [...polls, ...checkpoints.polls.values()].map((poll) => poll.votes.size);
-    expect(votes).toEqual(Array.from({ length: 3 * near }, () => 1));
-    // Buffered for each of two future PBFT views: one view-change, and a prepare and a commit per
-    // sequence number. Also the pre-prepares of the view in which the faulty replica is primary.
-    expect(server.early.size).toBe(2 * (1 + 2 * near) + near);
+  it("does not return to a view that it has left", () => {
+    const replica = restarted(2, replicaAt(2).timeout().records);
+    expect([replica.view, replica.isChanging]).toEqual([1, true]);
+    expect(kindsOf(replica.receive(0, order))).toEqual([]);
+  });
+
+  it("keeps the re-proposals of a new view, whichever of its records are lost", () => {
+    const { records } = replicaAt(0).receive(1, newViewOf(certificateBy(1, 2, 3)));
+    for (let kept = 0; kept <= records.length; kept++)
+      expect(
+        kindsOf(restarted(0, records.slice(0, kept)).receive(1, { ...other, view: 1 })),
+      ).toEqual([]);
   });
 });

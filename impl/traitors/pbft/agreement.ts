@@ -1,7 +1,7 @@
 /** PBFT's normal case for one slot (sequence number) in one view: pre-prepare, prepare, commit. */
-import { type Batch, type Certificate, type Group, isQuorum } from "./messages.ts";
+import { type Group, isQuorum } from "./group.ts";
+import type { Signature } from "./messages.ts";
 import { Poll, type Vote } from "./poll.ts";
-import { digestOfBatch } from "./signing.ts";
 
 export interface SignedVote extends Vote {
   readonly signature: Uint8Array;
@@ -11,16 +11,16 @@ export class Agreement {
   readonly prepares = new Poll<SignedVote>();
   readonly commits = new Poll<Vote>();
   readonly #group: Group;
-  #ordered: { readonly batch: Batch; readonly digest: string } | null = null;
+  #digest: string | null = null;
   #isPrepared = false;
 
   constructor(group: Group) {
     this.#group = group;
   }
 
-  /** The batch of requests in the PBFT primary's pre-prepare; null until that is accepted. */
-  get batch(): Batch | null {
-    return this.#ordered?.batch ?? null;
+  /** The digest of the batch in the PBFT primary's pre-prepare; null until that is accepted. */
+  get digest(): string | null {
+    return this.#digest;
   }
 
   /** Whether a quorum has prepared the batch. Further prepare messages are then ignored. */
@@ -30,8 +30,8 @@ export class Agreement {
 
   /** PBFT's committed-local: the requests may be executed once all earlier ones have been. */
   get isCommitted(): boolean {
-    if (this.#ordered === null || !this.#isPrepared) return false;
-    return isQuorum(this.commits.for(this.#ordered.digest).length, this.#group);
+    if (this.#digest === null || !this.#isPrepared) return false;
+    return isQuorum(this.commits.for(this.#digest).length, this.#group);
   }
 
   /**
@@ -39,24 +39,25 @@ export class Agreement {
    * this sequence number.
    */
   concerns(digest: string): boolean {
-    return this.#ordered === null || this.#ordered.digest === digest;
+    return this.#digest === null || this.#digest === digest;
   }
 
-  /** Accepts the primary's pre-prepared batch, and returns its digest. */
-  order(batch: Batch): string {
-    this.#ordered = { batch, digest: digestOfBatch(batch) };
-    return this.#ordered.digest;
+  order(digest: string): void {
+    this.#digest = digest;
   }
 
-  /**
-   * Returns the prepared certificate when a quorum of prepares is first reached; otherwise null.
-   */
-  certify(): (Pick<Certificate, "batch" | "signatures"> & Vote) | null {
-    if (this.#ordered === null || this.#isPrepared) return null;
-    const votes = this.prepares.for(this.#ordered.digest);
+  /** Returns the signatures of a prepared certificate if a quorum has prepared; otherwise null. */
+  certify(): readonly Signature[] | null {
+    if (this.#digest === null) return null;
+    const votes = this.prepares.for(this.#digest);
     if (!isQuorum(votes.length, this.#group)) return null;
+    return votes.map(({ by, signature }) => ({ by, signature }));
+  }
+
+  /** Notes that the batch is prepared, and casts this replica's commit. */
+  commit(self: number): void {
     this.#isPrepared = true;
     this.prepares.clear();
-    return { ...this.#ordered, signatures: votes.map(({ by, signature }) => ({ by, signature })) };
+    this.commits.cast(self, { digest: this.#digest! });
   }
 }

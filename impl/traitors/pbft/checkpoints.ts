@@ -1,12 +1,12 @@
-/** PBFT checkpoints: the last stable one, and the votes and snapshots for later ones. */
+/** PBFT checkpoints: the last stable one, and the votes for later ones. */
 import type { SignedVote } from "./agreement.ts";
-import { type Checkpoint, type Group, isQuorum } from "./messages.ts";
+import { type Group, isQuorum } from "./group.ts";
+import type { Checkpoint } from "./messages.ts";
 import { Poll } from "./poll.ts";
 
 export class Checkpoints {
   readonly #group: Group;
   readonly #polls = new Map<number, Poll<SignedVote>>();
-  readonly #snapshots = new Map<number, string>();
   #stable: Checkpoint | null = null;
 
   constructor(group: Group) {
@@ -27,15 +27,6 @@ export class Checkpoints {
     return this.#polls;
   }
 
-  /** Returns the snapshot taken at a checkpoint, for state transfer to a lagging replica. */
-  snapshotAt(slot: number): string | null {
-    return this.#snapshots.get(slot) ?? null;
-  }
-
-  keep(slot: number, snapshot: string): void {
-    this.#snapshots.set(slot, snapshot);
-  }
-
   /** Counts a checkpoint vote. Returns the checkpoint's proof if a quorum has the same digest. */
   cast(slot: number, by: number, vote: SignedVote): Checkpoint | null {
     const poll = this.#polls.get(slot) ?? new Poll<SignedVote>();
@@ -53,6 +44,5 @@ export class Checkpoints {
   settle(stable: Checkpoint): void {
     this.#stable = stable;
     for (const slot of this.#polls.keys()) if (slot <= stable.slot) this.#polls.delete(slot);
-    for (const slot of this.#snapshots.keys()) if (slot < stable.slot) this.#snapshots.delete(slot);
   }
 }

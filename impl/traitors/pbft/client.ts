@@ -1,24 +1,25 @@
 /**
  * A PBFT client without I/O: sends each request to all replicas, and accepts a result after f + 1
- * matching replies. After a restart it needs a new client id, since its request counter is lost.
+ * matching replies.
  */
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
-import { type Group, type Reply, type Request, sitesOf } from "./messages.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
+import { type Group, sitesOf } from "./group.ts";
+import { isSame, type Message, type Reply, type Request } from "./messages.ts";
 import { type Keys, requestStatement } from "./signing.ts";
-
-type RequestMessage = Addressed & { readonly kind: "request"; readonly request: Request };
 
 export class Client {
   readonly #self: number;
   readonly #group: Group;
   readonly #keys: Keys;
+  readonly #incarnation: number;
   /** The first result from each replica, kept until f + 1 of them match. */
   readonly #results = new Map<number, string>();
-  #number = 0;
+  #request: Request | null = null;
   #result: string | null = null;
 
-  constructor(self: number, group: Group, keys: Keys) {
-    [this.#self, this.#group, this.#keys] = [self, group, keys];
+  /** @param incarnation must increase with each restart, since the request counter is lost */
+  constructor(self: number, group: Group, keys: Keys, incarnation: number) {
+    [this.#self, this.#group, this.#keys, this.#incarnation] = [self, group, keys, incarnation];
   }
 
   /** The result of the client's last request; null while it is pending. */
@@ -30,18 +31,27 @@ export class Client {
     return this.#results;
   }
 
-  /** Sends a request to all replicas. Does nothing while the previous request is pending. */
-  invoke(operation: string): Step<RequestMessage> {
-    if (this.#number > 0 && this.#result === null) return NOTHING;
-    this.#number++;
+  /** Sends a request to all replicas. If the previous one is pending, it may still be executed. */
+  invoke(operation: string): Step<Message> {
+    const number = (this.#request?.number ?? 0) + 1;
+    const unsigned = { client: this.#self, incarnation: this.#incarnation, number, operation };
+    this.#request = { ...unsigned, signature: this.#keys.sign(requestStatement(unsigned)) };
     this.#result = null;
-    const unsigned = { client: this.#self, number: this.#number, operation };
-    const request = { ...unsigned, signature: this.#keys.sign(requestStatement(unsigned)) };
-    return send({ to: sitesOf(this.#group), kind: "request", request });
+    this.#results.clear();
+    return this.resend();
   }
 
-  receive(from: number, { number, result }: Reply): void {
-    const isAwaited = number === this.#number && this.#result === null;
+  /** Sends the last request again. A replica that has executed it repeats its reply. */
+  resend(): Step<Message> {
+    const request = this.#request;
+    return request === null
+      ? NOTHING
+      : send({ to: sitesOf(this.#group), kind: "request", request });
+  }
+
+  receive(from: number, { result, ...timestamp }: Reply): void {
+    const isAwaited =
+      this.#request !== null && isSame(timestamp, this.#request) && this.#result === null;
     if (!isAwaited || from >= this.#group.replicas || this.#results.has(from)) return;
     this.#results.set(from, result);
     const equal = [...this.#results.values()].filter((one) => one === result).length;

@@ -1,93 +1,162 @@
-/** The message types of PBFT replicas and clients. */
+/** The messages of PBFT's replicas and clients, and the records of a replica's log. */
+import { Schema as S } from "@effect/schema";
+import { Bytes, Natural, variant } from "../../codec.ts";
 import type { Addressed } from "../../step.ts";
 
-export interface Group {
-  /** The number of replicas. They are numbered from 0; clients have the numbers after them. */
-  readonly replicas: number;
-  /** PBFT's f, the maximum number of faulty replicas. Progress needs it below a third of all. */
-  readonly faulty: number;
-  /** The distance between PBFT's low water mark (stable checkpoint) and its high water mark. */
-  readonly window: number;
-  /** PBFT's checkpoint interval, in sequence numbers. */
-  readonly interval: number;
-  /** The maximum total length of the client operations in one batch of requests. */
-  readonly batchLengthMax: number;
-}
+/** SHA-256 in hex. The fixed length bounds the memory that votes take. */
+const Digest = S.String.pipe(S.length(64));
 
-/** Whether `count` is a Byzantine quorum: any two sets of that size share a correct replica. */
-export const isQuorum = (count: number, { replicas, faulty }: Group): boolean =>
-  2 * count > replicas + faulty;
+/** PBFT's timestamp: a client numbers its requests from 1 in each of its incarnations. */
+const Timestamp = S.Struct({ incarnation: Natural, number: Natural });
+export type Timestamp = typeof Timestamp.Type;
 
-/** Returns the numbers of all replicas. */
-export const sitesOf = ({ replicas }: Group): readonly number[] =>
-  Array.from({ length: replicas }, (_, site) => site);
+/** Whether a timestamp is later than another one, if there is one. */
+export const isAfter = (one: Timestamp, other: Timestamp | undefined): boolean =>
+  other === undefined || (one.incarnation - other.incarnation || one.number - other.number) > 0;
 
-export const primaryOf = (view: number, { replicas }: Group): number => view % replicas;
+export const isSame = (one: Timestamp, other: Timestamp): boolean =>
+  one.incarnation === other.incarnation && one.number === other.number;
 
-export interface Request {
-  readonly client: number;
-  /** The client's request number, starting at 1. Each request is executed at most once. */
-  readonly number: number;
-  readonly operation: string;
-  readonly signature: Uint8Array;
-}
+const Request = S.Struct({
+  client: Natural,
+  ...Timestamp.fields,
+  operation: S.String,
+  signature: Bytes,
+});
+export type Request = typeof Request.Type;
 
-/**
- * The requests under one PBFT sequence number, in order. Empty for a view change's null request.
- */
-export type Batch = readonly Request[];
+/** The requests under one sequence number, in order. Empty for a view change's null request. */
+const Batch = S.Array(Request);
+export type Batch = typeof Batch.Type;
 
-export interface Signature {
-  readonly by: number;
-  readonly signature: Uint8Array;
-}
+export const lengthOf = (batch: Batch): number =>
+  batch.reduce((sum, { operation }) => sum + operation.length, 0);
 
-/** A prepared certificate: proof that a quorum has prepared a batch. */
-export interface Certificate {
-  readonly view: number;
-  readonly slot: number;
-  readonly batch: Batch;
-  readonly signatures: readonly Signature[];
-}
+const Signature = S.Struct({ by: Natural, signature: Bytes });
+export type Signature = typeof Signature.Type;
 
-/** A stable checkpoint: proof that a quorum had the same state after a PBFT sequence number. */
-export interface Checkpoint {
-  readonly slot: number;
-  readonly digest: string;
-  readonly signatures: readonly Signature[];
-}
+/** A batch or a state, and its sequence number. */
+const AtSlot = S.Struct({ slot: Natural, digest: Digest });
+export type AtSlot = typeof AtSlot.Type;
+
+/** A stable checkpoint: proof that a quorum had the same state after a sequence number. */
+const Checkpoint = S.Struct({ ...AtSlot.fields, signatures: S.Array(Signature) });
+export type Checkpoint = typeof Checkpoint.Type;
 
 /**
- * PBFT's view-change message: a replica's stable checkpoint and prepared certificates. Its
- * signature covers their contents, but not their proofs.
+ * A prepared certificate: proof that a quorum has prepared a batch. It has only the batch's digest,
+ * so that a view change is small however large the requests are.
  */
-export interface ViewChange extends Signature {
-  readonly view: number;
-  readonly stable: Checkpoint | null;
-  readonly prepared: readonly Certificate[];
-}
+const Certificate = S.Struct({ view: Natural, ...Checkpoint.fields });
+export type Certificate = typeof Certificate.Type;
 
-interface InSlot {
-  readonly view: number;
-  readonly slot: number;
-}
-type PrePrepare = InSlot & { readonly kind: "pre-prepare"; readonly batch: Batch };
-type Prepare = InSlot & Signature & { readonly kind: "prepare"; readonly digest: string };
-/** PBFT's commit message. It is never forwarded as proof, so it is not signed. */
-type Commit = InSlot & { readonly kind: "commit"; readonly digest: string };
-export type Ordering = PrePrepare | Prepare | Commit;
+/**
+ * A replica's stable checkpoint and prepared certificates. Its signature covers their contents, but
+ * not their proofs.
+ */
+const ViewChange = S.Struct({
+  view: Natural,
+  stable: S.NullOr(Checkpoint),
+  prepared: S.Array(Certificate),
+  ...Signature.fields,
+});
+export type ViewChange = typeof ViewChange.Type;
 
-export type Content =
-  | Ordering
-  | (Signature & { readonly kind: "checkpoint"; readonly slot: number; readonly digest: string })
-  | { readonly kind: "stable"; readonly stable: Checkpoint }
-  | { readonly kind: "view-change"; readonly change: ViewChange }
-  | { readonly kind: "new-view"; readonly view: number; readonly changes: readonly ViewChange[] };
+/** Identifies a snapshot: `digest` ends the hash chain of its `count` chunks. */
+const SnapshotId = S.Struct({ ...AtSlot.fields, count: Natural });
+export type SnapshotId = typeof SnapshotId.Type;
 
-export interface Reply {
-  readonly kind: "reply";
-  readonly number: number;
-  readonly result: string;
-}
+/** An executed batch, as a link of the hash chain whose digests the checkpoints sign. */
+const Entry = S.Struct({ previous: Digest, snapshot: S.NullOr(SnapshotId), batch: Batch });
+export type Entry = typeof Entry.Type;
 
-export type Message = Addressed & (Content | Reply);
+const Ordering = S.Union(
+  variant("pre-prepare", { view: Natural, slot: Natural, batch: Batch }),
+  variant("prepare", { view: Natural, ...AtSlot.fields, ...Signature.fields }),
+  /** It is never forwarded as proof, so it is not signed. */
+  variant("commit", { view: Natural, ...AtSlot.fields }),
+);
+export type Ordering = typeof Ordering.Type;
+
+/** What a replica has signed to leave a view, or has accepted to enter one. */
+const ViewStart = S.Union(
+  variant("view-change", { change: ViewChange }),
+  variant("new-view", { view: Natural, changes: S.Array(ViewChange) }),
+);
+export type ViewStart = typeof ViewStart.Type;
+
+const Stable = variant("stable", { stable: Checkpoint });
+const SlotBatch = variant("batch", { slot: Natural, batch: Batch });
+
+/** The messages that a `Replica` handles. */
+const Content = S.Union(
+  ...Ordering.members,
+  variant("checkpoint", { ...AtSlot.fields, ...Signature.fields }),
+  Stable,
+  ...ViewStart.members,
+  SlotBatch,
+);
+export type Content = typeof Content.Type;
+
+/** A replica's heartbeat, from which the others see what to retransmit (Castro's thesis, 5.2). */
+const Status = variant("status", {
+  view: Natural,
+  isChanging: S.Boolean,
+  /** Whether its view-change timer has expired. */
+  suspects: S.Boolean,
+  /** The view of the latest view-change that it has from each replica. */
+  changes: S.Array(Natural),
+  /** Up to these sequence numbers it needs no checkpoint, no vote, and no pre-prepare. */
+  low: Natural,
+  settled: Natural,
+  ordered: Natural,
+  /** The batches that a new view has re-proposed, and that it lacks. */
+  wanted: S.Array(AtSlot),
+});
+export type Status = typeof Status.Type;
+
+/** Asks for the entries from `last` down to just above `after`, or else for a snapshot's chunks. */
+const Fetch = variant("fetch", { last: Natural, after: Natural, snapshot: S.NullOr(SnapshotId) });
+export type Fetch = typeof Fetch.Type;
+
+/** The answer to a fetch. It lists the last link first, since each one proves the one before. */
+const Fetched = S.Union(
+  variant("entries", { entries: S.Array(Entry) }),
+  variant("chunks", { chunks: S.Array(S.Struct({ previous: Digest, text: S.String })) }),
+);
+export type Fetched = typeof Fetched.Type;
+
+const Reply = variant("reply", { ...Timestamp.fields, result: S.String });
+export type Reply = typeof Reply.Type;
+
+export const PbftMessage = S.Union(
+  ...Content.members,
+  variant("request", { request: Request }),
+  Reply,
+  Status,
+  Fetch,
+  ...Fetched.members,
+);
+export type PbftMessage = typeof PbftMessage.Type;
+
+export type Message = Addressed & PbftMessage;
+
+export const PbftRecord = S.Union(
+  /** The first record: what must not change at a restart, by name. */
+  variant("founded", {
+    version: S.Literal(1),
+    settings: S.Record({ key: S.String, value: S.String }),
+  }),
+  ...ViewStart.members,
+  Stable,
+  SlotBatch,
+  /** The replica's prepare vote in the current view. */
+  variant("accepted", AtSlot.fields),
+  /** Its commit vote. */
+  variant("prepared", { certificate: Certificate }),
+  variant("executed", AtSlot.fields),
+  variant("chunk", { text: S.String }),
+  /** Installs the `count` chunks before it, so that a torn snapshot has no effect. */
+  variant("snapshot", { count: Natural }),
+);
+export type PbftRecord = typeof PbftRecord.Type;

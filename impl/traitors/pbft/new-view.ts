@@ -1,5 +1,6 @@
 /** Computes the starting point of a new PBFT view from a quorum's view-change messages. */
-import type { Batch, Certificate, Checkpoint, ViewChange } from "./messages.ts";
+import type { Certificate, Checkpoint, ViewChange } from "./messages.ts";
+import { NULL_DIGEST } from "./signing.ts";
 
 /** Returns the latest stable checkpoint in the view-change messages. */
 export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null => {
@@ -10,16 +11,17 @@ export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null 
 };
 
 /**
- * Returns the request batches that a new PBFT view must re-propose after the stable checkpoint, by
- * sequence number. The certificate of the highest view wins; gaps get a null request.
+ * Returns the digests of the batches that a new PBFT view must re-propose after the stable
+ * checkpoint, by sequence number. The certificate of the highest view wins; gaps get a null request.
  */
-export const reproposals = (changes: readonly ViewChange[]): ReadonlyMap<number, Batch> => {
+export const reproposals = (changes: readonly ViewChange[]): ReadonlyMap<number, string> => {
   const low = latestStable(changes)?.slot ?? 0;
   const latest = new Map<number, Certificate>();
   for (const one of changes.flatMap(({ prepared }) => prepared))
     if (one.slot > low && one.view > (latest.get(one.slot)?.view ?? -1)) latest.set(one.slot, one);
-  const batches = new Map<number, Batch>();
+  const digests = new Map<number, string>();
   const high = Math.max(low, ...latest.keys());
-  for (let slot = low + 1; slot <= high; slot++) batches.set(slot, latest.get(slot)?.batch ?? []);
-  return batches;
+  for (let slot = low + 1; slot <= high; slot++)
+    digests.set(slot, latest.get(slot)?.digest ?? NULL_DIGEST);
+  return digests;
 };

@@ -3,35 +3,38 @@
  * section 4. All correct replicas execute the same batches in the same order, as long as fewer than
  * a third are faulty.
  *
- * The host authenticates senders and delivers all messages of correct replicas, in any order. Votes
- * that are forwarded as proof are also signed. A replica handles only messages for its current view
- * and window; `Server` buffers early ones. A replica that crashes and loses its votes counts as
- * faulty.
+ * The host authenticates senders. Votes that are forwarded as proof are also signed. A replica
+ * handles only messages for its current view and window; `Server` buffers early ones and repeats
+ * lost ones. Each vote is recorded before it is sent, so a replica that restarts is still correct.
  */
-import { NOTHING, type Step, send } from "../../step.ts";
+import { match } from "ts-pattern";
+import { NOTHING, type Step } from "../../step.ts";
 import { Agreement } from "./agreement.ts";
+import { Batches } from "./batches.ts";
 import { Checkpoints } from "./checkpoints.ts";
-import {
-  type Batch,
-  type Certificate,
-  type Checkpoint,
-  type Content,
-  type Group,
-  isQuorum,
-  type Message,
-  type Ordering,
-  primaryOf,
-  sitesOf,
-  type ViewChange,
+import { type Group, isQuorum, othersOf, primaryOf } from "./group.ts";
+import type {
+  AtSlot,
+  Batch,
+  Certificate,
+  Checkpoint,
+  Content,
+  Message,
+  Ordering,
+  PbftRecord,
+  ViewChange,
+  ViewStart,
 } from "./messages.ts";
 import { reproposals, latestStable } from "./new-view.ts";
+import { recordsOf, snapshotRecords } from "./records.ts";
 import {
   viewChangeStatement,
-  isDigest,
+  digestOfBatch,
   type Keys,
   prepareStatement,
   checkpointStatement,
 } from "./signing.ts";
+import type { Transferred } from "./state-transfer.ts";
 import { type Service, State } from "./state.ts";
 import { Verification } from "./verification.ts";
 
@@ -51,15 +54,23 @@ export class Replica {
   readonly #certificates = new Map<number, Certificate>();
   /** The view-change messages collected for the view in which this replica will be primary. */
   readonly #changes = new Map<number, ViewChange>();
+  readonly #batches = new Batches();
+  /** The records of the current step. */
+  readonly #records: PbftRecord[] = [];
+  /**
+   * The records of executions since the last checkpoint. Replies need not wait for them, since a
+   * quorum has recorded the batch and its certificate.
+   */
+  readonly #executions: PbftRecord[] = [];
   #view = 0;
-  #isChanging = false;
+  #start: ViewStart | null = null;
 
   constructor(self: number, group: Group, keys: Keys, service: Service) {
     [this.#self, this.#group, this.#keys] = [self, group, keys];
-    this.#others = sitesOf(group).filter((site) => site !== self);
+    this.#others = othersOf(self, group);
     this.#verification = new Verification(group, keys);
     this.#checkpoints = new Checkpoints(group);
-    this.#state = new State(service);
+    this.#state = new State(service, group.snapshotAfter);
   }
 
   get view(): number {
@@ -68,15 +79,37 @@ export class Replica {
 
   /** Whether a view change is in progress: the replica is waiting for the primary's new-view. */
   get isChanging(): boolean {
-    return this.#isChanging;
+    return this.#start?.kind === "view-change";
   }
 
-  get state(): Pick<State, "slot" | "replyTo" | "snapshot"> {
+  /** This replica's view-change, or the new-view that it has accepted; null in the first view. */
+  get start(): ViewStart | null {
+    return this.#start;
+  }
+
+  get state(): Pick<State, "slot" | "replyTo" | "history"> {
     return this.#state;
   }
 
-  get checkpoints(): Pick<Checkpoints, "stable" | "low" | "polls" | "snapshotAt"> {
+  get checkpoints(): Pick<Checkpoints, "stable" | "low" | "polls"> {
     return this.#checkpoints;
+  }
+
+  get batches(): Pick<Batches, "get" | "all"> {
+    return this.#batches;
+  }
+
+  /** The pre-prepares that this replica has accepted in the current view, by sequence number. */
+  get accepted(): readonly AtSlot[] {
+    return [...this.#agreements]
+      .flatMap(([slot, { digest }]) => (digest === null ? [] : [{ slot, digest }]))
+      .toSorted((one, other) => one.slot - other.slot);
+  }
+
+  /** The batches that a new view has re-proposed, and that this replica needs but lacks. */
+  get wanted(): readonly AtSlot[] {
+    const { slot } = this.#state;
+    return this.accepted.filter((one) => one.slot > slot && this.#batches.get(one) === undefined);
   }
 
   get agreements(): ReadonlyMap<number, Agreement> {
@@ -93,16 +126,16 @@ export class Replica {
 
   /** The next PBFT sequence number to assign; null on a backup or at the high water mark. */
   get nextSlot(): number | null {
-    if (this.#isChanging || this.#primaryOf(this.#view) !== this.#self) return null;
+    if (this.isChanging || this.#primaryOf(this.#view) !== this.#self) return null;
     const { low } = this.#checkpoints;
     let slot = low + 1;
-    while (this.#batchAt(slot) !== null) slot++;
+    while (this.#digestAt(slot) !== null) slot++;
     return slot <= low + this.#group.window ? slot : null;
   }
 
   /**
    * The stable PBFT checkpoint that needs a state transfer; null if the replica is up to date. The
-   * caller fetches the snapshot from any replica that has it, and passes it to `install`.
+   * caller fetches the state from any replica that has it, and passes it to `install`.
    */
   get missing(): Checkpoint | null {
     const { stable, low } = this.#checkpoints;
@@ -110,41 +143,96 @@ export class Replica {
   }
 
   /** As PBFT primary, assigns the next sequence number to a batch and sends the pre-prepare. */
-  propose(batch: Batch): Step<Message> {
+  propose(batch: Batch): Step<Message, PbftRecord> {
     const slot = this.nextSlot;
     if (slot === null || !this.#verification.isAllowed(batch)) return NOTHING;
     const order = { kind: "pre-prepare", view: this.#view, slot, batch } as const;
-    return send(this.#multicast(order), ...this.#accept(slot, batch));
+    return this.#step([this.#multicast(order), ...this.#accept(this.#store(slot, batch))]);
   }
 
   /** Handles a message from another replica. Invalid, stale and duplicate messages are ignored. */
-  receive(from: number, content: Content): Step<Message> {
-    return this.#others.includes(from) ? send(...this.#handle(from, content)) : NOTHING;
+  receive(from: number, content: Content): Step<Message, PbftRecord> {
+    return this.#others.includes(from) ? this.#step(this.#handle(from, content)) : NOTHING;
   }
 
-  /** Starts a view change. Call it when a request has not been executed in time. */
-  timeout(): Step<Message> {
-    this.#setView(this.#view + 1, true);
-    const certificates = [...this.#certificates.values()];
-    const unsigned = { view: this.#view, stable: this.#checkpoints.stable, prepared: certificates };
+  /** Starts a change into a later view. Call it when a request has not been executed in time. */
+  timeout(view = this.#view + 1): Step<Message, PbftRecord> {
+    const prepared = [...this.#certificates.values()];
+    const unsigned = { view, stable: this.#checkpoints.stable, prepared };
     const signature = this.#keys.sign(viewChangeStatement(unsigned));
     const change: ViewChange = { ...unsigned, by: this.#self, signature };
-    const next = this.#primaryOf(this.#view);
-    if (next !== this.#self) return send({ to: [next], kind: "view-change", change });
-    this.#changes.set(this.#self, change);
-    return send(...this.#lead());
+    this.#leave(change);
+    const next = this.#primaryOf(view);
+    return this.#step(
+      next === this.#self ? this.#lead() : [{ to: [next], kind: "view-change", change }],
+    );
   }
 
-  /** Completes a state transfer. Ignores a snapshot that does not match the stable checkpoint. */
-  install(snapshot: string): Step<Message> {
-    const { missing } = this;
-    if (missing === null || !this.#state.restore(snapshot, missing.digest)) return NOTHING;
-    this.#checkpoints.keep(missing.slot, snapshot);
-    return send(...this.#execute());
+  /** Completes a state transfer, which must have been verified against a stable checkpoint. */
+  install({ chunks, batches }: Transferred): Step<Message, PbftRecord> {
+    if (chunks !== null) {
+      this.#state.restore(chunks);
+      for (const record of snapshotRecords(chunks)) this.#records.push(record);
+    }
+    for (const batch of batches) this.#run(this.#store(this.#state.slot + 1, batch));
+    this.#batches.discardUpTo(this.#checkpoints.low);
+    return this.#step(this.#execute());
+  }
+
+  /** Returns this replica's votes for a pre-prepare that it has accepted. */
+  votesFor({ slot, digest }: AtSlot): readonly Content[] {
+    const commit = { kind: "commit", view: this.#view, slot, digest } as const;
+    const prepare = this.#prepareOf(commit);
+    return this.#agreements.get(slot)!.isPrepared ? [prepare, commit] : [prepare];
+  }
+
+  /** Replays the log of a replica that has just been constructed. It sends nothing. */
+  recover(records: readonly PbftRecord[]): void {
+    // The last stable checkpoint comes first, so that no vote before it is signed again.
+    const last = records.findLast((record) => record.kind === "stable");
+    if (last !== undefined) this.#checkpoints.settle(last.stable);
+    const isLive = ({ slot }: AtSlot) => slot > this.#checkpoints.low;
+    const chunks: string[] = [];
+    for (const record of records)
+      match(record)
+        .with({ kind: "batch" }, ({ slot, batch }) => this.#batches.add(slot, batch))
+        .with({ kind: "accepted" }, (order) => isLive(order) && this.#accept(order))
+        .with({ kind: "prepared" }, ({ certificate: one }) => isLive(one) && this.#certify(one))
+        .with({ kind: "executed" }, (order) => order.slot > this.#state.slot && this.#run(order))
+        .with({ kind: "view-change" }, ({ change }) => this.#leave(change))
+        .with({ kind: "new-view" }, ({ view, changes }) => this.#enter(view, changes))
+        .with({ kind: "chunk" }, ({ text }) => chunks.push(text))
+        .with({ kind: "snapshot" }, ({ count }) =>
+          this.#state.restore(chunks.splice(0).slice(-count)),
+        )
+        .with({ kind: "founded" }, { kind: "stable" }, () => {})
+        .exhaustive();
+    this.#batches.discardUpTo(this.#checkpoints.low);
+    this.#state.history.rebase(this.#checkpoints.low);
+    this.#records.length = 0;
+  }
+
+  /**
+   * Returns records that can replace the log, if a later snapshot has become stable; otherwise null.
+   *
+   * @throws Error if this replica's state differs from the one that a quorum has signed
+   */
+  compact(): readonly PbftRecord[] | null {
+    const [{ history, slot, digest }, { stable, low }] = [this.#state, this.#checkpoints];
+    const own = low === slot ? digest : history.entries.get(low + 1)?.previous;
+    if (stable !== null && own !== undefined && own !== stable.digest)
+      throw new Error(
+        `the state at ${low} differs from a quorum's: the state machine must be deterministic`,
+      );
+    return history.rebase(Math.min(low, slot)) ? recordsOf(this) : null;
+  }
+
+  #step(messages: readonly Message[]): Step<Message, PbftRecord> {
+    return { records: this.#records.splice(0), messages };
   }
 
   #handle(from: number, content: Content): readonly Message[] {
-    if ("digest" in content && !isDigest(content.digest)) return [];
+    if (content.kind === "batch") return this.#handleBatch(content.slot, content.batch);
     if (content.kind === "checkpoint") return this.#countCheckpoint(content);
     if (content.kind === "stable") return this.#handleStable(content.stable);
     if (content.kind === "view-change") return this.#handleViewChange(content.change);
@@ -160,8 +248,8 @@ export class Replica {
     return primaryOf(view, this.#group);
   }
 
-  #batchAt(slot: number): Batch | null {
-    return this.#agreements.get(slot)?.batch ?? null;
+  #digestAt(slot: number): string | null {
+    return this.#agreements.get(slot)?.digest ?? null;
   }
 
   /**
@@ -170,11 +258,11 @@ export class Replica {
    */
   #isNear(slot: number): boolean {
     const { low } = this.#checkpoints;
-    return Number.isInteger(slot) && slot > low && slot <= low + 2 * this.#group.window;
+    return slot > low && slot <= low + 2 * this.#group.window;
   }
 
   #isCurrent({ view, slot }: Ordering): boolean {
-    return view === this.#view && !this.#isChanging && this.#isNear(slot);
+    return view === this.#view && !this.isChanging && this.#isNear(slot);
   }
 
   #handleNormalCase(from: number, content: Ordering): readonly Message[] {
@@ -200,45 +288,79 @@ export class Replica {
   }
 
   #handlePrePrepare(from: number, slot: number, batch: Batch): readonly Message[] {
-    if (from !== this.#primaryOf(this.#view) || this.#batchAt(slot) !== null) return [];
+    if (from !== this.#primaryOf(this.#view) || this.#digestAt(slot) !== null) return [];
     if (slot > this.#checkpoints.low + this.#group.window) return [];
-    return this.#verification.isAllowed(batch) ? this.#accept(slot, batch) : [];
+    return this.#verification.isAllowed(batch) ? this.#accept(this.#store(slot, batch)) : [];
   }
 
-  #accept(slot: number, batch: Batch): readonly Message[] {
-    const agreement = this.#agreementAt(slot);
-    const digest = agreement.order(batch);
+  /** Takes a batch that the new view has re-proposed by its digest. */
+  #handleBatch(slot: number, batch: Batch): readonly Message[] {
+    const digest = this.#digestAt(slot);
+    if (digest === null || this.#batches.get({ slot, digest }) !== undefined) return [];
+    if (digestOfBatch(batch) !== digest) return [];
+    this.#store(slot, batch);
+    return this.#execute();
+  }
+
+  #store(slot: number, batch: Batch): AtSlot {
+    this.#batches.add(slot, batch);
+    this.#records.push({ kind: "batch", slot, batch });
+    return { slot, digest: digestOfBatch(batch) };
+  }
+
+  #prepareOf({ slot, digest }: AtSlot): Content & { readonly kind: "prepare" } {
     const signature = this.#keys.sign(prepareStatement(this.#view, slot, digest));
-    agreement.prepares.cast(this.#self, { digest, signature });
-    const vote = { view: this.#view, slot, digest, by: this.#self, signature };
-    return [this.#multicast({ kind: "prepare", ...vote }), ...this.#commit(slot, agreement)];
+    return { kind: "prepare", view: this.#view, slot, digest, by: this.#self, signature };
+  }
+
+  #accept({ slot, digest }: AtSlot): readonly Message[] {
+    const [agreement, prepare] = [this.#agreementAt(slot), this.#prepareOf({ slot, digest })];
+    agreement.order(digest);
+    agreement.prepares.cast(this.#self, { digest, signature: prepare.signature });
+    this.#records.push({ kind: "accepted", slot, digest });
+    return [this.#multicast(prepare), ...this.#commit(slot, agreement)];
   }
 
   #commit(slot: number, agreement: Agreement): readonly Message[] {
-    const certified = agreement.certify();
-    if (certified === null) return [];
-    const { digest, ...proof } = certified;
-    const view = this.#view;
-    this.#certificates.set(slot, { view, slot, ...proof });
-    agreement.commits.cast(this.#self, { digest });
-    return [this.#multicast({ kind: "commit", view, slot, digest }), ...this.#execute()];
+    const signatures = agreement.certify();
+    if (signatures === null) return [];
+    const order = { view: this.#view, slot, digest: agreement.digest! };
+    this.#certify({ ...order, signatures });
+    return [this.#multicast({ kind: "commit", ...order }), ...this.#execute()];
   }
 
-  /** Executes committed request batches by sequence number, up to the first uncommitted one. */
+  #certify(certificate: Certificate): void {
+    const { view, slot } = certificate;
+    this.#certificates.set(slot, certificate);
+    this.#records.push({ kind: "prepared", certificate });
+    if (view === this.#view) this.#agreementAt(slot).commit(this.#self);
+  }
+
+  /** Executes committed batches by sequence number, up to the first that is uncommitted or missing. */
   #execute(): readonly Message[] {
     const messages: Message[] = [];
     for (;;) {
-      const agreement = this.#agreements.get(this.#state.slot + 1);
+      const slot = this.#state.slot + 1;
+      const agreement = this.#agreements.get(slot);
       if (!agreement?.isCommitted) return messages;
+      const order = { slot, digest: agreement.digest! };
+      if (this.#batches.get(order) === undefined) return messages;
       agreement.commits.clear();
-      messages.push(...this.#state.execute(agreement.batch!));
-      if (this.#state.slot % this.#group.interval === 0) messages.push(...this.#takeCheckpoint());
+      messages.push(...this.#run(order));
     }
+  }
+
+  #run({ slot, digest }: AtSlot): readonly Message[] {
+    const replies = this.#state.execute(this.#batches.get({ slot, digest })!);
+    this.#executions.push({ kind: "executed", slot, digest });
+    if (slot % this.#group.interval !== 0) return replies;
+    // A checkpoint lets others discard their logs, so its state must be durable before the vote.
+    this.#records.push(...this.#executions.splice(0));
+    return slot > this.#checkpoints.low ? [...replies, ...this.#takeCheckpoint()] : replies;
   }
 
   #takeCheckpoint(): readonly Message[] {
     const { slot, digest } = this.#state;
-    this.#checkpoints.keep(slot, this.#state.snapshot());
     const signature = this.#keys.sign(checkpointStatement({ slot, digest }));
     const proof = this.#checkpoints.cast(slot, this.#self, { digest, signature });
     const vote = { slot, digest, by: this.#self, signature };
@@ -262,20 +384,28 @@ export class Replica {
   #stabilize(stable: Checkpoint | null): readonly Message[] {
     if (stable === null || stable.slot <= this.#checkpoints.low) return [];
     this.#checkpoints.settle(stable);
+    this.#records.push({ kind: "stable", stable });
     for (const slots of [this.#agreements, this.#certificates])
       for (const slot of slots.keys()) if (slot <= stable.slot) slots.delete(slot);
+    this.#batches.discardUpTo(stable.slot);
     return [this.#multicast({ kind: "stable", stable })];
   }
 
-  #setView(view: number, isChanging: boolean): void {
-    [this.#view, this.#isChanging] = [view, isChanging];
+  #setView(view: number, start: ViewStart): void {
+    [this.#view, this.#start] = [view, start];
+    this.#records.push(start);
     this.#agreements.clear();
     this.#changes.clear();
   }
 
+  #leave(change: ViewChange): void {
+    this.#setView(change.view, { kind: "view-change", change });
+    if (this.#primaryOf(change.view) === this.#self) this.#changes.set(this.#self, change);
+  }
+
   #handleViewChange(change: ViewChange): readonly Message[] {
     const { view, by } = change;
-    const isAwaited = view === this.#view && this.#isChanging;
+    const isAwaited = view === this.#view && this.isChanging;
     if (!isAwaited || this.#primaryOf(view) !== this.#self || this.#changes.has(by)) return [];
     if (!this.#verification.isViewChange(change)) return [];
     this.#changes.set(by, change);
@@ -293,7 +423,7 @@ export class Replica {
     newView: Content & { readonly kind: "new-view" },
   ): readonly Message[] {
     const { view, changes } = newView;
-    const isNew = view > this.#view || (view === this.#view && this.#isChanging);
+    const isNew = view > this.#view || (view === this.#view && this.isChanging);
     if (!isNew || from !== this.#primaryOf(view)) return [];
     return this.#verification.isNewView(view, changes) ? this.#enter(view, changes) : [];
   }
@@ -302,10 +432,10 @@ export class Replica {
    * Enters a new view. Every replica derives the same re-proposals from the view-change messages.
    */
   #enter(view: number, changes: readonly ViewChange[]): readonly Message[] {
-    this.#setView(view, false);
+    this.#setView(view, { kind: "new-view", view, changes });
     const settled = this.#stabilize(latestStable(changes));
     const { low } = this.#checkpoints;
     const orders = [...reproposals(changes)].filter(([slot]) => slot > low);
-    return [...settled, ...orders.flatMap(([slot, batch]) => this.#accept(slot, batch))];
+    return [...settled, ...orders.flatMap(([slot, digest]) => this.#accept({ slot, digest }))];
   }
 }

@@ -1,124 +1,212 @@
 /**
- * Wraps a PBFT replica for an application: queues client requests until they are executed, batches
- * them as soon as a sequence number is free, and buffers messages that arrive early.
+ * Makes a PBFT replica work on links that lose messages: queues client requests until they are
+ * executed, batches them, buffers early messages, retransmits, times view changes, and transfers state.
  */
-import { NOTHING, type Step, send } from "../../step.ts";
-import { ViewChangeTracker } from "./view-change-tracker.ts";
+import { match } from "ts-pattern";
+import { type Step, send } from "../../step.ts";
 import { EarlyMessages } from "./early-messages.ts";
-import { type Content, type Group, type Message, type Request, sitesOf } from "./messages.ts";
-import { Replica } from "./replica.ts";
+import { Fetcher } from "./fetcher.ts";
+import { type Group, othersOf, primaryOf } from "./group.ts";
+import {
+  type Batch,
+  type Content,
+  type Fetch,
+  type Fetched,
+  isAfter,
+  isSame,
+  type Message,
+  type PbftMessage,
+  type PbftRecord,
+  type Reply,
+  type Request,
+  type Status,
+  type ViewChange,
+} from "./messages.ts";
+import type { Replica } from "./replica.ts";
+import { progressOf, Retransmission } from "./retransmission.ts";
 import type { Keys } from "./signing.ts";
-import type { Service } from "./state.ts";
 import { Verification } from "./verification.ts";
+import { ViewChangeTracker } from "./view-change-tracker.ts";
+
+/** A client's latest request that is not executed. */
+interface Waiting {
+  request: Request;
+  /** The client's last executed request, and the ticks for which it has been that one. */
+  reply: Reply | undefined;
+  ticks: number;
+}
+
+export interface ServerSetup {
+  readonly self: number;
+  readonly group: Group;
+  readonly keys: Keys;
+  /** The ticks for which a request may wait, or the primary be silent. */
+  readonly timeout: number;
+  /** Takes what the server writes and sends. */
+  readonly emit: (step: Step<Message, PbftRecord>) => void;
+}
 
 export class Server {
   readonly #replica: Replica;
-  readonly #self: number;
-  readonly #group: Group;
+  readonly #setup: ServerSetup;
+  readonly #others: readonly number[];
   readonly #verification: Verification;
   readonly #early: EarlyMessages;
   readonly #viewChanges: ViewChangeTracker;
-  /** The latest pending request of each client. */
-  readonly #requests = new Map<number, Request>();
+  readonly #retransmission: Retransmission;
+  readonly #fetcher: Fetcher;
+  readonly #waiting = new Map<number, Waiting>();
+  /** A turn answers one fetch and one repeated request of each sender, since answers are large. */
+  readonly #fetches = new Map<number, Fetch>();
+  readonly #repeats = new Set<number>();
 
-  constructor(self: number, group: Group, keys: Keys, service: Service) {
-    this.#replica = new Replica(self, group, keys, service);
-    [this.#self, this.#group] = [self, group];
+  constructor(replica: Replica, setup: ServerSetup) {
+    const { self, group, keys, timeout } = setup;
+    [this.#replica, this.#setup, this.#others] = [replica, setup, othersOf(self, group)];
     this.#verification = new Verification(group, keys);
     this.#early = new EarlyMessages(group, this.#verification);
-    this.#viewChanges = new ViewChangeTracker(group);
+    this.#viewChanges = new ViewChangeTracker(self, group, replica, timeout);
+    this.#retransmission = new Retransmission(self, group, replica);
+    this.#fetcher = new Fetcher(this.#others);
   }
 
-  get replica(): Omit<Replica, "propose" | "receive" | "timeout" | "install"> {
-    return this.#replica;
+  /** The number of buffered messages for a future view or beyond the high water mark. */
+  get buffered(): number {
+    return this.#early.size;
   }
 
-  /** The buffered PBFT messages for a future view or beyond the high water mark. */
-  get early(): Pick<EarlyMessages, "size"> {
-    return this.#early;
+  receive(from: number, message: Exclude<PbftMessage, Reply>): void {
+    if (message.kind === "request") return this.#handleRequest(message.request);
+    if (!this.#others.includes(from)) return;
+    match(message)
+      .with({ kind: "status" }, (status) => this.#handleStatus(from, status))
+      .with({ kind: "view-change" }, ({ change }) => this.#handleViewChange(from, change))
+      .with({ kind: "fetch" }, (fetch) => void this.#fetches.set(from, fetch))
+      .with({ kind: "entries" }, { kind: "chunks" }, (fetched) => this.#handleFetched(fetched))
+      .otherwise((content) => this.#handleContent(from, content));
+    for (let ready; (ready = this.#early.takeReady(this.#replica)).length > 0;)
+      for (const early of ready) this.#emit(this.#replica.receive(early.from, early.content));
   }
 
-  /** The requests not yet executed. While there are any, PBFT's view-change timer must run. */
-  get waiting(): readonly Request[] {
-    return [...this.#requests.values()];
+  disconnect(peer: number): void {
+    this.#viewChanges.forget(peer);
   }
 
-  /** Handles a client request. If it was already executed, resends the cached reply. */
-  request(request: Request): Step<Message> {
-    const { client, number, operation } = request;
-    const reply = this.#replica.state.replyTo(client);
-    if (reply?.number === number) return send({ ...reply, to: [client] });
-    const latest = Math.max(reply?.number ?? 0, this.#requests.get(client)?.number ?? 0);
-    if (number <= latest || operation.length > this.#group.batchLengthMax) return NOTHING;
-    if (!this.#verification.isRequest(request)) return NOTHING;
-    this.#requests.set(client, request);
-    return this.#flush(NOTHING);
+  tick(): void {
+    this.#retransmission.tick();
+    this.#fetcher.tick();
+    this.#viewChanges.tick(this.#ageRequests());
+    this.#changeView();
+    const { suspects, views: changes } = this.#viewChanges;
+    const status = { kind: "status", suspects, changes, ...progressOf(this.#replica) } as const;
+    this.#send({ to: this.#others, ...status });
   }
 
-  receive(from: number, content: Content): Step<Message> {
+  /** Ends a turn: proposes the waiting requests, and sends what has been asked for. */
+  flush(): void {
+    const { state, missing } = this.#replica;
+    for (const [client, { request }] of this.#waiting)
+      if (!isAfter(request, state.replyTo(client))) this.#waiting.delete(client);
+    for (const client of this.#repeats) this.#send({ to: [client], ...state.replyTo(client)! });
+    for (const [from, fetch] of this.#fetches) {
+      const fetched = state.history.serve(fetch);
+      if (fetched !== null) this.#send({ to: [from], ...fetched });
+    }
+    this.#repeats.clear();
+    this.#fetches.clear();
+    if (missing !== null) return this.#send(...this.#fetcher.next(missing, state.slot));
+    for (let batch; (batch = this.#nextBatch()).length > 0;)
+      this.#emit(this.#replica.propose(batch));
+  }
+
+  #handleRequest(request: Request): void {
+    const { client } = request;
+    const [reply, waiting] = [this.#replica.state.replyTo(client), this.#waiting.get(client)];
+    if (reply !== undefined && isSame(request, reply)) this.#repeats.add(client);
+    const isNew = isAfter(request, reply) && isAfter(request, waiting?.request);
+    if (!isNew || !this.#verification.isAllowed([request])) return;
+    if (waiting === undefined) this.#waiting.set(client, { request, reply, ticks: 0 });
+    else waiting.request = request;
+  }
+
+  #handleContent(from: number, content: Content): void {
     this.#early.keep(from, content, this.#replica);
-    const output = this.#replica.receive(from, content);
-    if (content.kind !== "view-change") return this.#flush(output);
-    this.#viewChanges.note(from, content.change.view);
-    const next = this.#viewChanges.nextAfter(this.#replica.view);
-    return this.#flush(send(...output.messages, ...this.#changeInto(next)));
+    this.#emit(this.#replica.receive(from, content));
   }
 
-  /** Handles the view-change timer: suspects the primary of the current or the pending view. */
-  timeout(): Step<Message> {
-    const { view, isChanging } = this.#replica;
-    const isAlone = isChanging && !this.#viewChanges.hasQuorumFor(view);
-    return isAlone ? NOTHING : this.#flush(send(...this.#changeInto(view + 1)));
+  #handleStatus(from: number, status: Status): void {
+    this.#viewChanges.noteStatus(from, status);
+    this.#changeView();
+    for (const content of this.#retransmission.answer(from, status))
+      this.#send({ to: [from], ...content });
   }
 
-  /** Completes a state transfer with the snapshot of the checkpoint `replica.missing`. */
-  install(snapshot: string): Step<Message> {
-    return this.#flush(this.#replica.install(snapshot));
+  #handleViewChange(from: number, change: ViewChange): void {
+    const isNew = change.by === from && change.view > this.#viewChanges.views[from]!;
+    if (!isNew || !this.#verification.isViewChange(change)) return;
+    this.#viewChanges.noteChange(change);
+    this.#emit(this.#replica.receive(from, { kind: "view-change", change }));
+    this.#changeView();
+  }
+
+  #handleFetched(fetched: Fetched): void {
+    const transferred = this.#fetcher.receive(fetched);
+    if (transferred !== null) this.#emit(this.#replica.install(transferred));
   }
 
   /** Sends a view-change to all replicas, not only the next primary, so that the others join. */
-  #changeInto(view: number): readonly Message[] {
-    let messages: readonly Message[] = [];
-    while (this.#replica.view < view) messages = this.#replica.timeout().messages;
-    const own = this.#replica.changes.get(this.#self);
-    if (messages.length === 0 && own !== undefined)
-      return [{ to: this.#others, kind: "view-change", change: own }];
-    return messages.map((one) => (one.kind === "view-change" ? { ...one, to: this.#others } : one));
+  #changeView(): void {
+    const { next, changes } = this.#viewChanges;
+    if (next === this.#replica.view) return;
+    this.#emit({ ...this.#replica.timeout(next), messages: [] });
+    this.#send({ to: this.#others, ...this.#replica.start! });
+    for (const change of changes)
+      this.#emit(this.#replica.receive(change.by, { kind: "view-change", change }));
   }
 
-  get #others(): readonly number[] {
-    return sitesOf(this.#group).filter((site) => site !== this.#self);
+  /**
+   * Returns the ticks that the oldest request has waited. Halfway to the timeout it goes to the
+   * primary, since a faulty client could otherwise depose a correct one by leaving it out.
+   */
+  #ageRequests(): number {
+    const { state, missing, view } = this.#replica;
+    const { self, group, timeout } = this.#setup;
+    const primary = primaryOf(view, group);
+    let oldest = 0;
+    for (const [client, waiting] of this.#waiting) {
+      const reply = state.replyTo(client);
+      waiting.ticks = reply === waiting.reply && missing === null ? waiting.ticks + 1 : 0;
+      waiting.reply = reply;
+      oldest = Math.max(oldest, waiting.ticks);
+      if (primary !== self && waiting.ticks % timeout === Math.floor(timeout / 2))
+        this.#send({ to: [primary], kind: "request", request: waiting.request });
+    }
+    return oldest;
   }
 
-  /** After an input: replays buffered messages, drops executed requests, and proposes a batch. */
-  #flush({ messages }: Step<Message>): Step<Message> {
-    const all = [...messages];
-    for (let ready = this.#takeReady(); ready.length > 0; ready = this.#takeReady())
-      for (const { from, content } of ready)
-        all.push(...this.#replica.receive(from, content).messages);
-    for (const [client, { number }] of this.#requests)
-      if (number <= (this.#replica.state.replyTo(client)?.number ?? 0))
-        this.#requests.delete(client);
-    return send(...all, ...this.#propose());
-  }
-
-  #takeReady() {
-    return this.#early.takeReady(this.#replica);
-  }
-
-  #propose(): readonly Message[] {
-    if (this.#replica.nextSlot === null) return [];
-    const ordered = new Set(
-      [...this.#replica.agreements.values()]
-        .flatMap(({ batch }) => batch ?? [])
-        .map(({ client, number }) => `${client} ${number}`),
+  /** A client has one request in progress at a time, so that a faulty one cannot fill the window. */
+  #nextBatch(): Batch {
+    const { state, nextSlot, batches, agreements } = this.#replica;
+    if (nextSlot === null || this.#waiting.size === 0) return [];
+    const busy = new Set<number>();
+    for (let slot = state.slot + 1; slot < nextSlot; slot++)
+      for (const { client } of batches.get({ slot, digest: agreements.get(slot)!.digest! }) ?? [])
+        busy.add(client);
+    let room = this.#setup.group.batchLengthMax;
+    return Array.from(this.#waiting.values(), ({ request }) => request).filter(
+      ({ client, operation }) => !busy.has(client) && (room -= operation.length) >= 0,
     );
-    let capacity = this.#group.batchLengthMax;
-    const batch = this.waiting.filter(({ client, number, operation }) => {
-      if (ordered.has(`${client} ${number}`) || operation.length > capacity) return false;
-      capacity -= operation.length;
-      return true;
-    });
-    return batch.length === 0 ? [] : this.#replica.propose(batch).messages;
+  }
+
+  /**
+   * Passes on a step of the replica. The proof of a checkpoint goes only to replicas that are stuck:
+   * it could overtake the last commits, and so cause a needless state transfer.
+   */
+  #emit({ records, messages }: Step<Message, PbftRecord>): void {
+    this.#setup.emit({ records, messages: messages.filter(({ kind }) => kind !== "stable") });
+  }
+
+  #send(...messages: readonly Message[]): void {
+    this.#setup.emit(send(...messages));
   }
 }

@@ -2,10 +2,8 @@
  * The canonical encoding of signed PBFT statements: JSON arrays of numbers and strings. Each starts
  * with the group name and the statement kind, for domain separation.
  */
-import { createHash, type KeyObject, sign, verify } from "node:crypto";
-import type { Batch, Certificate, Checkpoint, Request, ViewChange } from "./messages.ts";
-
-const DIGEST_LENGTH = 64;
+import { createHash, createPrivateKey, createPublicKey, sign, verify } from "node:crypto";
+import type { AtSlot, Batch, Request, ViewChange } from "./messages.ts";
 
 type Fact = string | number | null | readonly Fact[];
 export type Statement = readonly [kind: string, ...facts: readonly Fact[]];
@@ -16,48 +14,82 @@ export interface Keys {
   readonly isGenuine: (site: number, statement: Statement, signature: Uint8Array) => boolean;
 }
 
+/** The most signatures that are cached: more than a view change has with the default window. */
+const CACHE_SIZE = 4_096;
+
 /**
- * Signs and verifies with Ed25519.
+ * Signs and verifies with Ed25519. Recent signatures are cached, since they come again: a request's
+ * in its pre-prepare, and a prepare's in certificates.
  *
  * @param group a unique group name, so that votes cannot be replayed in another group
- * @param publicKeys the public key of each site, including clients
+ * @param privateKey in PEM
+ * @param publicKeys the public key of each site, including clients, in PEM
  */
-export const keysOf = (
-  group: string,
-  privateKey: KeyObject,
-  publicKeys: readonly KeyObject[],
-): Keys => {
-  const bytesOf = (statement: Statement) => Buffer.from(JSON.stringify([group, ...statement]));
+export const keysOf = (group: string, privateKey: string, publicKeys: readonly string[]): Keys => {
+  const secret = createPrivateKey(privateKey);
+  const own = publicPemOf(privateKey);
+  const pems = publicKeys.map(publicPemOf);
+  const keys = pems.map((pem) => createPublicKey(pem));
+  const cache = new Map<string, Uint8Array>();
+  const nameOf = (pem: string, digest: string) => `${pems.indexOf(pem)} ${digest}`;
+  const remember = (name: string, signature: Uint8Array): Uint8Array => {
+    if (cache.size === CACHE_SIZE) cache.clear();
+    cache.set(name, signature);
+    return signature;
+  };
   return {
-    sign: (statement) => sign(null, bytesOf(statement), privateKey),
+    sign: (statement) => {
+      const digest = digestOf(group, ...statement);
+      const name = nameOf(own, digest);
+      return cache.get(name) ?? remember(name, sign(null, Buffer.from(digest), secret));
+    },
     isGenuine: (site, statement, signature) => {
-      const key = publicKeys[site];
-      return key !== undefined && verify(null, bytesOf(statement), key, signature);
+      const [key, digest] = [keys[site], digestOf(group, ...statement)];
+      if (key === undefined) return false;
+      const name = nameOf(pems[site]!, digest);
+      const known = cache.get(name);
+      if (known !== undefined && Buffer.compare(known, signature) === 0) return true;
+      if (!verify(null, Buffer.from(digest), key, signature)) return false;
+      remember(name, signature);
+      return true;
     },
   };
+};
+
+/**
+ * Returns the public key of a private or public key, in canonical PEM.
+ *
+ * @throws Error if it is no Ed25519 key in PEM
+ */
+export const publicPemOf = (pem: string): string => {
+  const key = createPublicKey(pem);
+  if (key.asymmetricKeyType !== "ed25519") throw new TypeError(`it is ${key.asymmetricKeyType}`);
+  return key.export({ type: "spki", format: "pem" }).toString();
 };
 
 export const digestOf = (...facts: readonly Fact[]): string =>
   createHash("sha256").update(JSON.stringify(facts)).digest("hex");
 
-/** Whether a string has the length of a digest. Oversized votes could exhaust memory. */
-export const isDigest = (digest: string): boolean => digest.length === DIGEST_LENGTH;
+const BATCH_DIGESTS = new WeakMap<Batch, string>();
 
 /** Hashes a batch, including the clients' signatures, so that those cannot be substituted. */
-export const digestOfBatch = (batch: Batch): string =>
-  digestOf(
-    ...batch.map(({ client, number, operation, signature }) => [
-      client,
-      number,
-      operation,
-      Buffer.from(signature).toString("base64"),
-    ]),
-  );
+export const digestOfBatch = (batch: Batch): string => {
+  const digest = BATCH_DIGESTS.get(batch) ?? digestOf(...batch.map(signedRequest));
+  BATCH_DIGESTS.set(batch, digest);
+  return digest;
+};
 
-export const requestStatement = ({ number, operation }: Omit<Request, "signature">): Statement => [
+const signedRequest = (request: Request): Fact => [
+  requestStatement(request),
+  Buffer.from(request.signature).toString("base64"),
+];
+
+export const requestStatement = (request: Omit<Request, "signature">): Statement => [
   "request",
-  number,
-  operation,
+  request.client,
+  request.incarnation,
+  request.number,
+  request.operation,
 ];
 
 export const prepareStatement = (view: number, slot: number, digest: string): Statement => [
@@ -67,16 +99,18 @@ export const prepareStatement = (view: number, slot: number, digest: string): St
   digest,
 ];
 
-export const checkpointStatement = ({
+export const checkpointStatement = ({ slot, digest }: AtSlot): Statement => [
+  "checkpoint",
   slot,
   digest,
-}: Omit<Checkpoint, "signatures">): Statement => ["checkpoint", slot, digest];
+];
 
 export const viewChangeStatement = (change: Omit<ViewChange, "by" | "signature">): Statement => [
   "view-change",
   change.view,
   change.stable && [change.stable.slot, change.stable.digest],
-  change.prepared.map(certified),
+  change.prepared.map(({ view, slot, digest }) => [view, slot, digest]),
 ];
 
-const certified = ({ view, slot, batch }: Certificate): Fact => [view, slot, digestOfBatch(batch)];
+/** The digest of the null request. */
+export const NULL_DIGEST = digestOfBatch([]);

@@ -1,19 +1,17 @@
 /** Validates PBFT messages: checks their signatures and their quorum certificates. */
+import { type Group, isQuorum } from "./group.ts";
 import {
   type Batch,
   type Certificate,
   type Checkpoint,
   type Content,
-  type Group,
-  isQuorum,
+  lengthOf,
   type Request,
   type Signature,
   type ViewChange,
 } from "./messages.ts";
 import {
   viewChangeStatement,
-  digestOfBatch,
-  isDigest,
   type Keys,
   prepareStatement,
   checkpointStatement,
@@ -36,11 +34,11 @@ export class Verification {
 
   isPrepare(vote: Content & { readonly kind: "prepare" }): boolean {
     const { view, slot, digest } = vote;
-    return isDigest(digest) && this.isSigned(prepareStatement(view, slot, digest), vote);
+    return this.isSigned(prepareStatement(view, slot, digest), vote);
   }
 
   /** Whether a client signed the request. Replicas also have keys, but cannot issue requests. */
-  isRequest(request: Request): boolean {
+  #isRequest(request: Request): boolean {
     const { client, signature } = request;
     const isClient = client >= this.#group.replicas;
     return isClient && this.#keys.isGenuine(client, requestStatement(request), signature);
@@ -52,12 +50,11 @@ export class Verification {
    */
   isAllowed(batch: Batch): boolean {
     const clients = new Set(batch.map(({ client }) => client));
-    const length = batch.reduce((sum, { operation }) => sum + operation.length, 0);
     return (
       batch.length > 0 &&
       clients.size === batch.length &&
-      length <= this.#group.batchLengthMax &&
-      batch.every((one) => this.isRequest(one))
+      lengthOf(batch) <= this.#group.batchLengthMax &&
+      batch.every((one) => this.#isRequest(one))
     );
   }
 
@@ -98,8 +95,8 @@ export class Verification {
     );
   }
 
-  #isPrepared({ view, slot, batch, signatures }: Certificate): boolean {
-    return this.#isProved(prepareStatement(view, slot, digestOfBatch(batch)), signatures);
+  #isPrepared({ view, slot, digest, signatures }: Certificate): boolean {
+    return this.#isProved(prepareStatement(view, slot, digest), signatures);
   }
 
   #isProved(statement: Statement, signatures: readonly Signature[]): boolean {

@@ -1,30 +1,92 @@
 /**
- * Tracks the highest view-change of each other replica (PBFT paper, 4.5.2). A replica joins a view
- * change that f + 1 others have started, and does not advance further until a quorum has joined.
+ * Decides when a PBFT replica changes its view (paper, 4.5.2). It joins a view change that f + 1
+ * others have started, and does not advance further until a quorum has joined. A replica cannot
+ * return to a view, so an expired timer alone is only a suspicion: it takes f + 1 to act on it.
  */
-import { type Group, isQuorum } from "./messages.ts";
+import { type Group, isQuorum, primaryOf, sitesOf } from "./group.ts";
+import type { Status, ViewChange } from "./messages.ts";
+import type { Replica } from "./replica.ts";
+
+/** The timeout doubles with each view that executes nothing, up to this factor. */
+const BACKOFF_MAX = 64;
 
 export class ViewChangeTracker {
+  readonly #self: number;
   readonly #group: Group;
-  readonly #views = new Map<number, number>();
+  readonly #replica: Pick<Replica, "view" | "isChanging" | "state">;
+  readonly #timeout: number;
+  /** The latest verified view-change, and the latest status, of each other replica. */
+  readonly #changes = new Map<number, ViewChange>();
+  readonly #statuses = new Map<number, Pick<Status, "view" | "suspects">>();
+  /** The replica's state at the last tick. */
+  #last = { view: 0, isChanging: false, slot: 0 };
+  /** The ticks since the view or its change began, and since the primary's last heartbeat. */
+  #age = 0;
+  #silence = 0;
+  #backoff = 1;
+  #suspected: number | null = null;
 
-  constructor(group: Group) {
-    this.#group = group;
+  /** @param timeout in ticks */
+  constructor(self: number, group: Group, replica: Replica, timeout: number) {
+    [this.#self, this.#group, this.#replica, this.#timeout] = [self, group, replica, timeout];
   }
 
-  note(site: number, view: number): void {
-    if (Number.isInteger(view) && view > (this.#views.get(site) ?? 0)) this.#views.set(site, view);
+  get changes(): readonly ViewChange[] {
+    return [...this.#changes.values()];
   }
 
-  /** Returns the smallest later view if f + 1 replicas request later views; otherwise `view`. */
-  nextAfter(view: number): number {
-    const later = [...this.#views.values()].filter((one) => one > view);
-    return later.length > this.#group.faulty ? Math.min(...later) : view;
+  /** The view of each replica's latest view-change. */
+  get views(): readonly number[] {
+    return sitesOf(this.#group).map((site) => this.#changes.get(site)?.view ?? 0);
   }
 
-  /** Whether a quorum, including this replica, has requested this view or a later one. */
-  hasQuorumFor(view: number): boolean {
-    const others = [...this.#views.values()].filter((one) => one >= view);
+  get suspects(): boolean {
+    return this.#suspected === this.#replica.view;
+  }
+
+  /** The view to change into; the current one if there is no reason. */
+  get next(): number {
+    const [{ view }, { faulty }] = [this.#replica, this.#group];
+    const joined = this.views.toSorted((one, other) => other - one)[faulty]!;
+    if (joined > view) return joined;
+    const others = [...this.#statuses.values()].filter(
+      (status) => status.view > view || (status.view === view && status.suspects),
+    );
+    return this.suspects && others.length >= faulty ? view + 1 : view;
+  }
+
+  /** Notes a view-change, which must have been verified. */
+  noteChange(change: ViewChange): void {
+    this.#changes.set(change.by, change);
+  }
+
+  noteStatus(from: number, { view, isChanging, suspects }: Status): void {
+    this.#statuses.set(from, { view, suspects });
+    const isLeading = !isChanging && from === primaryOf(view, this.#group);
+    if (isLeading && view === this.#replica.view) this.#silence = 0;
+  }
+
+  /** Forgets a replica's status when its link goes down, so that no old suspicion counts. */
+  forget(site: number): void {
+    this.#statuses.delete(site);
+  }
+
+  /** @param waited the ticks that the oldest request has waited */
+  tick(waited: number): void {
+    const [{ view, isChanging, state }, last] = [this.#replica, this.#last];
+    this.#last = { view, isChanging, slot: state.slot };
+    if (view !== last.view) this.#backoff = Math.min(2 * this.#backoff, BACKOFF_MAX);
+    else if (state.slot > last.slot && !isChanging) this.#backoff = 1;
+    const isNew = view !== last.view || isChanging !== last.isChanging;
+    this.#age = isNew || (isChanging && !this.#hasQuorumFor(view)) ? 0 : this.#age + 1;
+    this.#silence = primaryOf(view, this.#group) === this.#self ? 0 : this.#silence + 1;
+    const stalled = Math.min(this.#age, isChanging ? Infinity : Math.max(waited, this.#silence));
+    this.#suspected = stalled >= this.#timeout * this.#backoff ? view : null;
+  }
+
+  /** Whether a quorum, including this replica, is in this view or a later one. */
+  #hasQuorumFor(view: number): boolean {
+    const others = [...this.#statuses.values()].filter((status) => status.view >= view);
     return isQuorum(others.length + 1, this.#group);
   }
 }

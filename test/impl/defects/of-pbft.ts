@@ -4,8 +4,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "ignores-prepares-that-came-before-the-batch",
     part: "replica.ts",
-    find: `return [this.#multicast({ kind: "prepare", ...vote }), ...this.#commit(slot, agreement)];`,
-    replace: `return [this.#multicast({ kind: "prepare", ...vote })];`,
+    find: `return [this.#multicast(prepare), ...this.#commit(slot, agreement)];`,
+    replace: `return [this.#multicast(prepare)];`,
     scenario: "single-votes",
     shows: {
       node: "replica2",
@@ -39,8 +39,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "begins-a-view-with-nothing",
     part: "new-view.ts",
-    find: `latest.get(slot)?.batch ?? []`,
-    replace: `[]`,
+    find: `latest.get(slot)?.digest ?? NULL_DIGEST`,
+    replace: `NULL_DIGEST`,
     scenario: "single-votes",
     shows: {
       node: "replica2",
@@ -52,7 +52,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "executes-what-is-only-prepared",
     part: "agreement.ts",
-    find: `return isQuorum(this.commits.for(this.#ordered.digest).length, this.#group);`,
+    find: `return isQuorum(this.commits.for(this.#digest).length, this.#group);`,
     replace: `return true;`,
     scenario: "one-view",
     shows: {
@@ -79,7 +79,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "takes-the-last-of-two-orders",
     part: "replica.ts",
-    find: ` || this.#batchAt(slot) !== null`,
+    find: ` || this.#digestAt(slot) !== null`,
     replace: ``,
     scenario: "single-lies",
     shows: { node: "replica2", event: "PrePrepare from replica1", after: 1, differs: ["sends"] },
@@ -116,7 +116,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "commits-of-any-batch-count",
     part: "agreement.ts",
-    find: `this.commits.for(this.#ordered.digest).length`,
+    find: `this.commits.for(this.#digest).length`,
     replace: `this.commits.votes.size`,
     nightly: true,
     scenario: "single-lies",

@@ -2,11 +2,14 @@
  * Maps PBFT values between model and implementation. In the model a request is a letter, the
  * service state is the list of executed requests, and certificates do not list their signers.
  */
+import { generateKeyPairSync } from "node:crypto";
+import type { Group } from "../../../traitors/pbft/group.ts";
 import type {
+  AtSlot,
   Batch,
   Certificate,
   Checkpoint,
-  Group,
+  Content,
   Signature,
   ViewChange,
 } from "../../../traitors/pbft/messages.ts";
@@ -14,13 +17,14 @@ import {
   viewChangeStatement,
   digestOfBatch,
   type Keys,
+  keysOf,
   prepareStatement,
   checkpointStatement,
   requestStatement,
   type Statement,
 } from "../../../traitors/pbft/signing.ts";
 import { type Service, State } from "../../../traitors/pbft/state.ts";
-import { signersOf } from "./signers.ts";
+import type { ModelNode } from "../../model-node.ts";
 
 export type Parameters = Readonly<
   Record<
@@ -45,25 +49,24 @@ export interface Change {
   readonly prepared: ReadonlyMap<number, Order>;
 }
 
-export const NULL = "null";
+const NULL = "null";
 const LETTERS = ["a", "b", NULL];
 
-/** A replicated service that records the request (a letter) executed at each sequence number. */
-export const letterService = (): Service & { readonly letters: Map<number, Letter> } => {
-  const letters = new Map<number, Letter>();
-  return {
-    letters,
-    execute: (operation, slot) => {
-      letters.set(slot, operation);
-      return operation;
-    },
-    snapshot: () => JSON.stringify([...letters]),
-    restore: (snapshot) => {
-      letters.clear();
-      for (const [slot, letter] of JSON.parse(snapshot) as [number, Letter][])
-        letters.set(slot, letter);
-    },
-  };
+/** A service that lists the request of each sequence number. The model needs no snapshots. */
+export const letterService = (letters: Letter[]): Service => ({
+  execute: (operations) => {
+    letters.push(operations[0] ?? NULL);
+    return operations;
+  },
+  snapshot: () => letters.slice(),
+  restore: (chunks) => void letters.splice(0, letters.length, ...chunks),
+});
+
+const signersOf = (sites: number): readonly Keys[] => {
+  const pems = Array.from({ length: sites }, () =>
+    generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+  );
+  return pems.map((pem) => keysOf("the model", pem, pems));
 };
 
 /** Enumerates all request sequences of at most the given length. */
@@ -83,15 +86,16 @@ export class Translator {
   readonly #letters: ReadonlyMap<string, Letter>;
   readonly #states: readonly (State & { readonly list: readonly Letter[] })[];
 
-  constructor({ nodes, traitors, slots, quorum, window, interval }: Parameters) {
-    this.group = { replicas: nodes, faulty: traitors, window, interval, batchLengthMax: 1 };
-    this.keys = signersOf(nodes + 1);
+  constructor({ nodes, traitors, slots, quorum, window, interval }: Parameters, sites: number) {
+    const limits = { window, interval, batchLengthMax: 1, snapshotAfter: Infinity };
+    this.group = { replicas: nodes, faulty: traitors, ...limits };
+    this.keys = signersOf(Math.max(sites, nodes + 1));
     this.#quorum = quorum;
     const all = Array.from({ length: slots }, (_, at) => at + 1);
     const orders = all.flatMap((slot) => LETTERS.map((request) => ({ slot, request })));
     this.#letters = new Map(orders.map((order) => [this.digestOf(order), order.request]));
     this.#states = listsUpTo(slots).map((list) => {
-      const state = new State(letterService());
+      const state = new State(letterService([]), Infinity);
       for (const [at, request] of list.entries())
         state.execute(this.batchOf({ slot: at + 1, request }));
       return Object.assign(state, { list });
@@ -101,8 +105,8 @@ export class Translator {
   /** Numbers a request by its PBFT sequence number, since replicas skip duplicate numbers. */
   batchOf({ slot, request }: Omit<Order, "view">): Batch {
     if (request === NULL) return [];
-    const [client, keys] = [this.group.replicas, this.keys.at(-1)!];
-    const unsigned = { client, number: slot, operation: request };
+    const [client, keys] = [this.group.replicas, this.keys[this.group.replicas]!];
+    const unsigned = { client, incarnation: 1, number: slot, operation: request };
     return [{ ...unsigned, signature: keys.sign(requestStatement(unsigned)) }];
   }
 
@@ -110,29 +114,36 @@ export class Translator {
     return digestOfBatch(this.batchOf(order));
   }
 
-  /** Returns the model's request (a letter) for a batch or a batch digest. */
-  letterIn(batch: Batch | string): Letter {
-    return this.#letters.get(typeof batch === "string" ? batch : digestOfBatch(batch))!;
+  letterIn(digest: string): Letter {
+    return this.#letters.get(digest)!;
   }
 
-  orderIn({ view, slot, batch }: Certificate): Order {
-    return { view, slot, request: this.letterIn(batch) };
+  orderIn({ view, slot, digest }: Omit<Certificate, "signatures">): Order {
+    return { view, slot, request: this.letterIn(digest) };
   }
 
-  stableIn({ slot, digest }: Omit<Checkpoint, "signatures">): Stable {
+  ordersIn(certificates: Iterable<Certificate>): ReadonlyMap<number, Order> {
+    return new Map(Array.from(certificates, (one) => [one.slot, this.orderIn(one)]));
+  }
+
+  stableIn({ slot, digest }: AtSlot): Stable {
     return { slot, state: this.#states.find((state) => state.digest === digest)!.list };
   }
 
-  changeIn({ view, stable, prepared: certificates }: ViewChange): Change {
-    return {
-      view,
-      stable: stable && this.stableIn(stable),
-      prepared: new Map(certificates.map((one) => [one.slot, this.orderIn(one)])),
-    };
+  changeIn({ view, stable, prepared }: ViewChange): Change {
+    return { view, stable: stable && this.stableIn(stable), prepared: this.ordersIn(prepared) };
   }
 
-  signedBy(site: number, statement: Statement): Signature {
-    return { by: site, signature: this.keys[site]!.sign(statement) };
+  prepareOf(site: number, order: Order): Content {
+    const [{ view, slot }, digest] = [order, this.digestOf(order)];
+    const signed = this.#signedBy(site, prepareStatement(view, slot, digest));
+    return { kind: "prepare", view, slot, digest, ...signed };
+  }
+
+  checkpointVoteOf(site: number, stable: Stable): Content {
+    const { slot, digest } = this.checkpointOf(stable);
+    const signed = this.#signedBy(site, checkpointStatement({ slot, digest }));
+    return { kind: "checkpoint", slot, digest, ...signed };
   }
 
   checkpointOf({ slot, state }: Stable): Checkpoint {
@@ -142,12 +153,12 @@ export class Translator {
 
   changeOf(site: number, { view, stable, prepared: orders }: Change): ViewChange {
     const certificates = Array.from(orders.values(), (order) => {
-      const proof = prepareStatement(order.view, order.slot, this.digestOf(order));
-      const signatures = this.#provedBy(proof);
-      return { view: order.view, slot: order.slot, batch: this.batchOf(order), signatures };
+      const voted = { view: order.view, slot: order.slot, digest: this.digestOf(order) };
+      const proof = prepareStatement(voted.view, voted.slot, voted.digest);
+      return { ...voted, signatures: this.#provedBy(proof) };
     });
     const unsigned = { view, stable: stable && this.checkpointOf(stable), prepared: certificates };
-    return { ...unsigned, ...this.signedBy(site, viewChangeStatement(unsigned)) };
+    return { ...unsigned, ...this.#signedBy(site, viewChangeStatement(unsigned)) };
   }
 
   /**
@@ -160,9 +171,8 @@ export class Translator {
     );
   }
 
-  /** Returns the snapshot with this digest, as a replica would send it in state transfer. */
-  snapshotOf(digest: string): string {
-    return this.#states.find((state) => state.digest === digest)!.snapshot();
+  #signedBy(site: number, statement: Statement): Signature {
+    return { by: site, signature: this.keys[site]!.sign(statement) };
   }
 
   #signers(): readonly number[] {
@@ -170,15 +180,20 @@ export class Translator {
   }
 
   #provedBy(statement: Statement): readonly Signature[] {
-    return this.#signers().map((site) => this.signedBy(site, statement));
+    return this.#signers().map((site) => this.#signedBy(site, statement));
   }
 }
 
-/** Cached by model parameters, since a conformance check starts many nodes with the same ones. */
-const TRANSLATORS = new Map<string, Translator>();
-export const translatorOf = (parameters: Parameters): Translator => {
-  const name = JSON.stringify(parameters);
-  const translator = TRANSLATORS.get(name) ?? new Translator(parameters);
-  TRANSLATORS.set(name, translator);
+/** All nodes of a model share their keys, and so their translator. */
+const BY_PARAMETERS = new Map<string, Translator>();
+const BY_NODE = new WeakMap<object, Translator>();
+
+export const translatorOf = (node: ModelNode<Parameters>): Translator => {
+  const known = BY_NODE.get(node);
+  if (known !== undefined) return known;
+  const name = JSON.stringify(node.parameters);
+  const translator = BY_PARAMETERS.get(name) ?? new Translator(node.parameters, node.ids.length);
+  BY_PARAMETERS.set(name, translator);
+  BY_NODE.set(node, translator);
   return translator;
 };

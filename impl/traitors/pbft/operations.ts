@@ -1,0 +1,50 @@
+/** Several reads and writes as one PBFT operation, so that they share its signatures. */
+import type { Event } from "../../core.ts";
+import type { StateMachine } from "../../services/state-machine.ts";
+import type { Service } from "./state.ts";
+
+/** The first character of an item, which its command or query follows. */
+export const [WRITE, READ] = ["w", "r"];
+
+/** An operation ends with the item whose result exceeds this total length, to bound the reply. */
+const RESULTS_LENGTH = 2 ** 18;
+
+/** A line of lengths, then the texts as they are: JSON would escape their quotes once more. */
+export const pack = (texts: readonly string[]): string =>
+  `${texts.map(({ length }) => length).join(" ")}\n${texts.join("")}`;
+
+/** Returns no texts for anything that `pack` has not made: a faulty client can sign that too. */
+export const unpack = (packed: string): readonly string[] => {
+  let end = packed.indexOf("\n") + 1;
+  if (end < 2) return [];
+  const lengths = packed.slice(0, end).split(" ").map(Number);
+  if (!lengths.every((length) => Number.isInteger(length) && length >= 0)) return [];
+  const texts = lengths.map((length) => packed.slice(end, (end += length)));
+  return end === packed.length ? texts : [];
+};
+
+/** Executes operations on a state machine. A result has those of the items that were executed. */
+export const serviceOf = (machine: StateMachine, emit: (event: Event<never>) => void): Service => ({
+  execute: (operations, index) => {
+    const commands: string[] = [];
+    const replies = operations.map((operation) => {
+      const results: string[] = [];
+      let length = 0;
+      for (const item of unpack(operation)) {
+        const [isWrite, text] = [item.startsWith(WRITE), item.slice(1)];
+        if (isWrite) commands.push(text);
+        results.push(isWrite ? machine.apply(text) : machine.query(text));
+        length += results.at(-1)!.length + 2;
+        if (length > RESULTS_LENGTH) break;
+      }
+      return pack(results);
+    });
+    emit({ kind: "apply", index, commands });
+    return replies;
+  },
+  snapshot: () => machine.snapshot(),
+  restore: (chunks, index) => {
+    machine.restore(chunks);
+    emit({ kind: "install", index, chunks });
+  },
+});
