@@ -3,7 +3,7 @@
  * protocol's codecs and JSON, so that a conformance check also tests those.
  */
 import type { Send } from "../../models/language/protocol.ts";
-import type { Addressed, Core, Protocol } from "../core.ts";
+import type { Core, Protocol } from "../core.ts";
 import { type HostInput, TurnHost, viaJson } from "./hosted.ts";
 import { type ModelNode, modelNodeOf } from "./model-node.ts";
 import type { Adaptation, KindedTypes, Role } from "./translation.ts";
@@ -65,13 +65,13 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
     for (const input of this.#linksUp) host.take(input);
     for (const input of role.started?.(node, host) ?? []) host.take(input);
     return {
-      sent: this.#sendsOf(host.endTurn()),
+      sent: this.#endTurn(host),
       take: (event) => {
         const inputs =
           role.inputs?.[event.tag]?.(event.fields, node, host, event) ??
           memoised(this.#inputs, event, () => this.#inputsOf(event));
         for (const input of inputs) host.take(input);
-        return this.#sendsOf(host.endTurn());
+        return this.#endTurn(host);
       },
       state: () => role.state(host.core, node, host),
       restarted: (loss) => this.#run(host.restarted(loss)),
@@ -94,13 +94,14 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
     return [{ kind, from: node.numberOf(from), message: viaJson(codecs.message, message, kind) }];
   }
 
-  #sendsOf(messages: readonly (Addressed & T["message"])[]): readonly Send[] {
+  #endTurn(host: TurnHost<T, C>): readonly Send[] {
     const sends: Send[] = [];
-    for (const sent of messages) {
+    for (const sent of host.endTurn()) {
       const message = viaJson(this.#protocol.codecs.message, sent, "message");
       const { kind, ...fields } = message;
       const translate = this.#role.sends?.[kind as T["message"]["kind"]];
-      const translated = translate === undefined ? fields : translate(message as never, this.#node);
+      const translated =
+        translate === undefined ? fields : translate(message as never, this.#node, host);
       if (translated === null) continue;
       const { tag = this.#tagOf(kind), ...payload } = translated as { readonly tag?: string };
       sends.push({ to: this.#node.idsOf(sent.to), tag, payload });

@@ -52,6 +52,7 @@ export interface Translation<T extends KindedTypes, C extends Core<T>, P> {
     readonly [Kind in T["message"]["kind"]]?: (
       message: OfKind<T["message"], Kind>,
       node: ModelNode<P>,
+      hosted: Hosted<T, C>,
     ) => object | null;
   };
   /**

@@ -1,239 +1,264 @@
 /**
- * Single-decree Paxos without I/O: clients, proposers, acceptors and learners that choose one
- * value. Numbers in parentheses are sections of Lamport, "Paxos Made Simple" (2001).
- *
- * Each method takes one input and returns the records to log and the messages to send. Recovery
- * after a crash needs only a node's last record. Unexpected inputs (duplicate, stale, or from an
- * unknown site) do not change the state. The next ballot compensates for lost messages.
+ * Single-decree Paxos: the nodes choose one value, once. Any node takes `propose`, and answers with
+ * the chosen value, which may be another's. It repeats the request (timer `retry`) until then. A
+ * request makes each proposer start a ballot after a random, growing delay (timer `ballot`).
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, optionsOf, Positive, TextOrBytes, variant } from "../codec.ts";
+import {
+  after,
+  type Boot,
+  type Core,
+  type Input,
+  type Output,
+  type Protocol,
+  refused,
+} from "../core.ts";
+import { Waiting } from "../group.ts";
+import { OutputBuilder } from "../output-builder.ts";
+import type { Step } from "../step.ts";
+import {
+  Acceptor,
+  AcceptorRecord,
+  Client,
+  type Cluster,
+  Content,
+  Learner,
+  type Message,
+  Proposer,
+  type Value,
+} from "./paxos/roles.ts";
 
-export type Value = string | Uint8Array;
+export { Acceptor, Client, Learner, Proposer };
+export type { Cluster, Content, Value };
+export type { Proposal } from "./paxos/roles.ts";
 
-export interface Proposal {
-  readonly ballot: number;
-  readonly value: Value;
+const DiskRecord = S.Union(
+  /** The first record. With other nodes or quorums, two values could be chosen. */
+  variant("founded", { version: S.Literal(1), as: S.String }),
+  variant("proposer", { ballot: Natural }),
+  variant("acceptor", AcceptorRecord.fields),
+);
+type DiskRecord = typeof DiskRecord.Type;
+
+const Request = variant("propose", { value: TextOrBytes });
+
+export interface PaxosTypes {
+  readonly message: Content;
+  readonly record: DiskRecord;
+  readonly request: typeof Request.Type;
+  readonly result: Value;
 }
 
-export type Content =
-  | { readonly kind: "request"; readonly value: Value }
-  | { readonly kind: "prepare"; readonly ballot: number }
-  | { readonly kind: "promise"; readonly ballot: number; readonly accepted: Proposal | null }
-  | ({ readonly kind: "accept" | "accepted" } & Proposal)
-  /** A rejection, with the promised ballot that the proposer must exceed. */
-  | { readonly kind: "refused"; readonly promised: number }
-  | { readonly kind: "learned"; readonly value: Value };
+const Nodes = S.NullOr(S.NonEmptyArray(Natural));
 
-export type Message = Addressed & Content;
+const Options = S.Struct({
+  /** The nodes in each role; null for all. Learners hear from the acceptors, and notify the rest. */
+  proposers: Nodes,
+  acceptors: Nodes,
+  learners: Nodes,
+  /** The sizes of the quorums of the two phases; null for a majority. They must intersect. */
+  prepare: S.NullOr(Positive),
+  accept: S.NullOr(Positive),
+  /** The milliseconds after which a request is repeated. */
+  retry: Positive,
+});
+export type Options = typeof Options.Type;
 
-/** The nodes in each Paxos role. A node may have several roles. */
-export interface Cluster {
-  readonly proposers: readonly number[];
-  readonly acceptors: readonly number[];
-  /** The distinguished learners, to which every acceptor reports the proposals it accepts. */
-  readonly learners: readonly number[];
-  /** The clients and other learners that the distinguished learners notify of the chosen value. */
-  readonly audience: readonly number[];
-  /** The quorum sizes of the two phases. Their sum must exceed the number of acceptors. */
-  readonly quorums: { readonly prepare: number; readonly accept: number };
-}
+const DEFAULTS: Options = {
+  proposers: null,
+  acceptors: null,
+  learners: null,
+  prepare: null,
+  accept: null,
+  retry: 100,
+};
 
-/** A Paxos client. It may resend its request to the proposers until it learns the chosen value. */
-export class Client {
-  readonly #cluster: Cluster;
-  #chosen: Value | null = null;
+const VALUE_LENGTH_MAX = 2 ** 20;
+/** A log of this many records is replaced by the last of each kind. */
+const RECORDS_MAX = 64;
+/** The delay before a ballot doubles this often, so that one proposer gets time to finish. */
+const DOUBLINGS_MAX = 5;
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
-  }
-
-  /** The chosen value, which may be another client's; null until it is learned. */
-  get chosen(): Value | null {
-    return this.#chosen;
-  }
-
-  request(value: Value): Step<Message> {
-    if (this.#chosen !== null) return NOTHING;
-    return send({ to: this.#cluster.proposers, kind: "request", value });
-  }
-
-  receive(message: Content): void {
-    if (message.kind === "learned") this.#chosen ??= message.value;
-  }
-}
-
-export class Proposer {
+/** A node with all four roles. Those that the cluster does not give it get no messages. */
+export class PaxosNode implements Core<PaxosTypes> {
+  readonly client: Client;
+  readonly proposer: Proposer;
+  readonly acceptor: Acceptor;
+  readonly learner: Learner;
   readonly #self: number;
   readonly #cluster: Cluster;
-  #ballot = 0;
-  /** The highest ballot that this proposer has used or seen. */
-  #highest = 0;
-  #phase: "idle" | "preparing" | "proposing" = "idle";
-  #value: Value | null = null;
-  readonly #promises = new Map<number, Proposal | null>();
+  readonly #retry: number;
+  readonly #output = new OutputBuilder<PaxosTypes>();
+  readonly #waiting = new Waiting<Value>();
+  /** The last record of each kind, and the length of the log. */
+  readonly #latest: Map<string, DiskRecord>;
+  #records: number;
+  #requested: Value | null = null;
+  #isBallotSet = false;
+  #ballots = 0;
 
-  constructor(self: number, cluster: Cluster) {
-    [this.#self, this.#cluster] = [self, cluster];
+  /** @throws Error if the records are those of another node or cluster */
+  constructor({ self, records }: Boot<PaxosTypes>, cluster: Cluster, retry = DEFAULTS.retry) {
+    [this.#self, this.#cluster, this.#retry] = [self, cluster, retry];
+    this.#latest = new Map(records.map((record) => [record.kind, record]));
+    this.#records = records.length;
+    const as = describe(self, cluster);
+    const founded = records.find((record) => record.kind === "founded");
+    if (founded === undefined) this.#write({ kind: "founded", version: 1, as });
+    else if (founded.as !== as) throw new Error(`the log belongs to ${founded.as}, not to ${as}`);
+    const ballots = records.flatMap((record) => (record.kind === "proposer" ? record.ballot : []));
+    const states = records.filter((record) => record.kind === "acceptor");
+    this.client = new Client(cluster);
+    this.proposer = Proposer.recover(self, cluster, ballots);
+    this.acceptor = Acceptor.recover(cluster, states);
+    this.learner = new Learner(cluster);
   }
 
-  /** @param records the ballots that the proposer used before the crash */
-  static recover(self: number, cluster: Cluster, records: readonly number[]): Proposer {
-    const proposer = new Proposer(self, cluster);
-    proposer.#highest = proposer.#ballot = records.at(-1) ?? 0;
-    return proposer;
+  /** The chosen value; null until this node has learned it. */
+  get chosen(): Value | null {
+    return this.learner.learned;
   }
 
-  /** The last ballot that this proposer used; 0 if none. */
-  get ballot(): number {
-    return this.#ballot;
+  /** Returns the first output. */
+  start(): Output<PaxosTypes> {
+    return this.#output.take();
   }
 
-  get phase(): "idle" | "preparing" | "proposing" {
-    return this.#phase;
+  take(input: Input<PaxosTypes>): Output<PaxosTypes> {
+    match(input)
+      .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message))
+      .with({ kind: "request" }, ({ id, request }) => this.#request(id, request.value))
+      .with({ kind: "timer", name: "ballot" }, () => this.#startBallot())
+      .with({ kind: "timer" }, () => this.#repeat())
+      .with({ kind: "link" }, { kind: "synced" }, { kind: "flush" }, () => {})
+      .exhaustive();
+    this.#output.add({ events: this.#waiting.answers(this.chosen) });
+    return this.#output.take();
   }
 
-  /** The value to propose unless an acceptor reports an accepted one; null before any request. */
-  get value(): Value | null {
-    return this.#value;
+  view(): object {
+    const { phase, ballot } = this.proposer;
+    return {
+      phase,
+      ballot,
+      promised: this.acceptor.state.promised,
+      isChosen: this.chosen !== null,
+    };
   }
 
-  /** For each acceptor that has promised, the proposal that it had last accepted, or null. */
-  get promises(): ReadonlyMap<number, Proposal | null> {
-    return this.#promises;
+  #request(id: number, value: Value): void {
+    if (value.length > VALUE_LENGTH_MAX)
+      return this.#output.add({ events: [refused(id, "too-large")] });
+    const refusals = this.#waiting.add(id);
+    this.#output.add({ events: refusals });
+    if (refusals.length > 0 || this.chosen !== null) return;
+    // Setting the timer again for each request could put it off for ever.
+    if (this.#requested === null) this.#output.add({ timers: [after("retry", this.#retry)] });
+    this.#output.add(this.client.request((this.#requested ??= value)));
   }
 
-  /** This proposer's next ballot. Proposers draw from disjoint sets of ballots (section 2.5). */
-  get nextBallot(): number {
-    const { proposers } = this.#cluster;
-    const first = proposers.indexOf(this.#self) + 1;
-    const turns = Math.floor((this.#highest - first) / proposers.length) + 1;
-    return first + turns * proposers.length;
+  /** Asks the learners too, since they notify the others only once. */
+  #repeat(): void {
+    const value = this.#requested;
+    if (value === null || this.chosen !== null) return;
+    const to = [...new Set([...this.#cluster.proposers, ...this.#cluster.learners])];
+    const timers = [after("retry", this.#retry)];
+    this.#output.add({ messages: [{ to, kind: "request", value }], timers });
   }
 
-  /**
-   * Starts a new ballot, unless there is no value to propose. If no value is learned, call it again
-   * after a timeout that differs between proposers.
-   *
-   * @param value defaults to the first value requested by a client
-   */
-  propose(value = this.#value): Step<Message, number> {
-    if (value === null) return NOTHING;
-    this.#highest = this.#ballot = this.nextBallot;
-    [this.#phase, this.#value] = ["preparing", value];
-    this.#promises.clear();
-    const { acceptors } = this.#cluster;
-    const prepare: Message = { to: acceptors, kind: "prepare", ballot: this.#ballot };
-    return { records: [this.#ballot], messages: [prepare] };
+  #receive(from: number, message: Content): void {
+    match(message)
+      .with({ kind: "request" }, (request) => this.#serve(from, request))
+      .with({ kind: "promise" }, { kind: "refused" }, () =>
+        this.#output.add(this.proposer.receive(from, message)),
+      )
+      .with({ kind: "prepare" }, { kind: "accept" }, () =>
+        this.#carryOut(this.acceptor.receive(from, message), (state) => ({
+          kind: "acceptor",
+          ...state,
+        })),
+      )
+      .with({ kind: "accepted" }, { kind: "learned" }, () => {
+        this.client.receive(message);
+        this.#output.add(this.learner.receive(from, message));
+      })
+      .exhaustive();
   }
 
-  receive(from: number, message: Content): Step<Message> {
-    if (message.kind === "request") this.#value ??= message.value;
-    if (message.kind === "refused") this.#highest = Math.max(this.#highest, message.promised);
-    if (message.kind !== "promise" || message.ballot !== this.#ballot) return NOTHING;
-    if (this.#phase !== "preparing" || !this.#cluster.acceptors.includes(from)) return NOTHING;
-    this.#promises.set(from, message.accepted);
-    return this.#promises.size < this.#cluster.quorums.prepare ? NOTHING : this.#sendAccept();
+  #serve(from: number, request: Content): void {
+    const value = this.chosen;
+    if (value !== null)
+      return this.#output.add({ messages: [{ to: [from], kind: "learned", value }] });
+    if (!this.#cluster.proposers.includes(this.#self)) return;
+    this.proposer.receive(from, request);
+    if (this.#isBallotSet) return;
+    this.#isBallotSet = true;
+    const longest = (this.#retry / 2) * 2 ** Math.min(this.#ballots, DOUBLINGS_MAX);
+    this.#output.add({ timers: [{ name: "ballot", after: [0, longest] }] });
   }
 
-  /**
-   * Paxos phase 2a: proposes the highest-ballot value among the promises, which may already be
-   * chosen, or else the proposer's own value (section 2.2).
-   */
-  #sendAccept(): Step<Message> {
-    const [latest] = [...this.#promises.values()]
-      .filter((accepted) => accepted !== null)
-      .toSorted((one, other) => other.ballot - one.ballot);
-    this.#phase = "proposing";
-    this.#promises.clear();
-    const proposal = { ballot: this.#ballot, value: latest?.value ?? this.#value! };
-    return send({ to: this.#cluster.acceptors, kind: "accept", ...proposal });
-  }
-}
-
-export interface AcceptorRecord {
-  /** The highest promised ballot. The acceptor rejects lower ballots. */
-  readonly promised: number;
-  readonly accepted: Proposal | null;
-}
-
-export class Acceptor {
-  readonly #learners: readonly number[];
-  #state: AcceptorRecord = { promised: 0, accepted: null };
-
-  constructor({ learners }: Cluster) {
-    this.#learners = learners;
+  #startBallot(): void {
+    this.#isBallotSet = false;
+    if (this.chosen !== null) return;
+    this.#ballots++;
+    this.#carryOut(this.proposer.propose(), (ballot) => ({ kind: "proposer", ballot }));
   }
 
-  static recover(cluster: Cluster, records: readonly AcceptorRecord[]): Acceptor {
-    const acceptor = new Acceptor(cluster);
-    acceptor.#state = records.at(-1) ?? acceptor.#state;
-    return acceptor;
+  #carryOut<State>(step: Step<Message, State>, recordOf: (state: State) => DiskRecord): void {
+    for (const state of step.records) this.#write(recordOf(state));
+    this.#output.add({ messages: step.messages });
   }
 
-  get state(): AcceptorRecord {
-    return this.#state;
-  }
-
-  receive(from: number, message: Content): Step<Message, AcceptorRecord> {
-    if (message.kind !== "prepare" && message.kind !== "accept") return NOTHING;
-    const { promised, accepted } = this.#state;
-    const { ballot } = message;
-    if (ballot < promised) return send({ to: [from], kind: "refused", promised });
-    if (message.kind === "accept") return this.#accept({ ballot, value: message.value });
-    if (ballot === promised) return NOTHING;
-    return this.#write({ promised: ballot, accepted }, [
-      { to: [from], kind: "promise", ballot, accepted },
-    ]);
-  }
-
-  #accept(proposal: Proposal): Step<Message, AcceptorRecord> {
-    const { ballot } = proposal;
-    if (this.#state.accepted?.ballot === ballot) return NOTHING;
-    return this.#write({ promised: ballot, accepted: proposal }, [
-      { to: this.#learners, kind: "accepted", ...proposal },
-    ]);
-  }
-
-  #write(state: AcceptorRecord, messages: readonly Message[]): Step<Message, AcceptorRecord> {
-    this.#state = state;
-    return { records: [state], messages };
+  #write(record: DiskRecord): void {
+    this.#latest.set(record.kind, record);
+    this.#output.add({ records: [record] });
+    if (++this.#records < RECORDS_MAX) return;
+    this.#records = this.#latest.size;
+    this.#output.add({ checkpoint: [...this.#latest.values()] });
   }
 }
 
-/** A Paxos learner. It has no durable state: after a crash it relearns from the next ballot. */
-export class Learner {
-  readonly #cluster: Cluster;
-  #learned: Value | null = null;
-  /** For each ballot, the proposed value and the acceptors that have accepted it. */
-  readonly #votes = new Map<number, { readonly value: Value; readonly sites: Set<number> }>();
+const describe = (self: number, { proposers, acceptors, quorums }: Cluster): string =>
+  `node ${self} with proposers ${proposers.join(" ")}, acceptors ${acceptors.join(" ")} ` +
+  `and quorums of ${quorums.prepare} and ${quorums.accept}`;
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
-  }
+const clusterOf = (peers: readonly number[], options: Options): Cluster => {
+  const nodesIn = (role: "proposers" | "acceptors" | "learners") => {
+    const nodes = [...new Set(options[role] ?? peers)].toSorted((one, other) => one - other);
+    if (nodes.every((node) => peers.includes(node))) return nodes;
+    throw new RangeError(`paxos: the ${role} must be among the nodes ${peers.join(", ")}`);
+  };
+  const [acceptors, learners] = [nodesIn("acceptors"), nodesIn("learners")];
+  const size = acceptors.length;
+  const majority = Math.floor(size / 2) + 1;
+  const [prepare, accept] = [options.prepare ?? majority, options.accept ?? majority];
+  if (Math.max(prepare, accept) > size || prepare + accept <= size)
+    throw new RangeError(
+      `paxos: quorums of ${prepare} and ${accept} must fit in ${size} acceptors, and intersect`,
+    );
+  const audience = peers.filter((node) => !learners.includes(node));
+  const proposers = nodesIn("proposers");
+  return { proposers, acceptors, learners, audience, quorums: { prepare, accept } };
+};
 
-  /** The chosen value; null until this learner has learned it. */
-  get learned(): Value | null {
-    return this.#learned;
-  }
+const codecs = {
+  message: codecOf(Content),
+  record: codecOf(DiskRecord),
+  request: codecOf(Request),
+};
 
-  get votes(): ReadonlyMap<number, { readonly value: Value; readonly sites: ReadonlySet<number> }> {
-    return this.#votes;
-  }
-
-  receive(from: number, message: Content): Step<Message> {
-    if (this.#learned !== null) return NOTHING;
-    if (message.kind === "learned") this.#learn(message.value);
-    if (message.kind !== "accepted" || !this.#cluster.acceptors.includes(from)) return NOTHING;
-    const { ballot, value } = message;
-    const { sites } = this.#votes.get(ballot) ?? { sites: new Set() };
-    this.#votes.set(ballot, { value, sites: sites.add(from) });
-    if (sites.size < this.#cluster.quorums.accept) return NOTHING;
-    this.#learn(value);
-    return send({ to: this.#cluster.audience, kind: "learned", value });
-  }
-
-  #learn(value: Value): void {
-    this.#learned = value;
-    this.#votes.clear();
-  }
+/** @throws TypeError if an option is invalid */
+export default function paxos(given: Partial<Options> = {}): Protocol<PaxosTypes, PaxosNode> {
+  const options = optionsOf("paxos", Options, DEFAULTS, given);
+  return {
+    name: "paxos",
+    links: "lossy",
+    codecs,
+    start: (boot) => {
+      const core = new PaxosNode(boot, clusterOf(boot.peers, options), options.retry);
+      return { core, output: core.start() };
+    },
+  };
 }

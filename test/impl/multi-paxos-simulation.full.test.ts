@@ -1,33 +1,36 @@
 import { describe, expect, it } from "vitest";
+import multiPaxos, { type Options } from "../../impl/consensus/multi-paxos.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/tiers.ts";
-import { PARTITIONS_ONLY, Simulator } from "./multi-paxos/simulator.ts";
+import { PARTITIONS_ONLY, runRandomSchedule } from "./random-schedule.ts";
 
-const RUNS = sized(30, 2_000);
+const RUNS = sized(20, 1_000);
 
-describe("five simulated Multi-Paxos servers", () => {
-  it.each([
-    { checkQuorum: true },
-    { checkQuorum: false },
-    { checkQuorum: true, window: 1, batchSizeMax: 2 },
-  ])("stay safe under faults, and converge afterwards: %j", (options) => {
-    const count = { applied: 0, reads: 0, installed: 0 };
-    for (let run = 0; run < RUNS; run++) {
-      const simulator = new Simulator(prngOf(1, run), options);
-      simulator.runWithFaults(300);
-      expect(simulator.runUntilConverged(2_000), `run ${run}`).toBe(true);
-      for (const what of ["applied", "reads", "installed"] as const)
-        count[what] += simulator.count[what];
-    }
-    expect(Math.min(count.applied, count.reads)).toBeGreaterThan(10 * RUNS);
-    expect(count.installed).toBeGreaterThan(RUNS);
+/** Makes promises, retransmissions and catch-up take several messages, and snapshots necessary. */
+const SMALL = { messageLength: 100, tailLength: 0, window: 3, queueLength: 100 };
+
+describe("simulated Multi-Paxos servers", () => {
+  it.each<[number, Partial<Options>]>([
+    [5, {}],
+    [3, { ...SMALL, leaseReads: true }],
+    [5, { ...SMALL, preVote: false }],
+    [3, { tailLength: 300, preVote: false, checkQuorum: false }],
+    [4, { ...SMALL, identify: (command) => [0, Math.ceil(Number(command.slice(1)) / 4)] }],
+  ])("stay safe under faults, and converge afterwards: %d with %j", (size, options) => {
+    const runs = Array.from({ length: RUNS }, (_, run) =>
+      runRandomSchedule(multiPaxos(options), prngOf(1, run), { size }),
+    );
+    const mean = (what: keyof (typeof runs)[0]) =>
+      runs.reduce((sum, counts) => sum + counts[what], 0) / RUNS;
+    expect(Math.min(mean("acknowledged"), mean("reads"))).toBeGreaterThan(10);
+    expect(Math.min(mean("installed"), mean("terms"))).toBeGreaterThan(1);
   });
 
   it("never serve a stale read under an expired lease", () => {
+    const options = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };
     for (let run = 0; run < RUNS; run++) {
-      const simulator = new Simulator(prngOf(1, run), {});
-      simulator.runWithFaults(600, PARTITIONS_ONLY);
-      expect(simulator.runUntilConverged(2_000), `run ${run}`).toBe(true);
+      const counts = runRandomSchedule(multiPaxos({ leaseReads: true }), prngOf(1, run), options);
+      expect(counts.reads).toBeGreaterThan(0);
     }
   });
 });

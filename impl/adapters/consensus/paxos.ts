@@ -1,187 +1,121 @@
 /** Conformance adapter for Paxos. In the model, client number i proposes the value i. */
-import type { Context, Send } from "../../../models/language/protocol.ts";
-import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import {
-  Acceptor,
-  type AcceptorRecord,
-  Client,
+import paxos, {
   type Cluster,
-  type Content,
-  Learner,
-  type Message,
+  PaxosNode,
   type Proposal,
-  Proposer,
+  type Value,
 } from "../../consensus/paxos.ts";
-import { NOTHING } from "../../step.ts";
-import { sitesOf } from "../../sites.ts";
+import { adapt } from "../adapt.ts";
+import type { ModelNode } from "../model-node.ts";
 
-type Parameters = Readonly<Record<"ballots" | "prepare" | "accept" | "distinguished", number>>;
+type Node = ModelNode<Record<"ballots" | "prepare" | "accept" | "distinguished", number>>;
 
-/** A Paxos proposal as the model represents it, with a number as its value. */
-interface Numbered {
-  readonly ballot: number;
-  readonly value: number;
-}
+const numberOf = (value: Value | null) => (value === null ? null : Number(value));
+const numbered = ({ ballot, value }: Proposal) => ({ ballot, value: Number(value) });
+const proposalOf = ({ ballot, value }: ReturnType<typeof numbered>) => ({
+  ballot,
+  value: String(value),
+});
+const valueOf = ({ self, numbersIn }: Node, role: string) =>
+  String(numbersIn(role).indexOf(self) + 1);
 
-const numbered = (proposal: Proposal): Numbered => ({
-  ballot: proposal.ballot,
-  value: Number(proposal.value),
+const clusterOf = ({
+  parameters: { prepare, accept, distinguished },
+  numbersIn,
+}: Node): Cluster => ({
+  proposers: numbersIn("proposer"),
+  acceptors: numbersIn("acceptor"),
+  learners: numbersIn("learner").slice(0, distinguished),
+  audience: [...numbersIn("learner").slice(distinguished), ...numbersIn("client")],
+  quorums: { prepare, accept },
 });
 
-const proposalOf = ({ ballot, value }: Numbered): Proposal => ({ ballot, value: String(value) });
-
-/** Translates a message for the model. Drops rejections, which the model omits. */
-const toModel = (message: Message): readonly Omit<Send, "to">[] => {
-  switch (message.kind) {
-    case "request":
-      return [{ tag: "Request", payload: { value: Number(message.value) } }];
-    case "prepare":
-      return [{ tag: "Prepare", payload: { ballot: message.ballot } }];
-    case "promise": {
-      const { ballot, accepted } = message;
-      return [{ tag: "Promise", payload: { ballot, accepted: accepted && numbered(accepted) } }];
-    }
-    case "accept":
-      return [{ tag: "Accept", payload: numbered(message) }];
-    case "accepted":
-      return [{ tag: "Accepted", payload: numbered(message) }];
-    case "learned":
-      return [{ tag: "Learned", payload: { value: Number(message.value) } }];
-    case "refused":
-      return [];
-  }
-};
-
-const fromModel = ({ tag, fields }: NodeEvent): Content => {
-  const { accepted, ...proposal } = fields as unknown as Numbered & { accepted: Numbered | null };
-  const { ballot, value } = proposalOf(proposal);
-  switch (tag) {
-    case "Request":
-      return { kind: "request", value };
-    case "Prepare":
-      return { kind: "prepare", ballot };
-    case "Promise":
-      return { kind: "promise", ballot, accepted: accepted && proposalOf(accepted) };
-    case "Accept":
-      return { kind: "accept", ballot, value };
-    case "Accepted":
-      return { kind: "accepted", ballot, value };
-    default:
-      return { kind: "learned", value };
-  }
-};
-
-const hostOf = (context: Context<string, Parameters>) => {
-  const sites = sitesOf(context, "proposer", "acceptor", "learner", "client");
-  const { prepare, accept, distinguished } = context.parameters;
-  const sitesIn = (role: string) => context.nodes[role]!.map(sites.siteOf);
-  const learners = sitesIn("learner");
-  const cluster: Cluster = {
-    proposers: sitesIn("proposer"),
-    acceptors: sitesIn("acceptor"),
-    learners: learners.slice(0, distinguished),
-    audience: [...learners.slice(distinguished), ...sitesIn("client")],
-    quorums: { prepare, accept },
+/** The model also has clusters that `paxos` refuses: without learners, or with disjoint quorums. */
+const protocolOf = (node: Node): ReturnType<typeof paxos> => {
+  const cluster = clusterOf(node);
+  return {
+    ...paxos(),
+    start: (boot) => {
+      const core = new PaxosNode(boot, cluster);
+      return { core, output: core.start() };
+    },
   };
-  const sendsOf = (messages: readonly Message[]): readonly Send[] =>
-    messages.flatMap((message) =>
-      toModel(message).map((translated) => ({ to: sites.idsOf(message.to), ...translated })),
-    );
-  return { ...sites, site: sites.siteOf(context.self), cluster, sendsOf };
 };
 
-const client: StartNode<Parameters> = (context) => {
-  const { cluster, sendsOf } = hostOf(context);
-  const value = String(context.nodes.client!.indexOf(context.self) + 1);
-  const run = (): RunningNode => {
-    const core = new Client(cluster);
-    return {
-      take: (event) => {
-        if (event.kind !== "message") return sendsOf(core.request(value).messages);
-        core.receive(fromModel(event));
-        return [];
+export default adapt(protocolOf, {
+  numbering: ["proposer", "acceptor", "learner", "client"],
+  receives: {
+    Request: ({ value }) => ({ kind: "request", value: String(value) }),
+    Promise: ({ ballot, accepted }) => ({
+      kind: "promise",
+      ballot,
+      accepted: accepted && proposalOf(accepted),
+    }),
+    Accept: (proposal) => ({ kind: "accept", ...proposalOf(proposal) }),
+    Accepted: (proposal) => ({ kind: "accepted", ...proposalOf(proposal) }),
+    Learned: ({ value }) => ({ kind: "learned", value: String(value) }),
+  },
+  sends: {
+    request: ({ value }) => ({ value: Number(value) }),
+    promise: ({ ballot, accepted }) => ({ ballot, accepted: accepted && numbered(accepted) }),
+    accept: numbered,
+    accepted: numbered,
+    learned: ({ value }) => ({ value: Number(value) }),
+    refused: () => null,
+  },
+  roles: {
+    client: {
+      inputs: {
+        Ask: (_, node) => [
+          { kind: "request", request: { kind: "propose", value: valueOf(node, "client") } },
+        ],
       },
-      state: () => ({ answer: core.chosen === null ? null : Number(core.chosen) }),
-      restarted: run,
-    };
-  };
-  return run();
-};
-
-const proposer: StartNode<Parameters> = (context) => {
-  const { site, cluster, ids, siteOf, sendsOf } = hostOf(context);
-  const run = (written: readonly number[]): RunningNode => {
-    const [core, disk] = [Proposer.recover(site, cluster, written), [...written]];
-    const hasClients = context.nodes.client!.length > 0;
-    if (!hasClients) core.receive(site, { kind: "request", value: String(site + 1) });
-    const handle = (event: NodeEvent) => {
-      if (event.kind === "message") return core.receive(siteOf(event.from), fromModel(event));
-      // The model bounds the number of ballots; the implementation does not.
-      if (core.nextBallot > context.parameters.ballots) return NOTHING;
-      return core.propose();
-    };
-    return {
-      take: (event) => {
-        const { records, messages } = handle(event);
-        disk.push(...records);
-        return sendsOf(messages);
+      state: ({ client }) => ({ answer: numberOf(client.chosen) }),
+    },
+    proposer: {
+      started: (node) =>
+        node.numbersIn("client").length > 0
+          ? []
+          : [
+              {
+                kind: "message",
+                from: node.self,
+                message: { kind: "request", value: valueOf(node, "proposer") },
+              },
+            ],
+      inputs: {
+        // The model bounds the number of ballots; the implementation does not.
+        Propose: (_, { parameters }, { core }) =>
+          core.proposer.nextBallot > parameters.ballots ? [] : [{ kind: "timer", name: "ballot" }],
       },
-      state: () => ({
-        phase: core.phase,
-        ballot: core.ballot,
-        value: Number(core.value),
+      state: ({ proposer: { phase, ballot, value, promises } }, { idOf }) => ({
+        phase,
+        ballot,
+        value: Number(value),
         promises: new Set(
-          [...core.promises].map(([by, accepted]) => ({
-            by: ids[by],
+          [...promises].map(([by, accepted]) => ({
+            by: idOf(by),
             accepted: accepted && numbered(accepted),
           })),
         ),
       }),
-      restarted: () => run(disk),
-    };
-  };
-  return run([]);
-};
-
-const acceptor: StartNode<Parameters> = (context) => {
-  const { cluster, siteOf, sendsOf } = hostOf(context);
-  const run = (written: readonly AcceptorRecord[]): RunningNode => {
-    const [core, disk] = [Acceptor.recover(cluster, written), [...written]];
-    return {
-      take: (event) => {
-        const { records, messages } = core.receive(siteOf(event.from), fromModel(event));
-        disk.push(...records);
-        return sendsOf(messages);
-      },
-      state: () => {
-        const { promised, accepted } = core.state;
-        return { promised, accepted: accepted && numbered(accepted) };
-      },
-      restarted: () => run(disk),
-    };
-  };
-  return run([]);
-};
-
-const learner: StartNode<Parameters> = (context) => {
-  const { cluster, ids, siteOf, sendsOf } = hostOf(context);
-  const run = (): RunningNode => {
-    const core = new Learner(cluster);
-    return {
-      take: (event) => sendsOf(core.receive(siteOf(event.from), fromModel(event)).messages),
-      state: () => ({
+    },
+    acceptor: {
+      state: ({
+        acceptor: {
+          state: { promised, accepted },
+        },
+      }) => ({ promised, accepted: accepted && numbered(accepted) }),
+    },
+    learner: {
+      state: ({ learner: { votes, learned } }, { idsOf }) => ({
         votes: new Set(
-          [...core.votes].flatMap(([ballot, { value, sites }]) =>
-            [...sites].map((by) => ({ by: ids[by], ...numbered({ ballot, value }) })),
+          [...votes].flatMap(([ballot, { value, sites }]) =>
+            idsOf(sites).map((by) => ({ by, ...numbered({ ballot, value }) })),
           ),
         ),
-        learned: core.learned === null ? null : Number(core.learned),
+        learned: numberOf(learned),
       }),
-      restarted: run,
-    };
-  };
-  return run();
-};
-
-const adapter: Adapter = { roles: { client, proposer, acceptor, learner } };
-export default adapter;
+    },
+  },
+});

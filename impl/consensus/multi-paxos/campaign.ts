@@ -4,6 +4,8 @@ import { type Entry, NO_OP, type Proposal } from "./values.ts";
 export class Campaign {
   readonly #promises = new Set<number>();
   readonly #found = new Map<number, Proposal>();
+  /** For each acceptor, the last slot of the pages that it has sent. */
+  readonly #reported = new Map<number, number>();
   #last = 0;
 
   get promises(): ReadonlySet<number> {
@@ -20,13 +22,21 @@ export class Campaign {
     return this.#last;
   }
 
-  count(from: number, accepted: readonly Proposal[]): void {
-    this.#promises.add(from);
+  /**
+   * Takes a page of a promise. A page is requested only after the one before it, so the last one
+   * completes the promise. Returns the slot from which to request more; null if there is no need.
+   */
+  count(from: number, accepted: readonly Proposal[], hasMore: boolean): number | null {
+    if (!hasMore) this.#promises.add(from);
     for (const proposal of accepted) {
       const { slot, ballot } = proposal;
       this.#last = Math.max(this.#last, slot);
       if (ballot > (this.#found.get(slot)?.ballot ?? 0)) this.#found.set(slot, proposal);
     }
+    const reported = accepted.at(-1)?.slot ?? 0;
+    if (!hasMore || reported <= (this.#reported.get(from) ?? 0)) return null;
+    this.#reported.set(from, reported);
+    return reported + 1;
   }
 
   /**

@@ -1,27 +1,51 @@
 /**
- * The log of a Multi-Paxos server: a snapshot, the later batches known to be chosen, and the chosen
- * requests not yet applied.
+ * The log of a Multi-Paxos server: a snapshot, the batches known to be chosen, and the entries that
+ * are next to be applied.
  */
+import { Schema as S } from "@effect/schema";
+import type { Command } from "../../core.ts";
 import { ClientTable } from "../client-table.ts";
-import { type Batch, type Entry, type Request, type Snapshot, START } from "./values.ts";
+import { lengthOfBatch } from "./lengths.ts";
+import type { Options } from "./options.ts";
+import type { Batch, Entry, Snapshot } from "./values.ts";
+
+const clientsIn = S.decodeUnknownOption(S.parseJson(S.Array(S.Tuple(S.Number, S.Number))));
+
+export interface Applied extends Entry {
+  /** For each command, false if it is a duplicate that must be skipped. */
+  readonly isNew: readonly boolean[];
+}
 
 export class Log {
-  #snapshot: Snapshot = START;
+  readonly #identify: Options["identify"];
+  #snapshot: Snapshot = { slot: 0, chunks: [] };
   readonly #chosen = new Map<number, Batch>();
+  #first = 1;
   #firstUnknown = 1;
   #last = 0;
+  /** The client tables after the applied slots, and after the snapshot. */
   #clients = new ClientTable();
-  #unapplied: Request[] = [];
-  /** A received snapshot that the application has not yet installed in its state machine. */
+  #compactedClients = new ClientTable();
+  #unapplied: Applied[] = [];
+  /** A snapshot that the state machine has not yet installed. */
   #installed: Snapshot | null = null;
+
+  constructor(identify: Options["identify"]) {
+    this.#identify = identify;
+  }
 
   get snapshot(): Snapshot {
     return this.#snapshot;
   }
 
-  /** The request batches that Paxos has chosen, by log slot, except those in the snapshot. */
+  /** The chosen batches by slot, from `first` on. */
   get chosen(): ReadonlyMap<number, Batch> {
     return this.#chosen;
+  }
+
+  /** The first slot that is kept. The snapshot may cover it. */
+  get first(): number {
+    return this.#first;
   }
 
   /** The first log slot whose chosen value this server has not learned. */
@@ -34,79 +58,84 @@ export class Log {
     return this.#last;
   }
 
-  isApplied({ client, number }: Request): boolean {
-    return this.#clients.has(client, number);
+  isApplied(command: Command): boolean {
+    return this.#identify !== null && this.#clients.has(...this.#identify(command));
   }
 
   learn({ slot, batch }: Entry): void {
-    if (slot <= this.#snapshot.slot || this.#chosen.has(slot)) return;
+    if (slot < this.#firstUnknown || this.#chosen.has(slot)) return;
     this.#chosen.set(slot, batch);
     this.#last = Math.max(this.#last, slot);
     this.#advance();
   }
 
-  /** Returns at most `countMax` consecutive chosen log entries, starting at index `first`. */
-  entriesFrom(first: number, countMax: number): readonly Entry[] {
-    const count = Math.max(0, Math.min(countMax, this.#firstUnknown - first));
-    return Array.from({ length: count }, (_, at) => first + at).map((slot) => ({
-      slot,
-      batch: this.#chosen.get(slot)!,
-    }));
+  /** Yields the consecutive chosen entries from a slot that is kept. */
+  *entriesFrom(first: number): Generator<Entry> {
+    for (let slot = first; slot < this.#firstUnknown; slot++)
+      yield { slot, batch: this.#chosen.get(slot)! };
+  }
+
+  /** Takes a snapshot of the applied slot `last`. The entries stay until `trim`. */
+  compact(last: number, state: readonly string[]): void {
+    const clients = this.#compactedClients;
+    for (let slot = this.#snapshot.slot + 1; slot <= last; slot++)
+      for (const command of this.#chosen.get(slot)!) this.#note(clients, command);
+    this.#snapshot = { slot: last, chunks: [JSON.stringify(clients.entries), ...state] };
   }
 
   /**
-   * Replaces all log entries up to and including `slot` with a snapshot, and returns it.
-   * @param state the state machine's state after applying that entry
+   * Drops the entries that the snapshot covers, but for a tail.
+   *
+   * @param isKept whether the tail may reach back to a slot, and so have a length
    */
-  compact(slot: number, state: Snapshot["state"]): Snapshot {
-    const clients = new ClientTable(this.#snapshot.clients);
-    for (const { batch } of this.entriesFrom(this.#snapshot.slot + 1, slot - this.#snapshot.slot))
-      for (const { client, number } of batch) clients.add(client, number);
-    this.#begin({ slot, clients: clients.entries, state });
-    return this.#snapshot;
+  trim(isKept: (slot: number, length: number) => boolean): void {
+    let [slot, length] = [this.#snapshot.slot, 0];
+    for (; slot >= this.#first; slot--) {
+      length += lengthOfBatch(this.#chosen.get(slot)!);
+      if (!isKept(slot, length)) break;
+    }
+    while (this.#first <= slot) this.#chosen.delete(this.#first++);
   }
 
-  /** Adopts a snapshot received from another server, and queues it for the state machine. */
-  install(snapshot: Snapshot): void {
-    this.restore(snapshot);
-    this.#installed = snapshot;
-  }
-
-  /** Resets the log to start from a snapshot, without queueing it for the state machine. */
-  restore(snapshot: Snapshot): void {
-    this.#begin(snapshot);
-    this.#firstUnknown = snapshot.slot + 1;
+  /** Starts again from a newer snapshot. Returns false if it has no client table. */
+  install(snapshot: Snapshot): boolean {
+    const clients = clientsIn(snapshot.chunks[0]);
+    if (!("value" in clients)) return false;
+    for (const slot of this.#chosen.keys()) if (slot <= snapshot.slot) this.#chosen.delete(slot);
+    [this.#snapshot, this.#installed, this.#unapplied] = [snapshot, snapshot, []];
+    this.#first = this.#firstUnknown = snapshot.slot + 1;
     this.#last = Math.max(this.#last, snapshot.slot);
-    this.#clients = new ClientTable(snapshot.clients);
+    this.#clients = new ClientTable(clients.value);
+    this.#compactedClients = new ClientTable(clients.value);
     this.#advance();
+    return true;
   }
 
-  takeInstalled(): Snapshot | null {
+  /** Returns the snapshot to install, with the state machine's chunks. It precedes `takeApplied`. */
+  takeInstalled(): { readonly index: number; readonly chunks: readonly string[] } | null {
     const snapshot = this.#installed;
     this.#installed = null;
-    return snapshot;
+    return snapshot && { index: snapshot.slot, chunks: snapshot.chunks.slice(1) };
   }
 
-  takeApplied(): readonly Request[] {
-    const requests = this.#unapplied;
-    this.#unapplied = [];
-    return requests;
+  takeApplied(): readonly Applied[] {
+    return this.#unapplied.splice(0);
   }
 
-  #begin(snapshot: Snapshot): void {
-    this.#snapshot = snapshot;
-    for (const slot of this.#chosen.keys()) if (slot <= snapshot.slot) this.#chosen.delete(slot);
-  }
-
-  /** Queues the chosen requests for the state machine, up to the first gap, skipping duplicates. */
+  /** Queues the chosen entries for the state machine, up to the first gap. */
   #advance(): void {
-    for (let next = this.#next; next !== undefined; next = this.#next) {
-      this.#unapplied.push(...next.filter((one) => this.#clients.add(one.client, one.number)));
-      this.#firstUnknown++;
+    for (let batch = this.#next; batch !== undefined; batch = this.#next) {
+      const isNew = batch.map((command) => this.#note(this.#clients, command));
+      this.#unapplied.push({ slot: this.#firstUnknown++, batch, isNew });
     }
   }
 
   get #next(): Batch | undefined {
     return this.#chosen.get(this.#firstUnknown);
+  }
+
+  /** Returns false for a duplicate. */
+  #note(clients: ClientTable, command: Command): boolean {
+    return this.#identify === null || clients.add(...this.#identify(command));
   }
 }

@@ -1,184 +1,203 @@
-/**
- * Multi-Paxos without I/O: one server of a cluster that agrees on a log of requests. Numbers in
- * parentheses are sections of Lamport, "Paxos Made Simple" (2001).
- *
- * Each method takes one input and returns the effects for the host to perform. The host provides
- * clocks, disk, network and randomness. Unexpected inputs (duplicate, stale, or from an unknown
- * site) do not change the state.
- *
- * Any server may try any ballot. An acceptor promises each ballot only to the first server that
- * requests it, so each ballot has at most one leader.
- */
-import type { Acceptor } from "./acceptor.ts";
-import type { Campaign } from "./campaign.ts";
+/** The core of Multi-Paxos: gives a `Server` its inputs, sets its timers, and answers requests. */
+import { match } from "ts-pattern";
+import {
+  after,
+  type Boot,
+  type Command,
+  done,
+  type Event,
+  type Input,
+  type Output,
+  refused,
+} from "../../core.ts";
+import { ElectionTimers, LeaseClock } from "../lease.ts";
+import type { Read } from "../reads.ts";
+import type { LogCore, LogRequest, LogView } from "../replicated-log.ts";
 import type { Leadership } from "./leadership.ts";
-import type { Log } from "./log.ts";
-import { withDefaults, type Options } from "./options.ts";
+import type { Options } from "./options.ts";
+import { Outbox } from "./outbox.ts";
+import { Requests } from "./requests.ts";
 import { Server } from "./server.ts";
-import type { Content, DiskRecord, Effects, Request, Snapshot } from "./values.ts";
+import type { Message, MultiPaxosTypes } from "./values.ts";
 
-export class MultiPaxos {
-  readonly #server: Server;
+const COMMAND_LENGTH_MAX = 2 ** 20;
 
-  /** @param servers all servers of the cluster, including this one */
-  constructor(self: number, servers: readonly number[], options: Partial<Options> = {}) {
-    this.#server = new Server(self, servers, withDefaults(options));
+const ROLES = {
+  follower: "follower",
+  canvassing: "candidate",
+  preparing: "candidate",
+  leading: "leader",
+} as const;
+
+export class MultiPaxos implements LogCore<MultiPaxosTypes> {
+  readonly server: Server;
+  readonly #boot: Omit<Boot, "records">;
+  readonly #options: Options;
+  readonly #outbox: Outbox;
+  readonly #requests: Requests;
+  readonly #timers: ElectionTimers;
+  readonly #lease: LeaseClock | null;
+  /** Who the pending requests rely on: this server's leadership, or another leader. */
+  #reliedOn: Leadership | number | null = null;
+
+  /** @throws Error if the node is not among the peers, or the records are another node's */
+  constructor(boot: Boot<MultiPaxosTypes>, options: Options) {
+    const { self, peers, incarnation } = boot;
+    if (!peers.includes(self))
+      throw new RangeError(`node ${self} cannot join Multi-Paxos, whose members are fixed`);
+    [this.#boot, this.#options] = [{ self, peers, incarnation }, options];
+    this.#outbox = new Outbox(peers.filter((site) => site !== self));
+    this.server = new Server(boot, options, this.#outbox);
+    this.#requests = new Requests(options, this.#outbox);
+    const { electionTimeout, leaseReads, clockDrift } = options;
+    this.#timers = new ElectionTimers(electionTimeout);
+    this.#lease = leaseReads ? new LeaseClock(electionTimeout, clockDrift) : null;
   }
 
-  /**
-   * Recovers a server from its disk records. The state machine restarts from `log.snapshot`. The
-   * server relearns later chosen slots from the next leader and reapplies them; if it becomes
-   * leader first, it proposes them again.
-   */
-  static recover(
-    self: number,
-    servers: readonly number[],
-    records: Iterable<DiskRecord>,
-    options?: Partial<Options>,
-  ): MultiPaxos {
-    const core = new MultiPaxos(self, servers, options);
-    const { acceptor, log } = core.#server;
-    for (const record of records) {
-      acceptor.restore(record);
-      if (record.kind === "snapshot") log.restore(record.snapshot);
-    }
-    // The server may have acknowledged a leader just before the crash: honour that leader's lease.
-    core.#server.inLease = true;
-    return core;
-  }
-
-  get phase(): "follower" | "preparing" | "leading" {
-    if (this.#server.leadership !== null) return "leading";
-    return this.#server.campaign === null ? "follower" : "preparing";
-  }
-
-  /** The current leader, or null if unknown. Requests must be submitted to the leader. */
   get leader(): number | null {
-    return this.#server.leader;
+    return this.server.leader;
   }
 
-  get acceptor(): Pick<Acceptor, "promised" | "accepted"> {
-    return this.#server.acceptor;
+  /** Returns the first output, which restores the state machine. */
+  start(): Output<MultiPaxosTypes> {
+    this.#setHeartbeat(this.#options.heartbeat);
+    return this.#finish();
   }
 
-  get log(): Pick<Log, "snapshot" | "chosen" | "firstUnknown"> {
-    return this.#server.log;
-  }
-
-  /** The state of phase 1 (collecting promises); null unless this server is trying to lead. */
-  get campaign(): Pick<Campaign, "promises" | "found"> | null {
-    return this.#server.campaign;
-  }
-
-  /** The leader-only state; null if this server is not the leader. */
-  get leadership(): Pick<Leadership, "next" | "open"> | null {
-    return this.#server.leadership;
-  }
-
-  /** The leader's latest heartbeat round, or 0 before the first. Used for leases; see `read`. */
-  get round(): number {
-    return this.#server.leadership?.rounds.sent ?? 0;
-  }
-
-  /**
-   * The disk records needed to recover this server. After a snapshot, the application may replace
-   * the whole log file with these to reclaim space.
-   */
-  get records(): readonly DiskRecord[] {
-    const { acceptor, log } = this.#server;
-    const { snapshot } = log;
-    return [
-      ...(snapshot.slot > 0 ? [{ kind: "snapshot", snapshot } as const] : []),
-      ...acceptor.records,
-    ];
-  }
-
-  /**
-   * Ends the leader's lease, so that this server may promise to another one. Call it when the
-   * minimum leader timeout has passed since startup or the last `restartsTimer`.
-   */
-  leaseTimeout(): Effects {
-    this.#server.inLease = false;
-    return this.#effects();
-  }
-
-  /**
-   * Call it when the longer, randomized leader timeout has passed since startup or the last
-   * `restartsTimer`. A follower starts phase 1 (section 3); a leader checks that it still has a
-   * quorum.
-   */
-  leaderTimeout(): Effects {
-    this.#server.leaderTimeout();
-    return this.#effects();
-  }
-
-  /**
-   * Proposes client requests if this server is the leader. A leader change can lose them, so
-   * clients must retry. Requests already applied are skipped: the application has their responses.
-   */
-  submit(requests: readonly Request[]): Effects {
-    const { leadership, log } = this.#server;
-    leadership?.submit(requests.filter((request) => !log.isApplied(request)));
-    return this.#effects();
-  }
-
-  /**
-   * Sends heartbeats and resends unacknowledged proposals. Call it more often than timers expire.
-   */
-  heartbeat(): Effects {
-    this.#server.heartbeat();
-    return this.#effects();
-  }
-
-  receive(from: number, message: Content): Effects {
-    this.#server.receive(from, message);
-    return this.#effects();
-  }
-
-  /**
-   * Starts a linearizable read. Its id appears in the `reads` of an output once the read may be
-   * served. A lost message or a leader change can drop it: retry with a new id.
-   * @param freshFrom enables a lease read, which needs no messages: the first heartbeat `round`
-   * that began less than the `leaseTimeout` duration ago, allowing for the worst clock drift in the
-   * cluster
-   */
-  read(id: number, freshFrom = Infinity): Effects {
-    this.#server.read(id, freshFrom);
-    return this.#effects();
-  }
-
-  /**
-   * Replaces all slots up to and including `slot` with a snapshot. A server that lacks one of them
-   * is sent the snapshot; compact later to keep entries for slow servers.
-   *
-   * @param slot an applied slot: at most `log.firstUnknown - 1`
-   * @param state the state machine's state after that slot
-   * @throws RangeError if the slot is not applied
-   */
-  compact(slot: number, state: Snapshot["state"]): Effects {
-    const { firstUnknown, snapshot } = this.#server.log;
-    if (slot >= firstUnknown) throw new RangeError(`slot ${slot} is not applied yet`);
-    if (slot > snapshot.slot) this.#server.compact(slot, state);
-    return this.#effects();
-  }
-
-  /** Reports that a snapshot transfer ended or failed. Until then the receiver is sent no other. */
-  snapshotSent(site: number): Effects {
-    this.#server.snapshotSent(site);
-    return this.#effects();
-  }
-
-  /** Drains pending messages and disk writes together, so no message is sent without its writes. */
-  #effects(): Effects {
-    const { acceptor, log, outbox } = this.#server;
-    this.#server.flush();
+  view(): LogView {
+    const { phase, leader, acceptor, log } = this.server;
     return {
-      records: acceptor.takeUnwritten(),
-      messages: outbox.take(),
-      installed: log.takeInstalled(),
-      applied: log.takeApplied(),
-      reads: this.#server.takeReads(),
-      restartsTimer: this.#server.takeTimer(),
+      role: ROLES[phase],
+      leader,
+      term: acceptor.promised,
+      snapshot: log.snapshot.slot,
+      commit: log.firstUnknown - 1,
+      last: Math.max(acceptor.last, log.last),
+      voters: this.#boot.peers,
     };
+  }
+
+  take(input: Input<MultiPaxosTypes>, now?: number): Output<MultiPaxosTypes> {
+    match(input)
+      .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message, now))
+      .with({ kind: "flush" }, () => this.#flush())
+      .with({ kind: "request" }, ({ id, request }) => this.#request(id, request, now))
+      .with({ kind: "synced" }, ({ mark }) => this.server.synced(mark))
+      .with({ kind: "timer" }, ({ name }) => this.#timeout(name))
+      .with({ kind: "link" }, ({ peer, up }) => {
+        if (up && this.#outbox.peers.includes(peer)) this.server.greet(peer);
+      })
+      .exhaustive();
+    return this.#finish(now);
+  }
+
+  #receive(from: number, message: Message, now?: number): void {
+    if (!this.#outbox.peers.includes(from)) return;
+    if (message.kind === "read-request") this.#readFor({ ...message, site: from }, now);
+    else if (message.kind !== "read-index") this.server.receive(from, message);
+    else if (message.incarnation === this.#boot.incarnation) this.#requests.confirm(message);
+  }
+
+  #timeout(name: string): void {
+    if (name === "election") this.server.leaderTimeout();
+    if (name === "lease") {
+      this.server.leaseTimeout();
+      this.#outbox.add({ timers: this.#timers.expire() });
+    }
+    if (name === "heartbeat") {
+      this.server.heartbeat();
+      this.#requests.tick();
+      this.#setHeartbeat(this.#options.heartbeat);
+    }
+  }
+
+  #request(id: number, request: LogRequest, now?: number): void {
+    const refusal = match(request)
+      .with({ kind: "propose" }, ({ command }) => this.#propose(id, command))
+      .with({ kind: "read" }, () => this.#read(id, now))
+      .with({ kind: "compact" }, ({ index, chunks }) => this.#compact(id, index, chunks))
+      .with({ kind: "change-members" }, { kind: "transfer-leadership" }, () => "unsupported")
+      .exhaustive();
+    if (refusal !== null) this.#emit(refused(id, refusal));
+  }
+
+  /** This and the other requests return the reason for a refusal, or null. */
+  #propose(id: number, command: Command): string | null {
+    if (this.server.leadership === null) return "not-leader";
+    if (command.length > COMMAND_LENGTH_MAX) return "too-large";
+    if (this.server.log.isApplied(command)) return "duplicate";
+    if (this.#requests.isBusy) return "busy";
+    this.#requests.enqueue(id, command);
+    return null;
+  }
+
+  #read(id: number, now?: number): string | null {
+    const [{ self, incarnation }, { leader }] = [this.#boot, this];
+    if (leader === null) return "no-leader";
+    this.#requests.read(id);
+    if (leader === self) this.#readFor({ site: self, incarnation, id }, now);
+    else this.#outbox.send(leader, { kind: "read-request", incarnation, id });
+    return null;
+  }
+
+  #compact(id: number, index: number, chunks: readonly string[]): string | null {
+    const applied = this.server.log.firstUnknown - 1;
+    if (index > applied) return "not-applied";
+    this.server.compact(index, chunks);
+    this.#emit(done(id, applied));
+    return null;
+  }
+
+  #readFor(read: Omit<Read, "index">, now?: number): void {
+    const freshFrom = now === undefined ? undefined : this.#lease?.freshFrom(now);
+    this.server.leadership?.read(read, this.server.log.last, freshFrom ?? Infinity);
+  }
+
+  /** The commands of a turn share a slot, and its reads share a heartbeat round. */
+  #flush(): void {
+    const { leadership } = this.server;
+    while (leadership?.hasRoom && this.#requests.hasQueued) {
+      const { next: slot } = leadership;
+      this.server.propose({ slot, batch: this.#requests.takeBatch(slot) });
+    }
+    this.server.confirmReads();
+  }
+
+  /** Turns what the input has changed into events and timers. */
+  #finish(now?: number): Output<MultiPaxosTypes> {
+    const { log, leadership, leader, acceptor } = this.server;
+    this.#apply();
+    for (const { site, incarnation, id, index } of leadership?.rounds.takeReads() ?? [])
+      if (site === this.#boot.self) this.#requests.confirm({ id, index });
+      else this.#outbox.send(site, { kind: "read-index", incarnation, id, index });
+    this.#requests.serveReads(log.firstUnknown - 1);
+    if ((leadership ?? leader) !== this.#reliedOn) {
+      this.#reliedOn = leadership ?? leader;
+      this.#requests.abandon();
+      // Followers learn of a new leader from its first heartbeat.
+      if (leadership !== null) this.#setHeartbeat(0);
+    }
+    if (leadership !== null && now !== undefined)
+      this.#lease?.noteRound(acceptor.promised, leadership.rounds.sent, now);
+    if (this.server.takeTimer()) this.#outbox.add({ timers: this.#timers.restart() });
+    return this.#outbox.take();
+  }
+
+  #apply(): void {
+    const installed = this.server.log.takeInstalled();
+    if (installed !== null) this.#emit({ kind: "install", ...installed });
+    for (const applied of this.server.log.takeApplied()) {
+      const commands = applied.batch.filter((_, at) => applied.isNew[at]);
+      this.#emit({ kind: "apply", index: applied.slot, commands });
+      this.#requests.acknowledge(applied);
+    }
+  }
+
+  #setHeartbeat(milliseconds: number): void {
+    this.#outbox.add({ timers: [after("heartbeat", milliseconds)] });
+  }
+
+  #emit(event: Event<number>): void {
+    this.#outbox.add({ events: [event] });
   }
 }

@@ -1,25 +1,20 @@
-/** Buffers a server's outgoing messages until the application collects them for sending. */
-import type { Content, Message } from "./values.ts";
+/** Collects what the parts of a server write and send while it handles one input. */
+import { OutputBuilder } from "../../output-builder.ts";
+import type { Message, MultiPaxosTypes } from "./values.ts";
 
-export class Outbox {
+export class Outbox extends OutputBuilder<MultiPaxosTypes> {
   readonly peers: readonly number[];
-  #messages: Message[] = [];
 
   constructor(peers: readonly number[]) {
+    super();
     this.peers = peers;
   }
 
-  send(site: number, content: Content): void {
-    this.#messages.push({ to: [site], ...content });
+  send(site: number, message: Message): void {
+    this.add({ messages: [{ to: [site], ...message }] });
   }
 
-  sendToPeers(content: Content): void {
-    this.#messages.push({ to: this.peers, ...content });
-  }
-
-  take(): readonly Message[] {
-    const messages = this.#messages;
-    this.#messages = [];
-    return messages;
+  sendToPeers(message: Message): void {
+    this.add({ messages: [{ to: this.peers, ...message }] });
   }
 }

@@ -5,12 +5,18 @@
 import { reachedByMajority } from "../majority.ts";
 import { type Read, Reads } from "../reads.ts";
 
+/** A leader without a majority drops further reads, which then time out. */
+const WAITING_MAX = 2 ** 17;
+
 export class Rounds {
   readonly #self: number;
   readonly #servers: readonly number[];
   readonly #reads = new Reads();
   readonly #ackedBy = new Map<number, number>();
   #sent = 0;
+  /** The latest heartbeat round that a majority has acknowledged. */
+  #ackedRound = 0;
+  #waiting = 0;
   /** The latest heartbeat round when the leader last checked that a majority still responds. */
   #checked = 0;
 
@@ -33,11 +39,15 @@ export class Rounds {
   /** Starts a heartbeat round and returns its number. */
   begin(): number {
     this.#sent = this.#reads.beginRound();
+    this.recordAck(this.#self, this.#sent);
     return this.#sent;
   }
 
   recordAck(site: number, round: number): void {
-    this.#ackedBy.set(site, Math.max(round, this.#ackedBy.get(site) ?? 0));
+    const ackedBy = (one: number) => this.#ackedBy.get(one) ?? 0;
+    if (round <= ackedBy(site) || round > this.#sent) return;
+    this.#ackedBy.set(site, round);
+    this.#ackedRound = reachedByMajority(this.#servers, ackedBy) ?? 0;
   }
 
   /** Quorum check: whether a majority has acknowledged a heartbeat since the previous check. */
@@ -49,19 +59,16 @@ export class Rounds {
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read(read: Read, freshFrom: number): void {
+    if (this.#waiting >= WAITING_MAX) return;
+    this.#waiting++;
     const ackedRound = this.#ackedRound;
     const isLeased = ackedRound > 0 && ackedRound >= freshFrom;
     this.#reads.add(read, isLeased ? ackedRound : this.#reads.beginRound());
   }
 
   takeReads(): readonly Read[] {
-    return this.#reads.isEmpty ? [] : this.#reads.takeConfirmed(this.#ackedRound);
-  }
-
-  /** The latest heartbeat round that a majority has acknowledged. */
-  get #ackedRound(): number {
-    const ackedBy = (site: number) =>
-      site === this.#self ? this.#sent : (this.#ackedBy.get(site) ?? 0);
-    return reachedByMajority(this.#servers, ackedBy) ?? 0;
+    const reads = this.#reads.takeConfirmed(this.#ackedRound);
+    this.#waiting -= reads.length;
+    return reads;
   }
 }

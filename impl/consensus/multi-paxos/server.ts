@@ -1,44 +1,70 @@
-/** The role logic of a Multi-Paxos server: handles messages and timers, and tracks the leader. */
-import { ConfirmedReads } from "../reads.ts";
-import { Acceptor } from "./acceptor.ts";
+/**
+ * The roles of a Multi-Paxos server: proposer, acceptor and learner. Numbers in parentheses are
+ * sections of Lamport, "Paxos Made Simple" (2001). Unexpected inputs (duplicate, stale, or from an
+ * unknown site) do not change the state.
+ *
+ * Any server may try any ballot. An acceptor promises each ballot only to the first server that
+ * requests it, so each ballot has at most one leader.
+ */
+import type { Boot } from "../../core.ts";
+import type { ReadMessage } from "../reads.ts";
+import type { Acceptor } from "./acceptor.ts";
 import { Campaign } from "./campaign.ts";
+import { CatchUp } from "./catch-up.ts";
 import { Leadership } from "./leadership.ts";
-import { Log } from "./log.ts";
+import { pageOf } from "./lengths.ts";
+import type { Log } from "./log.ts";
 import type { Options } from "./options.ts";
-import { Outbox } from "./outbox.ts";
+import type { Outbox } from "./outbox.ts";
 import { Rounds } from "./rounds.ts";
-import type { Content, Entry, Heartbeat, Promised, Proposal, Snapshot } from "./values.ts";
+import { Storage } from "./storage.ts";
+import type { Entry, Message, MessageOf, MultiPaxosTypes, Proposal } from "./values.ts";
 
-/** The maximum number of log entries sent to a lagging server per catch-up request. */
-const CATCH_UP_MAX = 64;
+/**
+ * A server ignores slots this far beyond its first unknown one, until it has caught up. That bounds
+ * the gaps which a new leader fills with no-ops.
+ */
+const LOOKAHEAD = 2 ** 16;
 
 export class Server {
+  readonly acceptor: Acceptor;
+  readonly log: Log;
   readonly #self: number;
   readonly #servers: readonly number[];
   readonly #options: Options;
-  readonly acceptor = new Acceptor();
-  readonly log = new Log();
-  readonly outbox: Outbox;
-  readonly #reads = new ConfirmedReads();
-  /** The servers to which a snapshot transfer is in progress. */
-  readonly #installing = new Set<number>();
+  readonly #outbox: Outbox;
+  readonly #storage: Storage;
+  readonly #catchUp: CatchUp;
+  /** During a pre-vote, the highest promised ballot of each server that would promise again. */
+  #endorsements: Map<number, number> | null = null;
   #campaign: Campaign | null = null;
   #leadership: Leadership | null = null;
   #leader: number | null = null;
   /** Whether a leader may hold a lease: it made contact within the minimum leader timeout. */
-  inLease = false;
-  #restartsTimer = false;
+  #inLease: boolean;
+  #restartsTimer = true;
 
-  constructor(self: number, servers: readonly number[], options: Options) {
-    [this.#self, this.#servers, this.#options] = [self, servers, options];
-    this.outbox = new Outbox(servers.filter((site) => site !== self));
+  constructor(boot: Boot<MultiPaxosTypes>, options: Options, outbox: Outbox) {
+    [this.#self, this.#servers] = [boot.self, boot.peers];
+    [this.#options, this.#outbox] = [options, outbox];
+    this.#storage = new Storage(boot, options, outbox);
+    ({ acceptor: this.acceptor, log: this.log } = this.#storage);
+    this.#catchUp = new CatchUp(this.#storage, outbox, options);
+    // The server may have acknowledged a leader just before a crash: honour that leader's lease.
+    this.#inLease = this.acceptor.promised > 0;
+  }
+
+  get phase(): "follower" | "canvassing" | "preparing" | "leading" {
+    if (this.#leadership !== null) return "leading";
+    if (this.#campaign !== null) return "preparing";
+    return this.#endorsements === null ? "follower" : "canvassing";
   }
 
   get leader(): number | null {
     return this.#leader;
   }
 
-  /** The state of phase 1 (collecting promises); null unless this server is trying to lead. */
+  /** The state of phase 1 (collecting promises); null unless this server is preparing. */
   get campaign(): Campaign | null {
     return this.#campaign;
   }
@@ -48,220 +74,248 @@ export class Server {
     return this.#leadership;
   }
 
+  /** Ends the leader's lease, so that this server may promise to another one. */
+  leaseTimeout(): void {
+    this.#inLease = false;
+  }
+
+  /** A follower tries to lead (section 3); a leader checks that it still has a quorum. */
   leaderTimeout(): void {
     this.#restartsTimer = true;
-    if (this.#leadership === null) this.#prepare();
+    if (this.#leadership === null) this.#stand();
     else if (this.#options.checkQuorum && !this.#leadership.rounds.takeActivity())
       this.#follow(null);
   }
 
+  /** The periodic work of every server. A leader sends heartbeats, with overdue proposals. */
   heartbeat(): void {
-    const { leadership, acceptor } = this;
-    if (leadership === null) return;
-    const round = leadership.rounds.begin();
-    for (const peer of this.outbox.peers) {
-      const slots = [...leadership.open].filter(([, sites]) => !sites.has(peer));
-      const open = slots.map(([slot]) => acceptor.accepted.get(slot)!);
-      this.outbox.send(peer, this.#heartbeat(round, open));
-    }
+    this.#storage.recordChosen();
+    this.#catchUp.tick();
+    this.#leadership?.rounds.begin();
+    for (const peer of this.#outbox.peers) this.greet(peer);
+    this.#leadership?.endInterval();
   }
 
-  receive(from: number, message: Content): void {
-    if (this.#servers.includes(from)) this.#handle(from, message);
+  /** Sends a peer the leader's latest heartbeat. */
+  greet(peer: number): void {
+    const leadership = this.#leadership;
+    if (leadership !== null)
+      this.#outbox.send(peer, this.#heartbeat(leadership.rounds.sent, leadership.overdueAt(peer)));
   }
 
-  read(id: number, freshFrom: number): void {
-    if (this.#leadership !== null) this.#readFor(this.#self, id, freshFrom);
-    else if (this.#leader !== null) this.outbox.send(this.#leader, { kind: "read-request", id });
+  /** Starts a heartbeat round if reads wait for one. */
+  confirmReads(): void {
+    const rounds = this.#leadership?.rounds;
+    if (rounds?.isNeeded) this.#outbox.sendToPeers(this.#heartbeat(rounds.begin(), []));
   }
 
-  compact(slot: number, state: Snapshot["state"]): void {
-    this.acceptor.compact(this.log.compact(slot, state));
+  /** Paxos phase 2a, on the leader: sends an accept request for one slot. */
+  propose(entry: Entry): void {
+    const proposal = { ...entry, ballot: this.acceptor.promised };
+    this.#leadership?.openSlot(entry);
+    this.#leadership?.unsynced.add(this.acceptor.acceptLater(proposal), entry.slot);
+    this.#outbox.sendToPeers({ kind: "accept", ...proposal });
+  }
+
+  synced(mark: number): void {
+    for (const slot of this.#leadership?.unsynced.takeUpTo(mark) ?? [])
+      this.#countVote(this.#self, slot);
+  }
+
+  /** Replaces the slots up to an applied one with a snapshot of the state machine. */
+  compact(slot: number, state: readonly string[]): void {
+    if (slot <= this.log.snapshot.slot) return;
+    this.#storage.compact(slot, state);
+    this.#catchUp.trim();
     this.#leadership?.compact(slot);
   }
 
-  snapshotSent(site: number): void {
-    this.#installing.delete(site);
-  }
-
-  /** Sends the queued proposals, and heartbeats for reads, that the last event has unblocked. */
-  flush(): void {
-    while (this.#leadership?.hasBatch) {
-      const { next: slot } = this.#leadership;
-      this.#propose({ slot, batch: this.#leadership.takeBatch() });
-    }
-    const rounds = this.#leadership?.rounds;
-    if (rounds?.isNeeded) this.outbox.sendToPeers(this.#heartbeat(rounds.begin(), []));
-    for (const { site, id, index } of rounds?.takeReads() ?? [])
-      if (site === this.#self) this.#reads.add({ id, index });
-      else this.outbox.send(site, { kind: "read-index", id, index });
-  }
-
-  /** Removes and returns the ids of quorum-confirmed reads whose read index the log has reached. */
-  takeReads(): readonly number[] {
-    return this.#reads.takeReady(this.log.firstUnknown - 1);
-  }
-
+  /** Returns whether the leader timeout must begin again. */
   takeTimer(): boolean {
     const restartsTimer = this.#restartsTimer;
     this.#restartsTimer = false;
     return restartsTimer;
   }
 
-  #handle(from: number, message: Content): void {
+  receive(from: number, message: Exclude<Message, ReadMessage>): void {
+    const isCurrent = "ballot" in message && message.ballot === this.acceptor.promised;
     switch (message.kind) {
-      case "prepare":
-        return this.#promise(from, message.ballot, message.first);
-      case "promise":
-        return this.#countPromise(from, message);
       case "accept":
         if (this.#acceptsLeader(from, message.ballot) && !this.#hasAccepted(message))
           this.#accept(from, message);
         return;
       case "accepted":
-        if (message.ballot === this.acceptor.promised) this.#countVote(from, message.slot);
+        if (isCurrent) this.#countVote(from, message.slot);
         return;
-      case "refused":
-        return this.#stepDown(message.promised);
-      case "chosen":
-        return this.#learn(message);
+      case "chosen": {
+        // Once a value is chosen, every proposal of a higher ballot has that value too.
+        const proposal = this.acceptor.accepted.get(message.slot);
+        if (proposal !== undefined && proposal.ballot >= message.ballot) this.#learn(proposal);
+        return;
+      }
       case "heartbeat":
         return this.#handleHeartbeat(from, message);
       case "heard":
-        if (message.ballot === this.acceptor.promised)
-          this.#leadership?.rounds.recordAck(from, message.round);
+        if (isCurrent) this.#leadership?.rounds.recordAck(from, message.round);
         return;
+      case "canvass":
+        return this.#endorse(from, message);
+      case "endorse":
+        if (message.ballot > this.acceptor.promised) this.#countEndorsement(from, message.promised);
+        return;
+      case "prepare":
+        return this.#promise(from, message);
+      case "continue":
+        if (isCurrent) this.#report(from, message.first);
+        return;
+      case "promise":
+        if (isCurrent) this.#takePromise(from, message);
+        return;
+      case "refused":
+        return this.#stepDown(message.promised);
       case "behind":
-        return this.#bringUpToDate(from, message.firstUnknown);
-      case "install":
-        return this.#install(message.snapshot);
-      case "read-request":
-        return this.#readFor(from, message.id, Infinity);
-      case "read-index":
-        return this.#reads.add(message);
+        if (this.#leadership !== null) this.#catchUp.serve(from, message.firstUnknown);
+        return;
+      case "entries":
+        return this.#takeEntries(from, message);
+      case "piece":
+        if (this.#acceptsLeader(from, message.ballot)) this.#catchUp.takePiece(from, message);
+        return;
+      case "received":
+        if (isCurrent) this.#catchUp.acknowledge(from, message);
+        return;
     }
   }
 
-  /** Paxos phase 1a: sends a prepare request with a new ballot. */
-  #prepare(): void {
+  #stand(): void {
     this.#follow(null);
-    this.inLease = false;
-    this.acceptor.promise(this.acceptor.promised + 1);
-    this.#campaign = new Campaign();
-    const { promised: ballot } = this.acceptor;
+    this.#inLease = false;
+    const { promised } = this.acceptor;
+    if (!this.#options.preVote) return this.#prepare(promised + 1);
+    this.#endorsements = new Map();
     const first = this.log.firstUnknown;
-    this.outbox.sendToPeers({ kind: "prepare", ballot, first });
-    const accepted = this.acceptor.acceptedFrom(first);
-    this.#countPromise(this.#self, { kind: "promise", ballot, snapshot: null, accepted });
+    this.#outbox.sendToPeers({ kind: "canvass", ballot: promised + 1, first });
+    this.#countEndorsement(this.#self, promised);
+  }
+
+  /** Favours the servers that know most, which have least to propose again. */
+  #endorse(from: number, { ballot, first }: MessageOf<"canvass">): void {
+    if (this.#inLease || this.#leadership !== null || first < this.log.firstUnknown) return;
+    this.#outbox.send(from, { kind: "endorse", ballot, promised: this.acceptor.promised });
+  }
+
+  #countEndorsement(from: number, promised: number): void {
+    const endorsements = this.#endorsements?.set(from, promised);
+    if (endorsements !== undefined && this.#isMajority(endorsements.size))
+      this.#prepare(Math.max(...endorsements.values()) + 1);
+  }
+
+  /** Paxos phase 1a: sends a prepare request with a new ballot. */
+  #prepare(ballot: number): void {
+    this.#stepDown(ballot);
+    this.#campaign = new Campaign();
+    const first = this.log.firstUnknown;
+    this.#outbox.sendToPeers({ kind: "prepare", ballot, first });
+    this.#campaign.count(this.#self, this.acceptor.acceptedFrom(first), false);
+    this.#leadIfPromised(this.#campaign);
   }
 
   /** Paxos phase 1b: responds to a prepare request with one promise for all slots. */
-  #promise(from: number, ballot: number, first: number): void {
+  #promise(from: number, { ballot, first }: MessageOf<"prepare">): void {
     const { promised } = this.acceptor;
-    if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
-    if (ballot <= promised || (this.#options.checkQuorum && this.inLease)) return;
+    if (ballot < promised) this.#outbox.send(from, { kind: "refused", promised });
+    if (ballot <= promised || (this.#options.checkQuorum && this.#inLease)) return;
     this.#stepDown(ballot);
+    this.#report(from, first);
+  }
+
+  /**
+   * Sends a page of a promise. An acceptor cannot report compacted slots, so a candidate that lacks
+   * one gets no promise. The server that knows most can always win, and then sends the snapshot.
+   */
+  #report(to: number, first: number): void {
+    if (first <= this.log.snapshot.slot) return;
     this.#restartsTimer = true;
-    const snapshot = first <= this.log.snapshot.slot ? this.log.snapshot : null;
-    const accepted = this.acceptor.acceptedFrom(first);
-    this.outbox.send(from, { kind: "promise", ballot, snapshot, accepted });
+    const [all, ballot] = [this.acceptor.acceptedFrom(first), this.acceptor.promised];
+    const accepted = pageOf(all, this.#options.messageLength);
+    const hasMore = accepted.length < all.length;
+    this.#outbox.send(to, { kind: "promise", ballot, accepted, hasMore });
   }
 
-  #countPromise(from: number, { ballot, snapshot, accepted }: Promised): void {
-    if (this.#campaign === null || ballot !== this.acceptor.promised) return;
-    if (snapshot !== null) this.#install(snapshot);
-    this.#campaign.count(from, accepted);
-    if (this.#isMajority(this.#campaign.promises.size)) this.#lead(this.#campaign);
+  #takePromise(from: number, { ballot, accepted, hasMore }: MessageOf<"promise">): void {
+    const campaign = this.#campaign;
+    // Twice, since a restart sets the first unknown slot back a little.
+    const end = this.log.firstUnknown + 2 * LOOKAHEAD;
+    if (campaign === null || accepted.some(({ slot }) => slot > end)) return;
+    const first = campaign.count(from, accepted, hasMore);
+    if (first === null) return this.#leadIfPromised(campaign);
+    this.#restartsTimer = true;
+    this.#outbox.send(from, { kind: "continue", ballot, first });
   }
 
-  #lead(campaign: Campaign): void {
+  #leadIfPromised(campaign: Campaign): void {
+    if (!this.#isMajority(campaign.promises.size)) return;
     const last = Math.max(campaign.last, this.log.last);
     this.#follow(this.#self);
     const rounds = new Rounds(this.#self, this.#servers);
     this.#leadership = new Leadership(last, rounds, this.#options);
     for (const entry of campaign.entries(this.log.firstUnknown, last))
-      if (!this.log.chosen.has(entry.slot)) this.#propose(entry);
-  }
-
-  /** Paxos phase 2a: sends an accept request for one slot. */
-  #propose(entry: Entry): void {
-    const proposal = { ...entry, ballot: this.acceptor.promised };
-    this.acceptor.accept(proposal);
-    this.#leadership?.openSlot(entry.slot);
-    this.outbox.sendToPeers({ kind: "accept", ...proposal });
-    this.#countVote(this.#self, entry.slot);
+      if (!this.log.chosen.has(entry.slot)) this.propose(entry);
   }
 
   /** Accepts the sender as leader and returns true; rejects it if a higher ballot was promised. */
   #acceptsLeader(from: number, ballot: number): boolean {
     const { promised } = this.acceptor;
-    if (ballot < promised) this.outbox.send(from, { kind: "refused", promised });
-    else this.#follow(from);
-    return ballot >= promised;
+    if (ballot < promised) {
+      this.#outbox.send(from, { kind: "refused", promised });
+      return false;
+    }
+    this.#stepDown(ballot);
+    this.#follow(from);
+    return true;
   }
 
   #hasAccepted({ slot, ballot }: Proposal): boolean {
     return this.acceptor.accepted.get(slot)?.ballot === ballot;
   }
 
-  /**
-   * Paxos phase 2b: accepts a proposal. A proposal for a compacted slot needs no disk record: it
-   * can only be chosen if it equals the value already chosen there.
-   */
+  /** Paxos phase 2b: accepts a proposal. */
   #accept(from: number, proposal: Proposal): void {
     const { ballot, slot } = proposal;
-    if (slot > this.log.snapshot.slot && !this.#hasAccepted(proposal))
-      this.acceptor.accept(proposal);
-    this.outbox.send(from, { kind: "accepted", ballot, slot });
+    if (!this.#isNear(slot)) return;
+    if (!this.#hasAccepted(proposal)) this.acceptor.accept(proposal);
+    this.#outbox.send(from, { kind: "accepted", ballot, slot });
   }
 
   #countVote(from: number, slot: number): void {
-    const votes = this.#leadership?.count(slot, from) ?? 0;
-    if (!this.#isMajority(votes)) return;
-    const { batch } = this.acceptor.accepted.get(slot)!;
-    this.#learn({ slot, batch });
-    this.outbox.sendToPeers({ kind: "chosen", slot, batch });
+    if (!this.#isMajority(this.#leadership?.count(slot, from) ?? 0)) return;
+    this.#learn(this.#leadership!.open.get(slot)!);
+    this.#outbox.sendToPeers({ kind: "chosen", ballot: this.acceptor.promised, slot });
   }
 
   #learn(entry: Entry): void {
     this.#leadership?.close(entry.slot);
-    this.log.learn(entry);
+    this.#storage.learn(entry);
   }
 
-  #heartbeat(round: number, open: readonly Proposal[]): Heartbeat {
+  /** Only a response that brings something new asks for more, so duplicates do not multiply. */
+  #takeEntries(from: number, { entries, firstUnknown }: MessageOf<"entries">): void {
+    const before = this.log.firstUnknown;
+    for (const entry of entries) if (this.#isNear(entry.slot)) this.#learn(entry);
+    if (this.log.firstUnknown > before) this.#catchUp.resume(from, firstUnknown);
+  }
+
+  #heartbeat(round: number, open: readonly Entry[]): Message {
     const { promised: ballot } = this.acceptor;
     return { kind: "heartbeat", ballot, round, firstUnknown: this.log.firstUnknown, open };
   }
 
-  #handleHeartbeat(from: number, { ballot, round, firstUnknown: known, open }: Heartbeat): void {
+  #handleHeartbeat(from: number, heartbeat: MessageOf<"heartbeat">): void {
+    const { ballot, round, firstUnknown, open } = heartbeat;
     if (!this.#acceptsLeader(from, ballot)) return;
-    this.outbox.send(from, { kind: "heard", ballot, round });
-    for (const proposal of open) this.#accept(from, proposal);
-    const { firstUnknown } = this.log;
-    if (firstUnknown < known) this.outbox.send(from, { kind: "behind", firstUnknown });
-  }
-
-  /** Sends a lagging server the chosen entries, or the snapshot if they have been compacted. */
-  #bringUpToDate(site: number, firstUnknown: number): void {
-    const { snapshot } = this.log;
-    if (this.#installing.has(site)) return;
-    if (firstUnknown <= snapshot.slot) {
-      this.#installing.add(site);
-      return this.outbox.send(site, { kind: "install", snapshot });
-    }
-    for (const entry of this.log.entriesFrom(firstUnknown, CATCH_UP_MAX))
-      this.outbox.send(site, { kind: "chosen", ...entry });
-  }
-
-  /** Installs a snapshot. A leader ignores it: Paxos phase 1 already recovered those log slots. */
-  #install(snapshot: Snapshot): void {
-    if (snapshot.slot < this.log.firstUnknown || this.#leadership !== null) return;
-    this.log.install(snapshot);
-    this.acceptor.compact(snapshot);
-  }
-
-  #readFor(site: number, id: number, freshFrom: number): void {
-    this.#leadership?.read(site, id, this.log.last, freshFrom);
+    this.#outbox.send(from, { kind: "heard", ballot, round });
+    for (const entry of open) this.#accept(from, { ...entry, ballot });
+    this.#catchUp.compare(from, firstUnknown);
   }
 
   /** Steps down on learning of a higher ballot, with which another server may be leading. */
@@ -273,11 +327,17 @@ export class Server {
 
   /** @param leader the new leader's server number; null if unknown */
   #follow(leader: number | null): void {
-    [this.#leader, this.#campaign, this.#leadership] = [leader, null, null];
+    if (leader !== this.#leader) this.#catchUp.reset();
+    this.#leader = leader;
+    this.#endorsements = this.#campaign = this.#leadership = null;
     if (leader === null) return;
     this.#restartsTimer = true;
     // Only a timeout ends a leader's lease, since that leader may be unaware of higher ballots.
-    if (leader !== this.#self) this.inLease = true;
+    if (leader !== this.#self) this.#inLease = true;
+  }
+
+  #isNear(slot: number): boolean {
+    return slot <= this.log.firstUnknown + LOOKAHEAD;
   }
 
   #isMajority(count: number): boolean {

@@ -1,36 +1,63 @@
 /** Bugs planted in Multi-Paxos code that the model omits. Fault simulation must detect them. */
-import type { Options } from "../../../impl/consensus/multi-paxos/options.ts";
-import { prngOf } from "../../fuzz/prng.ts";
-import { type Probabilities, PARTITIONS_ONLY, Simulator } from "../multi-paxos/simulator.ts";
-import { type PlantedBug, testPlantedBugs } from "./planted-bugs.ts";
+import type { Options } from "../../../impl/consensus/multi-paxos.ts";
+import { PARTITIONS_ONLY } from "../random-schedule.ts";
+import { testPlantedBugs } from "./planted-bugs.ts";
 
 const STALE = /serves stale read \d+/;
+const DIVERGES = /applies .*, where .* was applied/;
+const LEASES = { options: { leaseReads: true }, probabilities: PARTITIONS_ONLY, shows: STALE };
 
-const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
+testPlantedBugs<Options>("multi-paxos", [
   {
     name: "promise-leaves-out-what-a-snapshot-covers",
-    part: "server.ts",
-    find: `first <= this.log.snapshot.slot ? this.log.snapshot : null`,
-    replace: `null`,
-    shows: /applies .*, where .* was applied/,
+    find: `if (first <= this.log.snapshot.slot) return;`,
+    replace: ``,
+    options: { preVote: false },
+    shows: DIVERGES,
+  },
+  {
+    name: "promise-counts-before-its-last-page",
+    find: `if (!hasMore) this.#promises.add(from);`,
+    replace: `this.#promises.add(from); hasMore = false;`,
+    options: { preVote: false, messageLength: 100 },
+    shows: DIVERGES,
+  },
+  {
+    name: "leader-counts-its-vote-before-the-sync",
+    find: `this.#outbox.sendToPeers({ kind: "accept", ...proposal });`,
+    replace: `this.#outbox.sendToPeers({ kind: "accept", ...proposal }); this.synced(Infinity);`,
+    size: 3,
+    probabilities: { diskStallProbability: 0.5, crashProbability: 0.05, writeProbability: 0.6 },
+    shows: DIVERGES,
+  },
+  {
+    name: "older-proposal-is-taken-for-the-chosen-one",
+    find: ` && proposal.ballot >= message.ballot`,
+    replace: ``,
+    shows: DIVERGES,
+  },
+  {
+    name: "older-proposal-is-recorded-as-chosen",
+    find: `this.acceptor.accepted.get(slot)?.batch !== batch`,
+    replace: `!this.acceptor.accepted.has(slot)`,
+    shows: DIVERGES,
   },
   {
     name: "snapshot-forgets-which-requests-were-applied",
-    part: "log.ts",
-    find: `clients: clients.entries`,
-    replace: `clients: []`,
-    shows: /applies .* twice|where .* was applied/,
+    find: `JSON.stringify(clients.entries)`,
+    replace: `"[]"`,
+    options: { identify: (command) => [0, Math.ceil(Number(command.slice(1)) / 4)] },
+    shows: DIVERGES,
   },
   {
     name: "server-that-lags-behind-gets-no-snapshot",
-    part: "server.ts",
-    find: `return this.outbox.send(site, { kind: "install", snapshot });`,
+    find: `return this.#sendSnapshot(site, this.#senderFor(site, needs));`,
     replace: `return;`,
+    options: { tailLength: 0 },
     shows: /did not converge/,
   },
   {
     name: "reads-without-asking-who-leads",
-    part: "rounds.ts",
     find: `isLeased ? ackedRound : this.#reads.beginRound()`,
     replace: `ackedRound`,
     probabilities: PARTITIONS_ONLY,
@@ -38,31 +65,21 @@ const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
   },
   {
     name: "new-leader-reads-before-it-knows-what-was-chosen",
-    part: "leadership.ts",
     find: `Math.max(lastChosen, this.#inherited)`,
     replace: `lastChosen`,
     shows: STALE,
   },
   {
     name: "lease-does-not-end",
-    part: "rounds.ts",
     find: `ackedRound > 0 && ackedRound >= freshFrom`,
     replace: `ackedRound > 0`,
-    probabilities: PARTITIONS_ONLY,
-    shows: STALE,
+    ...LEASES,
   },
   {
     name: "follower-promises-in-spite-of-a-lease",
-    part: "server.ts",
-    find: `|| (this.#options.checkQuorum && this.inLease)`,
+    find: `|| (this.#options.checkQuorum && this.#inLease)`,
     replace: ``,
-    probabilities: PARTITIONS_ONLY,
-    shows: STALE,
+    ...LEASES,
+    options: { leaseReads: true, preVote: false },
   },
-];
-
-testPlantedBugs(
-  "multi-paxos",
-  BUGS,
-  (run, { MultiPaxos }, options) => new Simulator(prngOf(1, run), options, MultiPaxos),
-);
+]);

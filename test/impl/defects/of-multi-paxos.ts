@@ -47,8 +47,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "repeated-requests-are-applied-again",
     part: "log.ts",
-    find: `...next.filter((one) => this.#clients.add(one.client, one.number))`,
-    replace: `...next`,
+    find: `this.#note(this.#clients, command)`,
+    replace: `true`,
     scenario: "two-ballots",
     shows: {
       node: "server1",
