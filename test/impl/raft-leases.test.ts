@@ -3,7 +3,7 @@ import { ScriptRunner } from "./raft/script.ts";
 
 /**
  * Runs a script in which server 3 is partitioned from leader 1, and tries to be elected and write.
- * Server 1's lease depends on server 2, which acknowledged heartbeat round 2.
+ * Server 1's lease depends on server 2, which acknowledged the last heartbeat.
  */
 const played = (...meanwhile: readonly string[]): string => {
   const [request, response] = ["deliver 3>2", "deliver 2>3"];
@@ -13,8 +13,8 @@ const played = (...meanwhile: readonly string[]): string => {
   const lease = ["1 heartbeat", "lose 1>3", "deliver 1>2", "deliver 2>1"];
   const election = ["3 election-timeout", request, response, request, response];
   const write = ["3 propose x", request, response, request, response];
-  const before = ["cluster 1 2 3 eager", "1 wins", rivals, late, lease].flat();
-  const script = [before, meanwhile, election, write, "1 read 7 2"].flat();
+  const before = ["cluster 1 2 3 eager leaseReads=true", "1 wins", rivals, late, lease].flat();
+  const script = [before, meanwhile, election, write, "1 read 7"].flat();
   return new ScriptRunner().play(script.join("\n"));
 };
 

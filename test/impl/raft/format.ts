@@ -1,13 +1,15 @@
-/** Formats Raft's messages, records and effects as text, for the test scripts. */
+/** Formats Raft's messages, records and events as text, for the test scripts. */
+import type { RaftCore, RaftTypes } from "../../../impl/consensus/raft.ts";
 import type {
   Content,
   DiskRecord,
-  Effects,
   Entry,
   Membership,
   Message,
   Position,
+  SnapshotPiece,
 } from "../../../impl/consensus/raft/values.ts";
+import type { Event, Output } from "../../../impl/core.ts";
 
 const position = ({ index, term }: Position): string => `${index}/${term}`;
 
@@ -19,21 +21,26 @@ const membership = ({ voters, outgoing, learners }: Membership): string =>
   ].join(", ");
 
 /** Formats a log entry as `index/term`, followed by its content. */
-export const formatEntry = (entry: Entry): string => {
+const formatEntry = (entry: Entry): string => {
   if (entry.kind === "command") return `${position(entry)} ${String(entry.command)}`;
   return `${position(entry)} ${entry.kind === "no-op" ? "no-op" : membership(entry.membership)}`;
 };
 
 const entries = (list: readonly Entry[]): string => list.map(formatEntry).join(", ");
 
+const piece = ({ lastTerm, piece: { index, at, count } }: SnapshotPiece): string =>
+  `${index}/${lastTerm}, piece ${at + 1} of ${count}`;
+
 const record = (one: DiskRecord): string => {
   switch (one.kind) {
+    case "founders":
+      return `founders ${one.voters.join(" ")}`;
     case "ballot":
       return `term ${one.term}, vote ${one.votedFor ?? "none"}`;
     case "entries":
-      return `after ${one.after}: ${entries(one.entries)}`;
+      return `after ${one.after}: ${entries(one.entries) || "nothing"}`;
     case "snapshot":
-      return `snapshot ${position(one.snapshot)} with ${membership(one.snapshot.membership)}`;
+      return `snapshot ${piece(one)}, with ${membership(one.membership)}`;
   }
 };
 
@@ -54,11 +61,15 @@ const content = (one: Content): string => {
     case "refused":
       return `${one.kind} after ${one.index}, hint ${position(one.hint)}`;
     case "install":
-      return `${one.kind} ${position(one.snapshot)}`;
+      return `${one.kind} ${piece(one)}`;
+    case "installing":
+      return `${one.kind} ${one.index}, has ${one.received}`;
+    case "commit":
+      return `${one.kind} up to ${position(one.upTo)}`;
     case "read-request":
-      return `${one.kind} ${one.id}`;
+      return one.kind;
     case "read-index":
-      return `${one.kind} ${one.id}: ${one.index}`;
+      return `${one.kind} ${one.index}`;
     case "newer-term":
     case "timeout-now":
       return one.kind;
@@ -68,12 +79,30 @@ const content = (one: Content): string => {
 const message = (one: Message): string =>
   `to ${one.to.join(" ")} in term ${one.term}: ${content(one)}`;
 
-/** Formats the I/O that a Raft server requests, one action per line, in execution order. */
-export const formatEffects = (effects: Effects): readonly string[] => [
-  ...effects.records.map((one) => `writes ${record(one)}`),
-  ...effects.later.map((one) => `writes later ${record(one)}`),
-  ...effects.messages.map(message),
-  ...(effects.installed === null ? [] : [`installs ${position(effects.installed)}`]),
-  ...effects.committed.map((one) => `applies ${formatEntry(one)}`),
-  ...effects.reads.map((id) => `serves read ${id}`),
-];
+/**
+ * Formats a Raft server's output, one action per line, in execution order.
+ *
+ * @param requests the words of each request, by id. Answers to proposals are implied by `applies`.
+ */
+export const formatOutput = (
+  { records, later, messages, checkpoint, events }: Output<RaftTypes>,
+  { raft: { log } }: RaftCore,
+  requests: readonly string[],
+): readonly string[] => {
+  const event = (one: Event): readonly string[] => {
+    if (one.kind === "install") return [`installs ${position(log.snapshot)}`];
+    if (one.kind === "apply")
+      return [`applies ${entries(log.entries.all.filter(({ index }) => index === one.index))}`];
+    const request = requests[one.id]!;
+    if (one.outcome !== "done") return [`answers ${request}: ${one.outcome}, ${one.reason}`];
+    if (request.startsWith("read")) return [`serves ${request}`];
+    return /^(?:propose|compact)/.test(request) ? [] : [`answers ${request}: done`];
+  };
+  return [
+    ...records.map((one) => `writes ${record(one)}`),
+    ...later.map((one) => `writes later ${record(one)}`),
+    ...(checkpoint === undefined ? [] : [`checkpoint: ${checkpoint.map(record).join("; ")}`]),
+    ...messages.map(message),
+    ...events.flatMap(event),
+  ];
+};

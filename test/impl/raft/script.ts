@@ -3,63 +3,59 @@
  *
  * `cluster 1 2 3 +4` starts a cluster that server 4 may join later; options look like `noOp=false`.
  * In an `eager` cluster, leaders replicate immediately. `1 wins` runs an election without printing
- * it. Other inputs call a method of a server, as in `1 propose x`.
+ * it. `wait 400` advances the clocks, but fires no timer. Other inputs are a server's requests,
+ * timers and links, as in `1 propose x` or `1 propose x for 2`.
  *
  * Messages stay in flight until a `deliver`, `next` (delivers one), `lose` or `repeat`. These apply
  * to all messages, or to those from 1 to 2 (`1>2`), from 1 (`1>`) or to 2 (`>2`).
  */
-import type { Options } from "../../../impl/consensus/raft/options.ts";
-import type { Raft } from "../../../impl/consensus/raft/raft.ts";
-import type { Effects, Message } from "../../../impl/consensus/raft/values.ts";
-import { Host } from "./host.ts";
-import { formatEffects } from "./format.ts";
+import raft, {
+  type RaftCore,
+  type RaftOptions,
+  type RaftTypes,
+} from "../../../impl/consensus/raft.ts";
+import type { LogRequest } from "../../../impl/consensus/replicated-log.ts";
+import type { Output, Protocol } from "../../../impl/core.ts";
+import { Cluster, type Packet, type TestNode } from "../cluster.ts";
+import { formatOutput } from "./format.ts";
 
-interface Packet {
-  readonly from: number;
-  readonly to: number;
-  readonly message: Message;
-}
+type Node = TestNode<RaftTypes, RaftCore>;
 
-type Input = (host: Host, ...words: readonly string[]) => Effects | undefined;
+/** Unless a script says otherwise, a leader writes before it sends, and keeps no tail. */
+const OPTIONS: Partial<RaftOptions> = { syncsLater: false, tailLength: 0, tailLengthMax: 0 };
 
-const numbers = (words: readonly string[]): readonly number[] => words.map(Number);
-const coreInput =
-  (input: (core: Raft, ...words: string[]) => Effects): Input =>
-  (host, ...words) =>
-    host.step((core) => input(core, ...words));
-
-const INPUTS: Readonly<Record<string, Input>> = {
-  "election-timeout": coreInput((core) => core.electionTimeout()),
-  "lease-timeout": coreInput((core) => core.leaseTimeout()),
-  heartbeat: coreInput((core) => core.heartbeat()),
-  replicate: coreInput((core, peer) => core.replicate(Number(peer))),
-  propose: coreInput((core, command) => core.propose(command)),
-  read: coreInput((core, id, freshFrom) =>
-    core.read(Number(id), freshFrom === undefined ? Infinity : Number(freshFrom)),
-  ),
-  "hand-over": coreInput((core, transferee) => core.transferLeadership(Number(transferee))),
-  "snapshot-sent": coreInput((core, peer) => core.snapshotSent(Number(peer))),
-  members: coreInput((core, ...words) => {
-    const learners = words.indexOf("learners");
-    const end = learners === -1 ? words.length : learners;
-    return core.changeMembers({
-      voters: numbers(words.slice(0, end)),
-      learners: numbers(words.slice(end + 1)),
-    });
+const REQUESTS: Readonly<Record<string, (...words: string[]) => LogRequest>> = {
+  propose: (command, _, origin) => ({
+    kind: "propose",
+    command,
+    origin: origin === undefined ? undefined : Number(origin),
   }),
-  compact: (host, index) => host.compact(Number(index)),
-  sync: (host) => host.sync(),
-  restart: (host, loss) => {
-    host.restart(loss === "without-power");
-    return undefined;
+  read: () => ({ kind: "read" }),
+  "hand-over": (to) => ({ kind: "transfer-leadership", to: Number(to) }),
+  members: (first, ...words) => {
+    const end = words.includes("learners") ? words.indexOf("learners") : words.length;
+    const [voters, learners] = [words.slice(0, end).map(Number), words.slice(end + 1).map(Number)];
+    return { kind: "change-members", voters: [Number(first), ...voters], learners };
   },
+  compact: (index, ...chunks) => ({ kind: "compact", index: Number(index), chunks }),
+};
+
+const INPUTS: Readonly<Record<string, (node: Node, word: string | undefined) => void>> = {
+  "election-timeout": (node) => node.fire("election"),
+  "lease-timeout": (node) => node.fire("lease"),
+  heartbeat: (node) => node.fire("heartbeat"),
+  replicate: (node, peer) => node.fire(`replicate:${peer}`),
+  connects: (node, peer) => node.take({ kind: "link", peer: Number(peer), up: true }),
+  disconnects: (node, peer) => node.take({ kind: "link", peer: Number(peer), up: false }),
+  sync: (node) => node.sync(),
 };
 
 export class ScriptRunner {
-  readonly #hosts = new Map<number, Host>();
-  #inFlight: readonly Packet[] = [];
-  #isEager = false;
-  #lines: string[] = [];
+  #cluster: Cluster<RaftTypes, RaftCore> | undefined;
+  readonly #requests: string[] = [];
+  /** The last printed phase and term of each server. */
+  readonly #states = new Map<number, string>();
+  readonly #lines: string[] = [];
 
   /** Runs a Raft test script. Returns it with the actual outputs in place of the recorded ones. */
   play(text: string): string {
@@ -71,91 +67,97 @@ export class ScriptRunner {
   }
 
   #take([first = "", second = "", ...words]: readonly string[]): void {
-    if (first === "cluster") return this.#begin([second, ...words]);
-    if (first === "deliver") return this.#deliver(second);
-    if (first === "next") return void this.#deliverNext(second);
-    if (first === "lose") return this.#lose(second);
-    if (first === "repeat") return this.#repeat(second);
-    const [host, input] = [this.#hosts.get(Number(first)), INPUTS[second]];
-    if (host !== undefined && second === "wins") return this.#elect(first);
-    if (host === undefined || input === undefined)
-      throw new Error(`unknown input: ${first} ${second}`);
-    this.#step(host, () => input(host, ...words));
+    if (first === "cluster") return this.#quietly(() => this.#begin([second, ...words]));
+    const cluster = this.#cluster!;
+    const selected = cluster.inFlight.filter((one) => matches(one, second));
+    if (first === "deliver") while (this.#deliverNext(second));
+    else if (first === "next") this.#deliverNext(second);
+    else if (first === "lose")
+      cluster.inFlight = cluster.inFlight.filter((one) => !selected.includes(one));
+    else if (first === "repeat") cluster.inFlight.push(...selected);
+    else if (first === "wait") cluster.now += Number(second);
+    else this.#give(cluster.node(Number(first)), second, words);
+  }
+
+  #give(node: Node, name: string, words: readonly string[]): void {
+    const [request, input] = [REQUESTS[name]?.(...words), INPUTS[name]];
+    if (name === "wins") this.#quietly(() => this.#elect(node));
+    else if (name === "restart") this.#restart(node, words[0] === "without-power");
+    else if (request !== undefined) {
+      const id = this.#requests.push([name, ...words].join(" ")) - 1;
+      node.take({ kind: "request", id, request });
+    } else if (input === undefined) throw new Error(`unknown input: ${name}`);
+    else input(node, words[0]);
+    node.endTurn();
   }
 
   /** Starts a Raft cluster from a test script line: server numbers and `name=value` options. */
   #begin(words: readonly string[]): void {
-    const options = Object.fromEntries(
-      words
-        .filter((word) => word.includes("="))
-        .map((word) => word.split("="))
-        .map(([name, value]) => [name, JSON.parse(value!)]),
-    ) as Partial<Options>;
-    this.#isEager = words.includes("eager");
-    this.#inFlight = [];
-    this.#hosts.clear();
-    const sites = numbers(words.filter((word) => /^\d+$/.test(word)));
-    const joining = numbers(words.filter((word) => /^\+\d+$/.test(word)));
-    for (const site of sites) this.#hosts.set(site, new Host(site, sites, options));
-    for (const site of joining) this.#hosts.set(site, new Host(site, [], options));
+    const given = words.filter((word) => word.includes("=")).map((word) => word.split("="));
+    const options = Object.fromEntries(given.map(([name, value]) => [name, JSON.parse(value!)]));
+    // The timers of a leader that lingers fire only when the script says so.
+    const log = raft({ ...OPTIONS, linger: words.includes("eager") ? 0 : 1, ...options });
+    const peers = words.filter((word) => /^\d+$/.test(word)).map(Number);
+    const size = Math.max(...words.map(Number).filter(Number.isInteger)) + 1;
+    this.#cluster = new Cluster(this.#printing(log), { size, peers });
+    this.#cluster.settle();
   }
 
-  /** Runs an election as test setup, without printing its outputs. */
-  #elect(site: string): void {
-    const lines = [...this.#lines];
-    this.#take([site, "election-timeout"]);
-    this.#deliver("");
-    this.#lines = lines;
+  /** Returns a protocol whose servers print their outputs. */
+  #printing(log: Protocol<RaftTypes, RaftCore>): Protocol<RaftTypes, RaftCore> {
+    const start: typeof log.start = (boot) => {
+      const { core, output } = log.start(boot);
+      const take = core.take.bind(core);
+      core.take = (input, now) => this.#print(boot.self, core, take(input, now));
+      return { core, output: this.#print(boot.self, core, output) };
+    };
+    return { ...log, start };
   }
 
-  /** Delivers matching messages, including the responses that they cause, until none is left. */
-  #deliver(which: string): void {
-    while (this.#deliverNext(which));
+  /** Also leaves records that nothing waits for unsynced, until a `sync` or one that must be. */
+  #print(self: number, core: RaftCore, output: Output<RaftTypes>): Output<RaftTypes> {
+    const { phase, term, isRemoved } = core.raft;
+    const state = `is ${isRemoved ? "removed" : phase} in term ${term}`;
+    if (state !== this.#states.get(self)) this.#lines.push(`  ${self} ${state}`);
+    this.#states.set(self, state);
+    for (const line of formatOutput(output, core, this.#requests))
+      this.#lines.push(`  ${self} ${line}`);
+    const node = this.#cluster?.nodes[self];
+    if (node !== undefined && output.records.length + output.later.length > 0)
+      node.isDiskStalled = output.records.length === 0;
+    return output;
+  }
+
+  #quietly(setUp: () => void): void {
+    const { length } = this.#lines;
+    setUp();
+    this.#lines.length = length;
+  }
+
+  #elect(node: Node): void {
+    this.#give(node, "election-timeout", []);
+    while (this.#deliverNext(""));
+  }
+
+  /** The other servers do not notice, and the messages in flight stay. */
+  #restart(node: Node, losesPower: boolean): void {
+    node.boot(losesPower ? 0 : Infinity);
+    for (const { self } of this.#cluster!.nodes) node.take({ kind: "link", peer: self, up: true });
   }
 
   #deliverNext(which: string): boolean {
-    const next = this.#inFlight.find((one) => matches(one, which));
-    if (next === undefined) return false;
-    this.#inFlight = this.#inFlight.filter((one) => one !== next);
-    const host = this.#hosts.get(next.to);
-    if (host !== undefined)
-      this.#step(host, () => host.step((core) => core.receive(next.from, next.message)));
+    const cluster = this.#cluster!;
+    const at = cluster.inFlight.findIndex((one) => matches(one, which));
+    if (at === -1) return false;
+    const next = cluster.inFlight.splice(at, 1)[0]!;
+    cluster.deliver(next);
+    cluster.node(next.to).endTurn();
     return true;
-  }
-
-  #lose(which: string): void {
-    this.#inFlight = this.#inFlight.filter((one) => !matches(one, which));
-  }
-
-  /** Duplicates the matching messages in flight. */
-  #repeat(which: string): void {
-    const copies = this.#inFlight.filter((one) => matches(one, which)).map((one) => ({ ...one }));
-    this.#inFlight = [...this.#inFlight, ...copies];
-  }
-
-  #step(host: Host, input: () => Effects | undefined): void {
-    const before = `${host.core.phase} in term ${host.core.term}`;
-    const effects = input();
-    const after = `${host.core.phase} in term ${host.core.term}`;
-    if (after !== before) this.#say(host, `is ${after}`);
-    if (effects === undefined) return;
-    for (const words of formatEffects(effects)) this.#say(host, words);
-    for (const message of effects.messages)
-      for (const to of message.to)
-        this.#inFlight = [...this.#inFlight, { from: host.site, to, message }];
-    if (!this.#isEager) return;
-    for (const peer of host.core.peers)
-      if (host.core.peersToReplicate.includes(peer))
-        this.#step(host, () => host.step((core) => core.replicate(peer)));
-  }
-
-  #say(host: Host, words: string): void {
-    this.#lines.push(`  ${host.site} ${words}`);
   }
 }
 
 /** @param which a filter `sender>receiver`, where either may be omitted; empty matches all */
-const matches = ({ from, to }: Packet, which: string): boolean => {
+const matches = ({ from, to }: Packet<RaftTypes>, which: string): boolean => {
   const [sender = "", receiver = ""] = which.split(">");
   return (sender === "" || Number(sender) === from) && (receiver === "" || Number(receiver) === to);
 };
