@@ -83,7 +83,3 @@ export class Entries {
     return this.#sums[Math.max(0, index - this.#base.index)]!;
   }
 }
-
-/** Whether entries are numbered as they must be, which no schema of a field can check. */
-export const areConsecutive = (after: number, entries: readonly Entry[]): boolean =>
-  entries.every(({ index }, at) => index === after + at + 1);

@@ -1,6 +1,6 @@
 /** The log of a Raft server: a snapshot, the entries, the commit index, and their disk records. */
 import { piecesOf, SnapshotReceiver } from "../snapshot-transfer.ts";
-import { areConsecutive, Entries } from "./entries.ts";
+import { Entries } from "./entries.ts";
 import type { Options } from "./options.ts";
 import {
   type DiskRecord,
@@ -229,8 +229,8 @@ export class Log {
   }
 
   #restoreEntries({ after, entries, commit }: Extract<DiskRecord, { kind: "entries" }>): void {
-    if (after > this.lastIndex || !areConsecutive(after, entries))
-      throw new Error(`gap in the log records: entry ${after} or one after it is missing`);
+    if (after > this.lastIndex)
+      throw new Error(`gap in the log records: entry ${after} is missing`);
     // A record may begin before the snapshot, if older records were deleted.
     const { index, term } = this.#snapshot;
     const covered = Math.max(0, index - after);

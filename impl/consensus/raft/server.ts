@@ -1,6 +1,5 @@
 /** The role logic of a Raft server: handles messages and timers, and tracks the leader. */
 import { ConfirmedReads } from "../reads.ts";
-import { areConsecutive } from "./entries.ts";
 import { handleAppend, handleSnapshot } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
 import type { Log } from "./log.ts";
@@ -49,8 +48,6 @@ export class Server {
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   receive(from: number, message: Content, freshFrom: number): readonly Message[] {
-    if (message.kind === "append" && !areConsecutive(message.after.index, message.entries))
-      throw new Error(`server ${from} sent entries that do not follow ${message.after.index}`);
     if (message.kind === "vote-request" && isPreVote(message)) this.#leadership?.inform(from);
     if (message.kind === "vote-request" && this.voter.isBlockedByLease(message)) return [];
     if (message.term > this.voter.term && !isPreVote(message)) {

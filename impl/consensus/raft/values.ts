@@ -31,6 +31,11 @@ const Entry = S.Union(
 );
 export type Entry = typeof Entry.Type;
 
+/** Returns a schema's complaint unless the entries are numbered consecutively after an index. */
+const follow = (after: number, entries: readonly Entry[]): true | string =>
+  entries.every(({ index }, at) => index === after + at + 1) ||
+  `the entries do not follow index ${after}`;
+
 /** A snapshot, which replaces all log entries up to and including its index. */
 export interface Snapshot extends Position {
   readonly membership: Membership;
@@ -47,7 +52,9 @@ export const DiskRecord = S.Union(
   variant("founders", { version: S.Literal(1), self: Natural, voters: S.Array(Natural) }),
   variant("ballot", { term: Natural, votedFor: S.NullOr(Natural) }),
   /** Replaces all log entries after the index `after`. Those up to `commit` are committed. */
-  variant("entries", { after: Natural, entries: S.Array(Entry), commit: Natural }),
+  variant("entries", { after: Natural, entries: S.Array(Entry), commit: Natural }).pipe(
+    S.filter(({ after, entries }) => follow(after, entries)),
+  ),
   /**
    * With its last piece, a snapshot replaces the log entries it covers, or the whole log if that
    * lacks the last one.
@@ -79,7 +86,9 @@ export const Content = S.Union(
   /** Notifies the sender of a stale request that there is a newer term. */
   termed("newer-term", {}),
   /** Raft's AppendEntries. Without entries it is a heartbeat. */
-  termed("append", { after: Position, entries: S.Array(Entry), commit: Natural, round }),
+  termed("append", { after: Position, entries: S.Array(Entry), commit: Natural, round }).pipe(
+    S.filter(({ after, entries }) => follow(after.index, entries)),
+  ),
   /** The follower's log matches the leader's up to `index`. */
   termed("appended", { index: Natural, round }),
   /** The follower has no matching entry at `index`. The logs may match up to `hint`. */

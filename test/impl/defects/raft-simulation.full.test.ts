@@ -1,18 +1,19 @@
 /** Bugs planted in Raft code that the model omits. Fault simulation must detect them. */
-import type { Options } from "../../../impl/consensus/raft/options.ts";
-import { prngOf } from "../../fuzz/prng.ts";
-import { type Probabilities, PARTITIONS_ONLY, Simulator } from "../raft/simulator.ts";
+import type { RaftOptions } from "../../../impl/consensus/raft.ts";
+import { PARTITIONS_ONLY } from "../random-schedule.ts";
 import { type PlantedBug, testPlantedBugs } from "./planted-bugs.ts";
 
 const STALE = /serves stale read \d+/;
+const LEASES = { leaseReads: true };
 
-const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
+const BUGS: readonly PlantedBug<RaftOptions>[] = [
   {
     name: "snapshot-erases-what-is-behind-it",
     part: "log.ts",
-    find: `const isContinued = this.termAt(snapshot.index) === snapshot.term;`,
-    replace: `const isContinued = false;`,
-    shows: /conflicts with a committed entry|was applied/,
+    find: `this.#begin({ index, term, membership, chunks }, base);`,
+    replace: `this.#begin({ index, term, membership, chunks }, base);
+      this.#replaceAfter(this.#commit, []);`,
+    shows: /conflicts with a committed entry|was applied|before it applies it/,
   },
   {
     name: "new-leader-reads-before-it-commits",
@@ -32,7 +33,7 @@ const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
   {
     name: "old-leader-is-not-told-of-a-newer-term",
     part: "server.ts",
-    find: `if (message.term < this.voter.term) return [this.#to(from, { kind: "newer-term" })];`,
+    find: `if (message.term < this.voter.term) return [this.#newerTerm(from)];`,
     replace: `if (message.term < this.voter.term) return [];`,
     options: { preVote: false },
     shows: /did not converge/,
@@ -42,6 +43,7 @@ const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
     part: "leadership.ts",
     find: `ackedRound > 0 && ackedRound >= freshFrom`,
     replace: `ackedRound > 0`,
+    options: LEASES,
     probabilities: PARTITIONS_ONLY,
     shows: STALE,
   },
@@ -50,6 +52,7 @@ const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
     part: "voter.ts",
     find: `respectsLease && this.inLease`,
     replace: `false`,
+    options: LEASES,
     probabilities: PARTITIONS_ONLY,
     shows: STALE,
   },
@@ -58,6 +61,7 @@ const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
     part: "leadership.ts",
     find: `    this.#hasLease = false;\n`,
     replace: ``,
+    options: LEASES,
     probabilities: {
       ...PARTITIONS_ONLY,
       packetLossProbability: 0.1,
@@ -66,10 +70,13 @@ const BUGS: readonly PlantedBug<Options, Probabilities>[] = [
     },
     shows: STALE,
   },
+  {
+    name: "acknowledges-an-overwritten-proposal",
+    part: "requests.ts",
+    find: `if (pending.kind === "entry" && pending.term < term) this.refuse(id, "overwritten");`,
+    replace: `if (pending.kind === "entry" && pending.term < term) this.complete(id);`,
+    shows: /acknowledges c\d+ before it applies it/,
+  },
 ];
 
-testPlantedBugs(
-  "raft",
-  BUGS,
-  (run, { Raft }, options) => new Simulator(prngOf(1, run), options, Raft),
-);
+testPlantedBugs("raft", BUGS);

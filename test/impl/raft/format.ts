@@ -101,7 +101,7 @@ export const formatOutput = (
   return [
     ...records.map((one) => `writes ${record(one)}`),
     ...later.map((one) => `writes later ${record(one)}`),
-    ...(checkpoint === undefined ? [] : [`checkpoint: ${checkpoint.map(record).join("; ")}`]),
+    ...(checkpoint === undefined ? [] : checkpoint.map((one) => `checkpoints ${record(one)}`)),
     ...messages.map(message),
     ...events.flatMap(event),
   ];
