@@ -14,3 +14,9 @@ export const quoted = (value: unknown): string => {
   const text = JSON.stringify(value) ?? "nothing";
   return text.length > 60 ? `${text.slice(0, 60)}...` : text;
 };
+
+/** Gives a system error the folder as its place. Other errors stay as they are. */
+export const inFolder = (folder: string, cause: unknown): unknown =>
+  /^E[A-Z]+$/.test(String(codeOf(cause)))
+    ? new NodeError(`cannot use the folder ${folder}: ${messageOf(cause)}`, { cause })
+    : cause;

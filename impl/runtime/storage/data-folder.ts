@@ -1,10 +1,26 @@
-import type { ClusterConfig } from "../config.ts";
-import type { Disk } from "./disk.ts";
+/** A node's data folder, apart from its log: whose it is, its private key, and its count of starts. */
+import { createPrivateKey, createPublicKey } from "node:crypto";
+import { join } from "node:path";
+import { type ClusterConfig, nodeOf, parseConfig } from "../config.ts";
+import { codeOf, inFolder, NodeError, quoted } from "../node-error.ts";
+import { type Disk, nodeDisk } from "./disk.ts";
+import { LogFile, readSealed, writeAll } from "./log-file.ts";
+import { FIRST_SEGMENT, nameOf } from "./recovery.ts";
+import { replaceFile, TEMPORARY } from "./replace-file.ts";
+
+/** The version of all files in the folder. */
+const FORMAT = 1;
+
+const IDENTITY = "node.json";
+const KEY = "key.pem";
+const INCARNATION = "incarnation";
+const SEGMENT = nameOf("segment", FIRST_SEGMENT);
 
 export interface DataFolderOptions {
   readonly folder: string;
   readonly config: ClusterConfig;
   readonly self: number;
+  /** In PEM, as `createCluster` returns it. */
   readonly privateKey: string;
   readonly disk?: Disk | undefined;
 }
@@ -14,6 +30,116 @@ export interface Identity extends Pick<ClusterConfig, "cluster" | "protocol" | "
   readonly privateKey: string;
 }
 
-export declare const createDataFolder: (options: DataFolderOptions) => Promise<void>;
-export declare const isDataFolder: (folder: string, disk?: Disk) => boolean;
-export declare const readDataFolder: (folder: string, disk?: Disk) => Identity;
+/**
+ * Creates the folder of a node that has never run. A node that lost its folder has forgotten its
+ * votes, and must not get a new one: replace it with a spare node.
+ * @throws NodeError if the folder is not empty, or the key is not the node's
+ */
+export const createDataFolder = async (options: DataFolderOptions): Promise<void> => {
+  const { folder, self, privateKey, disk = nodeDisk } = options;
+  const config = parseConfig(options.config);
+  assertOwnKey("the private key", privateKey, config, self);
+  const { cluster, protocol, founders } = config;
+  const identity = { format: FORMAT, cluster, protocol, node: self, founders };
+  const write = (name: string, text: string) =>
+    replaceFile(disk, join(folder, name), (file) => writeAll(file, Buffer.from(text), 0));
+  try {
+    await disk.makeFolder(folder);
+    assertUnused(disk, folder);
+    await write(SEGMENT, "");
+    await write(KEY, privateKey);
+    await writeIncarnation(disk, folder, 0);
+    // Last, so that a folder with an identity is complete.
+    await write(IDENTITY, `${JSON.stringify(identity)}\n`);
+  } catch (error) {
+    throw inFolder(folder, error);
+  }
+};
+
+/** Accepts only what an interrupted `createDataFolder` leaves. */
+const assertUnused = (disk: Disk, folder: string): void => {
+  const isLeftOver = (name: string): boolean => {
+    if (name === SEGMENT) return disk.read(join(folder, name)).length === 0;
+    if (name === INCARNATION) return readIncarnation(disk, folder) === 0;
+    if (name === KEY) return names.includes(SEGMENT);
+    const temporary = [SEGMENT, KEY, INCARNATION, IDENTITY].map((file) => file + TEMPORARY);
+    return name === "lost+found" || temporary.includes(name);
+  };
+  const names = disk.list(folder);
+  if (names.includes(IDENTITY)) throw new NodeError(`${folder} is a data folder already`);
+  const other = names.find((name) => !isLeftOver(name));
+  if (other !== undefined) throw new NodeError(`${folder} is not empty: it has ${quoted(other)}`);
+};
+
+/** Whether `createDataFolder` has finished for this folder. */
+export const isDataFolder = (folder: string, disk: Disk = nodeDisk): boolean => {
+  try {
+    return disk.list(folder).includes(IDENTITY);
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return false;
+    throw inFolder(folder, error);
+  }
+};
+
+/** @throws NodeError if it is no data folder, or has another format */
+export const readDataFolder = (folder: string, disk: Disk = nodeDisk): Identity => {
+  if (!isDataFolder(folder, disk))
+    throw new NodeError(
+      `${folder} is not a data folder. Create it only for a node that has never run: ` +
+        "one that lost its data must be replaced with a spare node",
+    );
+  const read = (name: string) => Buffer.from(disk.read(join(folder, name))).toString();
+  const damaged = () => new NodeError(`${join(folder, IDENTITY)} is damaged`);
+  try {
+    const { format, cluster, protocol, node, founders } = Object(JSON.parse(read(IDENTITY)));
+    if (typeof format === "number" && format > FORMAT)
+      throw new NodeError(`${folder} has format ${format}, which needs a newer Strategos`);
+    const hasNames = typeof cluster === "string" && typeof protocol === "string";
+    if (format !== FORMAT || !hasNames || !Number.isInteger(node) || !Array.isArray(founders))
+      throw damaged();
+    return { cluster, protocol, node, founders, privateKey: read(KEY) };
+  } catch (error) {
+    throw error instanceof SyntaxError ? damaged() : inFolder(folder, error);
+  }
+};
+
+/** @throws NodeError unless the folder is that of this node of this cluster */
+export const assertOwnFolder = (
+  folder: string,
+  identity: Identity,
+  config: ClusterConfig,
+  self: number,
+): void => {
+  const expected = { ...config, node: self };
+  for (const field of ["cluster", "protocol", "node", "founders"] as const)
+    if (JSON.stringify(identity[field]) !== JSON.stringify(expected[field]))
+      throw new NodeError(
+        `${folder} was created for ${field} ${quoted(identity[field])}, not ${quoted(expected[field])}`,
+      );
+  assertOwnKey(join(folder, KEY), identity.privateKey, config, self);
+};
+
+const assertOwnKey = (source: string, key: string, config: ClusterConfig, self: number): void => {
+  const expected = createPublicKey(nodeOf(config, self).publicKey);
+  let isOwn: boolean;
+  try {
+    const actual = createPublicKey(createPrivateKey(key));
+    isOwn = actual.asymmetricKeyType === "ed25519" && actual.equals(expected);
+  } catch {
+    throw new NodeError(`${source} is not a private key in PEM`);
+  }
+  if (!isOwn) throw new NodeError(`${source} does not match the publicKey of node ${self}`);
+};
+
+export const readIncarnation = (disk: Disk, folder: string): number => {
+  let incarnation = 0;
+  readSealed(disk, join(folder, INCARNATION), 0, (json) => (incarnation = Number(json)));
+  return incarnation;
+};
+
+export const writeIncarnation = (disk: Disk, folder: string, incarnation: number): Promise<void> =>
+  replaceFile(disk, join(folder, INCARNATION), (file) => {
+    const frames = new LogFile(file, 0);
+    frames.write(`[${incarnation}]`);
+    frames.seal();
+  });

@@ -1,0 +1,134 @@
+/**
+ * One file of frames. A frame's body is its own offset, the *mark*, and a JSON array of records. The
+ * mark is the offset up to which the file had been fsynced when the frame was written. A file that
+ * is complete ends with a *seal*. The CRCs are seeded with the file's number.
+ */
+import { bodyAt, frameOf, HEADER_BYTES, textOf, wordAt } from "../frames.ts";
+import { messageOf, NodeError } from "../node-error.ts";
+import type { Disk, DiskFile } from "./disk.ts";
+
+const SEAL = '"end"';
+const WORDS_BYTES = 8;
+
+/** Node reads no larger file at once. */
+const FILE_BYTES_MAX = 2 ** 31 - 1;
+
+/** Overwriting zeros spares fdatasync a change of the file's size, which is a third of its cost. */
+const PREALLOCATION = { min: 2 ** 10, max: 2 ** 18 };
+
+export const writeAll = (file: DiskFile, bytes: Uint8Array, position: number): void => {
+  for (let done = 0; done < bytes.length;) {
+    const written = file.write(done === 0 ? bytes : bytes.subarray(done), position + done);
+    if (written <= 0) throw new Error("the disk accepts no more bytes");
+    done += written;
+  }
+};
+
+export class LogFile {
+  readonly number: number;
+  /** The end of the last frame. */
+  size: number;
+  readonly #file: DiskFile;
+  #synced: number;
+  #allocated: number;
+
+  /** @param size the length of the frames that the file has, which must be fsynced */
+  constructor(file: DiskFile, number: number, size = 0) {
+    [this.#file, this.number] = [file, number];
+    this.size = this.#synced = this.#allocated = size;
+  }
+
+  get unsyncedBytes(): number {
+    return this.size - this.#synced;
+  }
+
+  write(json: string): void {
+    const frame = frameOf(json, [this.size, this.#synced], this.number);
+    if (this.size + frame.length > FILE_BYTES_MAX) throw new Error("a file would exceed 2 GiB");
+    writeAll(this.#file, frame, this.size);
+    this.size += frame.length;
+  }
+
+  seal(): void {
+    this.write(SEAL);
+  }
+
+  /** Extends the file with zeros once they are used up, unless writes are too large to gain. */
+  preallocate(): void {
+    if (this.size <= this.#allocated || this.unsyncedBytes > PREALLOCATION.max / 8) return;
+    const length = Math.min(Math.max(this.size, PREALLOCATION.min), PREALLOCATION.max);
+    writeAll(this.#file, Buffer.alloc(length), this.size);
+    this.#allocated = this.size + length;
+  }
+
+  async sync(): Promise<void> {
+    await this.#file.sync();
+    this.#synced = this.size;
+  }
+
+  syncBlocking(): void {
+    this.#file.syncBlocking();
+    this.#synced = this.size;
+  }
+
+  close(): void {
+    this.#file.close();
+  }
+}
+
+export interface Contents {
+  readonly path: string;
+  readonly bytes: Uint8Array;
+  /** The end of the valid frames, and the mark of the last. */
+  readonly end: number;
+  readonly mark: number;
+  readonly isSealed: boolean;
+}
+
+export const damaged = (path: string, offset: number, why: string): NodeError =>
+  new NodeError(`${path} is damaged at offset ${offset}: ${why}. No file was changed`);
+
+const frameAt = (bytes: Uint8Array, offset: number, number: number): Uint8Array | null => {
+  if (wordAt(bytes, offset + HEADER_BYTES) !== offset) return null;
+  const body = bodyAt(bytes, offset, number);
+  return body !== null && body.length > WORDS_BYTES ? body : null;
+};
+
+/**
+ * Passes on the records up to the first frame that is not valid. After a power loss, valid frames
+ * may follow that one, but none whose mark is beyond it.
+ * @throws NodeError if there is such a mark, or `take` throws
+ */
+export const readLogFile = (
+  disk: Disk,
+  path: string,
+  number: number,
+  take: (json: unknown) => void,
+): Contents => {
+  const bytes = disk.read(path);
+  let [end, mark] = [0, 0];
+  for (let body; (body = frameAt(bytes, end, number)) !== null;) {
+    const [start, text] = [end, textOf(body.subarray(WORDS_BYTES))];
+    [end, mark] = [end + HEADER_BYTES + body.length, wordAt(body, 4)];
+    if (text === SEAL) return { path, bytes, end, mark, isSealed: true };
+    try {
+      for (const json of JSON.parse(text) as unknown[]) take(json);
+    } catch (error) {
+      const problem = `a record at offset ${start} that the protocol does not accept`;
+      throw new NodeError(`${path} has ${problem}: ${messageOf(error)}`);
+    }
+  }
+  for (let offset = end + 1; offset < bytes.length; offset++) {
+    const body = frameAt(bytes, offset, number);
+    if (body !== null && wordAt(body, 4) > end)
+      throw damaged(path, end, "a frame that had been fsynced fails its check");
+  }
+  return { path, bytes, end, mark, isSealed: false };
+};
+
+/** Like `readLogFile`, for a file that was complete before it got its name. */
+export const readSealed: typeof readLogFile = (...args) => {
+  const contents = readLogFile(...args);
+  if (contents.isSealed) return contents;
+  throw damaged(contents.path, contents.end, "a frame is missing or fails its check");
+};

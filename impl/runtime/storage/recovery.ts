@@ -1,0 +1,106 @@
+/**
+ * Reads a log at the start. It consists of `base-N.log`, which replaces all segments before N, and
+ * of `segment-N.log` and its successors. Segments are sealed, up to the one that is being written;
+ * those after that one are blank. A segment is sealed only when its successor exists, and written
+ * only when its predecessor's seal is durable, so that a missing or truncated one is noticed.
+ */
+import { join } from "node:path";
+import { NodeError } from "../node-error.ts";
+import type { Disk } from "./disk.ts";
+import { type Contents, damaged, readLogFile, readSealed, writeAll } from "./log-file.ts";
+import { TEMPORARY } from "./replace-file.ts";
+
+type Kind = "base" | "segment";
+
+export const FIRST_SEGMENT = 1;
+
+export const nameOf = (kind: Kind, number: number): string =>
+  `${kind}-${String(number).padStart(10, "0")}.log`;
+
+const numbersOf = (kind: Kind, names: readonly string[]): number[] =>
+  names
+    .map((name) => Number(/\d+/.exec(name)?.[0]))
+    .filter((number, at) => names[at] === nameOf(kind, number));
+
+export interface Recovered {
+  /** The size of the base file, and those of the segments from number `first` on. */
+  readonly baseBytes: number;
+  readonly first: number;
+  readonly sizes: readonly number[];
+  /** What was cut off. */
+  readonly torn: { readonly file: string; readonly offset: number; readonly bytes: number } | null;
+}
+
+/**
+ * Passes on all records, and makes them durable.
+ * @throws NodeError if the log is damaged, before any file is changed
+ */
+export const recover = async (
+  disk: Disk,
+  folder: string,
+  take: (json: unknown) => void,
+): Promise<Recovered> => {
+  const names = disk.list(folder);
+  const first = Math.max(FIRST_SEGMENT, ...numbersOf("base", names));
+  const base = join(folder, nameOf("base", first));
+  const baseBytes = first === FIRST_SEGMENT ? 0 : readSealed(disk, base, first, take).end;
+  const { sizes, previous, current } = readSegments(disk, folder, names, first, take);
+  if (previous !== null && current.end === 0) await makeDurable(disk, previous);
+  await makeDurable(disk, current);
+  await disk.syncFolder(folder);
+  await removeObsolete(disk, folder, first);
+  const bytes = current.bytes.findLastIndex((byte) => byte !== 0) + 1 - current.end;
+  const torn = bytes > 0 ? { file: current.path, offset: current.end, bytes } : null;
+  return { baseBytes, first, sizes, torn };
+};
+
+const readSegments = (
+  disk: Disk,
+  folder: string,
+  names: readonly string[],
+  first: number,
+  take: (json: unknown) => void,
+) => {
+  const numbers = numbersOf("segment", names);
+  const pathOf = (number: number) => join(folder, nameOf("segment", number));
+  const sizes: number[] = [];
+  for (let number = first, previous: Contents | null = null; ; number++) {
+    if (!numbers.includes(number))
+      throw new NodeError(
+        `${pathOf(number)} is missing, and no base file replaces it. No file was changed`,
+      );
+    const current = readLogFile(disk, pathOf(number), number, take);
+    sizes.push(current.end);
+    if (!current.isSealed) {
+      if (numbers.some((later) => later > number && disk.read(pathOf(later)).some(Boolean)))
+        throw damaged(current.path, current.end, "its valid frames end, but a segment follows");
+      return { sizes, previous, current };
+    }
+    previous = current;
+  }
+};
+
+/**
+ * Cuts off what follows the valid frames, and fsyncs them. Those beyond the last mark are written
+ * again: after a failed fsync, Linux still has them in its cache, but takes them for written.
+ */
+const makeDurable = async (disk: Disk, { path, bytes, end, mark }: Contents): Promise<void> => {
+  const file = disk.open(path);
+  try {
+    file.truncate(end);
+    writeAll(file, bytes.subarray(mark, end), mark);
+    await file.sync();
+  } finally {
+    file.close();
+  }
+};
+
+/** Deletes what the base file number `first` replaces, and files that were never finished. */
+export const removeObsolete = async (disk: Disk, folder: string, first: number): Promise<void> => {
+  const names = disk.list(folder);
+  const replaced = (["base", "segment"] as const).flatMap((kind) =>
+    numbersOf(kind, names).flatMap((number) => (number < first ? [nameOf(kind, number)] : [])),
+  );
+  const unfinished = names.filter((name) => name.endsWith(`.log${TEMPORARY}`));
+  for (const name of [...replaced, ...unfinished]) await disk.remove(join(folder, name));
+};
