@@ -74,7 +74,7 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
         return this.#endTurn(host);
       },
       state: () => role.state(host.core, node, host),
-      restarted: (loss) => this.#run(host.restarted(loss)),
+      restarted: (loss) => this.#run(host.restarted(loss, role.survivors)),
     };
   }
 

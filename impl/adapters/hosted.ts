@@ -76,10 +76,13 @@ export class TurnHost<T extends Types, C extends Core<T>> implements Hosted<T, C
   }
 
   /** Starts the next incarnation on a copy of the disk. */
-  restarted(loss: Loss): TurnHost<T, C> {
-    const records = this.records.slice(0, loss === "unsynced" ? this.synced : undefined);
+  restarted(
+    loss: Loss,
+    survivors = (all: readonly T["record"][]): readonly T["record"][] => all.slice(0, this.synced),
+  ): TurnHost<T, C> {
+    const records = loss === "unsynced" ? survivors(this.records) : this.records;
     const boot = { ...this.#boot, incarnation: this.incarnation + 1, records };
-    return new TurnHost(this.#protocol, boot, this.synced);
+    return new TurnHost(this.#protocol, boot, Math.min(this.synced, records.length));
   }
 
   #collect({ records, later, mark, messages, events, checkpoint }: Output<T>): void {

@@ -60,6 +60,8 @@ export interface Translation<T extends KindedTypes, C extends Core<T>, P> {
    * can enforce a bound that only the model has.
    */
   readonly inputs?: Readonly<Record<string, Handlers<T, C, P>["inputs"]>>;
+  /** The records that survive a power failure, if the model has several files. Default: a prefix. */
+  readonly survivors?: (records: readonly T["record"][]) => readonly T["record"][];
   /** More inputs for the first turn after each start, once all links are up. */
   started?(node: ModelNode<P>, hosted: Hosted<T, C>): readonly HostInput<T>[];
 }

@@ -1,199 +1,162 @@
 /**
- * ZooKeeper's Fast Leader Election without I/O: the election logic of one server.
- *
- * The host calls `look` when the server starts, when a follower loses its leader, and when a leader
- * loses its followers. While the server is looking, the host calls `elapse` whenever nothing has
- * been received for `timeout_ms`. The host may drop a queued notification once there is a newer one
- * for the same server.
+ * ZooKeeper's Fast Leader Election alone, among servers whose logs do not change. The founding
+ * nodes vote, and all others observe. Two servers may believe that they lead, but only one has a
+ * quorum: what the leader does must be safe anyway, as ZAB is.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
-import type { Quorums } from "./quorums.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, NO_VALUES, optionsOf, Positive, variant } from "../codec.ts";
+import { after, type Boot, type Core, type Input, type Output, type Protocol } from "../core.ts";
+import { Waiting } from "../group.ts";
+import { OutputBuilder } from "../output-builder.ts";
+import { DEFAULT_WAITS, Elector } from "./fast-leader-election/elector.ts";
+import { Notification } from "./fast-leader-election/values.ts";
+import { Quorums } from "./quorums.ts";
 
-/** The bounds of the exponential backoff while waiting for another server's vote. */
-const MIN_TIMEOUT_MS = 200;
-const MAX_TIMEOUT_MS = 60_000;
+export type { LogEnd, Notification, Vote } from "./fast-leader-election/values.ts";
+export { Elector, Quorums };
 
-/** The end of a server's log: the epoch of the last leader it followed, and its last zxid. */
-export interface LogEnd {
-  readonly epoch: number;
-  readonly zxid: number;
-}
-
-export interface Vote extends LogEnd {
-  readonly leader: number;
-}
-
-export interface Notification {
-  readonly state: "looking" | "following" | "leading" | "observing";
-  readonly round: number;
-  readonly vote: Vote;
-}
-export type Message = Addressed & Notification;
-
-/** The empty vote, which a non-voting server holds until it receives a vote for some server. */
-export const NO_VOTE: Vote = { leader: -1, epoch: -1, zxid: -1 };
-
-export class Elector {
-  readonly #sid: number;
-  readonly #quorums: Quorums;
-  #state: Notification["state"] | "stopped" = "stopped";
-  #round = 0;
-  #own = NO_VOTE;
-  #vote = NO_VOTE;
-  /** The votes of the current election round, by sender (ZooKeeper's `recvset`). */
-  readonly #receivedVotes = new Map<number, Vote>();
+const Options = S.Struct({
+  /** Where this server's log ends. The newest log wins, and then the highest number. */
+  epoch: Natural,
+  zxid: S.BigIntFromSelf.pipe(S.betweenBigInt(0n, 2n ** 64n - 1n)),
+  /** By node number, for hierarchical quorums. Default: 1 for each. */
+  weights: S.Array(Natural),
+  groups: S.Array(Natural),
+  /** The milliseconds to wait for a better vote, and the limit of the backoff. As in ZooKeeper. */
+  finalizeWait: Positive,
+  retryMax: Positive,
   /**
-   * The last notification from each server that is following or leading, in any round (ZooKeeper's
-   * `outofelection`).
+   * The milliseconds between the notifications with which a leader and its followers monitor each
+   * other. Default: 100. With null, only the request `look` starts an election, even the first.
    */
-  readonly #settled = new Map<number, Notification>();
-  /** Whether this server's vote has a quorum, and it only waits briefly in case of a better one. */
-  #isFinal = false;
-  #timeout_ms = MIN_TIMEOUT_MS;
+  heartbeat: S.NullOr(Positive),
+});
+export type FastLeaderElectionOptions = typeof Options.Type;
 
-  constructor(sid: number, quorums: Quorums) {
-    this.#sid = sid;
-    this.#quorums = quorums;
+const DEFAULTS: FastLeaderElectionOptions = {
+  ...DEFAULT_WAITS,
+  epoch: 0,
+  zxid: 0n,
+  weights: [],
+  groups: [],
+  heartbeat: 100,
+};
+
+/** The heartbeats within which a server must hear from its leader, or a leader from a quorum. */
+const HEARTBEATS_PER_CHECK = 5;
+
+/** Both are done once this server knows a leader, whose number is the result. */
+const Request = S.Union(
+  variant("leader", {}),
+  /** Starts the next election, unless one is running. */
+  variant("look", {}),
+);
+
+export interface FastLeaderElectionTypes {
+  readonly message: Notification;
+  readonly record: never;
+  readonly request: typeof Request.Type;
+  readonly result: number;
+}
+type T = FastLeaderElectionTypes;
+
+export class ElectionNode implements Core<T> {
+  readonly elector: Elector;
+  readonly #self: number;
+  readonly #quorums: Quorums;
+  readonly #options: FastLeaderElectionOptions;
+  readonly #output = new OutputBuilder<T>();
+  readonly #waiting = new Waiting<number>();
+  /** The servers that have named the same leader as this one since the last check. */
+  readonly #agreeing = new Set<number>();
+  #heartbeats = 0;
+
+  /** @throws RangeError if no voter has a weight */
+  constructor({ self, peers }: Boot<T>, options: FastLeaderElectionOptions) {
+    const { weights, groups, heartbeat } = options;
+    const shareOf = (sid: number) => ({ weight: weights[sid] ?? 1, group: groups[sid] ?? 1 });
+    this.#quorums = new Quorums(new Map(peers.map((sid) => [sid, shareOf(sid)])));
+    if (!this.#quorums.isQuorum(peers)) throw new RangeError("a voter must have a weight");
+    [this.#self, this.#options] = [self, options];
+    this.elector = new Elector(self, this.#quorums, options);
+    if (heartbeat === null) return;
+    this.#output.add({ timers: [after("heartbeat", heartbeat)] });
+    this.#look();
   }
 
-  get state(): Notification["state"] | "stopped" {
-    return this.#state;
+  view() {
+    const { state, round, leader } = this.elector;
+    return { role: state, round, leader };
   }
 
-  get round(): number {
-    return this.#round;
+  take(input: Input<T>): Output<T> {
+    const { elector } = this;
+    match(input)
+      .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message))
+      .with({ kind: "timer", name: "election" }, () => this.#output.add(elector.elapse()))
+      .with({ kind: "timer", name: "heartbeat" }, () => this.#beat())
+      .with({ kind: "request" }, ({ id, request }) => {
+        if (request.kind === "look" && elector.state !== "looking") this.#look();
+        this.#output.add({ events: this.#waiting.add(id) });
+      })
+      .with({ kind: "link", up: true }, ({ peer }) => {
+        if (elector.state === "looking") this.#output.add(elector.notify([peer]));
+      })
+      .with({ kind: "timer" }, { kind: "link" }, { kind: "synced" }, { kind: "flush" }, () => {})
+      .exhaustive();
+    this.#output.add({ events: this.#waiting.answers(elector.leader) });
+    return this.#output.take();
   }
 
-  /** The current vote: the proposed leader while looking, afterwards the elected one. */
-  get vote(): Vote {
-    return this.#vote;
+  #look(): void {
+    const { epoch, zxid } = this.#options;
+    this.#heartbeats = 0;
+    this.#agreeing.clear();
+    this.#output.add(this.elector.look({ epoch, zxid }));
   }
 
-  get receivedVotes(): ReadonlyMap<number, Vote> {
-    return this.#receivedVotes;
+  #receive(from: number, notification: Notification): void {
+    const { elector } = this;
+    const reaction = elector.receive(from, notification);
+    const { state, vote } = notification;
+    if (state !== "looking" && vote.leader === elector.leader && this.#quorums.isVoter(from))
+      this.#agreeing.add(from);
+    // Voters answer whatever an observer sends, so its own answers would never end. It polls.
+    const polls = this.#options.heartbeat !== null && !this.#quorums.isVoter(this.#self);
+    this.#output.add(polls ? { timers: reaction.timers } : reaction);
   }
 
-  get settled(): ReadonlyMap<number, Notification> {
-    return this.#settled;
-  }
-
-  get isFinal(): boolean {
-    return this.#isFinal;
-  }
-
-  get timeout_ms(): number {
-    return this.#isFinal ? MIN_TIMEOUT_MS : this.#timeout_ms;
-  }
-
-  /** Starts the next election round. */
-  look(log: LogEnd): Step<Message> {
-    this.#state = "looking";
-    this.#own = this.#quorums.isVoter(this.#sid) ? { leader: this.#sid, ...log } : NO_VOTE;
-    this.#timeout_ms = MIN_TIMEOUT_MS;
-    this.#enter(this.#round + 1);
-    return this.#propose();
-  }
-
-  elapse(): Step<Message> {
-    if (this.#state !== "looking") return NOTHING;
-    if (this.#isFinal) {
-      this.#leave(this.#round, this.#vote);
-      return NOTHING;
-    }
-    this.#timeout_ms = Math.min(2 * this.#timeout_ms, MAX_TIMEOUT_MS);
-    return this.#propose();
-  }
-
-  receive(from: number, received: Notification): Step<Message> {
-    if (this.#state === "stopped") return NOTHING;
-    const isVoter = this.#quorums.isVoter(from);
-    const isSettled = this.#state !== "looking";
-    const isStale = received.state === "looking" && (isSettled || received.round < this.#round);
-    const reply = isStale || !isVoter ? this.#notify([from]) : NOTHING;
-    if (isSettled || !isVoter || !this.#quorums.isVoter(received.vote.leader)) return reply;
-    if (this.#isFinal && !this.#isBetter(received.vote)) return reply;
-    this.#isFinal = false;
-    if (isStale) return reply;
-    if (received.state === "looking") return this.#compare(from, received);
-    this.#join(from, received);
-    return reply;
-  }
-
-  #compare(from: number, { round, vote }: Notification): Step<Message> {
-    const isNew = round > this.#round;
-    if (isNew) this.#enter(round);
-    const isConvinced = this.#isBetter(vote);
-    if (isConvinced) this.#vote = vote;
-    this.#receivedVotes.set(from, vote);
-    if (isNew || isConvinced) return this.#propose();
-    this.#count();
-    return NOTHING;
-  }
-
-  /** Joins an existing leader if a quorum follows it and it reports that it is leading. */
-  #join(from: number, received: Notification): void {
-    const { round, vote } = received;
-    if (round === this.#round) {
-      this.#receivedVotes.set(from, vote);
-      if (this.#hasQuorum(vote) && this.#isLeading(received)) return this.#leave(round, vote);
-    }
-    this.#settled.set(from, received);
-    const followers = [...this.#settled].filter(
-      ([, other]) => other.vote.leader === vote.leader && other.vote.epoch === vote.epoch,
-    );
-    const isQuorum = this.#quorums.isQuorum(followers.map(([sid]) => sid));
-    if (isQuorum && this.#isLeading(received)) this.#leave(round, vote);
-  }
-
-  #isLeading({ round, vote: { leader } }: Notification): boolean {
-    return leader === this.#sid
-      ? round === this.#round
-      : this.#settled.get(leader)?.state === "leading";
-  }
-
-  #enter(round: number): void {
-    this.#round = round;
-    this.#vote = this.#own;
-    this.#receivedVotes.clear();
-  }
-
-  #leave(round: number, vote: Vote): void {
-    const learning = this.#quorums.isVoter(this.#sid) ? "following" : "observing";
-    this.#state = vote.leader === this.#sid ? "leading" : learning;
-    this.#round = round;
-    this.#vote = vote;
-    this.#isFinal = false;
-    this.#receivedVotes.clear();
-    this.#settled.clear();
-  }
-
-  #propose(): Step<Message> {
-    if (this.#quorums.isVoter(this.#sid)) this.#receivedVotes.set(this.#sid, this.#vote);
-    this.#count();
-    return this.#notify(this.#quorums.voters.filter((sid) => sid !== this.#sid));
-  }
-
-  #count(): void {
-    this.#isFinal = this.#hasQuorum(this.#vote);
-  }
-
-  #hasQuorum(vote: Vote): boolean {
-    const voters = [...this.#receivedVotes].filter(([, other]) => !differ(vote, other));
-    return this.#quorums.isQuorum(voters.map(([sid]) => sid));
-  }
-
-  #isBetter(vote: Vote): boolean {
-    const field = differ(vote, this.#vote);
-    const isGreater = field !== undefined && vote[field] > this.#vote[field];
-    return isGreater && this.#quorums.mayLead(vote.leader);
-  }
-
-  #notify(to: readonly number[]): Step<Message> {
-    if (this.#state === "stopped") return NOTHING;
-    return send({ to, state: this.#state, round: this.#round, vote: this.#vote });
+  #beat(): void {
+    const [{ leader }, { heartbeat }, self] = [this.elector, this.#options, this.#self];
+    if (heartbeat === null) return;
+    this.#output.add({ timers: [after("heartbeat", heartbeat)] });
+    if (leader === null) return;
+    const others = this.#quorums.voters.filter((sid) => sid !== self);
+    this.#output.add(this.elector.notify(leader === self ? others : [leader]));
+    if (++this.#heartbeats % HEARTBEATS_PER_CHECK !== 0) return;
+    const agreeing = [self, ...this.#agreeing];
+    this.#agreeing.clear();
+    if (leader === self ? !this.#quorums.isQuorum(agreeing) : !agreeing.includes(leader))
+      this.#look();
   }
 }
 
-/** Returns the most significant field in which two votes differ: epoch, zxid, then leader id. */
-const differ = (one: Vote, other: Vote) =>
-  (["epoch", "zxid", "leader"] as const).find((field) => one[field] !== other[field]);
+const codecs = { message: codecOf(Notification), record: NO_VALUES, request: codecOf(Request) };
+
+/** @throws TypeError for an option that is unknown or wrong */
+export default function fastLeaderElection(
+  given: Partial<FastLeaderElectionOptions> = {},
+): Protocol<T, ElectionNode> {
+  const name = "fast-leader-election";
+  const options = optionsOf(name, Options, DEFAULTS, given);
+  return {
+    name,
+    links: "lossy",
+    codecs,
+    start: (boot) => {
+      const core = new ElectionNode(boot, options);
+      return { core, output: core.take({ kind: "flush" }) };
+    },
+  };
+}

@@ -2,17 +2,18 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { conform } from "../../checks/index.ts";
 import adapter from "../../impl/adapters/elections/fast-leader-election.ts";
-import {
+import { after } from "../../impl/core.ts";
+import fastLeaderElection, {
   Elector,
   type LogEnd,
-  type Message,
-  NO_VOTE,
   type Notification,
+  Quorums,
 } from "../../impl/elections/fast-leader-election.ts";
-import { Quorums } from "../../impl/elections/quorums.ts";
-import { NOTHING, type Step, send } from "../../impl/step.ts";
+import type { Reaction } from "../../impl/elections/fast-leader-election/elector.ts";
+import { NO_VOTE } from "../../impl/elections/fast-leader-election/values.ts";
 import model from "../../models/elections/fast-leader-election.ts";
 import { sized } from "../support/tiers.ts";
+import { Cluster } from "./cluster.ts";
 
 /** Builds quorums of voters 1, 2, ... with the given weights, in groups of `size` servers. */
 const voting = (weights: readonly number[], size = weights.length): Quorums =>
@@ -35,8 +36,9 @@ describe("a hierarchical quorum", () => {
   });
 });
 
-const log: LogEnd = { epoch: 1, zxid: 7 };
+const log: LogEnd = { epoch: 1, zxid: 7n };
 const looking = (round: number, leader: number, end = log): Notification => ({
+  kind: "notification",
   state: "looking",
   round,
   vote: { leader, ...end },
@@ -45,28 +47,27 @@ const looking = (round: number, leader: number, end = log): Notification => ({
 describe("a server that is looking for a leader", () => {
   it("doubles its timeout each time it expires, up to a minute", () => {
     const elector = new Elector(1, voting([1, 1, 1]));
-    elector.look(log);
-    const waits = Array.from({ length: 10 }, () => {
-      const { timeout_ms } = elector;
-      expect(elector.elapse()).toEqual(send({ to: [2, 3], ...looking(1, 1) }));
-      return timeout_ms;
+    const waits = Array.from({ length: 10 }, (_, at) => {
+      const { messages, timers } = at === 0 ? elector.look(log) : elector.elapse();
+      expect(messages).toEqual([{ to: [2, 3], ...looking(1, 1) }]);
+      return timers[0]?.after?.[0];
     });
     expect(waits.slice(0, 3)).toEqual([200, 400, 800]);
     expect(waits.slice(-2)).toEqual([51_200, 60_000]);
-    elector.receive(2, looking(1, 2));
-    expect([elector.isFinal, elector.timeout_ms]).toEqual([true, 200]);
+    const { timers } = elector.receive(2, looking(1, 2));
+    expect([elector.isFinal, timers]).toEqual([true, [after("election", 200)]]);
   });
 
   it("elects itself in a single-server ensemble", () => {
     const elector = new Elector(1, voting([1]));
-    expect(elector.look(log)).toEqual(send({ to: [], ...looking(1, 1) }));
-    expect(elector.elapse()).toEqual(NOTHING);
+    expect(elector.look(log).messages).toEqual([{ to: [], ...looking(1, 1) }]);
+    expect(elector.elapse().messages).toEqual([]);
     expect(elector.state).toBe("leading");
   });
 
   it("ignores notifications before it starts, and votes for unknown servers", () => {
     const elector = new Elector(1, voting([1, 1, 1]));
-    expect(elector.receive(2, looking(1, 2))).toEqual(NOTHING);
+    expect(elector.receive(2, looking(1, 2)).messages).toEqual([]);
     elector.look(log);
     elector.receive(2, looking(1, 9));
     expect([elector.vote.leader, elector.receivedVotes.size]).toEqual([1, 1]);
@@ -77,11 +78,12 @@ it("a late server joins the existing leader, although the notifications differ i
   const elector = new Elector(5, voting([1, 1, 1, 1, 1]));
   const follows = (sid: number, zxid: number) =>
     ({
+      kind: "notification",
       state: sid === 1 ? "leading" : "following",
       round: 4,
-      vote: { leader: 1, epoch: 1, zxid },
+      vote: { leader: 1, epoch: 1, zxid: BigInt(zxid) },
     }) as const;
-  elector.look({ epoch: 0, zxid: 9 });
+  elector.look({ epoch: 0, zxid: 9n });
   elector.receive(2, follows(2, 5));
   elector.receive(3, follows(3, 6));
   expect(elector.state).toBe("looking");
@@ -102,9 +104,9 @@ it("an observer learns the leader, and its vote is not counted", () => {
   const quorums = voting([1, 1, 1]);
   const [observer, voter] = [new Elector(4, quorums), new Elector(3, quorums)];
   voter.look(log);
-  const notification = { state: "looking", round: 1, vote: NO_VOTE } as const;
-  expect(observer.look(log)).toEqual(send({ to: [1, 2, 3], ...notification }));
-  expect(voter.receive(4, notification)).toEqual(send({ to: [4], ...looking(1, 3) }));
+  const notification = { ...looking(1, 0), vote: NO_VOTE };
+  expect(observer.look(log).messages).toEqual([{ to: [1, 2, 3], ...notification }]);
+  expect(voter.receive(4, notification).messages).toEqual([{ to: [4], ...looking(1, 3) }]);
   expect([...voter.receivedVotes.keys()]).toEqual([3]);
   for (const sid of [2, 3]) observer.receive(sid, looking(1, 3));
   observer.elapse();
@@ -116,7 +118,7 @@ describe("an ensemble of any size", () => {
   const ensembleOf = (quorums: Quorums, logs: readonly LogEnd[]) => {
     const servers = logs.map((_, at) => new Elector(at + 1, quorums));
     const links = new Map<string, () => void>();
-    const post = (from: number, { messages }: Step<Message>): void => {
+    const post = (from: number, { messages }: Reaction): void => {
       for (const { to, ...notification } of messages)
         for (const sid of to)
           links.set(`${from} ${sid}`, () =>
@@ -161,7 +163,7 @@ describe("an ensemble of any size", () => {
     throw new Error("the election did not converge");
   };
 
-  const ends = fc.record({ epoch: fc.nat(2), zxid: fc.nat(2) });
+  const ends = fc.record({ epoch: fc.nat(2), zxid: fc.bigInt(0n, 2n) });
 
   it("converges on one leader whose log is as new as a quorum's, after any schedule", () => {
     const sizes = fc.record({
@@ -193,5 +195,50 @@ describe("an ensemble of any size", () => {
       }),
       { seed: 1805, numRuns: 500 },
     );
+  });
+});
+
+describe("the election as a protocol", () => {
+  /** Builds three voters, of which node 1 has the newest log, and an observer. */
+  const start = () =>
+    new Cluster((self) => fastLeaderElection({ zxid: self === 1 ? 2n ** 60n + 1n : 2n ** 60n }), {
+      size: 4,
+      peers: [0, 1, 2],
+    });
+  const leadersOf = ({ nodes }: ReturnType<typeof start>) =>
+    nodes.map(({ core }) => core.view().leader);
+
+  it("elects the newest log, tells those who ask, and then keeps its leader", () => {
+    const cluster = start();
+    const answer = cluster.node(3).request({ kind: "leader" });
+    cluster.run(5_000);
+    expect(answer()).toMatchObject({ outcome: "done", result: 1 });
+    expect(leadersOf(cluster)).toEqual([1, 1, 1, 1]);
+    expect(cluster.nodes.map(({ core }) => core.view().round)).toEqual([1, 1, 1, 1]);
+  });
+
+  it("replaces a silent leader, which steps down and later joins its successor", () => {
+    const cluster = start();
+    cluster.run(1_000);
+    cluster.passes = ({ from, to }) => from !== 1 && to !== 1;
+    cluster.run(3_000);
+    expect(leadersOf(cluster)).toEqual([2, null, 2, 2]);
+    cluster.heal();
+    cluster.run(5_000);
+    expect(leadersOf(cluster)).toEqual([2, 2, 2, 2]);
+  });
+
+  it("does not wait for its backoff when a link opens", () => {
+    const cluster = start();
+    for (const self of [0, 1, 2]) cluster.isolate(self);
+    cluster.run(30_000);
+    cluster.heal();
+    cluster.run(200);
+    expect(leadersOf(cluster).slice(0, 3)).toEqual([1, 1, 1]);
+  });
+
+  it("refuses weights with which nobody can lead", () => {
+    const protocol = fastLeaderElection({ weights: [0, 0, 0] });
+    expect(() => new Cluster(protocol)).toThrow("a voter must have a weight");
   });
 });

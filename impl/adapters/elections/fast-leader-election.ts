@@ -1,119 +1,93 @@
-/** Conformance adapter for ZooKeeper's Fast Leader Election: maps server numbers to node ids. */
-import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
-import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import {
-  Elector,
+/** Conformance adapter for ZooKeeper's Fast Leader Election, whose failure detector is external. */
+import fastLeaderElection, {
+  type ElectionNode,
   type LogEnd,
-  type Message,
-  NO_VOTE,
-  type Notification,
   type Vote,
 } from "../../elections/fast-leader-election.ts";
-import { Quorums } from "../../elections/quorums.ts";
-import { carryOut, sitesOf } from "../../sites.ts";
+import { NO_VOTE } from "../../elections/fast-leader-election/values.ts";
+import { adapt } from "../adapt.ts";
+import type { ModelNode } from "../model-node.ts";
 
-type Parameters = {
+type Node = ModelNode<{
   readonly running: number;
   readonly epochs: readonly number[];
   readonly zxids: readonly number[];
   readonly weights: readonly number[];
   readonly groups: readonly number[];
   readonly timely: boolean;
-};
-interface NotificationFields {
-  readonly phase: Notification["state"];
-  readonly clock: number;
-  readonly vote: (LogEnd & { readonly leader: NodeId }) | null;
-}
+}>;
 
-const quorumsOf = ({ nodes, parameters }: Context<string, Parameters>): Quorums => {
-  const { weights, groups } = parameters;
-  const shares = nodes["server"]!.map(
-    (_, sid) => [sid, { weight: weights[sid] ?? 1, group: groups[sid] ?? 1 }] as const,
-  );
-  return new Quorums(new Map(shares));
+const logOf = ({ parameters }: Node, sid: number): LogEnd => ({
+  epoch: parameters.epochs[sid] ?? 0,
+  zxid: BigInt(parameters.zxids[sid] ?? 0),
+});
+
+const protocolOf = (node: Node) => {
+  const { weights, groups } = node.parameters;
+  return fastLeaderElection({ ...logOf(node, node.self), weights, groups, heartbeat: null });
 };
 
-/**
- * The model's restrictions on timing: only the first `running` servers start, and with `timely` the
- * finalize wait ends only for the best candidate.
- */
-const guardsOf = ({ nodes, parameters }: Context<string, Parameters>, quorums: Quorums) => {
-  const { running, timely } = parameters;
-  const logOf = (sid: number): LogEnd => ({
-    epoch: parameters.epochs[sid] ?? 0,
-    zxid: parameters.zxids[sid] ?? 0,
-  });
+/** The model starts only the first `running` servers. */
+const mayStart = ({ self, parameters, numbersIn }: Node): boolean =>
+  self < parameters.running || self >= numbersIn("server").length;
+
+/** With `timely`, the model ends the finalize wait only for the best candidate. */
+const mayEnd = (node: Node, { leader }: Vote): boolean => {
   const isAhead = (one: LogEnd, other: LogEnd) =>
     one.epoch > other.epoch || (one.epoch === other.epoch && one.zxid >= other.zxid);
-  const best = quorums.voters
-    .filter((sid) => quorums.mayLead(sid))
-    .reduce((one, other) => (isAhead(logOf(other), logOf(one)) ? other : one));
-  return {
-    logOf,
-    mayStart: (sid: number) => sid < running || sid >= nodes["server"]!.length,
-    mayEnd: ({ leader }: Vote) => !timely || leader === best,
-  };
+  const best = node
+    .numbersIn("server")
+    .filter((sid) => node.parameters.weights[sid] !== 0)
+    .reduce((one, other) => (isAhead(logOf(node, other), logOf(node, one)) ? other : one));
+  return !node.parameters.timely || leader === best;
 };
 
-const start = (context: Context<string, Parameters>): RunningNode => {
-  const { ids, siteOf, idsOf } = sitesOf(context, "server", "observer");
-  const quorums = quorumsOf(context);
-  const { logOf, mayStart, mayEnd } = guardsOf(context, quorums);
-  const self = siteOf(context.self);
-  const core = new Elector(self, quorums);
+const voteOf = ({ leader, epoch, zxid }: Vote, { idOf }: Node) =>
+  leader === NO_VOTE.leader ? null : { leader: idOf(leader), epoch, zxid: Number(zxid) };
 
-  const voteOf = (vote: Vote) =>
-    vote.leader === NO_VOTE.leader ? null : { ...vote, leader: ids[vote.leader]! };
-  const sendOf = ({ to, state, round, vote }: Message): Send => ({
-    to: idsOf(to),
-    tag: "Notification",
-    payload: { phase: state, clock: round, vote: voteOf(vote) },
-  });
-  const notificationOf = ({ phase, clock, vote }: NotificationFields): Notification => ({
-    state: phase,
-    round: clock,
-    vote: vote === null ? NO_VOTE : { ...vote, leader: siteOf(vote.leader) },
-  });
-  const isSettled = () => core.state !== "looking" && core.state !== "stopped";
-  const isEnabled = ({ tag, fields }: NodeEvent): boolean => {
-    switch (tag) {
-      case "Start":
-        return core.state === "stopped" && mayStart(self);
-      case "LeaderLost":
-        return isSettled() && core.vote.leader === siteOf(fields["leader"]);
-      case "FinalizeWait":
-        return core.isFinal && mayEnd(core.vote);
-      default:
-        return core.state === "looking" && !core.isFinal;
-    }
-  };
-  const handle = (event: NodeEvent) => {
-    const { tag, from, fields } = event;
-    if (tag === "Notification")
-      return core.receive(siteOf(from), notificationOf(fields as unknown as NotificationFields));
-    if (!isEnabled(event)) return null;
-    return tag === "Start" || tag === "LeaderLost" ? core.look(logOf(self)) : core.elapse();
-  };
+const LOOK = [{ kind: "request", request: { kind: "look" } }] as const;
+const ELAPSE = [{ kind: "timer", name: "election" }] as const;
+
+const state = ({ elector }: ElectionNode, node: Node) => {
   const leadersOf = (votes: readonly (readonly [number, Vote])[]) =>
-    new Map(votes.map(([sid, { leader }]) => [ids[sid]!, ids[leader]!]));
+    new Map(votes.map(([sid, { leader }]) => [node.idOf(sid), node.idOf(leader)]));
   return {
-    take: (event) => {
-      const output = handle(event);
-      return output === null ? [] : carryOut(output, [], sendOf);
-    },
-    state: () => ({
-      phase: core.state === "stopped" ? "asleep" : core.state,
-      clock: core.round,
-      vote: voteOf(core.vote),
-      received: leadersOf([...core.receivedVotes]),
-      settled: leadersOf([...core.settled].map(([sid, { vote }]) => [sid, vote])),
-      isDeciding: core.isFinal,
-    }),
-    restarted: () => start(context),
+    phase: elector.state === "stopped" ? "asleep" : elector.state,
+    clock: elector.round,
+    vote: voteOf(elector.vote, node),
+    received: leadersOf([...elector.receivedVotes]),
+    settled: leadersOf([...elector.settled].map(([sid, { vote }]) => [sid, vote])),
+    isDeciding: elector.isFinal,
   };
 };
 
-const node: StartNode<Parameters> = (context) => start(context);
-const adapter: Adapter = { roles: { server: node, observer: node } };
-export default adapter;
+export default adapt(protocolOf, {
+  peers: ({ numbersIn }) => numbersIn("server"),
+  receives: {
+    Notification: ({ phase, clock, vote }, { numberOf }) => ({
+      kind: "notification",
+      state: phase,
+      round: clock,
+      vote:
+        vote === null
+          ? NO_VOTE
+          : { leader: numberOf(vote.leader), epoch: vote.epoch, zxid: BigInt(vote.zxid) },
+    }),
+  },
+  sends: {
+    notification: ({ state, round, vote }, node) => ({
+      phase: state,
+      clock: round,
+      vote: voteOf(vote, node),
+    }),
+  },
+  inputs: {
+    Start: (_, node, { core }) => (core.elector.state === "stopped" && mayStart(node) ? LOOK : []),
+    LeaderLost: ({ leader }, { numberOf }, { core }) =>
+      core.elector.leader === numberOf(leader) ? LOOK : [],
+    FinalizeWait: (_, node, { core: { elector } }) =>
+      elector.isFinal && mayEnd(node, elector.vote) ? ELAPSE : [],
+    NotificationTimeout: (_, __, { core }) => (core.elector.isFinal ? [] : ELAPSE),
+  },
+  roles: { server: { state }, observer: { state } },
+});

@@ -1,20 +1,34 @@
-/** The durable state of a ZAB server: accepted epoch, current epoch and transaction history. */
-import {
-  type Difference,
-  type DiskRecord,
-  epochOf,
-  type Transaction,
-  type Zxid,
-} from "./values.ts";
+/**
+ * The durable state of a ZAB server: accepted epoch, current epoch, snapshot and transactions. It
+ * collects the records and events that its changes cause.
+ */
+import type { Event } from "../../core.ts";
+import { formatZxid } from "../../elections/fast-leader-election/values.ts";
+import { piecesOf, SnapshotReceiver } from "../snapshot-transfer.ts";
+import { History } from "./history.ts";
+import type { Difference, DiskRecord, Snapshot, Transaction, Zxid } from "./values.ts";
 
 export class Ledger {
+  readonly history = new History();
   #acceptedEpoch = 0;
   #currentEpoch = 0;
-  readonly #history: Transaction[] = [];
+  #snapshot: Snapshot = { index: 0, zxid: 0n, chunks: [] };
   #delivered = 0;
-  /** The number of committed transactions already handed to the application. */
-  #emitted = 0;
-  #records: DiskRecord[] = [];
+  readonly #records: DiskRecord[] = [];
+  #events: Event<number>[] = [];
+
+  /** Recovers from disk records. Transactions after the snapshot will be delivered again. */
+  constructor(records: Iterable<DiskRecord>) {
+    const pieces = new SnapshotReceiver();
+    for (const record of records) {
+      if (record.kind !== "snapshot") this.#restore(record);
+      else {
+        const chunks = pieces.restore(record.piece);
+        if (chunks !== null) this.#load({ index: record.piece.index, zxid: record.zxid, chunks });
+      }
+    }
+    this.#events = this.#events.slice(-1);
+  }
 
   get acceptedEpoch(): number {
     return this.#acceptedEpoch;
@@ -24,44 +38,13 @@ export class Ledger {
     return this.#currentEpoch;
   }
 
-  get history(): readonly Transaction[] {
-    return this.#history;
+  get snapshot(): Snapshot {
+    return this.#snapshot;
   }
 
   /** The length of the delivered prefix of the transaction history. */
   get delivered(): number {
     return this.#delivered;
-  }
-
-  get last(): Zxid {
-    return this.#history.at(-1)?.zxid ?? 0n;
-  }
-
-  get lastDelivered(): Zxid {
-    return this.#history[this.#delivered - 1]?.zxid ?? 0n;
-  }
-
-  /** Returns the number of transactions in the history up to and including this zxid. */
-  countTo(zxid: Zxid): number {
-    return this.#history.findLastIndex((one) => one.zxid <= zxid) + 1;
-  }
-
-  /** Returns ZooKeeper's DIFF, TRUNC or SNAP to synchronize a follower whose log ends at `last`. */
-  differenceFrom(last: Zxid): Difference {
-    const common = this.countTo(last);
-    const after = this.#history[common - 1]?.zxid ?? 0n;
-    if (after === last) return { by: "diff", after, missing: this.#history.slice(common) };
-    // Truncating a follower's log is safe only within one epoch, where logs share a prefix.
-    if (epochOf(after) === epochOf(last))
-      return { by: "truncation", after, missing: this.#history.slice(common) };
-    return { by: "snapshot", after, missing: [...this.#history] };
-  }
-
-  /** Applies a disk record to the in-memory state. */
-  restore(record: DiskRecord): void {
-    if (record.kind === "accepted-epoch") this.#acceptedEpoch = record.epoch;
-    if (record.kind === "current-epoch") this.#currentEpoch = record.epoch;
-    if (record.kind === "transactions") this.#replace(record.after, record.written);
   }
 
   accept(epoch: number): void {
@@ -72,12 +55,15 @@ export class Ledger {
     this.#write({ kind: "current-epoch", epoch });
   }
 
-  /** Adopts the leader's history. A power failure can undo this until the next fsync. */
-  learn({ by, after, missing }: Difference): void {
-    // A delayed catch-up message (DIFF) must not remove transactions received since it was sent.
-    const keep = { diff: this.last, truncation: after, snapshot: 0n }[by];
-    const written = missing.filter(({ zxid }) => zxid > keep);
-    this.#write({ kind: "transactions", after: keep, written });
+  /**
+   * Adopts a batch of the leader's history. It removes only transactions that the leader lacks: a
+   * crash between two batches must not lose one that this server has acknowledged.
+   */
+  learn({ by, after, previous, missing }: Difference): void {
+    const { history } = this;
+    if (by !== "diff" && after < history.last) this.#replace(after, []);
+    const start = missing.findIndex(({ zxid }) => !history.has(zxid));
+    if (start !== -1) this.#replace(missing[start - 1]?.zxid ?? previous, missing.slice(start));
   }
 
   fsync(): void {
@@ -85,36 +71,84 @@ export class Ledger {
   }
 
   append(transaction: Transaction): void {
-    this.#write({ kind: "transactions", after: this.last, written: [transaction] });
+    this.#write({ kind: "transactions", after: this.history.last, written: [transaction] });
     this.fsync();
   }
 
-  /** Marks the first `count` transactions as delivered, and returns the newly delivered ones. */
-  deliver(count: number): readonly Transaction[] {
-    const before = this.#delivered;
-    this.#delivered = Math.max(before, count);
-    return this.#history.slice(before, count);
+  /** Delivers the transactions up to this index, unless they have been delivered. */
+  deliver(count: number): void {
+    while (this.#delivered < count) {
+      const index = ++this.#delivered;
+      this.#events.push({ kind: "apply", index, commands: [this.history.at(index).data] });
+    }
   }
 
-  takeRecords(): readonly DiskRecord[] {
-    const records = this.#records;
-    this.#records = [];
-    return records;
+  /** Replaces the history with the leader's snapshot, whose last transaction it lacks. */
+  install(snapshot: Snapshot): void {
+    this.#load(snapshot);
+    for (const record of recordsOf(snapshot)) this.#records.push(record);
   }
 
-  takeDelivered(): readonly Transaction[] {
-    const delivered = this.#history.slice(this.#emitted, this.#delivered);
-    this.#emitted = this.#delivered;
-    return delivered;
+  /** Takes a snapshot of delivered transactions, and frees those up to `base`. */
+  compact(index: number, chunks: readonly string[], base: number): void {
+    this.#snapshot = { index, zxid: this.history.zxidAt(index), chunks };
+    this.history.compact(base);
+  }
+
+  /** Returns records that are equivalent to all so far. */
+  checkpoint(batchSize: number): readonly DiskRecord[] {
+    const { history } = this;
+    const records = recordsOf(this.#snapshot);
+    for (let from = this.#snapshot.index; from < history.length;) {
+      const to = history.endOfBatch(from, history.length, batchSize);
+      const [after, written] = [history.zxidAt(from), history.slice(from, to)];
+      records.push({ kind: "transactions", after, written });
+      from = to;
+    }
+    return [
+      ...records,
+      { kind: "force" },
+      { kind: "accepted-epoch", epoch: this.#acceptedEpoch },
+      { kind: "current-epoch", epoch: this.#currentEpoch },
+    ];
+  }
+
+  /** Returns the records and events since the last call. */
+  take(): { readonly records: readonly DiskRecord[]; readonly events: readonly Event<number>[] } {
+    return { records: this.#records.splice(0), events: this.#events.splice(0) };
+  }
+
+  /** @throws Error rather than leave a gap, or drop what was delivered */
+  #replace(after: Zxid, written: readonly Transaction[]): void {
+    if (after < this.history.zxidAt(this.#delivered))
+      throw new Error(`the leader lacks delivered transactions after ${formatZxid(after)}`);
+    if (written.length > 0 && !this.history.has(after))
+      throw new Error(`the leader's history follows ${formatZxid(after)}, which is not in the log`);
+    this.#write({ kind: "transactions", after, written });
   }
 
   #write(record: DiskRecord): void {
-    this.restore(record);
+    this.#restore(record);
     this.#records.push(record);
   }
 
-  #replace(after: Zxid, written: readonly Transaction[]): void {
-    this.#history.length = this.countTo(after);
-    for (const transaction of written) this.#history.push(transaction);
+  #restore(record: DiskRecord): void {
+    const { history } = this;
+    if (record.kind === "accepted-epoch") this.#acceptedEpoch = record.epoch;
+    if (record.kind === "current-epoch") this.#currentEpoch = record.epoch;
+    if (record.kind !== "transactions") return;
+    if (record.after < history.last) history.truncate(history.countTo(record.after));
+    // A record may begin before the snapshot, which covers that part of it.
+    for (const one of record.written) if (one.zxid > history.last) history.push(one);
+  }
+
+  #load(snapshot: Snapshot): void {
+    const { index, zxid, chunks } = snapshot;
+    [this.#snapshot, this.#delivered] = [snapshot, index];
+    this.history.reset(index, zxid);
+    this.#events.push({ kind: "install", index, chunks });
   }
 }
+
+const recordsOf = ({ index, zxid, chunks }: Snapshot): DiskRecord[] =>
+  piecesOf(index, chunks).map((piece) => ({ kind: "snapshot", zxid, piece }));

@@ -1,91 +1,125 @@
-/** Message, disk record and output types of ZAB. The application chooses their encoding. */
-import type { Addressed, Step } from "../../step.ts";
+/** The messages and disk records of ZAB. */
+import { Schema as S } from "@effect/schema";
+import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import type { Addressed, Output } from "../../core.ts";
+import { Notification, Zxid } from "../../elections/fast-leader-election/values.ts";
+import { ReadIndex, ReadRequest } from "../reads.ts";
+import type { LogTypes } from "../replicated-log.ts";
+import { Piece } from "../snapshot-transfer.ts";
 
-/** A ZooKeeper transaction id: the epoch in the high 32 bits, a counter in the low 32 bits. */
-export type Zxid = bigint;
+export type { Zxid };
+
+/** The last transaction of an epoch. The next zxid would belong to another leader. */
+export const COUNTER_MAX = 0xffff_ffff;
 
 export const zxidOf = (epoch: number, counter: number): Zxid =>
   (BigInt(epoch) << 32n) | BigInt(counter);
 
 export const epochOf = (zxid: Zxid): number => Number(zxid >> 32n);
 
-export interface Transaction {
+export const counterOf = (zxid: Zxid): number => Number(BigInt.asUintN(32, zxid));
+
+const Transaction = S.Struct({ zxid: Zxid, data: TextOrBytes });
+export type Transaction = typeof Transaction.Type;
+
+/** The state machine after the first `index` transactions, of which the last has this `zxid`. */
+export interface Snapshot {
+  readonly index: number;
   readonly zxid: Zxid;
-  /** The transaction's payload, opaque to ZAB. */
-  readonly data: string | Uint8Array;
+  readonly chunks: readonly string[];
 }
 
-/**
- * A ZAB disk operation. The accepted and the current epoch each have a file, which is fsynced
- * immediately. Transactions are written without fsync; a record of kind `force` requests it.
- */
-export type DiskRecord =
+const SnapshotPiece = variant("snapshot", { zxid: Zxid, piece: Piece });
+
+export const DiskRecord = S.Union(
+  /** The first record: the version of this format, and the server that owns the log. */
+  variant("ensemble", { version: S.Literal(1), self: Natural, servers: S.Array(Natural) }),
   /** Replaces all transactions after the zxid `after`. */
-  | {
-      readonly kind: "transactions";
-      readonly after: Zxid;
-      readonly written: readonly Transaction[];
-    }
-  | { readonly kind: "force" }
+  variant("transactions", { after: Zxid, written: S.Array(Transaction) }),
+  /**
+   * Where ZooKeeper fsyncs its transaction log. Its epochs have files of their own, so that only
+   * this orders them after the transactions. A host with one log keeps that order anyway.
+   */
+  variant("force", {}),
   /** ZAB's acceptedEpoch: the last epoch that the server accepted. It rejects older leaders. */
-  | { readonly kind: "accepted-epoch"; readonly epoch: number }
+  variant("accepted-epoch", { epoch: Natural }),
   /** ZAB's currentEpoch: the last epoch in which the server synchronized with the leader. */
-  | { readonly kind: "current-epoch"; readonly epoch: number };
+  variant("current-epoch", { epoch: Natural }),
+  /** The last piece of a snapshot replaces all transactions. */
+  SnapshotPiece,
+);
+export type DiskRecord = typeof DiskRecord.Type;
 
-/** The update that synchronizes a follower's transaction log with the leader's. */
-export interface Difference {
+/** A batch of the transactions with which the leader's epoch starts. */
+const Difference = variant("difference", {
+  epoch: Natural,
   /**
-   * How a follower's log is synchronized: ZooKeeper's DIFF, TRUNC or SNAP. A snapshot replaces the
-   * whole log if it ends in a different epoch.
+   * ZooKeeper's DIFF, TRUNC or SNAP. With `snapshot` the leader cannot tell where the two logs
+   * diverge, and sends all that it has. Batches after the first are `diff`.
    */
-  readonly by: "diff" | "truncation" | "snapshot";
-  /** The leader's highest transaction id (zxid) that does not exceed the follower's last one. */
-  readonly after: Zxid;
-  readonly missing: readonly Transaction[];
-}
+  by: S.Literal("diff", "truncation", "snapshot"),
+  /** Unless this is a `diff`, the leader lacks all of the follower's transactions after this. */
+  after: Zxid,
+  /** The transaction that precedes `missing` in the leader's history. */
+  previous: Zxid,
+  missing: S.Array(Transaction),
+  isLast: S.Boolean,
+});
+export type Difference = typeof Difference.Type;
 
-/** A ZAB message from the leader to a follower. */
-export type LeaderMessage =
-  | { readonly kind: "leader-info"; readonly epoch: number }
-  | ({ readonly kind: "difference"; readonly epoch: number } & Difference)
+/** A message from the leader to a follower. */
+const LeaderMessage = S.Union(
+  variant("leader-info", { epoch: Natural, attempt: Natural }),
+  SnapshotPiece,
+  Difference,
   /** ZAB's NEWLEADER: ends the transfer of the transactions with which the new epoch starts. */
-  | { readonly kind: "new-leader"; readonly epoch: number }
-  /**
-   * ZAB's UPTODATE: the follower delivers all transactions up to `committed`, and may serve
-   * clients.
-   */
-  | { readonly kind: "up-to-date"; readonly epoch: number; readonly committed: Zxid }
-  | { readonly kind: "proposal"; readonly transaction: Transaction }
-  | { readonly kind: "commit"; readonly zxid: Zxid };
+  variant("new-leader", { epoch: Natural }),
+  /** ZAB's UPTODATE: the follower delivers up to `committed`, and may serve clients. */
+  variant("up-to-date", { epoch: Natural, committed: Zxid }),
+  variant("proposal", { transaction: Transaction }),
+  variant("commit", { zxid: Zxid }),
+  /** A heartbeat. Its `round` confirms the reads that arrived before it was sent. */
+  variant("ping", { round: Natural }),
+  ReadIndex,
+);
+export type LeaderMessage = typeof LeaderMessage.Type;
 
-/** A ZAB message from a follower to the leader. */
-export type LearnerMessage =
-  | { readonly kind: "follower-info"; readonly acceptedEpoch: number }
-  | {
-      readonly kind: "epoch-accepted";
-      readonly epoch: number;
-      /**
-       * The follower's current epoch; null if it had already accepted the proposed epoch, so that
-       * it is not counted twice.
-       */
-      readonly currentEpoch: number | null;
-      readonly last: Zxid;
-    }
+/** A message from a follower to the leader. */
+const LearnerMessage = S.Union(
   /**
-   * ZAB's ACK: the transaction is durable on the follower. A transaction id with counter 0
-   * acknowledges NEWLEADER.
+   * ZooKeeper opens a connection for each attempt to follow. Here attempts share an ordered link,
+   * and a follower ignores everything before the `leader-info` that repeats this `attempt`.
    */
-  | { readonly kind: "ack"; readonly zxid: Zxid };
+  variant("follower-info", { acceptedEpoch: Natural, attempt: Natural }),
+  /** `currentEpoch` is null if the follower had already accepted this epoch: it counts only once. */
+  variant("epoch-accepted", { epoch: Natural, currentEpoch: S.NullOr(Natural), last: Zxid }),
+  /** Flow control: the pieces that have arrived, or null once the follower has the snapshot. */
+  variant("snapshot-ack", { received: S.NullOr(Natural) }),
+  /** Flow control: the follower has the leader's history up to `zxid`. */
+  variant("difference-ack", { zxid: Zxid }),
+  /** ZAB's ACK: the transaction is durable on the follower. Counter 0 acknowledges NEWLEADER. */
+  variant("ack", { zxid: Zxid }),
+  variant("pong", { round: Natural }),
+  ReadRequest,
+);
+export type LearnerMessage = typeof LearnerMessage.Type;
 
-/** Any ZAB message. A prospective leader sends `leading` to make the other servers connect. */
-export type Content = { readonly kind: "leading" } | LeaderMessage | LearnerMessage;
+/** A prospective leader sends `leading` to make the other servers connect. */
+const Content = S.Union(
+  variant("leading", {}),
+  ...LeaderMessage.members,
+  ...LearnerMessage.members,
+);
+export type Content = typeof Content.Type;
 
 export type Message = Addressed & Content;
 
-/**
- * The I/O that the caller must perform, in this order: execute the disk operations sequentially,
- * send the messages, apply the delivered transactions to the database.
- */
-export interface Effects extends Step<Message, DiskRecord> {
-  readonly delivered: readonly Transaction[];
+export const ZabMessage = S.Union(Notification, ...Content.members);
+
+export interface ZabTypes extends LogTypes {
+  readonly message: typeof ZabMessage.Type;
+  readonly record: DiskRecord;
 }
+
+/** What a method of `Zab` asks of the host. */
+export type Effects = Partial<Output<ZabTypes>>;

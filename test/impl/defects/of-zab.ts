@@ -4,11 +4,9 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "enters-the-epoch-before-its-history-is-on-the-disk",
     part: "follower.ts",
-    find: `if (this.#awaitsHistory(message.epoch)) this.#ledger.learn(message);`,
-    replace: `if (this.#awaitsHistory(message.epoch)) {
-          this.#ledger.enter(message.epoch);
-          this.#ledger.learn(message);
-        }`,
+    find: `this.#ledger.learn(difference);`,
+    replace: `this.#ledger.enter(difference.epoch);
+    this.#ledger.learn(difference);`,
     scenario: "two-servers",
     shows: {
       node: "server2",
@@ -48,7 +46,7 @@ export const DEFECTS: readonly Defect[] = [
     name: "forgets-the-epoch-that-it-has-agreed-to",
     part: "ledger.ts",
     find: `this.#write({ kind: "accepted-epoch", epoch });`,
-    replace: `this.restore({ kind: "accepted-epoch", epoch });`,
+    replace: `this.#restore({ kind: "accepted-epoch", epoch });`,
     scenario: "two-servers",
     shows: {
       node: "server1",
@@ -74,8 +72,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "truncates-nothing",
     part: "ledger.ts",
-    find: `truncation: after`,
-    replace: `truncation: this.last`,
+    find: `by !== "diff"`,
+    replace: `by === "snapshot"`,
     nightly: true,
     scenario: "three-servers",
     shows: {
@@ -88,7 +86,7 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "leads-who-has-more",
     part: "leadership.ts",
-    find: ` || (lead === 0 && last > this.#ledger.last)`,
+    find: ` || (lead === 0 && last > this.#ledger.history.last)`,
     replace: ``,
     scenario: "two-servers",
     shows: {
@@ -108,32 +106,33 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "proposes-to-the-ready-only",
     part: "leadership.ts",
-    find: `return [{ to, kind: "proposal", transaction }, `,
-    replace: `return [{ to: this.#ready, kind: "proposal", transaction }, `,
+    find: `+ 1n, data });`,
+    replace: `+ 1n, data });
+    for (const { isReady, feed } of this.#learners.values()) if (!isReady) feed?.take();`,
     scenario: "two-servers",
     shows: { node: "server1", event: "Write", after: 14, differs: ["sends"] },
   },
   {
     name: "sends-proposals-as-history",
-    part: "leadership.ts",
-    find: `epochOf(zxid) === epoch);`,
-    replace: `epochOf(zxid) > epoch);`,
+    part: "feed.ts",
+    find: `history.countTo(zxidOf(epoch, 0))`,
+    replace: `history.length`,
     scenario: "two-servers",
     shows: { node: "server1", event: "AckEpoch from server2", after: 14, differs: ["sends"] },
   },
   {
     name: "commit-skips-to-the-last-proposal",
-    part: "leadership.ts",
-    find: `{ to, kind: "commit", zxid }`,
-    replace: `{ to, kind: "commit", zxid: this.#ledger.last }`,
+    part: "feed.ts",
+    find: `history.zxidAt(++this.#committed)`,
+    replace: `(this.#committed++, history.last)`,
     scenario: "two-servers",
     shows: { node: "server1", event: "Ack from server2", after: 12, differs: ["sends"] },
   },
   {
     name: "keeps-a-follower-whose-connection-is-broken",
     part: "leadership.ts",
-    find: `this.#learners.delete(learner);`,
-    replace: `return;`,
+    find: `last !== null) this.#learners.delete(learner);`,
+    replace: `last !== null) return;`,
     scenario: "broken-link",
     shows: {
       node: "server1",
