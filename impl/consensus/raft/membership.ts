@@ -43,7 +43,7 @@ const succeed = (
   { voters, learners }: Members,
   outgoing: readonly number[],
 ): Membership => {
-  const members = [...voters, ...outgoing, ...learners];
-  const removed = [...from.removed, ...membersOf(from)].filter((site) => !members.includes(site));
+  const members = new Set([...voters, ...outgoing, ...learners]);
+  const removed = [...from.removed, ...membersOf(from)].filter((site) => !members.has(site));
   return { voters, outgoing, learners, removed: removed.slice(-MEMBERS_MAX) };
 };
