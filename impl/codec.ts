@@ -2,6 +2,9 @@
 import { Either, ParseResult, Schema as S } from "@effect/schema";
 import type { Codec } from "./core.ts";
 
+/** The copy of the schema library that the codecs use, for the schemas of your own protocol. */
+export { S as Schema };
+
 /** The longest text of an error: it quotes what arrived, which may be megabytes. */
 const MESSAGE_LENGTH_MAX = 200;
 

@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
@@ -34,7 +34,10 @@ const PAGES = "node_modules/vite/bin/vite.js";
 
 const inputs = digestOf(INPUTS);
 if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
-  const modules = modulesByName();
+  const modules = [
+    ...modulesByName("models", filesAt("models")),
+    ...modulesByName("impl", filesAt("impl").filter(hasShortName)),
+  ];
   if (![COMPILER, PAGES, "node_modules/rolldown"].every((tool) => existsSync(tool)))
     exitWithoutTools();
   rmSync("dist", { recursive: true, force: true });
@@ -43,7 +46,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
     run("scripts/bundle.mjs"),
     run(PAGES, "build", "--config", "pages/vite.config.ts"),
   ]);
-  for (const [name, file] of modules) if (dirname(file) !== "models") writeReExport(name, file);
+  for (const [name, file] of modules) if (file !== `${name}.ts`) writeReExport(name, file);
   const program = "dist/checks/cli/main.js";
   // npm sets the executable bit only when it links a program for the first time.
   chmodSync(program, 0o755);
@@ -66,37 +69,51 @@ function exitWithoutTools() {
 }
 
 /**
- * Maps each `strategos/models/NAME` to its file. If a module in a `shared` folder has the same name
- * as a model, the model wins. Any other name clash fails the build.
+ * Whether a file is `strategos/impl/NAME`. All others are imported by their path, such as
+ * `strategos/impl/runtime/host`.
+ *
+ * @param {string} file
  */
-function modulesByName() {
-  const files = filesAt("models").filter((file) => file.endsWith(".ts"));
+function hasShortName(file) {
+  const folders = dirname(file).split(sep).slice(1);
+  return folders.length <= 1 && folders[0] !== "adapters" && folders[0] !== "runtime";
+}
+
+/**
+ * Maps each `FOLDER/NAME` to its file. If a module in a `shared` folder has the same name as a
+ * model, the model wins. Any other name clash fails the build.
+ *
+ * @param {string} folder
+ * @param {readonly string[]} candidates
+ */
+function modulesByName(folder, candidates) {
+  const files = candidates.filter((file) => file.endsWith(".ts"));
   const names = new Set(files.map((file) => basename(file, ".ts")));
   return new Map(
     [...names].map((name) => {
       const named = files.filter((file) => basename(file, ".ts") === name);
       const unshared = named.filter((file) => basename(dirname(file)) !== "shared");
       const [file = "", other] = unshared.length > 0 ? unshared : named;
-      if (other === undefined) return [name, file];
-      console.error(`${file} and ${other} would both be strategos/models/${name}: rename one`);
+      if (other === undefined) return [join(folder, name), file];
+      console.error(`${file} and ${other} would both be strategos/${folder}/${name}: rename one`);
       process.exit(1);
     }),
   );
 }
 
 /**
- * Writes a re-export, so that `strategos/models/NAME` resolves without the module's folder.
+ * Writes a re-export, so that `strategos/models/NAME` or `strategos/impl/NAME` resolves.
  *
  * @param {string} name
  * @param {string} file
  */
 function writeReExport(name, file) {
-  const path = relative("models", file).replace(/ts$/, "js");
+  const path = relative(dirname(name), file).replace(/ts$/, "js");
   const hasDefault = /^export default/m.test(readFileSync(file, "utf8"));
   const text = `export * from "./${path}";\n`;
   for (const end of ["js", "d.ts"])
     writeFileSync(
-      `dist/models/${name}.${end}`,
+      `dist/${name}.${end}`,
       hasDefault ? `${text}export { default } from "./${path}";\n` : text,
     );
 }

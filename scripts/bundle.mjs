@@ -19,9 +19,8 @@ const entries = [
   "checks/harness",
   "checks/vitest",
   "checks/effect",
-  "impl/adapter",
   ...modulesIn("models"),
-  ...modulesIn("impl/adapters"),
+  ...modulesIn("impl"),
 ];
 
 /** @param {string} folder */

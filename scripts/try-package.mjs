@@ -161,6 +161,13 @@ function tryShipped(project, language) {
   const strategos = (...args) => run(project, "npx", "--no-install", "strategos", ...args);
   strategos("check", `shipped.${language}`, ...scenario);
   expectIn(strategos("conform", `shipped.${language}`, "--impl", adapter, ...scenario), /conforms/);
+  const core = [
+    'import bully from "strategos/impl/bully";',
+    "const { core } = bully().start({ self: 0, peers: [0, 1], incarnation: 1, records: [] });",
+    "console.log(`leader ${core.contender.leader}`);",
+  ].join("\n");
+  writeFileSync(join(project, `core.${language}`), `${core}\n`);
+  expectIn(run(project, process.execPath, "--input-type=module", "-e", core), /^leader 1$/m);
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Tests that every import path of the built package resolves to the right module. */
-import { readdirSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { describe, expect, inject, it } from "vitest";
-import { modelFiles } from "../../checks/base/host/paths.ts";
+import { implFiles, modelFiles } from "../../checks/base/host/paths.ts";
 import { catalogue } from "../../models/index.ts";
 import { counter } from "../cli/counter.ts";
 import { root, strategos, write } from "../cli/strategos.ts";
@@ -28,6 +28,7 @@ const sources: Readonly<Record<string, string>> = {
   "strategos/harness": join(root, "checks/harness.ts"),
   "strategos/vitest": join(root, "checks/vitest.ts"),
   ...modelFiles(),
+  ...implFiles(),
 };
 const schemas = readdirSync(join(root, "docs/schemas"));
 const documents: Readonly<Record<string, string>> = {
@@ -57,7 +58,9 @@ describe("the built package", () => {
 
   it("has no entry in `exports` that these tests do not cover", () => {
     const names = Object.keys({ ...sources, ...documents });
-    const paths = names.map((name) => name.replace("strategos", ".").replace(/s\/.*/, "s/*"));
+    const paths = names.map((name) =>
+      name.replace("strategos", ".").replace(/^(\.\/\w+)\/.*/, "$1/*"),
+    );
     expect(new Set(paths)).toEqual(new Set(Object.keys(exports)));
   });
 
@@ -96,6 +99,27 @@ describe("the built package", () => {
       /\bdefault\b[^:\n]*;$/m.test(read(`dist/models/${name}.d.ts`)),
     );
     expect(withDefault).toEqual(expect.arrayContaining(catalogue.map(({ name }) => name)));
+  });
+
+  it("has the types of every implementation", () => {
+    const missing = Object.keys(implFiles()).filter(
+      (name) => !existsSync(join(inject("installed"), `${name.replace("strategos", "dist")}.d.ts`)),
+    );
+    expect(missing).toEqual([]);
+  });
+
+  it.each([
+    ["adapter", false],
+    ["runtime", false],
+    ["codec", true],
+  ])("loads the schema library for strategos/impl/%s: %s", (name, expected) => {
+    const loaded = new Set([join(inject("installed"), `dist/impl/${name}.js`)]);
+    for (const file of loaded)
+      for (const [, path] of readFileSync(file, "utf8").matchAll(
+        /^(?:im|ex)port [^;]*?"(\.[^"]*)";$/gm,
+      ))
+        loaded.add(join(dirname(file), path!));
+    expect([...loaded].some((file) => file.endsWith("chunks/effect.js"))).toBe(expected);
   });
 
   it("resolves every JSON document", async () => {

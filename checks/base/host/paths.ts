@@ -39,6 +39,24 @@ export const modelFiles = (): Readonly<Record<string, string>> => {
 };
 
 /**
+ * All modules that can be imported as `strategos/impl/PATH`, with their files. A protocol or a
+ * service is also `strategos/impl/NAME`.
+ */
+export const implFiles = (): Readonly<Record<string, string>> => {
+  const folder = dirname(moduleFile("impl/core"));
+  const files = readdirSync(folder, { encoding: "utf8", recursive: true })
+    .filter((file) => /(?<!\.d)\.[jt]s$/.test(file))
+    .map(
+      (file) => [file.slice(0, -".ts".length).replaceAll(sep, "/"), join(folder, file)] as const,
+    );
+  const short = files
+    .filter(([path]) => /^(?!adapters\/|runtime\/)[^/]+\/[^/]+$/.test(path))
+    .map(([path, file]) => [basename(path), file] as const);
+  const all = [...files, ...short].map(([path, file]) => [`strategos/impl/${path}`, file]);
+  return Object.fromEntries(all);
+};
+
+/**
  * Finds a file by name in a folder, recursively. Falls back to `folder/name` if there is no match.
  */
 export const fileNamed = (name: string, folder: string): string =>

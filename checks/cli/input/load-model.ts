@@ -8,7 +8,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { unknownName } from "../../base/names.ts";
-import { moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
+import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
 import { encodingOf } from "./text-file.ts";
@@ -136,5 +136,6 @@ const packageModules = (): readonly string[] => {
   const { name, exports } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8"));
   const models = (writtenEntries() ?? []).map((model) => `${name}/models/${model.name}`);
   const others = Object.keys(exports).filter((path) => !/json|schemas|\*/.test(path));
-  return [...others.map((path) => path.replace(".", name)), ...models];
+  const cores = Object.keys(implFiles()).filter((path) => path.split("/").length === 3);
+  return [...others.map((path) => path.replace(".", name)), ...models, ...cores];
 };

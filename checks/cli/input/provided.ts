@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as used from "../../effect.ts";
-import { modelFiles, moduleFile, packageRoot } from "../../base/host/paths.ts";
+import { implFiles, modelFiles, moduleFile, packageRoot } from "../../base/host/paths.ts";
 
 interface Provided {
   readonly alias: Record<string, string>;
@@ -17,6 +17,7 @@ interface Provided {
 export const provided = (): Provided => ({
   alias: {
     ...modelFiles(),
+    ...implFiles(),
     "strategos/model": moduleFile("models/language/protocol"),
     "strategos/adapter": moduleFile("impl/adapter"),
     "strategos/sim": moduleFile("checks/sim"),
