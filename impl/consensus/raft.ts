@@ -1,6 +1,7 @@
 /**
  * Raft as a replicated log, with pre-vote, CheckQuorum, pipelining, snapshots, linearizable reads on
- * any node, membership changes and leadership transfer. For a replicated key-value store:
+ * any node, membership changes and leadership transfer. It is fit to run. Its timers are `heartbeat`,
+ * `lease`, `election`, `requests` and `replicate:PEER`. For a replicated key-value store:
  * `replicated(raft(), keyValueStore)`.
  */
 import { codecOf } from "../codec.ts";
@@ -17,7 +18,7 @@ export type { Options as RaftOptions } from "./raft/options.ts";
 
 const codecs = { message: codecOf(Content), record: codecOf(DiskRecord), request: logRequests };
 
-/** @throws RangeError if an option is unknown or out of range */
+/** @throws TypeError if an option is invalid */
 export default function raft(options: Partial<Options> = {}): ReplicatedLog<RaftTypes, RaftCore> {
   const all = withDefaults(options);
   return {

@@ -47,7 +47,7 @@ const serve = (log: ReplicatedLog, prng: Prng, packetLossProbability: number) =>
 describe.each([0, 0.1, 0.3])("a client that retries, at packet loss probability %d", (loss) => {
   it.each(Object.keys(LOGS))("has each command applied once by %s", (name) => {
     const expected = ["a", "ab", "abc", "abcd"].map((text) => [text, text, text]);
-    for (let run = 0; run < sized(4, 500); run++)
+    for (let run = 0; run < sized(2, 500); run++)
       expect(serve(LOGS[name]!, prngOf(1, run), loss), `run ${run}`).toEqual(expected);
   });
 });

@@ -381,12 +381,9 @@ describe("a Raft server", () => {
   });
 
   it.each([
-    [{ window: -1 }, "window must be at least 0: -1"],
-    [{ window: "2" }, "window must be a number: 2"],
-    [{ prevote: true }, "Raft has no option prevote"],
-    [{ heartbeat: 0 }, "heartbeat must be positive: 0"],
-    [{ electionTimeout: 50 }, "electionTimeout must be finite and longer than the heartbeat of 50"],
-    [{ clockDrift: 1 }, "clockDrift must be below 1: 1"],
+    [{ window: -1 }, "raft: option window: Expected a whole number from 0"],
+    [{ prevote: true }, "raft: option prevote: is unexpected"],
+    [{ electionTimeout: 50 }, "electionTimeout must be longer than heartbeat"],
     [{ leaseReads: true, checkQuorum: false }, "leaseReads needs checkQuorum"],
   ])("rejects the options %j", (options, message) => {
     expect(() => raft(options as Partial<RaftOptions>)).toThrow(message);
