@@ -14,28 +14,31 @@ import { LEVELS } from "../../histories/transactions/levels.ts";
 import { quote } from "../../model/schema/print.ts";
 import { randomGiven } from "./random-flags.ts";
 
-/** The flags that define a run, as parsed by `commander`. */
-export interface ProgramFlags {
+/** The flags that define any run under faults, as parsed by `commander`. */
+export interface RunFlags {
+  readonly timeLimit?: number;
+  readonly rate?: number;
+  readonly concurrency?: string;
+  readonly keyCount?: number;
+  readonly maxWritesPerKey?: number;
+  readonly nemesis?: readonly string[];
+  readonly nemesisInterval?: number;
+  readonly recovery?: number;
+  readonly availability?: number;
+  readonly checkTimeout?: number;
+}
+
+export interface ProgramFlags extends RunFlags {
   readonly bin?: string;
   readonly nodeCount?: number;
   readonly nodes?: string;
   readonly workload?: WorkloadName;
-  readonly timeLimit?: number;
-  readonly rate?: number;
-  readonly concurrency?: string;
   readonly topology?: TopologyName;
-  readonly keyCount?: number;
   readonly maxTxnLength?: number;
-  readonly maxWritesPerKey?: number;
   readonly latency?: number;
   readonly latencyDist?: LatencyDist;
-  readonly nemesis?: readonly string[];
-  readonly nemesisInterval?: number;
   readonly seed?: number;
-  readonly recovery?: number;
   readonly consistencyModels?: readonly string[];
-  readonly availability?: number;
-  readonly checkTimeout?: number;
 }
 
 const FAULTS: readonly FaultName[] = [...FAULT_NAMES, "kill"];
@@ -48,7 +51,7 @@ export const programOptions = (
   args: readonly string[],
   flags: ProgramFlags,
 ): Omit<ProgramOptions, "folder"> & { readonly seed: number } => {
-  const { bin, workload = "lin-kv", timeLimit = 60, rate = 50, seed = randomSeed() } = flags;
+  const { bin, workload = "lin-kv", seed = randomSeed() } = flags;
   if (bin === undefined || bin === "")
     throw new UsageError("name the program to test, as in --bin ./my-node");
   if (flags.consistencyModels !== undefined && !workload.startsWith("txn-"))
@@ -60,24 +63,29 @@ export const programOptions = (
     workload,
     nodeCount: names.length,
     names,
-    seconds: atMost("--time-limit", timeLimit, MAX.seconds),
-    rate,
-    concurrency: concurrencyOf(flags.concurrency ?? "2n", names.length),
+    ...runOptions(flags, names.length),
     topology: flags.topology,
-    keyCount: atMost("--key-count", flags.keyCount, MAX.keys),
     maxTxnLength: atMost("--max-txn-length", flags.maxTxnLength, MAX.steps),
-    maxWritesPerKey: flags.maxWritesPerKey,
     latency: atMost("--latency", flags.latency, MAX.seconds * 1000),
     latencyDist: flags.latencyDist,
     faults: flags.nemesis?.map(faultNamed),
-    interval: flags.nemesisInterval,
     seed,
-    recovery: atMost("--recovery", flags.recovery, MAX.seconds),
     levels: flags.consistencyModels?.map(levelNamed),
-    availability: flags.availability,
-    checkSeconds: flags.checkTimeout,
   };
 };
+
+/** @throws UsageError */
+export const runOptions = (flags: RunFlags, nodeCount: number) => ({
+  seconds: atMost("--time-limit", flags.timeLimit ?? 60, MAX.seconds),
+  rate: flags.rate ?? 50,
+  concurrency: concurrencyOf(flags.concurrency ?? "2n", nodeCount),
+  keyCount: atMost("--key-count", flags.keyCount, MAX.keys),
+  maxWritesPerKey: flags.maxWritesPerKey,
+  interval: flags.nemesisInterval,
+  recovery: atMost("--recovery", flags.recovery, MAX.seconds),
+  availability: flags.availability,
+  checkSeconds: flags.checkTimeout,
+});
 
 /** After a space in place of a comma, a fault or a level would go to the program, and not be tested. */
 export const refuseStrayNames = (args: readonly string[], flags: ProgramFlags): void => {
@@ -116,7 +124,7 @@ export const idleFlags = (flags: ProgramFlags): readonly string[] => {
   );
 };
 
-const atMost = <T extends number | undefined>(option: string, value: T, max: number): T => {
+export const atMost = <T extends number | undefined>(option: string, value: T, max: number): T => {
   if (value === undefined || value <= max) return value;
   throw new UsageError(`${option}: expected at most ${max}, actual ${value}`);
 };

@@ -1,0 +1,143 @@
+/** Repeats a run under faults with consecutive seeds: shows progress, keeps and prints the report. */
+import { join } from "node:path";
+import { UsageError } from "../base/errors.ts";
+import type { ProgramRun } from "../harness/maelstrom/report.ts";
+import type { RunProgress } from "../harness/run/run-workload.ts";
+import { progressText } from "../reports/harness/progress-text.ts";
+import { runJunit } from "../reports/harness/run-junit.ts";
+import { runText } from "../reports/harness/run-text.ts";
+import { htmlOf } from "../reports/page/html.ts";
+import { pageOfRun } from "../reports/page/run-page.ts";
+import { progressLine } from "../reports/terminal/progress.ts";
+import { jsonText, sanitize } from "../reports/text/terminal.ts";
+import type { ExitStatus } from "./exit-status.ts";
+import { onInterrupt } from "./explore.ts";
+import { reporterIn } from "./input/reporter-flags.ts";
+import { destinationIn } from "./output/destination.ts";
+import type { OutFlags } from "./output/page-files.ts";
+import { published } from "./output/published.ts";
+import { clearRun, REPORT_FILES, runFolder } from "./output/run-folder.ts";
+import { printError } from "./print-error.ts";
+
+export interface ReportFlags extends OutFlags {
+  readonly testCount?: number;
+  readonly reporter?: "text" | "json" | "junit";
+  readonly json?: true;
+  readonly logStderr?: true;
+}
+
+/** What differs from run to run, and where a run reports to. */
+export interface RunSetting {
+  readonly seed: number;
+  readonly folder: string;
+  readonly signal: AbortSignal;
+  readonly onLog: ((node: string, line: string) => void) | undefined;
+  readonly onProgress: (progress: RunProgress) => void;
+}
+
+interface Test {
+  readonly name: string;
+  /** The seed of the first run. */
+  readonly seed: number;
+  readonly warnings: readonly string[];
+  /** What the folder holds besides the reports. */
+  readonly evidence: string;
+  /** The command line that repeats a run's faults. */
+  readonly commandOf: (seed: number) => string;
+  /** @param log prints a line without disturbing the progress line. */
+  readonly run: (setting: RunSetting, log: (line: string) => void) => Promise<ProgramRun>;
+}
+
+const STATUSES = {
+  "nothing-found": 0,
+  violated: 1,
+  vacuous: 1,
+  "invalid-model": 2,
+  "budget-exceeded": 3,
+} as const;
+
+/** Seconds between lines of progress, where standard error is no terminal. */
+const LOG_PERIOD = 10;
+
+/** CI services cancel a job with SIGTERM; as after Ctrl-C, what was recorded is still checked. */
+const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
+
+export const runTests = async (flags: ReportFlags, test: Test): Promise<ExitStatus> => {
+  const reporter = reporterIn(flags) ?? "text";
+  const { testCount = 1 } = flags;
+  if (test.seed + testCount > 2 ** 31) throw new UsageError("--test-count: too many seeds");
+  const folder = runFolder(test.name, flags);
+  for (const warning of test.warnings) printError(warning);
+  const { signal, stopListening } = onInterrupt();
+  process.once("SIGTERM", interrupt);
+  for (let count = 1; ; count++) {
+    const seed = test.seed + count - 1;
+    const what = test.name + (testCount > 1 ? `, run ${count} of ${testCount}` : "");
+    const run = await withProgress(what, flags, test, { seed, folder, signal });
+    const command = test.commandOf(seed);
+    const junit = runJunit(run);
+    destinationIn(folder, REPORT_FILES, true).write([
+      published("test", run.report, folder),
+      htmlOf(pageOfRun(run, command)),
+      junit,
+    ]);
+    const status = STATUSES[run.report.verdict];
+    if (status === 0 && count < testCount) {
+      process.stderr.write(`${what}: nothing found with seed ${seed}\n`);
+      for (const warning of run.report.warnings) printError(warning);
+      clearRun(folder);
+      continue;
+    }
+    stopListening();
+    process.off("SIGTERM", interrupt);
+    if (reporter === "json") process.stdout.write(jsonText(run.report));
+    else if (reporter === "junit") process.stdout.write(junit);
+    else process.stdout.write(runText(run) + footerText(run, folder, command, test));
+    return status;
+  }
+};
+
+/** Shows progress on standard error, and the logs if the flags ask for them. */
+const withProgress = async (
+  what: string,
+  { logStderr }: ReportFlags,
+  test: Test,
+  setting: Omit<RunSetting, "onLog" | "onProgress">,
+): Promise<ProgramRun> => {
+  const line = progressLine(what);
+  const log = (text: string): void => {
+    line.clear();
+    process.stderr.write(`${sanitize(text)}\n`);
+  };
+  let nextLog = LOG_PERIOD;
+  const onProgress = (progress: RunProgress): void => {
+    if (line.showText) return line.showText(progressText(progress), progress.seconds);
+    if (progress.seconds < nextLog) return;
+    nextLog = progress.seconds + LOG_PERIOD;
+    log(`${what}: ${progressText(progress)}`);
+  };
+  const onLog = logStderr && ((node: string, text: string) => log(`${node}: ${text}`));
+  try {
+    return await test.run({ ...setting, onLog, onProgress }, log);
+  } finally {
+    line.clear();
+  }
+};
+
+const footerText = ({ report }: ProgramRun, folder: string, command: string, test: Test) => {
+  const again = report.verdict === "violated" ? [`the same faults again: ${command}`] : [];
+  const page = `wrote ${join(folder, "test.html")}, with ${test.evidence} beside it`;
+  return `\n${[page, ...again].map(sanitize).join("\n")}\n`;
+};
+
+/** Flags that only choose the output, which a command that repeats a run leaves out. */
+const OF_OUTPUT = /^(?:out|force|reporter|json|testCount|log.*)$/;
+
+/** Turns parsed flags back into the words of a command line. */
+export const flagWords = (flags: object): readonly string[] =>
+  Object.entries(flags).flatMap(([name, value]) =>
+    OF_OUTPUT.test(name) ? [] : [flagOf(name), String(value)],
+  );
+
+export const flagOf = (name: string): string =>
+  `--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`;
