@@ -2,6 +2,7 @@
 import { render } from "preact";
 import type { PageDocument } from "../checks/reports/page/document.ts";
 import { BoundsPage } from "./bounds/bounds-page.tsx";
+import { ClusterPage } from "./cluster/cluster-page.tsx";
 import { GalleryPage } from "./gallery/gallery-page.tsx";
 import { RunPage } from "./harness/run-page.tsx";
 import { HistoriesPage } from "./histories/histories-page.tsx";
@@ -33,6 +34,8 @@ const Page = ({ shown }: { readonly shown: PageDocument }) => {
       return <TransactionsPage page={shown} />;
     case "test":
       return <RunPage page={shown} />;
+    case "cluster":
+      return <ClusterPage page={shown} />;
     case "scenes":
       return <ScenesPage page={shown} />;
   }

@@ -11,6 +11,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 /** Entry points: modules that users import, and the CLI's programs and workers. */
 const entries = [
   "checks/cli/main",
+  "checks/cli/cluster/node-program",
   "checks/cli/jobs/worker",
   "checks/cli/jobs/world-worker",
   "checks/cli/watchdog-thread",

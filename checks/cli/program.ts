@@ -5,6 +5,7 @@
 import { Command } from "commander";
 import { addBounds } from "./commands/bounds.ts";
 import { addCheck } from "./commands/check.ts";
+import { addCluster } from "./commands/cluster.ts";
 import { addCompare } from "./commands/compare.ts";
 import { addConform } from "./commands/conform.ts";
 import { addGallery } from "./commands/gallery.ts";
@@ -12,8 +13,10 @@ import { addInit } from "./commands/init.ts";
 import { addLinearize } from "./commands/linearize.ts";
 import { addList } from "./commands/list.ts";
 import { addMerge } from "./commands/merge.ts";
+import { addNode } from "./commands/node.ts";
 import { addReplay } from "./commands/replay.ts";
 import { addScenes } from "./commands/scenes.ts";
+import { addServe } from "./commands/serve.ts";
 import { addSimulate } from "./commands/simulate.ts";
 import { addSplitBrain } from "./commands/split-brain.ts";
 import { addTest } from "./commands/test.ts";
@@ -26,6 +29,7 @@ const GROUPS = {
   "Checking a model:": [addCheck, addSimulate, addBounds],
   "Understanding a result:": [addReplay, addWitness, addScenes],
   "Real code and recorded histories:": [addConform, addTest, addLinearize, addTransactions],
+  "Running a protocol:": [addCluster, addServe, addNode],
   "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
   "Projects and CI:": [addInit, addMerge],
 };

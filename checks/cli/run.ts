@@ -2,13 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CommanderError } from "commander";
-import { UsageError, InvalidParameter } from "../base/errors.ts";
+import { InvalidParameter } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
 import { printError } from "./print-error.ts";
 import { withCommand } from "./implicit-command.ts";
-import { uncaught } from "./process-exit.ts";
 import { misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";
+import { reportError } from "./report-error.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {
   let status = 0;
@@ -36,23 +36,9 @@ const failed = async (
   if (error instanceof CommanderError) printError(await misuseText(error, program, args));
   else if (error instanceof InvalidParameter)
     printError(`${flagOfParameter(error.parameter, args)}${error.fault}`);
-  else if (error instanceof UsageError) printError(error.message);
-  else if (isNamed(error, "InvalidModel")) printError(`invalid model: ${whereAndWhat(error)}`);
-  else {
-    const { text, status } = uncaught(error);
-    process.stderr.write(text);
-    return status;
-  }
+  else return reportError(error);
   return 2;
 };
-
-const isNamed = (error: unknown, name: string): error is Error =>
-  error instanceof Error && error.name === name;
-
-const whereAndWhat = (error: Error & { rule?: unknown; field?: unknown }): string =>
-  [error.rule, error.field, error.message]
-    .filter((part) => typeof part === "string" && part !== "")
-    .join(": ");
 
 const versionOf = (): string =>
   String(JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")).version);

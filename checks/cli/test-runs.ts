@@ -13,6 +13,7 @@ import { jsonText, sanitize } from "../reports/text/terminal.ts";
 import type { ExitStatus } from "./exit-status.ts";
 import { onInterrupt } from "./explore.ts";
 import { reporterIn } from "./input/reporter-flags.ts";
+import { flagOf } from "./input/run-options.ts";
 import { destinationIn } from "./output/destination.ts";
 import type { OutFlags } from "./output/page-files.ts";
 import { published } from "./output/published.ts";
@@ -138,6 +139,3 @@ export const flagWords = (flags: object): readonly string[] =>
   Object.entries(flags).flatMap(([name, value]) =>
     OF_OUTPUT.test(name) ? [] : [flagOf(name), String(value)],
   );
-
-export const flagOf = (name: string): string =>
-  `--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`;

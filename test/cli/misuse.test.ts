@@ -162,6 +162,7 @@ describe("help", () => {
       ["Checking a model:", "check", "simulate", "bounds"],
       ["Understanding a result:", "replay", "witness", "scenes"],
       ["Real code and recorded histories:", "conform", "test", "linearize", "transactions"],
+      ["Running a protocol:", "cluster", "serve", "node"],
       ["The catalogue:", "list", "gallery", "compare", "split-brain"],
       ["Projects and CI:", "init", "merge"],
       ["Help:", "help"],

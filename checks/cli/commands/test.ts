@@ -31,8 +31,8 @@ export const addTest = (program: Command, done: (status: number) => void): void 
       choice("--workload", WORKLOAD_NAMES),
     )
     .option(...RUN.timeLimit)
-    .option(...RUN.rate)
-    .option(...RUN.concurrency)
+    .option(...RUN.rate(50))
+    .option(...RUN.concurrency("2n"))
     .option(
       "--topology <NAME>",
       `for broadcast: ${TOPOLOGY_NAMES.join(", ")} (default: grid)`,

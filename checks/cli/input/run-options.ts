@@ -24,16 +24,16 @@ export const RUN = {
       "how long clients make calls (default: 60)",
       once("--time-limit", seconds("--time-limit")),
     ],
-  rate: [
+  rate: (usual: number) => [
       "--rate <N>",
-      "calls a second, of all clients together (default: 50)",
+      `calls a second, of all clients together (default: ${usual})`,
       once("--rate", atLeastZero("--rate")),
-    ],
-  concurrency: [
+    ] as const,
+  concurrency: (usual: string) => [
       "--concurrency <N>",
-      "the number of clients; 3n means three for each node (default: 2n)",
+      `the number of clients; 3n means three for each node (default: ${usual})`,
       text("--concurrency"),
-    ],
+    ] as const,
   keyCount: ["--key-count <N>", "the number of keys in use at a time", wholeOnce("--key-count", 1)],
   maxWritesPerKey: [
       "--max-writes-per-key <N>",
@@ -73,3 +73,7 @@ export const RUN = {
     ],
   logStderr: ["--log-stderr", "show the nodes' logs while they run"],
 } as const;
+
+/** The flag that `commander` stores under a name: `--time-limit` for `timeLimit`. */
+export const flagOf = (name: string): string =>
+  `--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`;

@@ -9,14 +9,14 @@ type Random = Parameters<Fault>[0];
 type Injected = { readonly description: string; readonly heal: () => unknown };
 type Disturbance = LinkFault & { readonly description: string };
 
-const pick = <T>(items: readonly T[], random: Random): T => items[random.below(items.length)]!;
+export const pick = <T>(items: readonly T[], random: Random): T => items[random.below(items.length)]!;
 
-const shuffled = <T>(items: readonly T[], random: Random): readonly T[] => {
+export const shuffled = <T>(items: readonly T[], random: Random): readonly T[] => {
   const rest = [...items];
   return items.map(() => rest.splice(random.below(rest.length), 1)[0]!);
 };
 
-const listOf = (names: readonly string[]): string =>
+export const listOf = (names: readonly string[]): string =>
   names.toSorted((one, other) => one.length - other.length || (one < other ? -1 : 1)).join(" ");
 
 /** Cuts one node, or the smaller half, from the rest. */

@@ -17,6 +17,7 @@ export interface ProcessGroup extends Pick<
   ChildProcessWithoutNullStreams,
   "stdin" | "stdout" | "stderr"
 > {
+  readonly pid: number;
   readonly signal: (signal: NodeJS.Signals) => void;
   /** Says how the program ended, once its group is killed and its output is read. */
   readonly ended: Promise<string>;
@@ -72,5 +73,5 @@ const groupOf = (child: ChildProcessWithoutNullStreams, onExit: () => void): Pro
       });
     }),
   );
-  return { stdin, stdout, stderr, signal, ended };
+  return { stdin, stdout, stderr, pid: child.pid!, signal, ended };
 };

@@ -16,7 +16,7 @@ import * as internal from "./run-workload.ts";
 
 export type RunOptions<R extends Request = Request> = Omit<
   internal.RunOptions<R>,
-  "recorder" | "beforeCheck"
+  "recorder" | "beforeFinalReads" | "readsEveryNode" | "beforeCheck"
 >;
 
 export interface WorkloadRun {

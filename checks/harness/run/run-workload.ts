@@ -40,6 +40,10 @@ export interface RunOptions<R extends Request = Request> extends CheckRunOptions
   readonly recorder?: Recorder;
   /** Ends the run early. What was recorded is still checked, but cannot pass. */
   readonly signal?: AbortSignal | undefined;
+  /** Called once the last fault is healed, such as to restart the servers. */
+  readonly beforeFinalReads?: () => unknown;
+  /** Whether every node must answer the final reads. Default: if the workload is eventual. */
+  readonly readsEveryNode?: boolean;
   /** Called after the last call, such as to stop the servers while the history is checked. */
   readonly beforeCheck?: () => unknown;
   /** Called a few times a second. */
@@ -100,9 +104,11 @@ export const runWorkload = async <R extends Request>(
 
     const isEventual = workload.isEventual === true;
     state.phase = "recovery";
+    if (!signal.aborted) await options.beforeFinalReads?.();
     if (isEventual) await sleep(recovery * 1000, signal);
     state.phase = "final reads";
-    const incomplete = await clients.readFinally(isEventual, recovery).catch(fail);
+    const { readsEveryNode = isEventual } = options;
+    const incomplete = await clients.readFinally(readsEveryNode, recovery).catch(fail);
     if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
     if (errors.length > 0) throw errors[0];
     await options.beforeCheck?.();

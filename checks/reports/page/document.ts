@@ -22,7 +22,8 @@ export type PageDocument =
   | GalleryPage
   | HistoriesPage
   | TransactionsPage
-  | RunPage;
+  | RunPage
+  | ClusterPage;
 
 interface Page {
   /** Page title, which names the model, scenario and bug. */
@@ -254,6 +255,28 @@ export interface RunPage extends RunSummary {
   readonly plot: LatencyPlot | null;
   readonly logs: readonly LogView[];
   readonly command: string;
+}
+
+/** The status page of a running cluster. It fetches a `ClusterState` from the node that serves it. */
+export interface ClusterPage extends Page {
+  readonly kind: "cluster";
+  readonly self: number;
+}
+
+export interface ClusterState {
+  readonly leader: { readonly node: number; readonly term: number | null } | null;
+  readonly nodes: readonly NodeState[];
+}
+
+export interface NodeState {
+  readonly node: number;
+  readonly url: string;
+  /** `no-status`: its link is up, but its HTTP port does not answer. */
+  readonly state: "up" | "no-status" | "down";
+  /** The core's summary of its state; empty unless the node is up. */
+  readonly view: Readonly<Record<string, unknown>>;
+  /** The peers to which it is connected. */
+  readonly links: readonly number[];
 }
 
 /** The end of a node's standard error. */

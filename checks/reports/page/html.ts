@@ -12,8 +12,13 @@ import type { PageDocument } from "./document.ts";
 export const htmlOf = (document: PageDocument): string => {
   const template = readFileSync(join(packageRoot, "dist", "pages", "index.html"), "utf8");
   const title = `${escaped(document.title)} · Strategos`;
-  return put(put(template, TITLE, title), DATA, embeddedJson(document));
+  // Only a page that a node serves may fetch anything, and only from that node.
+  const html =
+    document.kind === "cluster" ? template.replace(POLICY, "$&; connect-src 'self'") : template;
+  return put(put(html, TITLE, title), DATA, embeddedJson(document));
 };
+
+const POLICY = "default-src 'none'";
 
 /** Placeholders in the built HTML template. The groups capture the opening and closing tags. */
 const TITLE = /(<title>)[^<]*(<\/title>)/;

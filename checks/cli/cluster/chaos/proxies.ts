@@ -1,8 +1,9 @@
 /** TCP proxies between the nodes of a cluster, one for each ordered pair, which can be partitioned. */
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { LOOPBACK } from "../../../../impl/runtime/config.ts";
 
-const LOOPBACK = "127.0.0.1";
+
 
 export interface Partition {
   /** `reset` closes connections, as a firewall's REJECT does; `silent` holds their bytes back. */

@@ -1,0 +1,41 @@
+/** `strategos cluster`: runs a local cluster, prepares one for several machines, or tests one. */
+import { UsageError } from "../../base/errors.ts";
+import type { ChaosFlags } from "../cluster/chaos/chaos.ts";
+import { loadService } from "../cluster/load-service.ts";
+import type { LocalFlags } from "../cluster/local-cluster.ts";
+import type { ExitStatus } from "../exit-status.ts";
+import { flagOf } from "../input/run-options.ts";
+
+/** The flags of `cluster`, as parsed by `commander`. */
+export interface ClusterFlags extends LocalFlags, ChaosFlags {
+  readonly init?: string;
+  readonly chaos?: number;
+}
+
+const COMMON = ["nodes", "spares", "json"];
+const OF_LOCAL = [...COMMON, "data", "port", "logStderr"];
+const OF_INIT = [...COMMON, "data", "init"];
+
+export const runCluster = async (protocol: string, flags: ClusterFlags): Promise<ExitStatus> => {
+  const { chaos, init } = flags;
+  if (chaos !== undefined) {
+    refuse(flags, (name) => ["data", "port", "init"].includes(name), "with --chaos");
+    const { runChaos } = await import("../cluster/chaos/chaos.ts");
+    return runChaos(protocol, await loadService(protocol), chaos, flags);
+  }
+  if (init === undefined) {
+    refuse(flags, (name) => !OF_LOCAL.includes(name), "without --chaos");
+    const { runLocalCluster } = await import("../cluster/local-cluster.ts");
+    await runLocalCluster(protocol, await loadService(protocol), flags);
+  } else {
+    refuse(flags, (name) => !OF_INIT.includes(name), "with --init");
+    const { initCluster } = await import("../cluster/init-cluster.ts");
+    await initCluster(protocol, await loadService(protocol), init, flags);
+  }
+  return 0;
+};
+
+const refuse = (flags: ClusterFlags, isIdle: (name: string) => boolean, when: string): void => {
+  const idle = Object.keys(flags).find(isIdle);
+  if (idle !== undefined) throw new UsageError(`${flagOf(idle)} has no effect ${when}`);
+};

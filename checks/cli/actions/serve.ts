@@ -1,0 +1,27 @@
+/** `strategos serve`: runs one node of a cluster from its folder. */
+import { isIP } from "node:net";
+import { UsageError } from "../../base/errors.ts";
+import { quote } from "../../model/schema/print.ts";
+import { nameOf } from "../cluster/folders.ts";
+import { serveNode, type ServeOptions } from "../cluster/serve-node.ts";
+import type { ExitStatus } from "../exit-status.ts";
+import { printError } from "../print-error.ts";
+
+/** The flags of `serve`, as parsed by `commander`. */
+export type ServeFlags = Pick<ServeOptions, "listen" | "allowHost" | "module">;
+
+export const runServe = async (folder: string, flags: ServeFlags): Promise<ExitStatus> => {
+  const { listen } = flags;
+  if (listen !== undefined && isIP(listen) === 0)
+    throw new UsageError(
+      `--listen: expected an IP address without a port, such as 0.0.0.0, actual ${quote(listen)}`,
+    );
+  if (listen !== undefined && !/^(?:127\.|::1$)/.test(listen))
+    printError(
+      `HTTP has no authentication: whoever can reach this node on ${listen} can read and change everything`,
+    );
+  await serveNode({ folder, ...flags }, (node, url) =>
+    process.stdout.write(`${nameOf(node)} serves ${url}\n`),
+  );
+  return 0;
+};

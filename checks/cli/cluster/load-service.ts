@@ -1,0 +1,40 @@
+/** Finds a service by its name or its module. Only the chosen protocol is loaded. */
+import { commandLine } from "../../base/command-line.ts";
+import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import { type Service, storeOn } from "./service.ts";
+
+const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {
+  raft: async () => storeOn((await import("../../../impl/consensus/raft.ts")).default(), true),
+  "presumed-abort": async () => {
+    const { bank } = await import("../../../impl/services/bank.ts");
+    const { bankApi } = await import("../../../impl/services/bank-api.ts");
+    return {
+      name: "bank",
+      kind: "bank",
+      nodes: { usual: 3, min: 3, max: 3 },
+      changesMembers: false,
+      api: bankApi,
+      protocol: ({ compactsOften }) => bank(compactsOften ? { checkpointAfter: 200 } : {}),
+    };
+  },
+};
+
+export const isBundled = (name: string): boolean => Object.hasOwn(BUNDLED, name);
+
+/** The argument that loads the service of a configuration's `protocol`, if that is a bundled one. */
+export const argumentOf = (protocol: string): string =>
+  protocol === "bank" ? "presumed-abort" : protocol;
+
+/** @throws UsageError */
+export const loadService = async (argument: string): Promise<Service> => {
+  if (isBundled(argument)) return BUNDLED[argument]!();
+  const { isPath } = await import("../input/load-model.ts");
+  if (isPath(argument)) return (await import("./own-service.ts")).ownService(argument);
+  const unknown = unknownName("protocol", argument, Object.keys(BUNDLED));
+  throw new UsageError(`${unknown}; any other runs from a module, as in ./my-core.ts`);
+};
+
+/** The command line that runs a node of the service which `argument` names. */
+export const serveCommand = (folder: string, argument: string): string =>
+  commandLine("serve", folder, ...(isBundled(argument) ? [] : ["--module", argument]));

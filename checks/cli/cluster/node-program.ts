@@ -1,0 +1,15 @@
+/** Entry point of a node that `strategos cluster` starts. It prints one line once it serves. */
+import { exitWith, reportUnexpectedExits } from "../process-exit.ts";
+import { reportError } from "../report-error.ts";
+import type { NodeOrder } from "./node-process.ts";
+import { serveNode } from "./serve-node.ts";
+
+reportUnexpectedExits();
+const { folder, module, proxyPorts } = JSON.parse(process.argv[2]!) as NodeOrder;
+try {
+  const chaos = proxyPorts && (await import("./chaos/node-hooks.ts")).nodeHooks(proxyPorts);
+  await serveNode({ folder, module, chaos }, () => process.stdout.write("serving\n"));
+  exitWith(0);
+} catch (error) {
+  exitWith(reportError(error));
+}

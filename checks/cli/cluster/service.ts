@@ -1,0 +1,43 @@
+/** What a cluster runs: a protocol, and the HTTP interface through which clients use it. */
+import type { ReplicatedLog } from "../../../impl/consensus/replicated-log.ts";
+import type { Protocol, Types } from "../../../impl/core.ts";
+import type { Api } from "../../../impl/services/api.ts";
+import { keyValueApi } from "../../../impl/services/key-value-api.ts";
+import { keyValueStore } from "../../../impl/services/key-value.ts";
+import { replicated } from "../../../impl/services/replicated.ts";
+
+export interface Service {
+  /** The protocol's name in the cluster's configuration. */
+  readonly name: string;
+  readonly kind: "store" | "bank" | "own-api" | "requests";
+  /** The number of nodes: the default, and the range that the protocol takes. */
+  readonly nodes: { readonly usual: number; readonly min: number; readonly max: number };
+  /** Whether it may take requests to change its members and its leader. */
+  readonly changesMembers: boolean;
+  /** The replicated log below a store, if it has one. */
+  readonly log?: ReplicatedLog;
+  readonly api: Api<Types>;
+  readonly protocol: (setting: NodeSetting) => Protocol;
+}
+
+export interface NodeSetting {
+  readonly privateKey: string;
+  /** By node number. */
+  readonly publicKeys: readonly string[];
+  /** Whether to compact so often that a short test sees it, and transfers of snapshots. */
+  readonly compactsOften: boolean;
+}
+
+/** More nodes are a mistake: each is a process, with a connection to every other. */
+export const ANY_NODES: Service["nodes"] = { usual: 3, min: 1, max: 32 };
+
+export const storeOn = (log: ReplicatedLog, changesMembers: boolean): Service => ({
+  name: log.name,
+  kind: "store",
+  nodes: ANY_NODES,
+  changesMembers,
+  log,
+  api: keyValueApi,
+  protocol: ({ compactsOften }) =>
+    replicated(log, keyValueStore, compactsOften ? { snapshotAfter: 2 ** 13 } : {}),
+});

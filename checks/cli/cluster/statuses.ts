@@ -1,0 +1,60 @@
+/** Asks the nodes of a cluster for their state. */
+import type { ClusterConfig, NodeStatus } from "../../../impl/runtime.ts";
+import { urlOf } from "./addresses.ts";
+import { requestJson } from "./http-client.ts";
+import type { Service } from "./service.ts";
+
+/** By node number; null for a node that does not answer. */
+export type Statuses = readonly (NodeStatus | null)[];
+
+const TIMEOUT_MS = 2000;
+
+const get = ({ nodes }: ClusterConfig, node: number, path: string) =>
+  requestJson("GET", urlOf(nodes[node]!) + path, AbortSignal.timeout(TIMEOUT_MS)).catch(() => null);
+
+export const statusOf = async (config: ClusterConfig, node: number): Promise<NodeStatus | null> => {
+  const response = await get(config, node, "/status");
+  const isOurs = response?.body["cluster"] === config.cluster && response.body["node"] === node;
+  return isOurs ? (response.body as unknown as NodeStatus) : null;
+};
+
+export const statusesOf = (config: ClusterConfig): Promise<Statuses> =>
+  Promise.all(config.nodes.map((_, node) => statusOf(config, node)));
+
+export interface Leader {
+  readonly node: number;
+  /** Null if the protocol has no terms. */
+  readonly term: number | null;
+}
+
+/** Of the nodes that regard themselves as leader, the one with the highest term. */
+export const leaderOf = (statuses: Statuses): Leader | null =>
+  statuses
+    .flatMap((status, node) => {
+      const { leader, term }: { leader?: unknown; term?: unknown } = status?.view ?? {};
+      return leader === node ? [{ node, term: typeof term === "number" ? term : null }] : [];
+    })
+    .toSorted((one, other) => (other.term ?? 0) - (one.term ?? 0))[0] ?? null;
+
+/** The voters according to the leader, or else the founders. */
+export const membersOf = ({ founders }: ClusterConfig, statuses: Statuses): readonly number[] => {
+  const { voters }: { voters?: unknown } = statuses[leaderOf(statuses)?.node ?? -1]?.view ?? {};
+  return Array.isArray(voters) ? voters.filter((node) => node in statuses) : founders;
+};
+
+const PROBES: Partial<Record<Service["kind"], string>> = { store: "/kv/-", bank: "/accounts" };
+
+/** Whether every member answers a read, if the service is one whose reads are known. */
+export const takesRequests = async (
+  config: ClusterConfig,
+  { kind }: Service,
+  statuses: Statuses,
+): Promise<boolean> => {
+  const path = PROBES[kind];
+  if (path === undefined) return true;
+  if (kind === "store" && leaderOf(statuses) === null) return false;
+  const answers = membersOf(config, statuses).map((node) =>
+    get(config, node, path).then((response) => [200, 404].includes(response?.status ?? 0)),
+  );
+  return (await Promise.all(answers)).every(Boolean);
+};
