@@ -1,11 +1,36 @@
 /** Finds a service by its name or its module. Only the chosen protocol is loaded. */
+import { keyValueApi } from "../../../impl/services/key-value-api.ts";
+import { keyValueStore } from "../../../impl/services/key-value.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import { type Service, storeOn } from "./service.ts";
+import { ANY_NODES, type Service, SHORT_LOG, SHORT_TAIL, storeOn } from "./service.ts";
 
 const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {
-  raft: async () => storeOn((await import("../../../impl/consensus/raft.ts")).default(), true),
+  raft: async () => {
+    const { default: raft } = await import("../../../impl/consensus/raft.ts");
+    return { ...storeOn(raft(), raft({ tailLength: SHORT_TAIL })), changesMembers: true };
+  },
+  "multi-paxos": async () => {
+    const { default: multiPaxos } = await import("../../../impl/consensus/multi-paxos.ts");
+    return storeOn(multiPaxos(), multiPaxos({ tailLength: SHORT_TAIL }));
+  },
+  zab: async () => {
+    const { default: zab } = await import("../../../impl/consensus/zab.ts");
+    return storeOn(zab(), zab({ tailSize: SHORT_TAIL }));
+  },
+  pbft: async () => {
+    const { default: pbft } = await import("../../../impl/traitors/pbft.ts");
+    return {
+      name: "pbft",
+      kind: "store",
+      nodes: { ...ANY_NODES, usual: 4, min: 4 },
+      changesMembers: false,
+      api: keyValueApi,
+      protocol: ({ compactsOften, ...keys }) =>
+        pbft({ machine: keyValueStore, ...keys, ...(compactsOften && { snapshotAfter: SHORT_LOG }) }),
+    };
+  },
   "presumed-abort": async () => {
     const { bank } = await import("../../../impl/services/bank.ts");
     const { bankApi } = await import("../../../impl/services/bank-api.ts");

@@ -22,7 +22,7 @@ export const ownService = async (path: string): Promise<Service> => {
 
 const serviceOf = (protocol: Protocol, api: Api<Types> | undefined): Service =>
   api === undefined && isReplicatedLog(protocol)
-    ? storeOn(protocol, true)
+    ? { ...storeOn(protocol), changesMembers: true }
     : {
         name: protocol.name,
         kind: api === undefined ? "requests" : "own-api",

@@ -34,6 +34,7 @@ export const serveNode = async (
   const service = await loadService(module ?? argumentOf(config.protocol));
   const node = await startNode({
     protocol: service.protocol({
+      cluster: config.cluster,
       privateKey,
       publicKeys: config.nodes.map(({ publicKey }) => publicKey),
       compactsOften: chaos !== undefined,

@@ -21,6 +21,7 @@ export interface Service {
 }
 
 export interface NodeSetting {
+  readonly cluster: string;
   readonly privateKey: string;
   /** By node number. */
   readonly publicKeys: readonly string[];
@@ -31,13 +32,19 @@ export interface NodeSetting {
 /** More nodes are a mistake: each is a process, with a connection to every other. */
 export const ANY_NODES: Service["nodes"] = { usual: 3, min: 1, max: 32 };
 
-export const storeOn = (log: ReplicatedLog, changesMembers: boolean): Service => ({
+/** The characters of log between two snapshots, and behind one, for `compactsOften`. */
+export const [SHORT_LOG, SHORT_TAIL] = [2 ** 14, 2 ** 12];
+
+/** @param withShortTail the same log, but one that soon needs a snapshot for a node that lags. */
+export const storeOn = (log: ReplicatedLog, withShortTail = log): Service => ({
   name: log.name,
   kind: "store",
   nodes: ANY_NODES,
-  changesMembers,
+  changesMembers: false,
   log,
   api: keyValueApi,
   protocol: ({ compactsOften }) =>
-    replicated(log, keyValueStore, compactsOften ? { snapshotAfter: 2 ** 13 } : {}),
+    compactsOften
+      ? replicated(withShortTail, keyValueStore, { snapshotAfter: SHORT_LOG })
+      : replicated(log, keyValueStore),
 });

@@ -1,0 +1,122 @@
+/** A node whose messages are Maelstrom's: a `Host` on the runtime's durable log and timers. */
+import { createHash } from "node:crypto";
+import type { Answer, Protocol } from "../../../../impl/core.ts";
+import { createCluster } from "../../../../impl/runtime/config.ts";
+import { Host } from "../../../../impl/runtime/host.ts";
+import { jsonLogger } from "../../../../impl/runtime/logger.ts";
+import { inFolder } from "../../../../impl/runtime/node-error.ts";
+import {
+  createDataFolder,
+  isDataFolder,
+  readDataFolder,
+  readIncarnation,
+  writeIncarnation,
+} from "../../../../impl/runtime/storage/data-folder.ts";
+import { nodeDisk as disk } from "../../../../impl/runtime/storage/disk.ts";
+import { lockFolder } from "../../../../impl/runtime/storage/lock.ts";
+import { Log } from "../../../../impl/runtime/storage/log.ts";
+import { Timers } from "../../../../impl/runtime/timers.ts";
+import type { ServiceRequest, ServiceTypes } from "../../../../impl/services/state-machine.ts";
+import { UsageError } from "../../../base/errors.ts";
+import type { Body } from "./lin-kv.ts";
+
+export interface PipeNode {
+  /** @throws Error if the body is no message of the protocol */
+  readonly receive: (from: number, body: Body) => void;
+  readonly ask: (request: ServiceRequest) => Promise<Answer<string>>;
+  readonly stop: () => Promise<void>;
+}
+
+interface PipeNodeOptions {
+  readonly protocol: Protocol<ServiceTypes>;
+  /** Maelstrom's ids, by node number. */
+  readonly names: readonly string[];
+  readonly self: number;
+  readonly send: (to: string, body: Body) => void;
+  /** Must end the process. */
+  readonly fail: (error: unknown) => never;
+}
+
+export const startPipeNode = async (options: PipeNodeOptions): Promise<PipeNode> => {
+  const { protocol, names, self, send, fail } = options;
+  const { log, records, incarnation, unlock } = await openFolder(options);
+  const guarded = (work: () => void) => (): void => {
+    try {
+      if (!isStopped) work();
+    } catch (error) {
+      fail(error);
+    }
+  };
+  const take = (input: Parameters<typeof host.take>[0]) => guarded(() => host.take(input))();
+  const timers = new Timers<string>((name) => take({ kind: "timer", name }));
+  const waiting = new Map<number, (answer: Answer<string>) => void>();
+  let [requests, isStopped] = [0, false];
+  const peers = [...names.keys()];
+  const host: Host<ServiceTypes> = new Host(
+    protocol,
+    { self, peers, incarnation, records },
+    {
+      now: () => performance.now(),
+      schedule: (turn) => void setImmediate(guarded(turn)),
+      setTimer: ({ name, after }) =>
+        after === null
+          ? timers.cancel(name)
+          : timers.set(name, after[0] + Math.random() * (after[1] - after[0])),
+      append: (appended, synced) => log.append(appended, guarded(synced)),
+      compact: (checkpoint) => log.compact(checkpoint),
+      send: (to, messages) => {
+        for (const message of messages) {
+          const { kind: type = protocol.name }: { kind?: string } = message;
+          send(names[to]!, { type, message: protocol.codecs.message.encode(message) as Body });
+        }
+      },
+      deliver: (event) => {
+        if (event.kind !== "answer") return;
+        waiting.get(event.id)?.(event);
+        waiting.delete(event.id);
+      },
+    },
+  );
+  // Maelstrom's network has no connections: it only loses, repeats and reorders messages.
+  for (const peer of peers) if (peer !== self) take({ kind: "link", peer, up: true });
+  return {
+    receive: (from, body) =>
+      take({ kind: "message", from, message: protocol.codecs.message.decode(body["message"]) }),
+    ask: (request) =>
+      new Promise((resolve) => {
+        waiting.set(++requests, resolve);
+        take({ kind: "request", id: requests, request });
+      }),
+    stop: async () => {
+      isStopped = true;
+      timers.clear();
+      await log.close();
+      unlock();
+    },
+  };
+};
+
+/** The folder is named after the node, since Maelstrom itself starts all nodes in the same one. */
+const openFolder = async ({ protocol, names, self, fail }: PipeNodeOptions) => {
+  const folder = `strategos-${encodeURIComponent(names[self]!)}`;
+  const cluster = createHash("sha256").update(JSON.stringify(names)).digest("hex");
+  try {
+    if (!isDataFolder(folder)) {
+      // A data folder needs a configuration, of which no address and no key is used here.
+      const nodes = names.map((_, node) => ({ host: `n${node}`, peerPort: 1, httpPort: 2 }));
+      const { config, privateKeys } = createCluster({ cluster, protocol: protocol.name, nodes });
+      await createDataFolder({ folder, config, self, privateKey: privateKeys[self]! });
+    }
+    const found = readDataFolder(folder);
+    if (found.cluster !== cluster || found.protocol !== protocol.name || found.node !== self)
+      throw new UsageError(`${folder} is of an earlier run with other nodes or another protocol`);
+    const unlock = await lockFolder(folder);
+    const incarnation = readIncarnation(disk, folder) + 1;
+    const [codec, logger] = [protocol.codecs.record, jsonLogger()];
+    const opened = await Log.open({ disk, folder, codec, logger, onFailure: fail });
+    await writeIncarnation(disk, folder, incarnation);
+    return { ...opened, incarnation, unlock };
+  } catch (error) {
+    throw inFolder(folder, error);
+  }
+};
