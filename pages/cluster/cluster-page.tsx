@@ -46,7 +46,9 @@ export const ClusterPage = ({ page: { title, bounds, self } }: { readonly page: 
             <strong class={`tone ${tone}`}>{headline}</strong>
           </p>
         </section>
-        {nodes.length > 0 && <Nodes nodes={nodes} leader={isLive ? state?.leader?.node : undefined} />}
+        {nodes.length > 0 && (
+          <Nodes nodes={nodes} leader={isLive ? state?.leader?.node : undefined} />
+        )}
         <p class="faint">
           As n{self} sees it, twice a second. Its <a href="/status">status</a> and{" "}
           <a href="/metrics">metrics</a> have more.
@@ -63,8 +65,13 @@ const headlineOf = (state: ClusterState | null): readonly [tone: string, text: s
   const count = `${up} of ${nodes.length} nodes ${up === 1 ? "is" : "are"} up`;
   const tone = up === nodes.length ? "good" : "doubtful";
   if (leader === null)
-    return nodes.some(({ view }) => "leader" in view) ? ["bad", `no leader; ${count}`] : [tone, count];
-  return [tone, `n${leader.node} leads${leader.term === null ? "" : ` in term ${leader.term}`}; ${count}`];
+    return nodes.some(({ view }) => "leader" in view)
+      ? ["bad", `no leader; ${count}`]
+      : [tone, count];
+  return [
+    tone,
+    `n${leader.node} leads${leader.term === null ? "" : ` in term ${leader.term}`}; ${count}`,
+  ];
 };
 
 type Row = Omit<NodeState, "state"> & { readonly state: NodeState["state"] | "unknown" };
@@ -73,7 +80,13 @@ const STATES = { up: "up", "no-status": "linked, but no status", down: "down", u
 /** The fields of a replicated log come first, and in this order; then a protocol's own. */
 const FIELDS = ["role", "leader", "term", "snapshot", "commit", "last", "voters"];
 
-const Nodes = ({ nodes, leader }: { readonly nodes: readonly Row[]; readonly leader: number | undefined }) => {
+const Nodes = ({
+  nodes,
+  leader,
+}: {
+  readonly nodes: readonly Row[];
+  readonly leader: number | undefined;
+}) => {
   const present = nodes.flatMap(({ view }) => Object.keys(view));
   const fields = [...new Set([...FIELDS.filter((name) => present.includes(name)), ...present])];
   return (
@@ -108,4 +121,7 @@ const Nodes = ({ nodes, leader }: { readonly nodes: readonly Row[]; readonly lea
 const LENGTH_MAX = 200;
 
 const valueText = (value: unknown): string =>
-  truncated(typeof value === "string" ? value : JSON.stringify(value ?? undefined) ?? "none", LENGTH_MAX);
+  truncated(
+    typeof value === "string" ? value : (JSON.stringify(value ?? undefined) ?? "none"),
+    LENGTH_MAX,
+  );

@@ -48,7 +48,8 @@ export const runNode = async (argument: string): Promise<ExitStatus> => {
     }
   };
 
-  if (process.stdin.isTTY) printError("waiting for Maelstrom's messages; strategos test sends them");
+  if (process.stdin.isTTY)
+    printError("waiting for Maelstrom's messages; strategos test sends them");
   let number = 0;
   for await (const line of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
     const place = `line ${++number} of standard input`;

@@ -82,8 +82,16 @@ const readyLines = (ready: Ready, kind: Service["kind"]): readonly string[] => {
       ["Status page:", `${url}/`],
       ...(victim === null
         ? []
-        : [[`Kill the ${leader ? "leader" : "coordinator"}:`, `kill -9 ${nodes[victim.node]!.pid}`]]),
-      ["Data and logs:", `${sanitize(folder)}${temporary ? " (temporary; --data DIR keeps them)" : ""}`],
+        : [
+            [
+              `Kill the ${leader ? "leader" : "coordinator"}:`,
+              `kill -9 ${nodes[victim.node]!.pid}`,
+            ],
+          ]),
+      [
+        "Data and logs:",
+        `${sanitize(folder)}${temporary ? " (temporary; --data DIR keeps them)" : ""}`,
+      ],
     ]),
     "Ctrl-C stops the cluster.",
     "",

@@ -36,6 +36,7 @@ export const initCluster = async (
     `peers ${peerPort}`,
     sanitize(command),
   ]);
-  const advice = "Move each folder, which holds its node's private key, to its machine, and run it:";
+  const advice =
+    "Move each folder, which holds its node's private key, to its machine, and run it:";
   process.stdout.write(`${[advice, "", ...aligned(rows)].join("\n")}\n`);
 };

@@ -28,7 +28,11 @@ const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {
       changesMembers: false,
       api: keyValueApi,
       protocol: ({ compactsOften, ...keys }) =>
-        pbft({ machine: keyValueStore, ...keys, ...(compactsOften && { snapshotAfter: SHORT_LOG }) }),
+        pbft({
+          machine: keyValueStore,
+          ...keys,
+          ...(compactsOften && { snapshotAfter: SHORT_LOG }),
+        }),
     };
   },
   "presumed-abort": async () => {

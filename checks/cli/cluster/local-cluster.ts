@@ -133,8 +133,9 @@ class LocalCluster {
         this.report({ event: "exited", node, reason, command: this.#commandOf(node) });
       });
     for (let known = leaderOf(first); ;) {
-      await sleep(POLL_MS, signal);
       const statuses = await statusesOf(config);
+      // Waiting here lets the report of an exit precede that of its consequences.
+      await sleep(POLL_MS, signal);
       if (signal.aborted) return;
       for (const [node, before] of this.#replaced) {
         const pid = statuses[node]?.pid;
@@ -169,6 +170,15 @@ class LocalCluster {
     const { url } = nodes[members.find((node) => node !== (leader?.node ?? 0)) ?? members[0]!]!;
     const temporary = flags.data === undefined;
     const folder = resolve(root);
-    return { event: "ready", version: 1, protocol: argument, folder, temporary, leader, url, nodes };
+    return {
+      event: "ready",
+      version: 1,
+      protocol: argument,
+      folder,
+      temporary,
+      leader,
+      url,
+      nodes,
+    };
   }
 }

@@ -47,7 +47,10 @@ export const openLocalFolder = async (
     );
   const addresses = await chooseAddresses(config.nodes, flags);
   if (addresses === config.nodes) return config;
-  const moved = { ...config, nodes: config.nodes.map((node, at) => ({ ...node, ...addresses[at] })) };
+  const moved = {
+    ...config,
+    nodes: config.nodes.map((node, at) => ({ ...node, ...addresses[at] })),
+  };
   await writeConfig(root, moved);
   return moved;
 };

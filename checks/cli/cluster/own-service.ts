@@ -55,7 +55,9 @@ const isReplicatedLog = (protocol: Protocol): protocol is ReplicatedLog => {
   } catch {
     return false;
   }
-  return "leader" in protocol.start({ self: 0, peers: [0, 1, 2], incarnation: 1, records: [] }).core;
+  return (
+    "leader" in protocol.start({ self: 0, peers: [0, 1, 2], incarnation: 1, records: [] }).core
+  );
 };
 
 /** `POST /requests` takes any request of the protocol, and responds with its result. */

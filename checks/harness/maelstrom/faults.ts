@@ -9,7 +9,8 @@ type Random = Parameters<Fault>[0];
 type Injected = { readonly description: string; readonly heal: () => unknown };
 type Disturbance = LinkFault & { readonly description: string };
 
-export const pick = <T>(items: readonly T[], random: Random): T => items[random.below(items.length)]!;
+export const pick = <T>(items: readonly T[], random: Random): T =>
+  items[random.below(items.length)]!;
 
 export const shuffled = <T>(items: readonly T[], random: Random): readonly T[] => {
   const rest = [...items];

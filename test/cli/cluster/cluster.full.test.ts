@@ -31,7 +31,9 @@ describe.concurrent("cluster", () => {
     const [put, get, swap] = text.match(/curl .*/g)!;
     expect(await paste(put)).toBe('{"ok":true}\n');
     await paste(/kill -9 \d+/.exec(text)![0]);
-    const [, node, folder] = await printed(/(n\d) was killed by SIGKILL; .* strategos serve (.*)\n/);
+    const [, node, folder] = await printed(
+      /(n\d) was killed by SIGKILL; .* strategos serve (.*)\n/,
+    );
     expect(text).toMatch(new RegExp(`${node} .* leader\n`));
     expect(await paste(get!)).toBe('{"value":"hello"}\n');
     await paste(swap!);
@@ -77,7 +79,9 @@ describe.concurrent("cluster", () => {
     const second = background(test, ["cluster", "presumed-abort", "--data", data]);
     const [, url] = await second.printed(/curl (\S+accounts)/);
     expect(await call("GET", url!)).toMatchObject({ accounts });
-    expect((await second.stop()).err).toContain(`port ${port} is in use, so the cluster takes other`);
+    expect((await second.stop()).err).toContain(
+      `port ${port} is in use, so the cluster takes other`,
+    );
   });
 
   it("refuses a --port that is in use", async ({ expect, onTestFinished }) => {
@@ -90,7 +94,13 @@ describe.concurrent("cluster", () => {
   });
 
   it("takes its nodes along when it is killed", async (test) => {
-    const { ready, stop } = await cluster(test, ["raft", "--nodes", "1", "--data", temporaryFolder()]);
+    const { ready, stop } = await cluster(test, [
+      "raft",
+      "--nodes",
+      "1",
+      "--data",
+      temporaryFolder(),
+    ]);
     await stop("SIGKILL");
     test.expect(await eventually(() => isGone(ready.url))).toBe(true);
   });
@@ -121,7 +131,11 @@ export default {
 };`;
 
 describe.concurrent("a cluster of a user's module", () => {
-  const own = (...lines: string[]) => [write(temporaryFolder(), "own.ts", ...lines), "--nodes", "1"];
+  const own = (...lines: string[]) => [
+    write(temporaryFolder(), "own.ts", ...lines),
+    "--nodes",
+    "1",
+  ];
 
   it("serves the store on a replicated log", async (test) => {
     const { text } = blocksOf(pageAt("docs/CLUSTERS.md")).find(({ name }) => name !== "")!;
@@ -149,9 +163,15 @@ describe.concurrent("a cluster of a user's module", () => {
 
   it.for([
     ["export default { name: 'x', links: 'lossy' };", /must be a Protocol, .* it has no start\n$/],
-    [ECHO.replace("start: () => (", "start: () => oops("), /n0 cannot start: .*oops is not defined\n$/],
-  ] as const)("is refused with one line if it cannot run: %#", async ([text, message], { expect }) => {
-    const { status, err } = await strategos(["cluster", ...own(text), "--port", "0"]);
-    expect([status, err]).toEqual([2, expect.stringMatching(message)]);
-  });
+    [
+      ECHO.replace("start: () => (", "start: () => oops("),
+      /n0 cannot start: .*oops is not defined\n$/,
+    ],
+  ] as const)(
+    "is refused with one line if it cannot run: %#",
+    async ([text, message], { expect }) => {
+      const { status, err } = await strategos(["cluster", ...own(text), "--port", "0"]);
+      expect([status, err]).toEqual([2, expect.stringMatching(message)]);
+    },
+  );
 });

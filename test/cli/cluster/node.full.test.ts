@@ -28,7 +28,9 @@ describe.concurrent("node", () => {
     const first = nodeIn(cwd);
     expect(await first.ask({ type: "read", key })).toMatchObject({ code: 11 });
     await first.ask(init("n0"));
-    await eventually(async () => (await first.ask({ type: "write", key, value })).type === "write_ok");
+    await eventually(
+      async () => (await first.ask({ type: "write", key, value })).type === "write_ok",
+    );
     first.child.kill("SIGKILL");
     await first.end;
 
@@ -36,7 +38,9 @@ describe.concurrent("node", () => {
     await ask(init("n0"));
     child.stdin!.write("oops\n");
     const answer = (body: object) =>
-      eventually(() => ask(body).then((reply) => (reply.code === 0 || reply.code === 11 ? null : reply)));
+      eventually(() =>
+        ask(body).then((reply) => (reply.code === 0 || reply.code === 11 ? null : reply)),
+      );
     expect(await answer({ type: "read", key })).toMatchObject({ type: "read_ok", value });
     expect(await answer({ type: "read", key: 1 })).toMatchObject({ code: 20 });
     expect(await answer({ type: "cas", key, from: 1, to: 2 })).toMatchObject({ code: 22 });
@@ -48,7 +52,10 @@ describe.concurrent("node", () => {
     const other = nodeIn(cwd);
     other.child.stdin!.end(JSON.stringify({ src: "c1", dest: "n0", body: init("n0", "n1") }));
     const { status, err } = await other.end;
-    expect([status, err]).toEqual([2, expect.stringContaining("of an earlier run with other nodes")]);
+    expect([status, err]).toEqual([
+      2,
+      expect.stringContaining("of an earlier run with other nodes"),
+    ]);
   });
 
   it("refuses a write definitely while it knows no leader", async ({ expect }) => {

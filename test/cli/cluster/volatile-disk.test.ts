@@ -29,11 +29,9 @@ const fill = async (disk: VolatileDisk, path: string, synced: string, unsynced =
 
 describe("a power loss", () => {
   it("keeps synced bytes, and loses, tears or keeps the others", async () => {
-    expect(await outcomesOf((disk, folder) => fill(disk, join(folder, "old"), "ab", "cd"))).toEqual([
-      "old=ab",
-      "old=abc",
-      "old=abcd",
-    ]);
+    expect(await outcomesOf((disk, folder) => fill(disk, join(folder, "old"), "ab", "cd"))).toEqual(
+      ["old=ab", "old=abc", "old=abcd"],
+    );
   });
 
   it("can lose a synced file whose folder was not synced", async () => {

@@ -37,7 +37,7 @@ export class ChaosCluster {
   readonly #processes = new Map<number, NodeProcess>();
   /** The processes that are meant to be killed. */
   readonly #doomed = new WeakSet<NodeProcess>();
-  #problem: Omit<ProgramProblem, "stderr" | "node"> & { readonly node: number } | null = null;
+  #problem: (Omit<ProgramProblem, "stderr" | "node"> & { readonly node: number }) | null = null;
   #stopping: Promise<void> | null = null;
 
   constructor(options: ChaosClusterOptions) {

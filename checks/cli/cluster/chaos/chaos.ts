@@ -73,7 +73,8 @@ const faultsOf = (argument: string, service: Service, flags: ChaosFlags): readon
     return needsPeer && flags.nodes === 1 ? "there is only one node" : null;
   };
   // Whether a user's protocol supports a request shows only when it is made.
-  const isUsual = (name: ChaosFault) => !obstacleTo(name) && (isBundled(argument) || !isAdmin(name));
+  const isUsual = (name: ChaosFault) =>
+    !obstacleTo(name) && (isBundled(argument) || !isAdmin(name));
   if (flags.nemesis === undefined) return CHAOS_FAULTS.filter(isUsual);
   return flags.nemesis.map((typed) => {
     const name = CHAOS_FAULTS.find((known) => known === (typed === "kill" ? "crash" : typed));
@@ -127,7 +128,10 @@ const runOnce = async (plan: Plan, setting: RunSetting): Promise<ProgramRun> => 
         await pipeline(historyLines(recorder.calls), file);
       },
     });
-    const [report, logs] = [reportOf(run, cluster, argument), cluster.logs.map((log) => log.excerpt)];
+    const [report, logs] = [
+      reportOf(run, cluster, argument),
+      cluster.logs.map((log) => log.excerpt),
+    ];
     return { report, calls: recorder.calls, messages: [], omitted: 0, logs };
   } finally {
     signal.removeEventListener("abort", interrupt);
@@ -136,7 +140,11 @@ const runOnce = async (plan: Plan, setting: RunSetting): Promise<ProgramRun> => 
 };
 
 /** Lets the first election pass. If none succeeds, the run's verdict says so. */
-const untilServing = async ({ config, signal }: ChaosCluster, service: Service, seconds: number) => {
+const untilServing = async (
+  { config, signal }: ChaosCluster,
+  service: Service,
+  seconds: number,
+) => {
   for (const end = performance.now() + seconds * 1000; performance.now() < end;) {
     if (signal.aborted || (await takesRequests(config, service, await statusesOf(config)))) return;
     await sleep(50, signal);

@@ -104,7 +104,10 @@ const transfer: Inject = async (cluster, random) => {
   let target = order[0]!;
   const bodyFor = (leader: number) => ({ leader: (target = order.find((n) => n !== leader)!) });
   const error = await administer(cluster, "/leader", bodyFor, TRY_MS);
-  return { description: `to ${nameOf(target)}${noted(cluster, "transfer", error)}`, heal: () => {} };
+  return {
+    description: `to ${nameOf(target)}${noted(cluster, "transfer", error)}`,
+    heal: () => {},
+  };
 };
 
 const noted = ({ warnings }: ChaosCluster, name: ChaosFault, error: string | null): string => {
@@ -135,7 +138,8 @@ export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
   "one-way": cut("one-way"),
   "slow-disk": (cluster, random) => {
     const victims = victimsOf(cluster, random, ["one", "all", "all"]);
-    const slow = (syncDelay: number) => victims.forEach((node) => cluster.send(node, { syncDelay }));
+    const slow = (syncDelay: number) =>
+      victims.forEach((node) => cluster.send(node, { syncDelay }));
     // Long enough for nodes to repeat what they have sent.
     const delay = 300 + random.below(500);
     slow(delay);

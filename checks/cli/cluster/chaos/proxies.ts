@@ -3,8 +3,6 @@ import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { LOOPBACK } from "../../../../impl/runtime/config.ts";
 
-
-
 export interface Partition {
   /** `reset` closes connections, as a firewall's REJECT does; `silent` holds their bytes back. */
   readonly mode: "reset" | "silent";
