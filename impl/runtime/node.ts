@@ -172,6 +172,7 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
       disk,
       codec: protocol.codecs.record,
       logger: this.#logger,
+      onProgress: () => this.#resumeReading(),
       onFailure: (error) => this.#fail(error),
     });
     [this.#log, this.#incarnation] = [log, incarnation];
@@ -186,7 +187,7 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
       schedule: (turn) => void setImmediate(() => this.#endTurn(turn)),
       setTimer: (timer) => this.#setTimer(timer),
       append: (records, synced) => {
-        if (this.#isRunning) this.#log.append(records, () => this.#synced(synced));
+        if (this.#isRunning) this.#log.append(records, () => this.#guard(synced));
       },
       compact: (records) => {
         if (this.#isRunning) this.#log.compact(records);
@@ -216,10 +217,9 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
       this.#transport.setReading(false);
   }
 
-  #synced(synced: () => void): void {
+  #resumeReading(): void {
     this.#backlogBytes = 0;
     this.#transport.setReading(true);
-    this.#guard(synced);
   }
 
   #endTurn(turn: () => void): void {

@@ -1,6 +1,7 @@
 /** All access to a data folder. Wrap `nodeDisk` to inject faults. */
 import fs from "node:fs";
 import { dirname, resolve } from "node:path";
+import { codeOf } from "../node-error.ts";
 
 /** A file's name, and a change to it, is durable only after `syncFolder`. */
 export interface Disk {
@@ -26,6 +27,9 @@ export interface DiskFile {
   syncBlocking(): void;
   close(): void;
 }
+
+/** The errors of syncing a parent folder that this user cannot have changed. */
+const NOT_OURS = new Set<unknown>(["EACCES", "EPERM", "EROFS", "EINVAL"]);
 
 const syncFolder = async (folder: string): Promise<void> => {
   const handle = await fs.promises.open(folder, "r");
@@ -54,10 +58,12 @@ export const nodeDisk: Disk = {
   rename: (from, to) => fs.promises.rename(from, to),
   remove: (path) => fs.promises.unlink(path),
   makeFolder: async (folder) => {
-    const path = resolve(folder);
-    const first = fs.mkdirSync(path, { recursive: true, mode: 0o700 }) ?? path;
-    for (let made = path; made.length >= first.length && made !== dirname(made);)
-      await syncFolder((made = dirname(made)));
+    fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+    // An earlier call may have created any of the parents, and been killed before it synced them.
+    for (let path = resolve(folder); path !== dirname(path);)
+      await syncFolder((path = dirname(path))).catch((error: unknown) => {
+        if (!NOT_OURS.has(codeOf(error))) throw error;
+      });
   },
   syncFolder,
 };

@@ -15,6 +15,8 @@ export interface LogOptions<Record> extends Pick<NodeOptions, "sync" | "segmentB
   readonly folder: string;
   readonly codec: Codec<Record>;
   readonly logger: Logger;
+  /** Called after each group of appends, whether or not it has made the log idle. */
+  readonly onProgress?: () => void;
   /** Called at most once. From then on nothing is written, retried or reported as synced. */
   readonly onFailure: (error: Error) => void;
 }
@@ -149,6 +151,7 @@ export class Log<Record> {
         if (this.#hasFailed) return;
         if (next !== null) this.#roll(next, checkpoint);
         for (const synced of callbacks) synced();
+        this.#options.onProgress?.();
       }
     } catch (error) {
       this.#fail(error);
