@@ -25,7 +25,7 @@ const BACKLOG_BYTES_MAX = 32 * 2 ** 20;
 /** The fields of a view whose changes are logged. */
 const WATCHED = ["role", "leader", "term"] as const;
 
-type Watched = Partial<Record<(typeof WATCHED)[number], unknown>>;
+type Watched = Partial<Record<(typeof WATCHED)[number], string | number | null>>;
 
 /**
  * Starts a node from its data folder. If that fails, no port, lock or timer remains.

@@ -46,7 +46,7 @@ export class Timers<Name> {
     clearTimeout(this.#timeout);
     this.#wakesAt = -Infinity;
     const due = [...this.#deadlines].filter(([, deadline]) => deadline <= now);
-    for (const [name, deadline] of due.sort(([, one], [, other]) => one - other)) {
+    for (const [name, deadline] of due.toSorted(([, one], [, other]) => one - other)) {
       if (this.#deadlines.get(name) !== deadline) continue;
       this.#deadlines.delete(name);
       this.#fire(name);

@@ -48,7 +48,7 @@ const counter = (diskOf = (disk: Runtime.Disk) => disk) =>
         records.push(recordOf(records.length));
         const checkpoint = records.length % 5 === 0 ? [...records] : undefined;
         const { outcome } = await node.request({ records: records.slice(-1), checkpoint });
-        if (outcome !== "done") throw await node.stopped;
+        if (outcome !== "done") throw (await node.stopped)!;
         acknowledged = records.length;
       }
       return node.stop();
