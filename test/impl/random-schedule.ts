@@ -27,8 +27,9 @@ const CHANCES = {
   packetLossProbability: [0, 0.1, 0.3],
   packetDelayProbability: [0, 0.1, 0.3],
   packetReplayProbability: [0, 0.1],
-  partitionProbability: [0, 0.05, 0.2],
-  crashProbability: [0, 0.05, 0.2],
+  // Only at the low rates does a new leader have time to be elected, and to commit.
+  partitionProbability: [0, 0.02, 0.02, 0.2],
+  crashProbability: [0, 0.02, 0.05, 0.2],
   diskStallProbability: [0, 0.1, 0.5],
   pauseProbability: [0, 0, 0.02],
   writeProbability: [0.02, 0.2, 0.6],

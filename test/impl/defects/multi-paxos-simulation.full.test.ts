@@ -6,6 +6,8 @@ import { testPlantedBugs } from "./planted-bugs.ts";
 const STALE = /serves stale read \d+/;
 const DIVERGES = /applies .*, where .* was applied/;
 const LEASES = { options: { leaseReads: true }, probabilities: PARTITIONS_ONLY, shows: STALE };
+/** Makes deposed leaders keep proposals that are never chosen. */
+const BUSY = { ...PARTITIONS_ONLY, writeProbability: 0.6 };
 
 testPlantedBugs<Options>("multi-paxos", [
   {
@@ -34,12 +36,21 @@ testPlantedBugs<Options>("multi-paxos", [
     name: "older-proposal-is-taken-for-the-chosen-one",
     find: ` && proposal.ballot >= message.ballot`,
     replace: ``,
+    size: 3,
+    probabilities: BUSY,
     shows: DIVERGES,
   },
   {
     name: "older-proposal-is-recorded-as-chosen",
     find: `this.acceptor.accepted.get(slot)?.batch !== batch`,
     replace: `!this.acceptor.accepted.has(slot)`,
+    size: 3,
+    probabilities: {
+      ...BUSY,
+      partitionProbability: 0.02,
+      crashProbability: 0.02,
+      packetLossProbability: 0.1,
+    },
     shows: DIVERGES,
   },
   {
@@ -67,6 +78,13 @@ testPlantedBugs<Options>("multi-paxos", [
     name: "new-leader-reads-before-it-knows-what-was-chosen",
     find: `Math.max(lastChosen, this.#inherited)`,
     replace: `lastChosen`,
+    size: 3,
+    probabilities: {
+      ...BUSY,
+      partitionProbability: 0,
+      crashProbability: 0.05,
+      packetLossProbability: 0.3,
+    },
     shows: STALE,
   },
   {
@@ -81,5 +99,7 @@ testPlantedBugs<Options>("multi-paxos", [
     replace: ``,
     ...LEASES,
     options: { leaseReads: true, preVote: false },
+    size: 3,
+    probabilities: BUSY,
   },
 ]);
