@@ -1,100 +1,98 @@
 /**
- * The bully election (Tanenbaum & Van Steen, "Distributed Systems", 2nd ed., section 6.5.1) without
- * I/O: one node of a group numbered from 0. The highest-numbered live node becomes leader.
+ * The bully election (Tanenbaum & Van Steen, "Distributed Systems", 2nd ed., section 6.5.1). The
+ * highest live node becomes leader, and the request `leader` is answered with it.
  *
- * The host reports three timeouts: on the leader, on a node that was sent `Election`, and on a node
- * that has taken over the election. They must be accurate: a false suspicion or a network partition
- * can produce two leaders.
+ * A node is taken to have crashed if it does not respond, or its link is down, for `timeout`. A
+ * false suspicion or a network partition produces two leaders.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, NO_VALUES, Positive, variant } from "../codec.ts";
+import { type Boot, type Core, type Input, type Output, output } from "../core.ts";
+import { define } from "../define.ts";
+import { Group } from "../parts/group.ts";
+import { aboutPeer, Timeouts } from "../parts/timeouts.ts";
+import { Waiting } from "../parts/waiting.ts";
+import { NOTHING, type Step, send } from "../step.ts";
+import { Content, Contender, type Message } from "./bully/contender.ts";
 
-export interface Message extends Addressed {
-  readonly kind: "Election" | "Alive" | "Victory";
+export { Contender, type Message };
+
+export interface BullyTypes {
+  readonly message: typeof Content.Type;
+  readonly record: never;
+  readonly request: { readonly kind: "leader" };
+  readonly result: number;
 }
 
-export class Contender {
-  readonly #site: number;
-  readonly #greater: readonly number[];
-  readonly #others: readonly number[];
-  #leader: number | null;
-  /** Higher-numbered nodes that were sent `Election` and have neither responded nor timed out. */
-  #pending: ReadonlySet<number> = new Set();
-  /** The higher-numbered node that responded `Alive` and has taken over the election. */
-  #deputy: number | null = null;
+const Options = S.Struct({ timeout: Positive });
+export type Options = typeof Options.Type;
 
-  constructor(site: number, sites: number) {
-    const all = Array.from({ length: sites }, (_, other) => other);
-    this.#site = site;
-    this.#greater = all.slice(site + 1);
-    this.#others = all.filter((other) => other !== site);
-    this.#leader = sites - 1;
+export class BullyNode implements Core<BullyTypes> {
+  readonly contender: Contender;
+  readonly #group: Group;
+  readonly #timeout: number;
+  readonly #timeouts = new Timeouts();
+  readonly #waiting = new Waiting<number>();
+
+  constructor(boot: Boot<BullyTypes>, { timeout }: Options) {
+    [this.#group, this.#timeout] = [new Group(boot), timeout];
+    this.contender = new Contender(boot.self, this.#group.size);
+    // Its messages follow as the links come up.
+    if (boot.incarnation > 1) this.contender.elect();
   }
 
-  /** The current leader; null during an election. */
-  get leader(): number | null {
-    return this.#leader;
+  take(input: Input<BullyTypes>): Output<BullyTypes> {
+    return match(input)
+      .returnType<Output<BullyTypes>>()
+      .with({ kind: "message" }, ({ from, message }) =>
+        output(this.#group.has(from) ? this.contender.receive(from, message.kind) : NOTHING),
+      )
+      .with({ kind: "timer" }, ({ name }) => output(this.#timedOut(name)))
+      .with({ kind: "request" }, ({ id }) => output({ events: this.#waiting.add(id) }))
+      .with({ kind: "link" }, (link) =>
+        output(this.#group.link(link, () => this.#repeat(link.peer))),
+      )
+      .with({ kind: "flush" }, () => this.#flush())
+      .with({ kind: "synced" }, () => output())
+      .exhaustive();
   }
 
-  get pending(): readonly number[] {
-    return [...this.#pending];
+  view(): object {
+    const { leader, pending, deputy } = this.contender;
+    return { leader, pending, deputy };
   }
 
-  get deputy(): number | null {
-    return this.#deputy;
+  #timedOut(name: string): Step<Message> {
+    const [kind, peer] = aboutPeer(name);
+    this.#timeouts.reset(name);
+    if (kind === "leader-timeout") return this.contender.leaderTimeout(peer);
+    if (kind === "alive-timeout") return this.contender.aliveTimeout(peer);
+    return this.contender.victoryTimeout(peer);
   }
 
-  /** Starts an election. Also call this after a restart. */
-  elect(): Step<Message> {
-    if (this.#greater.length === 0) return this.#lead();
-    this.#leader = null;
-    this.#deputy = null;
-    this.#pending = new Set(this.#greater);
-    return send({ to: this.#greater, kind: "Election" });
+  /** Repeats what a peer may have missed while its link was down. */
+  #repeat(peer: number): Step<Message> {
+    if (this.contender.hasWon) return send({ to: [peer], kind: "victory" });
+    return this.contender.pending.includes(peer) ? send({ to: [peer], kind: "election" }) : NOTHING;
   }
 
-  leaderTimeout(site: number): Step<Message> {
-    return site === this.#leader && site !== this.#site ? this.elect() : NOTHING;
-  }
-
-  aliveTimeout(site: number): Step<Message> {
-    if (!this.#pending.has(site)) return NOTHING;
-    this.#pending = new Set(this.pending.filter((other) => other !== site));
-    return this.#pending.size === 0 ? this.#lead() : NOTHING;
-  }
-
-  victoryTimeout(site: number): Step<Message> {
-    return site === this.#deputy ? this.elect() : NOTHING;
-  }
-
-  receive(from: number, kind: Message["kind"]): Step<Message> {
-    if (kind === "Election") return this.#handleElection(from);
-    if (kind === "Alive") this.#yieldTo(from);
-    else if (from < this.#site) return this.elect();
-    else this.#follow(from);
-    return NOTHING;
-  }
-
-  #handleElection(from: number): Step<Message> {
-    const isElecting = this.#leader === null;
-    const { messages } = isElecting ? NOTHING : this.elect();
-    return send({ to: [from], kind: "Alive" }, ...messages);
-  }
-
-  /** Yields the election to the first node that responds `Alive`. Later responses are ignored. */
-  #yieldTo(site: number): void {
-    if (this.#pending.size === 0) return;
-    this.#pending = new Set();
-    this.#deputy = site;
-  }
-
-  #follow(leader: number): void {
-    this.#leader = leader;
-    this.#pending = new Set();
-    this.#deputy = null;
-  }
-
-  #lead(): Step<Message> {
-    this.#follow(this.#site);
-    return send({ to: this.#others, kind: "Victory" });
+  #flush(): Output<BullyTypes> {
+    const [{ leader, pending, deputy }, timeout] = [this.contender, this.#timeout];
+    const wanted = pending.map((peer): [string, number] => [`alive-timeout:${peer}`, timeout]);
+    // The deputy needs up to one timeout for its own election.
+    if (deputy !== null) wanted.push([`victory-timeout:${deputy}`, 2 * timeout]);
+    if (leader !== null && !this.#group.isUp(leader))
+      wanted.push([`leader-timeout:${leader}`, timeout]);
+    return output({ timers: this.#timeouts.update(wanted), events: this.#waiting.answers(leader) });
   }
 }
+
+export default define<Options, BullyTypes, BullyNode>({
+  name: "bully",
+  links: "reliable",
+  codecs: { message: codecOf(Content), record: NO_VALUES, request: codecOf(variant("leader", {})) },
+  options: Options,
+  defaults: { timeout: 500 },
+  core: (boot, options) => new BullyNode(boot, options),
+});

@@ -1,53 +1,25 @@
 /**
- * The Chang-Roberts election (CACM 22, 1979) without I/O: one station of a unidirectional ring. The
- * smallest id among the initiators wins.
- *
- * Each method returns the id that the host must forward to the next station, or `null`. The host
- * must start the station before it delivers any message.
+ * The Chang-Roberts election (CACM 22, 1979) on a unidirectional ring (`ring.ts`). The smallest id
+ * among the initiators wins. A station drops the ids that arrive before it starts.
  */
-export class Station {
-  readonly #own: number;
-  readonly #initiates: boolean;
-  #isAwake = false;
-  /** Whether this node is still a candidate for leader: it sent its id and has seen no smaller. */
-  #isCandidate = false;
-  #isElected = false;
+import { Schema as S } from "@effect/schema";
+import { define } from "../define.ts";
+import { Station } from "./chang-roberts/station.ts";
+import { RING, RingNode, RingOptions, type RingTypes } from "./ring.ts";
 
-  constructor(own: number, initiates: boolean) {
-    this.#own = own;
-    this.#initiates = initiates;
-  }
+export { Station };
 
-  get initiates(): boolean {
-    return this.#initiates;
-  }
+const Options = S.Struct({
+  ...RingOptions.fields,
+  /** Whether this node is a candidate. */
+  initiates: S.Boolean,
+});
+export type Options = typeof Options.Type;
 
-  get isAwake(): boolean {
-    return this.#isAwake;
-  }
-
-  get isCandidate(): boolean {
-    return this.#isCandidate;
-  }
-
-  get isElected(): boolean {
-    return this.#isElected;
-  }
-
-  start(): number | null {
-    if (this.#isAwake) return null;
-    this.#isAwake = true;
-    this.#isCandidate = this.#initiates;
-    return this.#initiates ? this.#own : null;
-  }
-
-  receive(id: number): number | null {
-    // An elected leader drops the losing ids that are still circulating.
-    if (!this.#isAwake || this.#isElected) return null;
-    if (!this.#isCandidate) return id;
-    if (id > this.#own) return null;
-    this.#isCandidate = false;
-    this.#isElected = id === this.#own;
-    return this.#isElected ? null : id;
-  }
-}
+export default define<Options, RingTypes, RingNode<Station>>({
+  name: "chang-roberts",
+  ...RING,
+  options: Options,
+  defaults: { ids: null, startsAtOnce: true, initiates: true },
+  core: (boot, options) => new RingNode(boot, options, (id) => new Station(id, options.initiates)),
+});

@@ -1,53 +1,18 @@
 /**
- * Le Lann's election (IFIP Congress 1977) without I/O: one station of a unidirectional FIFO ring.
- * Every id travels around the ring once, and the highest wins.
- *
- * Each method returns the ids that the host must forward to the next station, in order. Ids that
- * arrive before the station starts are buffered; ids that arrive after its own has returned are
- * dropped.
+ * Le Lann's election (IFIP Congress 1977) on a unidirectional FIFO ring (`ring.ts`). Every id
+ * travels around the ring once, and the highest wins.
  */
-export class Station {
-  readonly #own: number;
-  readonly #backlog: number[] = [];
-  #greatest: number;
-  #laps: "none" | "one" | "over" = "none";
+import { define } from "../define.ts";
+import { Station } from "./le-lann/station.ts";
+import { RING, RingNode, RingOptions, type RingTypes } from "./ring.ts";
 
-  constructor(own: number) {
-    this.#own = own;
-    this.#greatest = own;
-  }
+export { Station };
+export type Options = typeof RingOptions.Type;
 
-  get isAwake(): boolean {
-    return this.#laps !== "none";
-  }
-
-  /** Whether this node's own id has returned to it, so that it has seen every id on the ring. */
-  get isDone(): boolean {
-    return this.#laps === "over";
-  }
-
-  get isBeaten(): boolean {
-    return this.#greatest > this.#own;
-  }
-
-  get backlog(): readonly number[] {
-    return [...this.#backlog];
-  }
-
-  start(): readonly number[] {
-    if (this.isAwake) return [];
-    this.#laps = "one";
-    return [this.#own, ...this.#backlog.splice(0).flatMap((id) => this.receive(id))];
-  }
-
-  receive(id: number): readonly number[] {
-    if (!this.isAwake) this.#backlog.push(id);
-    if (this.#laps !== "one") return [];
-    if (id === this.#own) {
-      this.#laps = "over";
-      return [];
-    }
-    this.#greatest = Math.max(this.#greatest, id);
-    return [id];
-  }
-}
+export default define<Options, RingTypes, RingNode<Station>>({
+  name: "le-lann",
+  ...RING,
+  options: RingOptions,
+  defaults: { ids: null, startsAtOnce: true },
+  core: (boot, options) => new RingNode(boot, options, (id) => new Station(id)),
+});

@@ -1,87 +1,85 @@
 /**
- * The ring election of Tanenbaum & Van Steen ("Distributed Systems", 2nd ed., section 6.5.1)
- * without I/O: one member of a ring with positions numbered from 0. The highest live position
- * becomes leader.
+ * The ring election of Tanenbaum & Van Steen ("Distributed Systems", 2nd ed., section 6.5.1). The
+ * highest live node becomes leader, and the request `leader` is answered with it.
  *
- * Each method returns a frame and its receiver, or `null`. The host needs a perfect failure
- * detector: it reports a member only after that has crashed permanently and all its messages have
- * been received. When its successor is reported, a member resends its last frame to the next
- * position; that frame supersedes all earlier ones.
+ * It needs a perfect failure detector: a node whose link has been down for `timeout` must have
+ * crashed, and never returns.
  */
-export type Frame =
-  | { readonly kind: "election"; readonly members: readonly number[] }
-  | { readonly kind: "coordinator"; readonly leader: number; readonly informed: readonly number[] };
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, NO_VALUES, Positive, variant } from "../codec.ts";
+import { type Boot, type Core, type Input, type Output, output } from "../core.ts";
+import { define } from "../define.ts";
+import { Group } from "../parts/group.ts";
+import { aboutPeer, Timeouts } from "../parts/timeouts.ts";
+import { Waiting } from "../parts/waiting.ts";
+import { Frame, Member, type Posting } from "./token-ring-election/member.ts";
 
-export interface Posting {
-  readonly to: number;
-  readonly frame: Frame;
+export { type Frame, Member, type Posting };
+
+export interface TokenRingTypes {
+  readonly message: Frame;
+  readonly record: never;
+  readonly request: { readonly kind: "leader" };
+  readonly result: number;
 }
 
-export class Member {
-  readonly #position: number;
-  readonly #isDown: boolean[];
-  #leader: number | null;
-  #successor: number;
-  #latest: Frame | null = null;
+const Options = S.Struct({ timeout: Positive });
+export type Options = typeof Options.Type;
 
-  constructor(position: number, size: number) {
-    this.#position = position;
-    this.#isDown = Array.from({ length: size }, () => false);
-    this.#leader = size - 1;
-    this.#successor = (position + 1) % size;
+export class TokenRingNode implements Core<TokenRingTypes> {
+  readonly member: Member;
+  readonly #group: Group;
+  readonly #timeout: number;
+  readonly #timeouts = new Timeouts();
+  readonly #waiting = new Waiting<number>();
+
+  constructor(boot: Boot<TokenRingTypes>, { timeout }: Options) {
+    [this.#group, this.#timeout] = [new Group(boot), timeout];
+    this.member = new Member(boot.self, this.#group.size);
   }
 
-  get leader(): number | null {
-    return this.#leader;
+  take(input: Input<TokenRingTypes>): Output<TokenRingTypes> {
+    return match(input)
+      .returnType<Output<TokenRingTypes>>()
+      .with({ kind: "message" }, ({ message }) =>
+        posted(this.#isValid(message) ? this.member.receive(message) : null),
+      )
+      .with({ kind: "timer" }, ({ name }) => posted(this.member.reportDown(aboutPeer(name)[1])))
+      .with({ kind: "request" }, ({ id }) => output({ events: this.#waiting.add(id) }))
+      .with({ kind: "link" }, (link) => output(this.#group.link(link)))
+      .with({ kind: "flush" }, () => this.#flush())
+      .with({ kind: "synced" }, () => output())
+      .exhaustive();
   }
 
-  get latest(): Frame | null {
-    return this.#latest;
+  view(): object {
+    return { leader: this.member.leader, down: this.member.down() };
   }
 
-  down(): readonly number[] {
-    return [...this.#isDown.keys()].filter((position) => this.#isDown[position]);
+  #isValid(frame: Frame): boolean {
+    const nodes = frame.kind === "election" ? frame.members : [frame.leader, ...frame.informed];
+    return nodes.length <= this.#group.size + 1 && nodes.every((node) => this.#group.has(node));
   }
 
-  /** Handles the failure detector's report that a ring member has crashed. */
-  reportDown(position: number): Posting | null {
-    if (position === this.#position || this.#isDown[position] !== false) return null;
-    this.#isDown[position] = true;
-    const isStranded = position === this.#successor;
-    while (this.#isDown[this.#successor])
-      this.#successor = (this.#successor + 1) % this.#isDown.length;
-    if (position === this.#leader) return this.#elect();
-    return isStranded && this.#latest !== null ? this.#post(this.#latest) : null;
-  }
-
-  receive(frame: Frame): Posting | null {
-    if (frame.kind === "election") return this.#enrol(frame.members);
-    if (frame.informed.includes(this.#position)) return null;
-    return this.#follow(frame.leader, frame.informed);
-  }
-
-  #enrol(members: readonly number[]): Posting | null {
-    return members.includes(this.#position)
-      ? this.#follow(Math.max(...members), [])
-      : this.#post({ kind: "election", members: [...members, this.#position] });
-  }
-
-  /**
-   * Adopts and announces the leader, or starts a new election if that leader has already crashed.
-   */
-  #follow(leader: number, informed: readonly number[]): Posting {
-    if (this.#isDown[leader]) return this.#elect();
-    this.#leader = leader;
-    return this.#post({ kind: "coordinator", leader, informed: [...informed, this.#position] });
-  }
-
-  #elect(): Posting {
-    this.#leader = null;
-    return this.#post({ kind: "election", members: [this.#position] });
-  }
-
-  #post(frame: Frame): Posting {
-    this.#latest = frame;
-    return { to: this.#successor, frame };
+  #flush(): Output<TokenRingTypes> {
+    const silent = this.#group.others.filter((peer) => !this.#group.isUp(peer));
+    return output({
+      timers: this.#timeouts.update(silent.map((peer) => [`silence:${peer}`, this.#timeout])),
+      events: this.#waiting.answers(this.member.leader),
+    });
   }
 }
+
+const posted = (posting: Posting | null): Output<TokenRingTypes> =>
+  output({ messages: posting === null ? [] : [{ to: [posting.to], ...posting.frame }] });
+
+export default define<Options, TokenRingTypes, TokenRingNode>({
+  name: "token-ring-election",
+  links: "reliable",
+  isCrashStop: true,
+  codecs: { message: codecOf(Frame), record: NO_VALUES, request: codecOf(variant("leader", {})) },
+  options: Options,
+  defaults: { timeout: 2000 },
+  core: (boot, options) => new TokenRingNode(boot, options),
+});

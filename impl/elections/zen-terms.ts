@@ -1,148 +1,178 @@
 /**
- * The master election of Elasticsearch 7 without I/O, modelled on its class `CoordinationState`: a
- * node that elects a master and accepts the cluster states that the master publishes.
- *
- * Each method takes one input and returns the records to log and the messages to send. A
- * candidate's host requests all nodes, including its own, to `join` it in a term higher than any it
- * has seen. Recovery after a crash needs only the last record. Unexpected inputs (duplicate, stale,
- * or from an unknown node) are ignored.
+ * The master election of Elasticsearch 7, and the publication of its cluster state, which here is a
+ * text. The master takes the request `publish`, and answers once a majority has accepted that state
+ * or a later one of its term. The result is the version that they have accepted.
  */
-import { type Addressed, NOTHING, type Step } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, Positive, Text, variant } from "../codec.ts";
+import {
+  type Boot,
+  type Core,
+  type Input,
+  type Output,
+  output,
+  refused,
+  type Timer,
+} from "../core.ts";
+import { define } from "../define.ts";
+import { OutputBuilder } from "../output-builder.ts";
+import { LastRecord } from "../parts/last-record.ts";
+import { Timeouts } from "../parts/timeouts.ts";
+import { Waiting } from "../parts/waiting.ts";
+import { type ClusterState, Content, Coordinator, Saved } from "./zen-terms/coordinator.ts";
 
-/** Orders Elasticsearch's cluster states: by election term, then by version. */
-export interface Stamp {
-  readonly term: number;
-  readonly version: number;
+export { type ClusterState, Coordinator };
+
+const Message = S.Union(
+  ...Content.members,
+  /** A candidate asks for votes. */
+  variant("start-join", { term: Natural }),
+  variant("heartbeat", { term: Natural }),
+);
+
+const Request = variant("publish", { contents: Text });
+
+export interface ZenTypes {
+  readonly message: typeof Message.Type;
+  readonly record: Saved;
+  readonly request: typeof Request.Type;
+  readonly result: number;
 }
 
-export interface ClusterState<T> extends Stamp {
-  readonly contents: T;
-}
+const Options = S.Struct({
+  /** The cluster state of version 0. */
+  initial: Text,
+  heartbeat: Positive,
+  /** A node stands for election after this time without a master, or up to twice as long. */
+  electionTimeout: Positive,
+});
+export type Options = typeof Options.Type;
 
-export type Content<T> =
-  | { readonly kind: "join"; readonly term: number; readonly last: Stamp }
-  | { readonly kind: "publish"; readonly state: ClusterState<T> }
-  | ({ readonly kind: "accepted" } & Stamp);
-
-export type Message<T> = Addressed & Content<T>;
-
-export interface Saved<T> {
-  readonly term: number;
-  /** The last cluster state (Elasticsearch's replicated metadata) that this node accepted. */
-  readonly state: ClusterState<T>;
-}
-
-type Effects<T> = Step<Message<T>, Saved<T>>;
-
-const isAfter = (one: Stamp, other: Stamp): boolean =>
-  one.term === other.term ? one.version > other.version : one.term > other.term;
-
-export class Coordinator<T> {
-  readonly #site: number;
+export class ZenNode implements Core<ZenTypes> {
+  readonly coordinator: Coordinator;
+  readonly #self: number;
   readonly #voters: readonly number[];
-  #saved: Saved<T>;
-  /**
-   * The nodes that have voted for (joined) this node in this term; null if it cannot be elected.
-   */
-  #joins: Set<number> | null = null;
-  #published: ClusterState<T> | null = null;
-  readonly #holders = new Set<number>();
+  readonly #options: Options;
+  readonly #log: LastRecord<Saved>;
+  readonly #waiting = new Waiting<number>();
+  readonly #timeouts = new Timeouts();
+  readonly #out = new OutputBuilder<ZenTypes>();
 
-  /**
-   * @param saved the node's last durable record, or the cluster's agreed initial state of term 0
-   */
-  constructor(site: number, voters: readonly number[], saved: Saved<T>) {
-    [this.#site, this.#voters, this.#saved] = [site, voters, saved];
+  constructor({ self, peers, records }: Boot<ZenTypes>, options: Options) {
+    const first = { term: 0, state: { term: 0, version: 0, contents: options.initial } };
+    this.coordinator = new Coordinator(self, peers, records.at(-1) ?? first);
+    [this.#self, this.#voters, this.#options] = [self, peers, options];
+    this.#log = new LastRecord(records);
   }
 
-  get saved(): Saved<T> {
-    return this.#saved;
+  begin(): Output<ZenTypes> {
+    return output({ timers: [this.#electionTimer()] });
   }
 
-  get joins(): ReadonlySet<number> | null {
-    return this.#joins;
+  take(input: Input<ZenTypes>): Output<ZenTypes> {
+    match(input)
+      .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message))
+      .with({ kind: "timer" }, ({ name }) => this.#timedOut(name))
+      .with({ kind: "request" }, ({ id, request }) => this.#publish(id, request.contents))
+      .with({ kind: "flush" }, () => this.#flush())
+      .with({ kind: "link" }, { kind: "synced" }, () => {})
+      .exhaustive();
+    const all = this.#out.take();
+    return { ...all, checkpoint: this.#log.checkpointAfter(all.records) };
   }
 
-  /** The last cluster state that this node published as master; null if it is not the master. */
-  get published(): ClusterState<T> | null {
-    return this.#published;
+  view(): object {
+    const { saved, published } = this.coordinator;
+    return { isMaster: published !== null, term: saved.term, version: saved.state.version };
   }
 
-  /** The nodes that have accepted this master's latest published cluster state. */
-  get holders(): ReadonlySet<number> {
-    return this.#holders;
+  #receive(from: number, message: ZenTypes["message"]): void {
+    if (!this.#voters.includes(from)) return;
+    if (message.kind === "start-join") return this.#join(from, message.term);
+    if (message.kind === "heartbeat") return this.#follow(from, message.term);
+    const { coordinator } = this;
+    this.#out.add(coordinator.receive(from, message));
+    if (coordinator.isCommitted)
+      this.#out.add({ events: this.#waiting.answers(coordinator.published!.version) });
   }
 
-  /** Whether a majority has accepted the published state, so the client may be acknowledged. */
-  get isCommitted(): boolean {
-    return this.#isMajority(this.#holders);
+  #join(candidate: number, term: number): void {
+    const step = this.coordinator.join(candidate, term);
+    if (step.records.length === 0) return;
+    const events = this.#waiting.abandon("not-master");
+    this.#out.add({ ...step, events, timers: [this.#electionTimer()] });
   }
 
-  /** Votes for a candidate, possibly this node, as master. A node votes at most once per term. */
-  join(candidate: number, term: number): Effects<T> {
-    const { state } = this.#saved;
-    if (term <= this.#saved.term) return NOTHING;
-    const isOwn = candidate === this.#site;
-    this.#joins = new Set(isOwn ? [candidate] : []);
-    this.#published = null;
-    this.#holders.clear();
-    const { version } = state;
-    const last = { term: state.term, version };
-    return this.#save(
-      { term, state },
-      isOwn ? [] : [{ to: [candidate], kind: "join", term, last }],
-    );
+  /** Responds to a heartbeat with the last accepted version, in case its acknowledgement was lost. */
+  #follow(master: number, term: number): void {
+    this.#join(master, term);
+    const { saved } = this.coordinator;
+    if (term !== saved.term) return;
+    const { contents: _, ...stamp } = saved.state;
+    const messages = [{ to: [master], kind: "accepted", ...stamp } as const];
+    this.#out.add({ messages, timers: [this.#electionTimer()] });
   }
 
-  /**
-   * Publishes the next cluster state. Ignored until this leader has itself accepted its last one.
-   */
-  publish(contents: T): Effects<T> {
-    const { term, state } = this.#saved;
-    if (this.#published?.version !== state.version) return NOTHING;
-    this.#published = { term, version: state.version + 1, contents };
-    this.#holders.clear();
-    const message: Message<T> = { to: this.#voters, kind: "publish", state: this.#published };
-    return { records: [], messages: [message] };
+  #publish(id: number, contents: string): void {
+    if (this.coordinator.published === null)
+      return this.#out.add({ events: [refused(id, "not-master")] });
+    const { messages } = this.#waiting.isFull
+      ? output<ZenTypes>()
+      : this.coordinator.publish(contents);
+    const events = messages.length === 0 ? [refused(id, "busy")] : this.#waiting.add(id);
+    this.#out.add({ messages, events });
   }
 
-  receive(from: number, message: Content<T>): Effects<T> {
-    if (!this.#voters.includes(from)) return NOTHING;
-    if (message.kind === "publish") return this.#accept(from, message.state);
-    if (message.term !== this.#saved.term) return NOTHING;
-    if (message.kind === "join") this.#count(from, message.last);
-    else if (message.version === this.#published?.version) this.#holders.add(from);
-    return NOTHING;
+  #timedOut(name: string): void {
+    this.#timeouts.reset(name);
+    if (name === "publication") this.#out.add({ events: this.#waiting.abandon("timeout") });
+    else if (name === "heartbeat") this.#beat();
+    else if (this.coordinator.published === null) this.#stand();
   }
 
-  /**
-   * Counts a vote, unless the voter has a newer state, which may contain an acknowledged change.
-   */
-  #count(from: number, last: Stamp): void {
-    const { state } = this.#saved;
-    if (this.#joins === null || isAfter(last, state)) return;
-    if (!this.#isMajority(this.#joins.add(from))) return;
-    [this.#joins, this.#published] = [null, state];
+  #stand(): void {
+    const { saved } = this.coordinator;
+    const term = saved.term + 1;
+    this.#join(this.#self, term);
+    this.#out.add({ messages: [{ to: this.#others(), kind: "start-join", term }] });
+    // Counts the votes, since its own may be a majority.
+    this.coordinator.receive(this.#self, { kind: "join", term, last: saved.state });
   }
 
-  #accept(from: number, state: ClusterState<T>): Effects<T> {
-    const { term } = this.#saved;
-    if (state.term !== term || !isAfter(state, this.#saved.state)) return NOTHING;
-    const isOwn = from === this.#site;
-    if (isOwn) this.#holders.add(from);
-    const { version } = state;
-    return this.#save(
-      { term, state },
-      isOwn ? [] : [{ to: [from], kind: "accepted", term, version }],
-    );
+  /** A new master publishes its state again, since only one of its own term can be committed. */
+  #beat(): void {
+    const { saved, published: state, holders } = this.coordinator;
+    if (state === null) return;
+    this.#out.add({ messages: [{ to: this.#others(), kind: "heartbeat", term: saved.term }] });
+    if (state.term < saved.term) return this.#out.add(this.coordinator.publish(state.contents));
+    const to = this.#voters.filter((voter) => !holders.has(voter));
+    this.#out.add({ messages: [{ to, kind: "publish", state }] });
   }
 
-  #save(saved: Saved<T>, messages: readonly Message<T>[]): Effects<T> {
-    this.#saved = saved;
-    return { records: [saved], messages };
+  #flush(): void {
+    const { heartbeat, electionTimeout } = this.#options;
+    const wanted: [string, number][] = [];
+    if (this.coordinator.published !== null) wanted.push(["heartbeat", heartbeat]);
+    if (this.#waiting.size > 0) wanted.push(["publication", 2 * electionTimeout]);
+    this.#out.add({ timers: this.#timeouts.update(wanted) });
   }
 
-  #isMajority(sites: ReadonlySet<number>): boolean {
-    return 2 * sites.size > this.#voters.length;
+  #others(): readonly number[] {
+    return this.#voters.filter((voter) => voter !== this.#self);
+  }
+
+  #electionTimer(): Timer {
+    const { electionTimeout } = this.#options;
+    return { name: "election", after: [electionTimeout, 2 * electionTimeout] };
   }
 }
+
+export default define<Options, ZenTypes, ZenNode>({
+  name: "zen-terms",
+  links: "lossy",
+  codecs: { message: codecOf(Message), record: codecOf(Saved), request: codecOf(Request) },
+  options: Options,
+  defaults: { initial: "", heartbeat: 100, electionTimeout: 500 },
+  core: (boot, options) => new ZenNode(boot, options),
+});

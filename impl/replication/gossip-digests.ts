@@ -1,142 +1,106 @@
 /**
- * Anti-entropy gossip without I/O: every site owns a small key-value state, such as its address and
- * load, and learns the states of all others. Sites reconcile by digests, as in section 3.2 of van
- * Renesse et al., "Efficient Reconciliation and Flow Control for Anti-Entropy Protocols" (2008).
+ * Anti-entropy gossip: every node owns a small key-value state, such as its address and load, and
+ * learns the states of all others. Nodes reconcile by digests, as in section 3.2 of van Renesse et
+ * al., "Efficient Reconciliation and Flow Control for Anti-Entropy Protocols" (2008).
  *
- * The host periodically calls `beat`, then `gossipWith` a random peer, and passes every incoming
- * message to `receive`. Messages may be lost, delayed or duplicated. A restarted site has lost its
- * versions and needs a new number. If a site crashes before sending its last change of a key, the
- * others may keep different older values of that key.
+ * The request `write` sets a key of the node's own state, and `read` gives a key of any node's, as
+ * far as it is known. Nothing is durable: as in Cassandra, a restart begins a new generation, whose
+ * state replaces the old one everywhere.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, NO_VALUES, Positive, variant } from "../codec.ts";
+import {
+  after,
+  type Boot,
+  type Core,
+  done,
+  type Input,
+  type Output,
+  output,
+  type Timer,
+} from "../core.ts";
+import { define } from "../define.ts";
+import { Group } from "../parts/group.ts";
+import { aboutPeer } from "../parts/timeouts.ts";
+import { Gossip } from "./gossip-digests/gossip.ts";
+import { Change, Content } from "./gossip-digests/values.ts";
 
-/** A version vector: the highest known version of each site, indexed by site number. */
-export type Digest = readonly number[];
+export { Gossip, HEARTBEAT } from "./gossip-digests/gossip.ts";
+export type { Change, Content, Digest } from "./gossip-digests/values.ts";
 
-/** A write to one key of a site's gossiped state. Each site numbers its versions from 1. */
-export interface Change {
-  readonly site: number;
-  readonly key: string;
-  readonly value: string;
-  readonly version: number;
+const { key, value } = Change.fields;
+const Request = S.Union(variant("write", { key, value }), variant("read", { site: Natural, key }));
+
+export interface GossipTypes {
+  readonly message: Content;
+  readonly record: never;
+  readonly request: typeof Request.Type;
+  /** The key's value; null if it is unknown. */
+  readonly result: string | null;
 }
 
-export type Content =
-  | { readonly kind: "ask"; readonly digest: Digest }
-  | { readonly kind: "answer"; readonly digest: Digest; readonly changes: readonly Change[] }
-  | { readonly kind: "news"; readonly changes: readonly Change[] };
+const Options = S.Struct({
+  maxChanges: S.Int.pipe(S.between(1, 32)),
+  suspectAfter: Positive,
+  /** The milliseconds between heartbeats, and on average between exchanges with some peer. */
+  interval: Positive,
+});
+export type Options = typeof Options.Type;
 
-export type Message = Addressed & Content;
+export class GossipNode implements Core<GossipTypes> {
+  readonly gossip: Gossip;
+  readonly #group: Group;
+  readonly #interval: number;
 
-export interface Options {
-  /** The maximum number of key updates per originating node in one gossip message. */
-  readonly maxChanges: number;
-  /**
-   * The number of local heartbeats without news of a node after which it is suspected to be down.
-   */
-  readonly suspectAfter: number;
-}
-
-/** The gossip key that each heartbeat writes. */
-export const HEARTBEAT = "heartbeat";
-
-/** The local copy of one node's gossiped key-value state. */
-interface SiteState {
-  version: number;
-  silence: number;
-  /** The latest change of each key, in version order. */
-  readonly changes: Map<string, Change>;
-}
-
-export class Gossip {
-  readonly #self: number;
-  readonly #options: Options;
-  readonly #sites: readonly SiteState[];
-
-  constructor(self: number, sites: number, options: Options) {
-    this.#self = self;
-    this.#options = options;
-    this.#sites = Array.from({ length: sites }, () => ({
-      version: 0,
-      silence: 0,
-      changes: new Map(),
-    }));
+  constructor(boot: Boot<GossipTypes>, options: Options) {
+    [this.#group, this.#interval] = [new Group(boot), options.interval];
+    this.gossip = new Gossip(boot.self, boot.incarnation, this.#group.size, options);
   }
 
-  get changes(): readonly Change[] {
-    return this.#sites.flatMap(({ changes }) => [...changes.values()]);
+  begin(): Output<GossipTypes> {
+    const timers = this.#group.others.map((peer) => this.#gossipTimer(peer));
+    return output({ timers: [after("beat", this.#interval), ...timers] });
   }
 
-  /** Returns the number of local heartbeats since the last update from a node. */
-  silenceOf(site: number): number {
-    return this.#sites[site]?.silence ?? 0;
+  take(input: Input<GossipTypes>): Output<GossipTypes> {
+    const { gossip } = this;
+    return match(input)
+      .returnType<Output<GossipTypes>>()
+      .with({ kind: "message" }, ({ from, message }) => output(gossip.receive(from, message)))
+      .with({ kind: "timer", name: "beat" }, () => {
+        gossip.beat();
+        return output({ timers: [after("beat", this.#interval)] });
+      })
+      .with({ kind: "timer" }, ({ name }) => {
+        const [, peer] = aboutPeer(name);
+        return output({ ...gossip.gossipWith(peer), timers: [this.#gossipTimer(peer)] });
+      })
+      .with({ kind: "request" }, ({ id, request }) => {
+        if (request.kind === "write") gossip.write(request.key, request.value);
+        const site = request.kind === "write" ? this.#group.self : request.site;
+        return output({ events: [done(id, gossip.read(site, request.key))] });
+      })
+      .with({ kind: "link" }, { kind: "flush" }, { kind: "synced" }, () => output())
+      .exhaustive();
   }
 
-  /** Whether the failure detector suspects a site. It may be wrong; the next update clears it. */
-  isSuspected(site: number): boolean {
-    return this.silenceOf(site) >= this.#options.suspectAfter;
+  view(): object {
+    const suspected = this.#group.others.filter((peer) => this.gossip.isSuspected(peer));
+    return { digest: this.gossip.digest, suspected };
   }
 
-  write(key: string, value: string): void {
-    const version = this.#sites[this.#self]!.version + 1;
-    this.#keep({ site: this.#self, key, value, version });
-  }
-
-  beat(): void {
-    for (const known of this.#sites) known.silence++;
-    this.write(HEARTBEAT, "");
-  }
-
-  gossipWith(peer: number): Step<Message> {
-    return send({ to: [peer], kind: "ask", digest: this.#digest() });
-  }
-
-  receive(from: number, content: Content): Step<Message> {
-    if (!this.#isPeer(from)) return NOTHING;
-    if (content.kind === "ask") return this.#handleDigest(from, content.digest);
-    for (const change of content.changes) this.#learn(change);
-    if (content.kind === "news") return NOTHING;
-    const changes = this.#changesAfter(content.digest);
-    return changes.length === 0 ? NOTHING : send({ to: [from], kind: "news", changes });
-  }
-
-  #handleDigest(from: number, theirs: Digest): Step<Message> {
-    const digest = this.#digest();
-    if (digest.every((version, site) => version === theirs[site])) return NOTHING;
-    return send({ to: [from], kind: "answer", digest, changes: this.#changesAfter(theirs) });
-  }
-
-  #digest(): Digest {
-    return this.#sites.map(({ version }) => version);
-  }
-
-  /**
-   * Returns the updates newer than a peer's version vector. If they do not all fit, the oldest go
-   * first: a version implies all lower ones, so a skipped update would never be requested again.
-   */
-  #changesAfter(digest: Digest): readonly Change[] {
-    return this.#sites.flatMap(({ changes }, site) => {
-      const isNewer = ({ version }: Change): boolean => version > (digest[site] ?? 0);
-      return [...changes.values()].filter(isNewer).slice(0, this.#options.maxChanges);
-    });
-  }
-
-  /** Applies a gossiped change, unless it is stale or concerns this site's own state. */
-  #learn(change: Change): void {
-    if (this.#isPeer(change.site) && change.version > this.#sites[change.site]!.version)
-      this.#keep(change);
-  }
-
-  #keep(change: Change): void {
-    const known = this.#sites[change.site]!;
-    known.version = change.version;
-    known.silence = 0;
-    // Reinsert the key, so that the map stays in version order.
-    known.changes.delete(change.key);
-    known.changes.set(change.key, change);
-  }
-
-  #isPeer(site: number): boolean {
-    return site !== this.#self && this.#sites[site] !== undefined;
+  /** A random timer for each peer amounts to choosing peers at random. */
+  #gossipTimer(peer: number): Timer {
+    return { name: `gossip:${peer}`, after: [1, 2 * this.#interval * this.#group.others.length] };
   }
 }
+
+export default define<Options, GossipTypes, GossipNode>({
+  name: "gossip-digests",
+  links: "lossy",
+  codecs: { message: codecOf(Content), record: NO_VALUES, request: codecOf(Request) },
+  options: Options,
+  defaults: { maxChanges: 16, suspectAfter: 20, interval: 100 },
+  core: (boot, options) => new GossipNode(boot, options),
+});

@@ -7,7 +7,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, optionsOf, Positive, Text, variant } from "../codec.ts";
+import { codecOf, Natural, Positive, Text, variant } from "../codec.ts";
 import {
   after,
   type Boot,
@@ -16,10 +16,11 @@ import {
   type Input,
   type Output,
   output,
-  type Protocol,
   refused,
 } from "../core.ts";
-import { NOTHING, type Step } from "../step.ts";
+import { define } from "../define.ts";
+import { LastRecord } from "../parts/last-record.ts";
+import type { Step } from "../step.ts";
 import { Content, Coordinator, Copy, type Message, Replica } from "./quorum-register/roles.ts";
 
 export { BLANK, type Content, Coordinator, type Copy, Replica } from "./quorum-register/roles.ts";
@@ -45,16 +46,11 @@ const Options = S.Struct({
 });
 export type Options = typeof Options.Type;
 
-const DEFAULTS: Options = { replicas: null, read: null, write: null, repair: "before", retry: 100 };
-
-/** A log of this many copies is replaced by its last. */
-const RECORDS_MAX = 64;
-
 export class RegisterNode implements Core<RegisterTypes> {
   readonly coordinator: Coordinator;
   readonly replica: Replica;
   readonly #retry: number;
-  #records: number;
+  readonly #log: LastRecord<Copy>;
   /** The id of the request in progress. */
   #request: number | null = null;
 
@@ -66,7 +62,7 @@ export class RegisterNode implements Core<RegisterTypes> {
       throw new RangeError(`quorum-register: a quorum exceeds the ${replicas.length} replicas`);
     this.coordinator = new Coordinator(self, incarnation, { ...options, replicas, read, write });
     this.replica = Replica.recover(records);
-    [this.#retry, this.#records] = [options.retry, records.length];
+    [this.#retry, this.#log] = [options.retry, new LastRecord(records)];
   }
 
   take(input: Input<RegisterTypes>): Output<RegisterTypes> {
@@ -80,7 +76,7 @@ export class RegisterNode implements Core<RegisterTypes> {
       )
       .with({ kind: "request" }, ({ id, request }) => this.#begin(id, request))
       .with({ kind: "timer" }, () => this.#advanced(coordinator.retry()))
-      .with({ kind: "link" }, { kind: "synced" }, { kind: "flush" }, () => output(NOTHING))
+      .with({ kind: "link" }, { kind: "synced" }, { kind: "flush" }, () => output())
       .exhaustive();
   }
 
@@ -108,21 +104,15 @@ export class RegisterNode implements Core<RegisterTypes> {
   }
 
   #stored(step: Step<Message, Copy>): Output<RegisterTypes> {
-    this.#records += step.records.length;
-    if (this.#records < RECORDS_MAX) return output(step);
-    this.#records = 1;
-    return output({ ...step, checkpoint: [this.replica.copy] });
+    return output({ ...step, checkpoint: this.#log.checkpointAfter(step.records) });
   }
 }
 
-const codecs = { message: codecOf(Content), record: codecOf(Copy), request: codecOf(Request) };
-
-export default (given: Partial<Options> = {}): Protocol<RegisterTypes, RegisterNode> => {
-  const name = "quorum-register";
-  const options = optionsOf(name, Options, DEFAULTS, given);
-  const start = (boot: Boot<RegisterTypes>) => ({
-    core: new RegisterNode(boot, options),
-    output: output<RegisterTypes>(),
-  });
-  return { name, codecs, links: "lossy", start };
-};
+export default define<Options, RegisterTypes, RegisterNode>({
+  name: "quorum-register",
+  links: "lossy",
+  codecs: { message: codecOf(Content), record: codecOf(Copy), request: codecOf(Request) },
+  options: Options,
+  defaults: { replicas: null, read: null, write: null, repair: "before", retry: 100 },
+  core: (boot, options) => new RegisterNode(boot, options),
+});

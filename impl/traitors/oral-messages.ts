@@ -3,9 +3,9 @@
  * 3. It tolerates m traitors among more than 3m generals, in synchronous rounds (`rounds.ts`).
  */
 import { Schema as S } from "@effect/schema";
-import { codecOf, Natural, NO_VALUES, optionsOf, variant } from "../codec.ts";
-import { output, type Protocol } from "../core.ts";
-import type { Group } from "../group.ts";
+import { codecOf, Natural, NO_VALUES, variant } from "../codec.ts";
+import { define } from "../define.ts";
+import type { Group } from "../parts/group.ts";
 import { ATTACK, Commander, Lieutenant, type Report, RETREAT } from "./oral-messages/generals.ts";
 import {
   decideRequests,
@@ -56,20 +56,12 @@ export class OralGeneral implements General<Message> {
   }
 }
 
-const codecs = { message: codecOf(Message), record: NO_VALUES, request: decideRequests };
-
-export default (
-  given: Partial<RoundOptions> = {},
-): Protocol<RoundTypes<Message>, Rounds<Message, OralGeneral>> => {
-  const name = "oral-messages";
-  const options = optionsOf(name, RoundOptions, ROUND_DEFAULTS, given);
-  return {
-    name,
-    codecs,
-    links: "reliable",
-    start: (boot) => ({
-      core: new Rounds(boot, options, (group) => new OralGeneral(group, options)),
-      output: output(),
-    }),
-  };
-};
+export default define<RoundOptions, RoundTypes<Message>, Rounds<Message, OralGeneral>>({
+  name: "oral-messages",
+  links: "reliable",
+  isCrashStop: true,
+  codecs: { message: codecOf(Message), record: NO_VALUES, request: decideRequests },
+  options: RoundOptions,
+  defaults: ROUND_DEFAULTS,
+  core: (boot, options) => new Rounds(boot, options, (group) => new OralGeneral(group, options)),
+});

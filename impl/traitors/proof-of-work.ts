@@ -1,102 +1,132 @@
 /**
- * Proof of work without I/O: one miner, following Nakamoto, "Bitcoin" (2008), sections 4 and 5. It
- * stores every valid block and mines on the longest chain.
- *
- * The host delivers other miners' blocks. It must buffer an orphan block and redeliver it once the
- * parent has arrived. Block payloads are also left to the host.
+ * Proof of work, following Nakamoto, "Bitcoin" (2008), sections 4 and 5. A miner stores every valid
+ * block, and mines on the longest chain. Blocks have no payload, and a timer stands for the time
+ * that real work would take. The request `find` mines a block at once, and is answered with its hash.
  */
-import { createHash } from "node:crypto";
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Positive, variant } from "../codec.ts";
+import {
+  after,
+  type Boot,
+  type Core,
+  done,
+  type Input,
+  type Output,
+  output,
+  type Timer,
+} from "../core.ts";
+import { define } from "../define.ts";
+import { aboutPeer } from "../parts/timeouts.ts";
+import { Block, Hash, hashOf, Miner } from "./proof-of-work/miner.ts";
 
-export interface Block {
-  /** The hash of the parent block. */
-  readonly previous: string;
-  /** The node number of the miner that found the block. */
-  readonly finder: number;
-  /** The proof of work: a value that gives the block's hash enough leading zeros. */
-  readonly nonce: number;
+export { type Block, hashOf, Miner, solved, START } from "./proof-of-work/miner.ts";
+
+const BATCH_MAX = 500;
+
+const Message = S.Union(
+  variant("block", { block: Block }),
+  /** Asks for the blocks after the first of these that is on the receiver's chain. */
+  variant("get-blocks", { locator: S.Array(Hash).pipe(S.maxItems(64)) }),
+  variant("blocks", { blocks: S.Array(Block).pipe(S.maxItems(BATCH_MAX)) }),
+);
+
+export interface MinerTypes {
+  readonly message: typeof Message.Type;
+  readonly record: Block;
+  readonly request: { readonly kind: "find" };
+  readonly result: string;
 }
-export type Message = Addressed & { readonly block: Block };
 
-export interface Rules {
-  /** The difficulty: the number of leading hexadecimal zeros required in a block's hash. */
-  readonly zeros: number;
-  /** Whether a miner switches to a chain that is as long as its current one. */
-  readonly switchesOnTies: boolean;
-}
+const Options = S.Struct({
+  /** Mining blocks the node, and each zero takes 16 times as long. */
+  zeros: S.Int.pipe(S.between(0, 5)),
+  switchesOnTies: S.Boolean,
+  /** The mean milliseconds between two blocks of this miner. */
+  interval: Positive,
+});
+export type Options = typeof Options.Type;
 
-/** The genesis hash, which is the parent of the first block. */
-export const START: string = "0".repeat(64);
+export class MinerNode implements Core<MinerTypes> {
+  readonly miner: Miner;
+  readonly #findTimer: Timer;
 
-export const hashOf = ({ previous, finder, nonce }: Block): string =>
-  createHash("sha256").update(`${previous} ${finder} ${nonce}`).digest("hex");
-
-const isSolved = (block: Block, zeros: number): boolean =>
-  hashOf(block).startsWith("0".repeat(zeros));
-
-/** Mines a block by trying nonces in order. Each additional zero takes 16 times as long. */
-export const solved = (previous: string, finder: number, zeros: number): Block => {
-  let nonce = 0;
-  while (!isSolved({ previous, finder, nonce }, zeros)) nonce++;
-  return { previous, finder, nonce };
-};
-
-export class Miner {
-  readonly #self: number;
-  readonly #others: readonly number[];
-  readonly #rules: Rules;
-  readonly #blocks = new Map<string, Block>();
-  /** The height of each block, by hash. */
-  readonly #heights = new Map([[START, 0]]);
-  #last = START;
-
-  constructor(self: number, others: readonly number[], rules: Rules) {
-    this.#self = self;
-    this.#others = others;
-    this.#rules = rules;
+  constructor({ self, peers, records }: Boot<MinerTypes>, options: Options) {
+    this.miner = new Miner(
+      self,
+      peers.filter((peer) => peer !== self),
+      options,
+    );
+    for (const block of records) this.miner.receive(block);
+    this.#findTimer = { name: "find", after: [1, 2 * options.interval] };
   }
 
-  /** The hash of the tip of this miner's chain. */
-  get last(): string {
-    return this.#last;
+  begin(): Output<MinerTypes> {
+    return output({ timers: [this.#findTimer] });
   }
 
-  /** The hashes of all stored blocks, including the genesis hash. */
-  get known(): readonly string[] {
-    return [...this.#heights.keys()];
+  take(input: Input<MinerTypes>): Output<MinerTypes> {
+    return match(input)
+      .returnType<Output<MinerTypes>>()
+      .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message))
+      .with({ kind: "timer", name: "find" }, () => this.#find())
+      .with({ kind: "timer" }, ({ name }) => output(this.#ask(aboutPeer(name)[1], this.miner.last)))
+      .with({ kind: "request" }, ({ id }) => ({
+        ...this.#find(),
+        events: [done(id, this.miner.last)],
+      }))
+      .with({ kind: "link" }, ({ peer, up }) => output({ timers: up ? [catchUp(peer)] : [] }))
+      .with({ kind: "flush" }, { kind: "synced" }, () => output())
+      .exhaustive();
   }
 
-  /** Returns the chain that ends at this hash, oldest block first. */
-  chainTo(hash: string): readonly Block[] {
-    const chain: Block[] = [];
-    let block = this.#blocks.get(hash);
-    while (block !== undefined) {
-      chain.push(block);
-      block = this.#blocks.get(block.previous);
+  view(): object {
+    return { last: this.miner.last, height: this.miner.height };
+  }
+
+  #find(): Output<MinerTypes> {
+    const { messages } = this.miner.find();
+    const records = messages.map(({ block }) => block);
+    return output({ records, messages, timers: [this.#findTimer] });
+  }
+
+  #receive(from: number, message: MinerTypes["message"]): Output<MinerTypes> {
+    if (message.kind === "get-blocks") {
+      const hashes = new Set(message.locator);
+      const chain = this.miner.chainTo(this.miner.last);
+      const next = chain.findLastIndex((block) => hashes.has(hashOf(block))) + 1;
+      const blocks = chain.slice(next, next + BATCH_MAX);
+      return output({ messages: [{ to: [from], kind: "blocks", blocks }] });
     }
-    return chain.toReversed();
+    const blocks = message.kind === "block" ? [message.block] : message.blocks;
+    const later = blocks.filter((block) => this.miner.receive(block));
+    const isOrphan = message.kind === "block" && !this.miner.has(message.block.previous);
+    const last = blocks.length === BATCH_MAX ? hashOf(blocks.at(-1)!) : null;
+    const more = last !== null && this.miner.has(last) ? this.#ask(from, last) : {};
+    return output({ later, timers: isOrphan ? [catchUp(from)] : [], ...more });
   }
 
-  /** Mines the next block on this miner's chain and broadcasts it. Runs until a nonce is found. */
-  find(): Step<Message> {
-    const block = solved(this.#last, this.#self, this.#rules.zeros);
-    this.#last = this.#keep(block);
-    return send({ to: this.#others, block });
-  }
-
-  /** Validates another miner's block, and switches to its chain if that is longer. */
-  receive(block: Block): Step<Message> {
-    if (!this.#heights.has(block.previous) || !isSolved(block, this.#rules.zeros)) return NOTHING;
-    const hash = this.#keep(block);
-    const lead = this.#heights.get(hash)! - this.#heights.get(this.#last)!;
-    if (lead > 0 || (lead === 0 && this.#rules.switchesOnTies)) this.#last = hash;
-    return NOTHING;
-  }
-
-  #keep(block: Block): string {
-    const hash = hashOf(block);
-    this.#blocks.set(hash, block);
-    this.#heights.set(hash, this.#heights.get(block.previous)! + 1);
-    return hash;
+  /** Describes the chain up to `last` by hashes at distances that double, as Bitcoin does. */
+  #ask(peer: number, last: string): Pick<Output<MinerTypes>, "messages"> {
+    const chain = this.miner.chainTo(last);
+    const locator: string[] = [];
+    for (let back = 1; back <= chain.length; back *= 2) locator.push(hashOf(chain.at(-back)!));
+    return { messages: [{ to: [peer], kind: "get-blocks", locator }] };
   }
 }
+
+/** The delay lets the orphans of one burst share a request. */
+const catchUp = (peer: number): Timer => after(`catch-up:${peer}`, 10);
+
+export default define<Options, MinerTypes, MinerNode>({
+  name: "proof-of-work",
+  links: "lossy",
+  codecs: {
+    message: codecOf(Message),
+    record: codecOf(Block),
+    request: codecOf(variant("find", {})),
+  },
+  options: Options,
+  defaults: { zeros: 2, switchesOnTies: false, interval: 1000 },
+  core: (boot, options) => new MinerNode(boot, options),
+});

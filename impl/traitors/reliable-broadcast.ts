@@ -1,142 +1,94 @@
 /**
- * Reliable broadcast without I/O: one site in one broadcast of Bracha, "Asynchronous Byzantine
- * Agreement Protocols" (1987), section 3. All correct sites deliver the same value, or none
- * delivers, as long as fewer than a third of the sites are faulty.
- *
- * The host authenticates senders and delivers all messages of correct sites, in any order. It
- * creates one object per broadcast, and may drop it after delivery. Only a site's first message of
- * each kind counts, which bounds memory. A site that crashes and loses its votes counts as faulty.
+ * One reliable broadcast of Bracha, "Asynchronous Byzantine Agreement Protocols" (1987), section 3.
+ * All correct nodes deliver the same value, or none delivers, as long as fewer than a third are
+ * faulty. The source takes the request `broadcast`, and any node `deliver`. Both are answered with
+ * the value once the node has delivered it.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, Natural, NO_VALUES, Text, variant } from "../codec.ts";
+import { type Boot, type Core, type Input, type Output, output, refused } from "../core.ts";
+import { define } from "../define.ts";
+import { Group } from "../parts/group.ts";
+import { Waiting } from "../parts/waiting.ts";
+import {
+  Content,
+  type Message,
+  ReliableBroadcast,
+  type Value,
+} from "./reliable-broadcast/broadcast.ts";
 
-export type Value = string;
+export { type Content, type Message, ReliableBroadcast, type Value };
 
-export interface Content {
-  readonly kind: "initial" | "echo" | "ready";
-  readonly value: Value;
-}
-export type Message = Addressed & Content;
+const Request = S.Union(variant("broadcast", { value: Text }), variant("deliver", {}));
 
-export interface Group {
-  /** The number of nodes, which are numbered from 0. */
-  readonly sites: number;
-  /** The node that originates the broadcast. */
-  readonly source: number;
-  /** The maximum number of Byzantine nodes, f. */
-  readonly faulty: number;
-}
-
-/** Tallies votes, keeping only the first vote of each node. */
-class Poll {
-  readonly #votes = new Map<number, Value>();
-  #isOver = false;
-
-  get votes(): ReadonlyMap<number, Value> {
-    return this.#votes;
-  }
-
-  /** Records a vote. Returns the number of votes for its value, or 0 if the vote is ignored. */
-  cast(site: number, value: Value): number {
-    if (this.#isOver || this.#votes.has(site)) return 0;
-    this.#votes.set(site, value);
-    return [...this.#votes.values()].filter((vote) => vote === value).length;
-  }
-
-  close(): void {
-    this.#isOver = true;
-    this.#votes.clear();
-  }
+export interface BroadcastTypes {
+  readonly message: Content;
+  readonly record: never;
+  readonly request: typeof Request.Type;
+  readonly result: Value;
 }
 
-export class ReliableBroadcast {
-  readonly #self: number;
+const Options = S.Struct({
+  source: Natural,
+  /** The number of Byzantine nodes to tolerate; null for as many as possible. */
+  faulty: S.NullOr(Natural),
+});
+export type Options = typeof Options.Type;
+
+export class BroadcastNode implements Core<BroadcastTypes> {
+  readonly broadcast: ReliableBroadcast;
   readonly #group: Group;
-  readonly #others: readonly number[];
-  readonly #echoes = new Poll();
-  readonly #readies = new Poll();
-  #echoed: Value | null = null;
-  #ready: Value | null = null;
-  #delivered: Value | null = null;
+  readonly #source: number;
+  readonly #waiting = new Waiting<Value>();
 
-  constructor(self: number, group: Group) {
-    this.#self = self;
-    this.#group = group;
-    const everyone = Array.from({ length: group.sites }, (_, site) => site);
-    this.#others = everyone.filter((site) => site !== self);
+  constructor(boot: Boot<BroadcastTypes>, { source, faulty }: Options) {
+    [this.#group, this.#source] = [new Group(boot), source];
+    const sites = this.#group.size;
+    if (source >= sites) throw new RangeError(`reliable-broadcast: there is no node ${source}`);
+    const group = { sites, source, faulty: faulty ?? Math.floor((sites - 1) / 3) };
+    this.broadcast = new ReliableBroadcast(boot.self, group);
   }
 
-  /** The value that this node has echoed in Bracha's broadcast; null if none yet. */
-  get echoed(): Value | null {
-    return this.#echoed;
+  take(input: Input<BroadcastTypes>): Output<BroadcastTypes> {
+    const { broadcast } = this;
+    return match(input)
+      .returnType<Output<BroadcastTypes>>()
+      .with({ kind: "message" }, ({ from, message }) => output(broadcast.receive(from, message)))
+      .with({ kind: "request" }, ({ id, request }) => this.#request(id, request))
+      .with({ kind: "link" }, (link) =>
+        output(this.#group.link(link, () => broadcast.repeat(link.peer))),
+      )
+      .with({ kind: "flush" }, () => output({ events: this.#waiting.answers(broadcast.delivered) }))
+      .with({ kind: "timer" }, { kind: "synced" }, () => output())
+      .exhaustive();
   }
 
-  /** The value for which this node sent Bracha's `ready`, the only one it can deliver; or null. */
-  get ready(): Value | null {
-    return this.#ready;
+  view(): object {
+    const { echoed, ready, delivered } = this.broadcast;
+    return {
+      hasEchoed: echoed !== null,
+      isReady: ready !== null,
+      hasDelivered: delivered !== null,
+    };
   }
 
-  /** The delivered value of the broadcast; null until delivery. */
-  get delivered(): Value | null {
-    return this.#delivered;
-  }
-
-  /**
-   * The received votes that still matter in Bracha's broadcast: echoes until this node sends
-   * `ready`, readies until it delivers.
-   */
-  get votes(): Readonly<Record<"echoes" | "readies", ReadonlyMap<number, Value>>> {
-    return { echoes: this.#echoes.votes, readies: this.#readies.votes };
-  }
-
-  /** Starts the broadcast at the source. A second call is ignored. */
-  broadcast(value: Value): Step<Message> {
-    if (this.#self !== this.#group.source || this.#echoed !== null) return NOTHING;
-    return send(this.#multicast("initial", value), ...this.#echo(value));
-  }
-
-  receive(from: number, { kind, value }: Content): Step<Message> {
-    if (!this.#others.includes(from)) return NOTHING;
-    if (kind === "echo") return send(...this.#countEcho(from, value));
-    if (kind === "ready") return send(...this.#countReady(from, value));
-    const isFirst = from === this.#group.source && this.#echoed === null;
-    return isFirst ? send(...this.#echo(value)) : NOTHING;
-  }
-
-  #multicast(kind: Content["kind"], value: Value): Message {
-    return { to: this.#others, kind, value };
-  }
-
-  #echo(value: Value): readonly Message[] {
-    this.#echoed = value;
-    return [this.#multicast("echo", value), ...this.#countEcho(this.#self, value)];
-  }
-
-  /**
-   * Sends `ready` after more than (n + f) / 2 matching echoes. At most one value gets that many,
-   * since a correct site echoes only once.
-   */
-  #countEcho(from: number, value: Value): readonly Message[] {
-    const { sites, faulty } = this.#group;
-    return 2 * this.#echoes.cast(from, value) > sites + faulty ? this.#sendReady(value) : [];
-  }
-
-  /** Amplification: sends `ready` after f + 1 readies, at least one of them from a correct site. */
-  #countReady(from: number, value: Value): readonly Message[] {
-    const { faulty } = this.#group;
-    const readies = this.#readies.cast(from, value);
-    if (readies > 2 * faulty) this.#deliver(value);
-    return readies > faulty && this.#ready === null ? this.#sendReady(value) : [];
-  }
-
-  #sendReady(value: Value): readonly Message[] {
-    this.#ready = value;
-    this.#echoes.close();
-    return [this.#multicast("ready", value), ...this.#countReady(this.#self, value)];
-  }
-
-  /** Delivers after 2f + 1 readies: f + 1 are from correct sites, so all correct sites follow. */
-  #deliver(value: Value): void {
-    this.#delivered = value;
-    this.#readies.close();
+  #request(id: number, request: BroadcastTypes["request"]): Output<BroadcastTypes> {
+    if (request.kind === "deliver" || this.#waiting.isFull)
+      return output({ events: this.#waiting.add(id) });
+    const { messages } = this.broadcast.broadcast(request.value);
+    if (messages.length > 0) return output({ messages, events: this.#waiting.add(id) });
+    const reason = this.#group.self === this.#source ? "already-broadcast" : "not-source";
+    return output({ events: [refused(id, reason)] });
   }
 }
+
+export default define<Options, BroadcastTypes, BroadcastNode>({
+  name: "reliable-broadcast",
+  links: "ordered",
+  isCrashStop: true,
+  codecs: { message: codecOf(Content), record: NO_VALUES, request: codecOf(Request) },
+  options: Options,
+  defaults: { source: 0, faulty: null },
+  core: (boot, options) => new BroadcastNode(boot, options),
+});

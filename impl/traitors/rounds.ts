@@ -5,7 +5,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, Natural, Positive, variant } from "../codec.ts";
+import { codecOf, Positive, variant } from "../codec.ts";
 import {
   type Addressed,
   after,
@@ -14,16 +14,16 @@ import {
   type Input,
   type Output,
   output,
-  refused,
 } from "../core.ts";
-import { Group, Waiting } from "../group.ts";
+import { Group } from "../parts/group.ts";
+import { Waiting } from "../parts/waiting.ts";
 
 export const Order = S.Literal("attack", "retreat");
 export type Order = typeof Order.Type;
 
 export const RoundOptions = S.Struct({
   /** The number of rounds in which orders are relayed, and of the traitors to tolerate. */
-  m: Natural,
+  m: S.Int.pipe(S.between(0, 255)),
   /** The commander's order. */
   order: Order,
   /** The milliseconds of a round. */
@@ -62,8 +62,6 @@ export class Rounds<Message extends InRound, G extends General<Message>> impleme
   readonly general: G;
   readonly #group: Group;
   readonly #options: RoundOptions;
-  /** A restarted general has forgotten what it said, so it stays silent, as a traitor may. */
-  readonly #isSilent: boolean;
   readonly #waiting = new Waiting<Order>();
   #round = 0;
   #hasBegun = false;
@@ -75,23 +73,18 @@ export class Rounds<Message extends InRound, G extends General<Message>> impleme
   ) {
     this.#group = new Group(boot);
     this.#options = options;
-    this.#isSilent = boot.incarnation > 1;
     this.general = generalOf(this.#group);
   }
 
   take(input: Input<RoundTypes<Message>>): Output<RoundTypes<Message>> {
-    if (this.#isSilent)
-      return output({ events: input.kind === "request" ? [refused(input.id, "restarted")] : [] });
     return output(
       match(input as Input<RoundTypes<InRound>>)
         .returnType<Partial<Output<RoundTypes<Message>>>>()
         .with({ kind: "message" }, ({ from, message }) => this.#receive(from, message as Message))
         .with({ kind: "timer" }, () => this.#endRound())
         .with({ kind: "request" }, ({ id }) => ({ events: this.#waiting.add(id) }))
-        .with({ kind: "link" }, { kind: "synced" }, (link) => {
-          if (link.kind === "link") this.#group.link(link);
-          return {};
-        })
+        .with({ kind: "link" }, (link) => this.#group.link(link))
+        .with({ kind: "synced" }, () => ({}))
         .with({ kind: "flush" }, () => this.#flush())
         .exhaustive(),
     );

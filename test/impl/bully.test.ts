@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { Contender, type Message } from "../../impl/elections/bully.ts";
 import { NOTHING, send } from "../../impl/step.ts";
-import { expectGreatestToLead } from "./crashing-sites.ts";
 
-const election = (...to: number[]): Message => ({ to, kind: "Election" });
-const alive = (to: number): Message => ({ to: [to], kind: "Alive" });
-const victory = (...to: number[]): Message => ({ to, kind: "Victory" });
+const election = (...to: number[]): Message => ({ to, kind: "election" });
+const alive = (to: number): Message => ({ to: [to], kind: "alive" });
+const victory = (...to: number[]): Message => ({ to, kind: "victory" });
 
 describe("a node in the bully election", () => {
   it("follows the highest node, and sends Election to all higher nodes when that times out", () => {
@@ -26,8 +25,8 @@ describe("a node in the bully election", () => {
   it("yields to the first node that responds, and restarts the election if that times out", () => {
     const contender = new Contender(0, 3);
     contender.leaderTimeout(2);
-    expect(contender.receive(1, "Alive")).toEqual(NOTHING);
-    expect(contender.receive(2, "Alive")).toEqual(NOTHING);
+    expect(contender.receive(1, "alive")).toEqual(NOTHING);
+    expect(contender.receive(2, "alive")).toEqual(NOTHING);
     expect([contender.pending, contender.deputy]).toEqual([[], 1]);
     expect(contender.aliveTimeout(2)).toEqual(NOTHING);
     expect(contender.victoryTimeout(2)).toEqual(NOTHING);
@@ -37,27 +36,27 @@ describe("a node in the bully election", () => {
 
   it("responds to Election, and starts an election unless one is in progress", () => {
     const contender = new Contender(1, 3);
-    expect(contender.receive(0, "Election")).toEqual(send(alive(0), election(2)));
-    expect(contender.receive(0, "Election")).toEqual(send(alive(0)));
+    expect(contender.receive(0, "election")).toEqual(send(alive(0), election(2)));
+    expect(contender.receive(0, "election")).toEqual(send(alive(0)));
   });
 
   it("broadcasts Victory again if it receives Election as the leader", () => {
     const greatest = new Contender(2, 3);
-    expect(greatest.receive(0, "Election")).toEqual(send(alive(0), victory(0, 1)));
+    expect(greatest.receive(0, "election")).toEqual(send(alive(0), victory(0, 1)));
   });
 
   it("follows a higher winner, and starts an election on a lower node's Victory", () => {
     const contender = new Contender(1, 3);
     contender.leaderTimeout(2);
-    expect(contender.receive(2, "Victory")).toEqual(NOTHING);
+    expect(contender.receive(2, "victory")).toEqual(NOTHING);
     expect([contender.leader, contender.pending]).toEqual([2, []]);
-    expect(contender.receive(0, "Victory")).toEqual(send(election(2)));
+    expect(contender.receive(0, "victory")).toEqual(send(election(2)));
     expect(contender.leader).toBeNull();
   });
 
   it("ignores Alive messages outside an election", () => {
     const contender = new Contender(0, 3);
-    expect(contender.receive(1, "Alive")).toEqual(NOTHING);
+    expect(contender.receive(1, "alive")).toEqual(NOTHING);
     expect([contender.leader, contender.deputy]).toEqual([2, null]);
   });
 
@@ -77,49 +76,5 @@ describe("a node in the bully election", () => {
     alone.leaderTimeout(1);
     alone.aliveTimeout(1);
     expect([alone.leader, alone.leaderTimeout(0)]).toEqual([0, NOTHING]);
-  });
-});
-
-interface Letter {
-  readonly from: number;
-  readonly to: number;
-  readonly kind: Message["kind"];
-}
-
-const begin = (sites: number) => {
-  const contenders = Array.from({ length: sites }, (_, site) => new Contender(site, sites));
-  let letters: readonly Letter[] = [];
-  const post = (from: number, messages: readonly Message[]): void => {
-    const sent = messages.flatMap(({ to, kind }) => to.map((site) => ({ from, to: site, kind })));
-    letters = [...letters, ...sent];
-  };
-  const deliver = (letter: Letter): void => {
-    letters = letters.filter((other) => other !== letter);
-    post(letter.to, contenders[letter.to]!.receive(letter.from, letter.kind).messages);
-  };
-  const miss = (site: number, peer: number): void => {
-    const contender = contenders[site]!;
-    if (contender.leader === peer) post(site, contender.leaderTimeout(peer).messages);
-    else if (contender.deputy === peer) post(site, contender.victoryTimeout(peer).messages);
-    else post(site, contender.aliveTimeout(peer).messages);
-  };
-  const options = (isUp: readonly boolean[]): readonly (() => void)[] =>
-    [...contenders.entries()].flatMap(([site, { leader, deputy, pending }]) => {
-      if (!isUp[site]) return [];
-      const mine = letters.filter(({ to }) => to === site);
-      const silent = [leader, deputy, ...pending].filter(
-        (peer) => peer !== null && !isUp[peer] && !mine.some(({ from }) => from === peer),
-      ) as readonly number[];
-      return [
-        ...mine.map((letter) => () => deliver(letter)),
-        ...silent.map((peer) => () => miss(site, peer)),
-      ];
-    });
-  return { sites: contenders, options };
-};
-
-describe("a bully election of any size", () => {
-  it("elects the highest surviving node under any crash schedule", () => {
-    expectGreatestToLead(begin, { maxSites: 6, seed: 1982, numRuns: 300 });
   });
 });

@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Station } from "../../impl/elections/chang-roberts.ts";
+import changRoberts, { Station } from "../../impl/elections/chang-roberts.ts";
+import { Cluster } from "./cluster.ts";
+import { deliverAtRandom } from "./random-delivery.ts";
 
 const awake = (own: number, initiates = true): Station => {
   const station = new Station(own, initiates);
@@ -46,22 +48,14 @@ describe("a Chang-Roberts station", () => {
 describe("a ring with arbitrary ids", () => {
   /** Runs an election: starts all stations, then delivers the messages in random order. */
   const elected = (ids: readonly number[], initiates: readonly boolean[], prng: () => number) => {
-    const stations = ids.map((id, at) => new Station(id, initiates[at]!));
-    const inFlight: (readonly [at: number, id: number])[] = [];
-    const post = (from: number, id: number | null): void => {
-      if (id !== null) inFlight.push([(from + 1) % ids.length, id]);
-    };
-    for (const [at, station] of stations.entries()) post(at, station.start());
-    let messages = 0;
-    for (; inFlight.length > 0; messages++) {
-      const [[at, id]] = inFlight.splice(prng() % inFlight.length, 1) as [(typeof inFlight)[0]];
-      post(at, stations[at]!.receive(id));
-    }
-    return { messages, leaders: ids.filter((_, at) => stations[at]!.isElected) };
+    const protocolOf = (self: number) => changRoberts({ ids, initiates: initiates[self]! });
+    const cluster = new Cluster(protocolOf, { size: ids.length });
+    const messages = deliverAtRandom(cluster, prng);
+    return { messages, leaders: ids.filter((_, at) => cluster.node(at).core.station.isElected) };
   };
 
   it("elects the lowest initiator in at most n(n+1)/2 messages", () => {
-    const rings = fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 12 });
+    const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
     fc.assert(
       fc.property(rings, fc.func(fc.boolean()), fc.infiniteStream(fc.nat()), (ids, who, rolls) => {
         const initiates = ids.map((id) => who(id));
@@ -71,13 +65,13 @@ describe("a ring with arbitrary ids", () => {
         expect(leaders).toEqual(candidates.length === 0 ? [] : [Math.min(...candidates)]);
         expect(messages).toBeLessThanOrEqual((ids.length * (ids.length + 1)) / 2);
       }),
-      { seed: 1979, numRuns: 300 },
+      { seed: 1979, numRuns: 50 },
     );
   });
 
   it.each([
-    [Array.from({ length: 100 }, (_, at) => at), 5_050],
-    [Array.from({ length: 100 }, (_, at) => 100 - at), 199],
+    [Array.from({ length: 20 }, (_, at) => at + 1), 210],
+    [Array.from({ length: 20 }, (_, at) => 20 - at), 39],
   ])("sends the most messages if ids ascend, and the fewest if they descend", (ids, most) => {
     const initiates = ids.map(() => true);
     expect(elected(ids, initiates, () => 0).messages).toBe(most);

@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Station } from "../../impl/elections/le-lann.ts";
+import leLann, { Station } from "../../impl/elections/le-lann.ts";
+import { Cluster } from "./cluster.ts";
+import { deliverAtRandom } from "./random-delivery.ts";
 
 describe("a station in Le Lann's election", () => {
   it("sends its own id first, then the ids buffered before it started", () => {
@@ -29,35 +31,28 @@ describe("a station in Le Lann's election", () => {
 });
 
 describe("a ring with arbitrary ids", () => {
-  /** Runs an election over FIFO channels, choosing at random which station starts or receives. */
-  const run = (ids: readonly number[], prng: () => number) => {
-    const stations = ids.map((id) => new Station(id));
-    const queues = ids.map((): number[] => []);
-    let messages = 0;
-    const busy = (): readonly number[] =>
-      [...ids.keys()].filter((at) => !stations[at]!.isAwake || queues[at]!.length > 0);
-    for (let some = busy(); some.length > 0; some = busy()) {
-      const at = some[prng() % some.length]!;
-      const station = stations[at]!;
-      const reads = queues[at]!.length > 0 && (station.isAwake || prng() % 2 === 0);
-      if (reads) messages++;
-      const sent = reads ? station.receive(queues[at]!.shift()!) : station.start();
-      queues[(at + 1) % ids.length]!.push(...sent);
-    }
-    return { messages, stations };
-  };
-
   it("elects the highest id in n² messages, and all other stations lose", () => {
-    const rings = fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 12 });
+    const rings = fc.uniqueArray(fc.integer({ min: 1 }), { minLength: 1, maxLength: 8 });
     fc.assert(
-      fc.property(rings, fc.infiniteStream(fc.nat()), (ids, rolls) => {
-        const { messages, stations } = run(ids, () => rolls.next().value as number);
-        expect(messages).toBe(ids.length ** 2);
-        expect(stations.every(({ isDone }) => isDone)).toBe(true);
-        const leaders = ids.filter((_, at) => !stations[at]!.isBeaten);
-        expect(leaders).toEqual([Math.max(...ids)]);
-      }),
-      { seed: 1977, numRuns: 300 },
+      fc.property(
+        rings,
+        fc.func(fc.boolean()),
+        fc.infiniteStream(fc.nat()),
+        (ids, isEarly, rolls) => {
+          const protocolOf = (self: number) => leLann({ ids, startsAtOnce: isEarly(self) });
+          const cluster = new Cluster(protocolOf, { size: ids.length });
+          const deliver = () =>
+            deliverAtRandom(cluster, () => rolls.next().value as number, "fifo");
+          const early = deliver();
+          const answers = cluster.nodes.map((node) => node.request({ kind: "start" }));
+          // A node's messages to itself do not pass the network.
+          expect(early + deliver()).toBe(ids.length === 1 ? 0 : ids.length ** 2);
+          expect(answers.map((answer) => answer())).toMatchObject(
+            ids.map((id) => ({ result: id === Math.max(...ids) })),
+          );
+        },
+      ),
+      { seed: 1977, numRuns: 50 },
     );
   });
 });

@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { type Block, hashOf, Miner, solved, START } from "../../impl/traitors/proof-of-work.ts";
+import proofOfWork, {
+  type Block,
+  hashOf,
+  Miner,
+  solved,
+  START,
+} from "../../impl/traitors/proof-of-work.ts";
+import { Cluster } from "./cluster.ts";
 
 const rules = { zeros: 2, switchesOnTies: false };
 const findersOf = (miner: Miner): readonly number[] =>
@@ -44,5 +51,19 @@ describe("a miner", () => {
     expect(miner.known).toEqual([START]);
     for (const block of [first, second]) miner.receive(block);
     expect(findersOf(miner)).toEqual([1, 1]);
+  });
+});
+
+it("a miner leaves its fork for a chain that takes several batches, and keeps that", () => {
+  const cluster = new Cluster(proofOfWork({ zeros: 0, interval: 1e9 }), { size: 2 });
+  cluster.isolate(1);
+  for (let count = 0; count < 520; count++) cluster.node(0).request({ kind: "find" });
+  for (let count = 0; count < 510; count++) cluster.node(1).request({ kind: "find" });
+  cluster.heal();
+  cluster.run(100);
+  cluster.restart(1);
+  expect(cluster.node(1).core.view()).toEqual({
+    last: cluster.node(0).core.miner.last,
+    height: 520,
   });
 });

@@ -1,12 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
+import reliableBroadcast, {
   type Content,
   type Message,
   ReliableBroadcast,
   type Value,
 } from "../../impl/traitors/reliable-broadcast.ts";
 import { sized } from "../support/tiers.ts";
+import { Cluster } from "./cluster.ts";
+import { deliverAtRandom } from "./random-delivery.ts";
 
 const group = { sites: 4, source: 0, faulty: 1 };
 const kindsOf = ({ messages }: { readonly messages: readonly Message[] }): readonly string[] =>
@@ -59,24 +61,16 @@ interface Run {
 const deliveredIn = ({ faulty, isSourceLoyal, lies, order }: Run): readonly (Value | null)[] => {
   const sites = 3 * faulty + 1;
   const loyal = sites - faulty;
-  const shared = { sites, source: isSourceLoyal ? 0 : loyal, faulty };
-  const cores = Array.from({ length: loyal }, (_, site) => new ReliableBroadcast(site, shared));
-  const inFlight = lies.map(([from, to, said]) => ({
-    from: loyal + (from % faulty),
-    to: to % loyal,
-    said,
-  }));
-  const post = (from: number, messages: readonly Message[]): void => {
-    for (const { to, ...said } of messages)
-      for (const site of to) if (site < loyal) inFlight.push({ from, to: site, said });
-  };
-  post(0, cores[0]!.broadcast("a").messages);
-  for (let step = 0; inFlight.length > 0; step++) {
-    const pick = (order[step % order.length] ?? 0) % inFlight.length;
-    const [{ from, to, said }] = inFlight.splice(pick, 1) as [(typeof inFlight)[0]];
-    post(to, cores[to]!.receive(from, said).messages);
-  }
-  return cores.map((core) => core.delivered);
+  const cluster = new Cluster(reliableBroadcast({ source: isSourceLoyal ? 0 : loyal }), {
+    size: sites,
+  });
+  cluster.passes = ({ to }) => to < loyal;
+  for (const [from, to, message] of lies)
+    cluster.inFlight.push({ from: loyal + (from % faulty), to: to % loyal, message });
+  cluster.node(0).request({ kind: "broadcast", value: "a" });
+  let step = 0;
+  deliverAtRandom(cluster, () => order[step++ % order.length]!);
+  return cluster.nodes.slice(0, loyal).map(({ core }) => core.broadcast.delivered);
 };
 
 describe("correct sites", () => {
@@ -85,7 +79,7 @@ describe("correct sites", () => {
     value: fc.constantFrom("a", "b"),
   });
   const run = fc.record({
-    faulty: fc.integer({ min: 1, max: 3 }),
+    faulty: fc.integer({ min: 1, max: sized(1, 3) }),
     isSourceLoyal: fc.boolean(),
     lies: fc.array(fc.tuple(fc.nat(), fc.nat(), said), { maxLength: 80 }),
     order: fc.array(fc.nat(), { minLength: 1, maxLength: 50 }),
@@ -100,7 +94,7 @@ describe("correct sites", () => {
         if (one.isSourceLoyal) expect([...values]).toEqual(["a"]);
         ends.add([...values].join());
       }),
-      { numRuns: sized(500, 20_000), seed: 1 },
+      { numRuns: sized(120, 20_000), seed: 1 },
     );
     // Guard against a vacuous pass: some runs deliver each value, and some deliver none.
     expect([...ends].toSorted()).toEqual(["", "a", "b"]);

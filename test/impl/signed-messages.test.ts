@@ -1,24 +1,23 @@
 /** Tests SM(m) with real signatures: which messages a lieutenant accepts and which it rejects. */
-import { generateKeyPairSync } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { ATTACK, type Order, RETREAT } from "../../impl/traitors/oral-messages/generals.ts";
-import { Commander, Lieutenant } from "../../impl/traitors/signed-messages.ts";
-import { encode, signOrder } from "../../impl/traitors/signed-orders.ts";
+import {
+  Commander,
+  generateKeys,
+  Lieutenant,
+  type Order,
+} from "../../impl/traitors/signed-messages.ts";
+import { encode, keysOf } from "../../impl/traitors/signed-messages/signed-orders.ts";
 
-const CAMPAIGN = "Athens";
-const pairs = [0, 1, 2].map(() => generateKeyPairSync("ed25519"));
-const keys = pairs.map(({ publicKey }) => publicKey);
-const general = (self: number) => ({
-  campaign: CAMPAIGN,
-  self,
-  keys,
-  privateKey: pairs[self]!.privateKey,
-});
-const lieutenant = (): Lieutenant => new Lieutenant(general(1), 1);
+const [ATTACK, RETREAT, CAMPAIGN] = ["attack", "retreat", "Athens"] as const;
+const army = generateKeys(3);
+const general = (self: number, campaign: string = CAMPAIGN) => keysOf({ ...army[self]!, campaign });
+const lieutenant = (self = 1): Lieutenant => new Lieutenant(self, general(self), 1);
+const receive = (node: Lieutenant, round: number, bytes: Uint8Array) =>
+  node.receive(0, { kind: "order", round, bytes });
 
-const signedBy = (signers: readonly number[], order: Order, campaign = CAMPAIGN): Uint8Array => {
+const signedBy = (signers: readonly number[], order: Order, campaign?: string): Uint8Array => {
   const signatures = signers.map(
-    (signer) => [signer, signOrder(campaign, order, pairs[signer]!.privateKey)] as const,
+    (signer) => [signer, general(signer, campaign).sign(order)] as const,
   );
   return encode({ order, signatures: new Map(signatures) });
 };
@@ -27,26 +26,26 @@ const changed = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, by
 
 describe("an SM(m) lieutenant", () => {
   it("obeys a signed order, and relays it with its own signature added", () => {
-    const [node, other] = [lieutenant(), new Lieutenant(general(2), 1)];
-    const [order] = new Commander(general(0), ATTACK).endRound(0).messages;
-    const [relay, ...more] = node.receive(1, order!.bytes).messages;
+    const [node, other] = [lieutenant(), lieutenant(2)];
+    const [order] = new Commander(general(0), ATTACK).endRound(0);
+    const [relay, ...more] = receive(node, 1, order!.bytes);
     expect([relay!.to, more]).toEqual([[2], []]);
-    other.receive(2, relay!.bytes);
+    receive(other, 2, relay!.bytes);
     for (const one of [node, other]) one.endRound(2);
     expect([node.decision, other.decision]).toEqual([ATTACK, ATTACK]);
   });
 
   it("retreats if the commander has signed two different orders", () => {
     const node = lieutenant();
-    node.receive(1, signedBy([0], ATTACK));
-    node.receive(2, signedBy([0, 2], RETREAT));
+    receive(node, 1, signedBy([0], ATTACK));
+    receive(node, 2, signedBy([0, 2], RETREAT));
     node.endRound(2);
     expect([node.orders.size, node.decision]).toEqual([2, RETREAT]);
   });
 
   const good = signedBy([0], ATTACK);
   it.each<readonly [string, number, Uint8Array]>([
-    ["another order under the same signature", 1, good.with(0, RETREAT)],
+    ["another order under the same signature", 1, changed(good, 0)],
     ["a signature with one wrong bit", 1, changed(good, 40)],
     ["an order that only a lieutenant has signed", 1, signedBy([2], ATTACK)],
     ["an order replayed in a later round", 2, good],
@@ -58,7 +57,7 @@ describe("an SM(m) lieutenant", () => {
     ["an unknown signer", 2, signedBy([0, 2], ATTACK).with(66, 9)],
   ])("rejects %s", (_, round, bytes) => {
     const node = lieutenant();
-    expect(node.receive(round, bytes).messages).toEqual([]);
+    expect(receive(node, round, bytes)).toEqual([]);
     expect(node.orders.size).toBe(0);
   });
 });

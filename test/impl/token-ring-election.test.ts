@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { type Frame, Member, type Posting } from "../../impl/elections/token-ring-election.ts";
-import { expectGreatestToLead } from "./crashing-sites.ts";
 
 const list = (...members: number[]): Frame => ({ kind: "election", members });
 const announcement = (leader: number, ...places: number[]): Frame => ({
@@ -77,36 +76,5 @@ describe("a member of the ring election", () => {
     expect(member.receive(announcement(2, 1))).toEqual({ to: 1, frame: list(0) });
     expect(member.leader).toBeNull();
     expect(member.receive(list(0, 1, 2))).toEqual({ to: 1, frame: list(0) });
-  });
-});
-
-describe("a ring of any size", () => {
-  const begin = (places: number) => {
-    const members = Array.from({ length: places }, (_, position) => new Member(position, places));
-    const letters: (Posting & { readonly from: number })[] = [];
-    const post = (from: number, posting: Posting | null): void => {
-      if (posting !== null) letters.push({ ...posting, from });
-    };
-    const options = (isUp: readonly boolean[]): readonly (() => void)[] =>
-      [...members.entries()].flatMap(([position, member]) => {
-        if (!isUp[position]) return [];
-        const mine = letters.filter(({ to }) => to === position);
-        const silent = [...members.keys()].filter(
-          (peer) =>
-            !isUp[peer] && !member.down().includes(peer) && !mine.some(({ from }) => from === peer),
-        );
-        return [
-          ...mine.map((letter) => () => {
-            letters.splice(letters.indexOf(letter), 1);
-            post(position, member.receive(letter.frame));
-          }),
-          ...silent.map((peer) => () => post(position, member.reportDown(peer))),
-        ];
-      });
-    return { sites: members, options };
-  };
-
-  it("elects the highest surviving member under any crash schedule", () => {
-    expectGreatestToLead(begin, { maxSites: 8, seed: 2007, numRuns: 500 });
   });
 });

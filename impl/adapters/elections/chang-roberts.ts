@@ -1,25 +1,11 @@
-/** Conformance adapter for the Chang-Roberts election: derives the model's phase from flags. */
-import type { Adapter, StartNode } from "../../adapter.ts";
-import { Station } from "../../elections/chang-roberts.ts";
+/** Conformance adapter for the Chang-Roberts election. */
+import changRoberts from "../../elections/chang-roberts.ts";
+import { adapt } from "../adapt.ts";
+import type { ModelNode } from "../model-node.ts";
 
-const node: StartNode = ({ self, everyone }, initial) => {
-  const position = everyone.indexOf(self);
-  const next = everyone[(position + 1) % everyone.length]!;
-  const station = new Station(position + 1, (initial as { readonly initiates: boolean }).initiates);
-  return {
-    take: ({ tag, fields }) => {
-      const id = tag === "Start" ? station.start() : station.receive(fields["id"] as number);
-      return id === null ? [] : [{ to: [next], tag: "Id", payload: { id } }];
-    },
-    state: () => ({ initiates: station.initiates, phase: phaseOf(station) }),
-  };
-};
+const protocolOf = ({ initial }: ModelNode) =>
+  changRoberts({ startsAtOnce: false, initiates: initial["initiates"] === true });
 
-const phaseOf = ({ isAwake, isCandidate, isElected }: Station): string => {
-  if (!isAwake) return "asleep";
-  if (isElected) return "leader";
-  return isCandidate ? "candidate" : "lost";
-};
-
-const adapter: Adapter = { roles: { node } };
-export default adapter;
+export default adapt(protocolOf, {
+  roles: { node: { state: ({ station: { initiates, phase } }) => ({ initiates, phase }) } },
+});

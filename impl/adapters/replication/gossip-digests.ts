@@ -1,94 +1,77 @@
-/**
- * Conformance adapter for digest gossip. The model tracks versions only, not the written values.
- */
-import type { Context, NodeId, Send } from "../../../models/language/protocol.ts";
-import type { Adapter, NodeEvent, StartNode } from "../../adapter.ts";
-import {
+/** Conformance adapter for digest gossip. The model has neither values nor restarts. */
+import type { NodeId } from "../../../models/language/protocol.ts";
+import gossipDigests, {
   type Change,
-  type Content,
   type Digest,
-  Gossip,
   HEARTBEAT,
-  type Message,
 } from "../../replication/gossip-digests.ts";
-import { carryOut, sitesOf } from "../../sites.ts";
+import { adapt } from "../adapt.ts";
+import type { ModelNode } from "../model-node.ts";
 
-interface ModelChange {
-  readonly by: NodeId;
-  readonly of: string;
-  readonly version: number;
-}
-interface Fields {
-  readonly digest: ReadonlyMap<NodeId, number>;
-  readonly changes: ReadonlySet<ModelChange>;
-}
+type Changes = ReadonlySet<{ readonly by: NodeId; readonly of: string; readonly version: number }>;
 
-const VALUE = "value";
+const [generation, VALUE] = [1, "value"];
 
-const translatorOf = (context: Context) => {
-  const { ids, siteOf, idsOf } = sitesOf(context, "node");
+const changesFrom = (changes: Changes, { numberOf }: ModelNode): readonly Change[] =>
+  [...changes]
+    .toSorted((one, other) => one.version - other.version)
+    .map(({ by, of, version }) => {
+      const key = of === "beat" ? HEARTBEAT : VALUE;
+      return { site: numberOf(by), key, value: "", generation, version };
+    });
+const changesIn = (changes: readonly Change[], { ids }: ModelNode): Changes =>
+  new Set(
+    changes.map(({ site, key, version }) => ({
+      by: ids[site]!,
+      of: key === HEARTBEAT ? "beat" : VALUE,
+      version,
+    })),
+  );
 
-  const changesOf = (modelChanges: ReadonlySet<ModelChange>): readonly Change[] =>
-    [...modelChanges]
-      .toSorted((one, other) => one.version - other.version)
-      .map(({ by, of, version }) => {
-        const key = of === "beat" ? HEARTBEAT : VALUE;
-        return { site: siteOf(by), key, value: "", version };
-      });
-  const modelChanges = (changes: readonly Change[]): ReadonlySet<ModelChange> =>
-    new Set(
-      changes.map(({ site, key, version }) => {
-        const of = key === HEARTBEAT ? "beat" : "value";
-        return { by: ids[site]!, of, version };
-      }),
-    );
-  const digestOf = (digest: Fields["digest"]): Digest => ids.map((id) => digest.get(id)!);
-  const byId = (digest: Digest): Fields["digest"] =>
-    new Map(digest.map((version, site) => [ids[site]!, version]));
+const digestFrom = (digest: ReadonlyMap<NodeId, number>, { ids }: ModelNode): Digest =>
+  ids.map((id) => ({ generation, version: digest.get(id)! }));
+const digestIn = (digest: Digest, { ids }: ModelNode) =>
+  new Map(digest.map(({ version }, site) => [ids[site], version]));
 
-  const contentOf = ({ tag, fields }: NodeEvent): Content => {
-    const { digest, changes } = fields as unknown as Fields;
-    if (tag === "Ask") return { kind: "ask", digest: digestOf(digest) };
-    if (tag === "News") return { kind: "news", changes: changesOf(changes) };
-    return { kind: "answer", digest: digestOf(digest), changes: changesOf(changes) };
-  };
-  const sendOf = (message: Message): Send => {
-    const to = idsOf(message.to);
-    if (message.kind === "ask")
-      return { to, tag: "Ask", payload: { digest: byId(message.digest) } };
-    const changes = modelChanges(message.changes);
-    if (message.kind === "news") return { to, tag: "News", payload: { changes } };
-    return { to, tag: "Answer", payload: { digest: byId(message.digest), changes } };
-  };
-  return { ids, siteOf, told: modelChanges, contentOf, sendOf };
-};
+const protocolOf = ({ parameters }: ModelNode<{ room: number; patience: number }>) =>
+  gossipDigests({ maxChanges: parameters.room, suspectAfter: parameters.patience });
 
-const node: StartNode<{ room: number; patience: number }> = (context) => {
-  const { self, peers, parameters } = context;
-  const { ids, siteOf, told: modelChanges, contentOf, sendOf } = translatorOf(context);
-  const core = new Gossip(siteOf(self), ids.length, {
-    maxChanges: parameters.room,
-    suspectAfter: parameters.patience,
-  });
-
-  const take = (event: NodeEvent): readonly Send[] => {
-    if (event.tag === "Write") core.write(VALUE, "");
-    else if (event.tag === "Beat") core.beat();
-    else if (event.tag === "Gossip")
-      return carryOut(core.gossipWith(siteOf(event.fields["peer"])), [], sendOf);
-    else return carryOut(core.receive(siteOf(event.from), contentOf(event)), [], sendOf);
-    return [];
-  };
-  const silenceOf = (id: NodeId): number =>
-    Math.min(core.silenceOf(siteOf(id)), parameters.patience);
-  return {
-    take,
-    state: () => ({
-      known: modelChanges(core.changes),
-      silence: new Map(peers.map((id) => [id, silenceOf(id)])),
+export default adapt(protocolOf, {
+  inputs: { Write: () => [{ kind: "request", request: { kind: "write", key: VALUE, value: "" } }] },
+  receives: {
+    Ask: ({ digest }, node) => ({ kind: "ask", digest: digestFrom(digest, node) }),
+    Answer: ({ digest, changes }, node) => ({
+      kind: "answer",
+      digest: digestFrom(digest, node),
+      changes: changesFrom(changes, node),
+      generation,
     }),
-  };
-};
-
-const adapter: Adapter = { roles: { node } };
-export default adapter;
+    News: ({ changes }, node) => ({
+      kind: "news",
+      changes: changesFrom(changes, node),
+      generation,
+    }),
+  },
+  sends: {
+    ask: ({ digest }, node) => ({ digest: digestIn(digest, node) }),
+    answer: ({ digest, changes }, node) => ({
+      digest: digestIn(digest, node),
+      changes: changesIn(changes, node),
+    }),
+    news: ({ changes }, node) => ({ changes: changesIn(changes, node) }),
+  },
+  roles: {
+    node: {
+      state: ({ gossip }, node) => {
+        const { ids, self, parameters } = node;
+        const silence = ids.map(
+          (id, site) => [id, Math.min(gossip.silenceOf(site), parameters.patience)] as const,
+        );
+        return {
+          known: changesIn(gossip.changes, node),
+          silence: new Map(silence.toSpliced(self, 1)),
+        };
+      },
+    },
+  },
+});

@@ -1,39 +1,86 @@
 /** The Kafka controller: decides a partition's leader and its in-sync replica set (ISR). */
-import { NOTHING, type Step, send } from "../../step.ts";
-import type { AlterIsr, Message, Partition } from "./values.ts";
+import { match } from "ts-pattern";
+import { type Boot, type Core, type Input, type Output, output, refused } from "../../core.ts";
+import { Group } from "../../parts/group.ts";
+import { LastRecord } from "../../parts/last-record.ts";
+import { aboutPeer, Timeouts } from "../../parts/timeouts.ts";
+import { send } from "../../step.ts";
+import type { Content, DiskRecord, KafkaTypes, Options, Partition, Roles } from "./values.ts";
 
-export class Controller {
+export class Controller implements Core<KafkaTypes> {
   readonly #replicas: readonly number[];
+  readonly #group: Group;
+  readonly #timeout: number;
+  readonly #timeouts = new Timeouts();
+  readonly #log: LastRecord<DiskRecord>;
   #partition: Partition;
 
-  /** @param partition the Kafka partition's latest state, stored where all brokers can read it */
-  constructor(replicas: readonly number[], partition: Partition) {
-    [this.#replicas, this.#partition] = [replicas, partition];
+  constructor(boot: Boot<KafkaTypes>, { replicas }: Roles, { leader, timeout }: Options) {
+    [this.#replicas, this.#group, this.#timeout] = [replicas, new Group(boot), timeout];
+    this.#log = new LastRecord(boot.records);
+    const first = { leader: leader ?? Math.min(...replicas), epoch: 1, isr: replicas, version: 1 };
+    const last = boot.records.at(-1);
+    this.#partition = last?.kind === "partition" ? last : { kind: "partition", ...first };
   }
 
   get partition(): Partition {
     return this.#partition;
   }
 
-  /** Sends a Kafka partition's state to all replicas, as a new controller does after failover. */
-  announce(): Step<Message> {
-    return send({ to: this.#replicas, kind: "partition", ...this.#partition });
+  /** Records the first state too, so that other options cannot give its epoch another leader. */
+  begin(): Output<KafkaTypes> {
+    return output({ records: this.#partition.version === 1 ? [this.#partition] : [] });
+  }
+
+  take(input: Input<KafkaTypes>): Output<KafkaTypes> {
+    return match(input)
+      .returnType<Output<KafkaTypes>>()
+      .with({ kind: "message" }, ({ message }) => this.#receive(message))
+      .with({ kind: "timer" }, ({ name }) => {
+        this.#timeouts.reset(name);
+        return this.#elect(aboutPeer(name)[1]);
+      })
+      .with({ kind: "request" }, ({ id }) => output({ events: [refused(id, "not-replica")] }))
+      .with({ kind: "link" }, (link) =>
+        output(this.#group.link(link, () => send({ to: [link.peer], ...this.#partition }))),
+      )
+      .with({ kind: "flush" }, () => this.#flush())
+      .with({ kind: "synced" }, () => output())
+      .exhaustive();
+  }
+
+  view(): object {
+    const { leader, epoch, isr } = this.#partition;
+    return { role: "controller", leader, epoch, isr };
+  }
+
+  #receive(message: Content): Output<KafkaTypes> {
+    const { leader, epoch, version } = this.#partition;
+    if (message.kind === "restarted" && message.epoch === epoch) return this.#elect(leader);
+    if (message.kind !== "alter-isr" || message.version !== version) return output();
+    const isr = this.#replicas.filter((replica) => message.isr.includes(replica));
+    return isr.includes(leader) ? this.#decide({ isr }) : output();
   }
 
   /** Elects a leader from the ISR only, since other replicas may lack acknowledged records. */
-  elect(leader: number): Step<Message> {
+  #elect(leader: number): Output<KafkaTypes> {
     const { isr, epoch } = this.#partition;
-    return isr.includes(leader) ? this.#decide({ leader, epoch: epoch + 1 }) : NOTHING;
+    return isr.includes(leader) ? this.#decide({ leader, epoch: epoch + 1 }) : output();
   }
 
-  /** Applies a leader's change to the in-sync replica set, unless based on a stale version. */
-  alterIsr({ isr, version }: AlterIsr): Step<Message> {
-    return version === this.#partition.version ? this.#decide({ isr }) : NOTHING;
-  }
-
-  #decide(change: Partial<Partition>): Step<Message> {
+  #decide(change: Partial<Partition>): Output<KafkaTypes> {
     const version = this.#partition.version + 1;
     this.#partition = { ...this.#partition, ...change, version };
-    return this.announce();
+    const records = [this.#partition];
+    const messages = [{ to: this.#replicas, ...this.#partition }];
+    return output({ records, messages, checkpoint: this.#log.checkpointAfter(records) });
+  }
+
+  /** While the leader's link is down, a timer runs for the first in-sync replica that is up. */
+  #flush(): Output<KafkaTypes> {
+    const { leader, isr } = this.#partition;
+    const next = this.#group.isUp(leader) ? undefined : isr.find((one) => this.#group.isUp(one));
+    const wanted = next === undefined ? [] : [[`elect:${next}`, this.#timeout] as const];
+    return output({ timers: this.#timeouts.update(wanted) });
   }
 }

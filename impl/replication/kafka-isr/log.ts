@@ -2,6 +2,9 @@
 import { EpochCache } from "./epoch-cache.ts";
 import type { DiskRecord, Entry, EpochEnd } from "./values.ts";
 
+/** Bounds a read of records that are too short to reach its limit. */
+const READ_COUNT_MAX = 4096;
+
 export class Log {
   readonly #entries: Entry[] = [];
   readonly #epochs = new EpochCache();
@@ -33,7 +36,7 @@ export class Log {
   /** Reads records from an offset, up to a size limit. The first record may exceed the limit. */
   read(offset: number, lengthMax: number): readonly Entry[] {
     let [end, length] = [offset, 0];
-    while (end < this.end) {
+    while (end < Math.min(this.end, offset + READ_COUNT_MAX)) {
       length += this.#entries[end]!.data.length;
       if (length > lengthMax && end > offset) break;
       end++;

@@ -1,9 +1,9 @@
 /**
- * A replica of a Kafka partition without I/O: the leader, or a follower that fetches its log.
+ * A replica of a Kafka partition: the leader, or a follower that fetches its log.
  *
  * Each method takes one input and returns the records to log and the messages to send. Duplicate
  * and stale inputs are ignored. A follower always has one fetch outstanding: if the connection
- * breaks, the host calls `refetch`.
+ * breaks, `refetch` repeats it.
  */
 import { Leadership } from "./leadership.ts";
 import { Log } from "./log.ts";
@@ -16,19 +16,9 @@ import type {
   Fetch,
   Fetched,
   Message,
+  Options,
   Partition,
 } from "./values.ts";
-
-export interface Options {
-  /**
-   * Kafka's `min.insync.replicas`: with a smaller ISR (leader included), nothing is acknowledged.
-   */
-  readonly minInSync: number;
-  /** The maximum total length of the records in a fetch response; a longer record is sent alone. */
-  readonly fetchLengthMax: number;
-}
-
-const DEFAULTS: Options = { minInSync: 1, fetchLengthMax: 2 ** 20 };
 
 export class Replica {
   readonly #self: number;
@@ -43,9 +33,9 @@ export class Replica {
   #leadership: Leadership | null = null;
   #unwritten: DiskRecord[] = [];
 
-  constructor(self: number, controller: number, options: Partial<Options> = {}) {
+  constructor(self: number, controller: number, options: Options) {
     [this.#self, this.#controller] = [self, controller];
-    this.#options = { ...DEFAULTS, ...options };
+    this.#options = options;
   }
 
   /** Recovers a replica from its disk records. Call `refetch` afterwards. */
@@ -53,7 +43,7 @@ export class Replica {
     self: number,
     controller: number,
     records: Iterable<DiskRecord>,
-    options?: Partial<Options>,
+    options: Options,
   ): Replica {
     const replica = new Replica(self, controller, options);
     for (const record of records) {
@@ -80,7 +70,7 @@ export class Replica {
   }
 
   /** The replica's log. Records below the high watermark are acknowledged and may be consumed. */
-  get log(): Pick<Log, "entries" | "end" | "highWatermark"> {
+  get log(): Pick<Log, "entries" | "end" | "highWatermark" | "read"> {
     return this.#log;
   }
 
@@ -92,6 +82,9 @@ export class Replica {
         return this.#effects(this.#handleFetch(from, message));
       case "fetched":
         return this.#effects(from === this.#leader ? this.#handleFetched(message) : []);
+      case "alter-isr":
+      case "restarted":
+        return this.#effects([]);
     }
   }
 

@@ -22,7 +22,7 @@ export const DEFECTS: readonly Defect[] = [
   },
   {
     name: "answers-who-knows-all",
-    find: `if (digest.every((version, site) => version === theirs[site])) return NOTHING;`,
+    find: `if (digest.every((stamp, site) => compare(stamp, theirs[site]) === 0)) return NOTHING;`,
     replace: ``,
     scenario: "little-room",
     shows: { node: "node2", event: "Ask from node1", after: 1, differs: ["sends"] },
