@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Frame, Member, type Posting } from "../../impl/elections/token-ring-election.ts";
+import { type Frame, Member } from "../../impl/elections/token-ring-election.ts";
 
 const list = (...members: number[]): Frame => ({ kind: "election", members });
 const announcement = (leader: number, ...places: number[]): Frame => ({

@@ -1,9 +1,13 @@
 /** Loads the adapter that connects an implementation to `conform`: bundled, or a user's module. */
 import { relative, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { AsyncAdapter } from "../../analyses/conform/async/async-adapter.ts";
 import { UsageError } from "../../base/errors.ts";
+import { implFiles } from "../../base/host/paths.ts";
 import { defaultExportAt } from "./load-model.ts";
+
+const ADAPTER = /^strategos\/impl\/adapters\/[^/]+\/([^/]+)$/;
 
 export interface LoadedAdapter {
   readonly adapter: Adapter | AsyncAdapter;
@@ -21,10 +25,12 @@ export const loadAdapter = async (
 ): Promise<LoadedAdapter> => {
   if (path !== undefined)
     return { adapter: await adapterAt(path), impl: relative("", resolve(path)) };
-  // Imported lazily, since it loads every bundled implementation.
+  // Loading every bundled implementation would take longer than a small comparison.
+  const [, file] =
+    Object.entries(implFiles()).find(([name]) => ADAPTER.exec(name)?.[1] === model) ?? [];
+  if (file !== undefined)
+    return { adapter: (await import(pathToFileURL(file).href)).default, impl: null };
   const { implementations } = await import("../../../impl/index.ts");
-  const adapter = Object.hasOwn(implementations, model) ? implementations[model] : undefined;
-  if (adapter !== undefined) return { adapter, impl: null };
   const known = Object.keys(implementations).join(", ");
   throw new UsageError(
     `${model} has no bundled implementation (available: ${known}); ` +
