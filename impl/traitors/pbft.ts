@@ -11,7 +11,7 @@ import { OPERATION_LENGTH_MAX } from "./pbft/callers.ts";
 import { type Group, sitesOf } from "./pbft/group.ts";
 import { PbftMessage, PbftRecord } from "./pbft/messages.ts";
 import { PbftNode, type PbftTypes } from "./pbft/node.ts";
-import { digestOf, keysOf, publicPemOf } from "./pbft/signing.ts";
+import { checkedKey, digestOf, keysOf } from "./pbft/signing.ts";
 
 export { Client } from "./pbft/client.ts";
 export type { Group } from "./pbft/group.ts";
@@ -74,8 +74,8 @@ export default function pbft(options: PbftOptions): Protocol<PbftTypes, PbftNode
   const tuning = optionsOf("pbft", Tuning, DEFAULTS, given);
   if (tuning.electionTimeout < 2 * tuning.heartbeat)
     throw new RangeError("electionTimeout must be at least two heartbeats");
-  const own = checkedKey("privateKey", privateKey);
-  const publicKeys = pems.map((key, at) => checkedKey(`publicKeys[${at}]`, key));
+  const own = checkedKey("privateKey", "private", privateKey);
+  const publicKeys = pems.map((key, at) => checkedKey(`publicKeys[${at}]`, "public", key));
   const group = groupOf(publicKeys, tuning);
   // A node signs with one key as a replica and as a client.
   const keys = keysOf(`pbft 1 ${cluster}`, privateKey, [...publicKeys, ...publicKeys]);
@@ -101,14 +101,6 @@ export default function pbft(options: PbftOptions): Protocol<PbftTypes, PbftNode
     },
   };
 }
-
-const checkedKey = (name: string, pem: string): string => {
-  try {
-    return publicPemOf(pem);
-  } catch (cause) {
-    throw new RangeError(`${name} must be an Ed25519 key in PEM`, { cause });
-  }
-};
 
 const groupOf = (keys: readonly string[], { interval, window, snapshotAfter }: Tuning): Group => {
   const replicas = keys.length;

@@ -16,9 +16,9 @@ export const pack = (texts: readonly string[]): string =>
 /** Returns no texts for anything that `pack` has not made: a faulty client can sign that too. */
 export const unpack = (packed: string): readonly string[] => {
   let end = packed.indexOf("\n") + 1;
-  if (end < 2) return [];
-  const lengths = packed.slice(0, end).split(" ").map(Number);
-  if (!lengths.every((length) => Number.isInteger(length) && length >= 0)) return [];
+  const line = packed.slice(0, end);
+  if (/[^\d \n]|^\D| \D/.test(line) || line === "") return [];
+  const lengths = line.split(" ").map(Number);
   const texts = lengths.map((length) => packed.slice(end, (end += length)));
   return end === packed.length ? texts : [];
 };

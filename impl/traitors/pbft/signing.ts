@@ -27,11 +27,12 @@ const CACHE_SIZE = 4_096;
  */
 export const keysOf = (group: string, privateKey: string, publicKeys: readonly string[]): Keys => {
   const secret = createPrivateKey(privateKey);
-  const own = publicPemOf(privateKey);
-  const pems = publicKeys.map(publicPemOf);
-  const keys = pems.map((pem) => createPublicKey(pem));
+  const keys = publicKeys.map((pem) => createPublicKey(pem));
+  // Sites with the same key share their entries in the cache.
+  const [own, ...owners] = [createPublicKey(secret), ...keys].map((key) =>
+    keys.findIndex((other) => other.equals(key)),
+  );
   const cache = new Map<string, Uint8Array>();
-  const nameOf = (pem: string, digest: string) => `${pems.indexOf(pem)} ${digest}`;
   const remember = (name: string, signature: Uint8Array): Uint8Array => {
     if (cache.size === CACHE_SIZE) cache.clear();
     cache.set(name, signature);
@@ -40,13 +41,13 @@ export const keysOf = (group: string, privateKey: string, publicKeys: readonly s
   return {
     sign: (statement) => {
       const digest = digestOf(group, ...statement);
-      const name = nameOf(own, digest);
+      const name = `${own} ${digest}`;
       return cache.get(name) ?? remember(name, sign(null, Buffer.from(digest), secret));
     },
     isGenuine: (site, statement, signature) => {
       const [key, digest] = [keys[site], digestOf(group, ...statement)];
       if (key === undefined) return false;
-      const name = nameOf(pems[site]!, digest);
+      const name = `${owners[site]} ${digest}`;
       const known = cache.get(name);
       if (known !== undefined && Buffer.compare(known, signature) === 0) return true;
       if (!verify(null, Buffer.from(digest), key, signature)) return false;
@@ -57,14 +58,18 @@ export const keysOf = (group: string, privateKey: string, publicKeys: readonly s
 };
 
 /**
- * Returns the public key of a private or public key, in canonical PEM.
+ * Checks an option that is a key, and returns its public key in canonical PEM.
  *
- * @throws Error if it is no Ed25519 key in PEM
+ * @throws RangeError if it is no Ed25519 key of that type
  */
-export const publicPemOf = (pem: string): string => {
-  const key = createPublicKey(pem);
-  if (key.asymmetricKeyType !== "ed25519") throw new TypeError(`it is ${key.asymmetricKeyType}`);
-  return key.export({ type: "spki", format: "pem" }).toString();
+export const checkedKey = (name: string, type: "private" | "public", pem: string): string => {
+  try {
+    const key = type === "private" ? createPublicKey(createPrivateKey(pem)) : createPublicKey(pem);
+    if (key.asymmetricKeyType === "ed25519") return String(key.export({ type: "spki", format: "pem" }));
+  } catch {
+    // OpenSSL's message says only that its decoder has failed.
+  }
+  throw new RangeError(`${name} must be an Ed25519 key in PEM`);
 };
 
 export const digestOf = (...facts: readonly Fact[]): string =>

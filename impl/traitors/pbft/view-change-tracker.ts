@@ -7,7 +7,7 @@ import { type Group, isQuorum, primaryOf, sitesOf } from "./group.ts";
 import type { Status, ViewChange } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 
-/** The timeout doubles with each view that executes nothing, up to this factor. */
+/** The timeout doubles with each view change, up to this factor. */
 const BACKOFF_MAX = 64;
 
 export class ViewChangeTracker {
@@ -23,6 +23,9 @@ export class ViewChangeTracker {
   /** The ticks since the view or its change began, and since the primary's last heartbeat. */
   #age = 0;
   #silence = 0;
+  /** The ticks for which the replica has been waiting for the primary, and for nothing. */
+  #stalled = 0;
+  #idle = 0;
   #backoff = 1;
   #suspected: number | null = null;
 
@@ -76,12 +79,22 @@ export class ViewChangeTracker {
     const [{ view, isChanging, state }, last] = [this.#replica, this.#last];
     this.#last = { view, isChanging, slot: state.slot };
     if (view !== last.view) this.#backoff = Math.min(2 * this.#backoff, BACKOFF_MAX);
-    else if (state.slot > last.slot && !isChanging) this.#backoff = 1;
+    else if (!isChanging && (state.slot > last.slot || this.#idle > this.#limit)) this.#relax();
     const isNew = view !== last.view || isChanging !== last.isChanging;
     this.#age = isNew || (isChanging && !this.#hasQuorumFor(view)) ? 0 : this.#age + 1;
     this.#silence = primaryOf(view, this.#group) === this.#self ? 0 : this.#silence + 1;
-    const stalled = Math.min(this.#age, isChanging ? Infinity : Math.max(waited, this.#silence));
-    this.#suspected = stalled >= this.#timeout * this.#backoff ? view : null;
+    this.#stalled = Math.min(this.#age, isChanging ? Infinity : Math.max(waited, this.#silence));
+    this.#idle = isChanging || waited > 0 ? 0 : this.#idle + 1;
+    this.#suspected = this.#stalled >= this.#limit ? view : null;
+  }
+
+  get #limit(): number {
+    return this.#timeout * this.#backoff;
+  }
+
+  /** Shortens the timeout again, but not below twice the last wait: the network may be that slow. */
+  #relax(): void {
+    while (this.#backoff > 1 && 4 * this.#stalled <= this.#limit) this.#backoff /= 2;
   }
 
   /** Whether a quorum, including this replica, is in this view or a later one. */

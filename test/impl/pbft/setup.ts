@@ -1,6 +1,7 @@
 /** Keys and clusters for the tests of PBFT. */
 import { generateKeyPairSync } from "node:crypto";
-import { keyValueStore } from "../../../impl/services/key-value.ts";
+import { keyValueStore, put } from "../../../impl/services/key-value.ts";
+import type { ServiceRequest } from "../../../impl/services/state-machine.ts";
 import pbft, {
   type PbftNode,
   type PbftOptions,
@@ -37,8 +38,31 @@ export const optionsAt = (self: number, size = 4): PbftOptions => ({
   publicKeys: PAIRS.slice(0, size).map(({ publicKey }) => publicKey),
 });
 
-export const clusterOf = (options: Partial<PbftOptions> = {}): PbftCluster =>
-  new Cluster((self) => pbft({ ...optionsAt(self), ...options }), { size: 4 });
+export const clusterOf = (options: Partial<PbftOptions> = {}): PbftCluster => {
+  const protocols = [0, 1, 2, 3].map((self) => pbft({ ...optionsAt(self), ...options }));
+  return new Cluster((self) => protocols[self]!, { size: 4 });
+};
+
+/** Makes a request, and returns its answer once no message is in flight. No time passes. */
+export const call = (cluster: PbftCluster, self: number, request: ServiceRequest) => {
+  const answer = cluster.node(self).request(request);
+  cluster.settle();
+  return answer();
+};
+
+/** Sets the keys from 0 on, each with a request of its own. */
+export const write = (cluster: PbftCluster, self: number, count: number): void => {
+  for (let key = 0; key < count; key++) call(cluster, self, put(`${key}`, "v"));
+};
+
+/** Returns a list to which all further packets are added. */
+export const record = (cluster: PbftCluster): PbftCluster["inFlight"] => {
+  const packets: PbftCluster["inFlight"] = [];
+  cluster.passes = (packet) => packets.push(packet) > 0;
+  return packets;
+};
+
+export const termsOf = ({ nodes }: PbftCluster) => nodes.map(({ core }) => core.view().term);
 
 /** The keys of a site of `clusterOf`: the replicas are 0 to 3, and their clients 4 to 7. */
 export const keysFor = (site: number, cluster = "test") => {
