@@ -5,8 +5,23 @@ import { get, keyValueStore, put } from "../../impl/services/key-value.ts";
 import type { ServiceRequest } from "../../impl/services/state-machine.ts";
 import pbft, { type PbftMessage, type PbftOptions } from "../../impl/traitors/pbft.ts";
 import { pack, unpack } from "../../impl/traitors/pbft/operations.ts";
-import { checkpointStatement, digestOfBatch, prepareStatement } from "../../impl/traitors/pbft/signing.ts";
-import { call, changeBy, clusterOf, KEYS, optionsAt, record, requestOf, termsOf, write } from "./pbft/setup.ts";
+import {
+  checkpointStatement,
+  digestOfBatch,
+  prepareStatement,
+} from "../../impl/traitors/pbft/signing.ts";
+import {
+  call,
+  changeBy,
+  clusterOf,
+  KEYS,
+  optionsAt,
+  type PbftCluster,
+  record,
+  requestOf,
+  termsOf,
+  write,
+} from "./pbft/setup.ts";
 
 const done = (result: string) => ({ outcome: "done", result });
 
@@ -141,7 +156,8 @@ describe("PBFT's view changes", () => {
 
   it("replace a primary that ignores one client and serves the others", () => {
     const cluster = clusterOf({ electionTimeout: 200 });
-    cluster.passes = ({ to, message }) => !(to === 0 && message.kind === "request" && message.request.client === 6);
+    cluster.passes = ({ to, message }) =>
+      !(to === 0 && message.kind === "request" && message.request.client === 6);
     const answer = cluster.node(2).request(put("k", "v"));
     for (let time = 0; time < 6; time++) {
       cluster.node(3).request(get("k"));
@@ -159,14 +175,22 @@ describe("PBFT's view changes", () => {
     expect(termsOf(cluster)).toEqual([4, 4, 4, 4]);
   });
 
-  it("wait no longer than at first after a view that has worked", () => {
+  it.each([
+    ["was disconnected", 50, (cluster: PbftCluster, primary: number) => cluster.isolate(primary)],
+    [
+      "was silent long ago",
+      1_000,
+      (cluster: PbftCluster, primary: number) => (cluster.passes = ({ from }) => from !== primary),
+    ],
+  ])("wait no longer than at first if the last primary %s", (_, pause, stop) => {
     const cluster = clusterOf({ electionTimeout: 100 });
-    for (const primary of [0, 1, 2]) {
-      cluster.isolate(primary);
-      cluster.run(200);
+    for (const primary of [0, 1]) {
+      cluster.run(pause);
+      stop(cluster, primary);
+      cluster.run(150);
       expect(cluster.node(3).core.view().term).toBe(primary + 1);
       cluster.heal();
-      cluster.run(400);
+      cluster.run(100);
     }
   });
 
@@ -174,7 +198,7 @@ describe("PBFT's view changes", () => {
     const cluster = clusterOf({ electionTimeout: 100, timeout: 10_000 });
     const held: typeof cluster.inFlight = [];
     cluster.passes = (packet) => held.push(packet) === 0;
-    const terms = Array.from({ length: 4 }, () => {
+    const terms = Array.from({ length: 5 }, () => {
       const answer = cluster.node(3).request(put("k", "v"));
       for (let hops = 0; hops < 100 && answer() === undefined; hops++) {
         for (const packet of held.splice(0)) cluster.deliver(packet);
@@ -183,8 +207,7 @@ describe("PBFT's view changes", () => {
       expect(answer()).toMatchObject(done("ok"));
       return cluster.node(3).core.view().term;
     });
-    expect(terms[3]).toBeGreaterThan(0);
-    expect(terms[3]).toBe(terms[2]);
+    expect(terms.slice(2)).toEqual([2, 2, 2]);
   });
 
   it("are not started by a node that was cut off", () => {
@@ -206,7 +229,12 @@ describe("PBFT's view changes", () => {
   });
 
   it.each([
-    ["are joined once f + 1 replicas have signed", [2, 3], (by: number) => changeBy(by, 1e15), 1e15],
+    [
+      "are joined once f + 1 replicas have signed",
+      [2, 3],
+      (by: number) => changeBy(by, 1e15),
+      1e15,
+    ],
     ["need more than one replica", [3, 3], (by: number) => changeBy(by, 9), 0],
     ["ignore a wrong signature", [2, 3], (by: number) => ({ ...changeBy(by, 8), view: 9 }), 0],
     ["ignore a relayed view-change", [2, 3], () => changeBy(3, 9), 0],
@@ -232,7 +260,12 @@ describe("a PBFT node that is flooded", () => {
           say({ kind: "batch", slot, batch });
           say({ kind: "prepare", ...order, by: 2, signature });
           say({ kind: "commit", ...order });
-          say({ kind: "checkpoint", ...order, by: 2, signature: KEYS[2]!.sign(checkpointStatement(order)) });
+          say({
+            kind: "checkpoint",
+            ...order,
+            by: 2,
+            signature: KEYS[2]!.sign(checkpointStatement(order)),
+          });
         }
     cluster.settle();
     // Two views ahead, two windows of two sequence numbers, and a prepare and a commit for each.

@@ -58,7 +58,10 @@ describe("PBFT's state transfer", () => {
     let forged = 0;
     cluster.passes = ({ from, to, message }) => {
       if (from !== 0 || message.kind !== "chunks") return true;
-      const chunks = message.chunks.map((one) => ({ ...one, text: one.text.replaceAll('"v"', '"x"') }));
+      const chunks = message.chunks.map((one) => ({
+        ...one,
+        text: one.text.replaceAll('"v"', '"x"'),
+      }));
       cluster.deliver({ from, to, message: { ...message, chunks } });
       forged++;
       return false;
@@ -121,6 +124,8 @@ describe("PBFT's messages", () => {
     for (const answer of answers) expect(answer()).toMatchObject({ result: `=${value}` });
     const kinds = sent.map(({ message }) => message.kind);
     expect(kinds).toEqual(expect.arrayContaining(["new-view", "batch", "chunks"]));
-    expect(Math.max(...sent.map(({ message }) => JSON.stringify(message).length))).toBeLessThan(7e5);
+    expect(Math.max(...sent.map(({ message }) => JSON.stringify(message).length))).toBeLessThan(
+      7e5,
+    );
   });
 });

@@ -13,19 +13,18 @@ const BACKOFF_MAX = 64;
 export class ViewChangeTracker {
   readonly #self: number;
   readonly #group: Group;
-  readonly #replica: Pick<Replica, "view" | "isChanging" | "state">;
+  readonly #replica: Pick<Replica, "view" | "isChanging">;
   readonly #timeout: number;
   /** The latest verified view-change, and the latest status, of each other replica. */
   readonly #changes = new Map<number, ViewChange>();
   readonly #statuses = new Map<number, Pick<Status, "view" | "suspects">>();
   /** The replica's state at the last tick. */
-  #last = { view: 0, isChanging: false, slot: 0 };
+  #last = { view: 0, isChanging: false };
   /** The ticks since the view or its change began, and since the primary's last heartbeat. */
   #age = 0;
   #silence = 0;
-  /** The ticks for which the replica has been waiting for the primary, and for nothing. */
-  #stalled = 0;
-  #idle = 0;
+  /** The ticks for which half of the timeout would have been ample. */
+  #calm = 0;
   #backoff = 1;
   #suspected: number | null = null;
 
@@ -76,25 +75,24 @@ export class ViewChangeTracker {
 
   /** @param waited the ticks that the oldest request has waited */
   tick(waited: number): void {
-    const [{ view, isChanging, state }, last] = [this.#replica, this.#last];
-    this.#last = { view, isChanging, slot: state.slot };
-    if (view !== last.view) this.#backoff = Math.min(2 * this.#backoff, BACKOFF_MAX);
-    else if (!isChanging && (state.slot > last.slot || this.#idle > this.#limit)) this.#relax();
+    const [{ view, isChanging }, last] = [this.#replica, this.#last];
+    this.#last = { view, isChanging };
+    // A primary whose link is down says nothing about the speed of the network.
+    if (view !== last.view && this.#isConnected(primaryOf(last.view, this.#group)))
+      this.#backoff = Math.min(2 * this.#backoff, BACKOFF_MAX);
     const isNew = view !== last.view || isChanging !== last.isChanging;
     this.#age = isNew || (isChanging && !this.#hasQuorumFor(view)) ? 0 : this.#age + 1;
     this.#silence = primaryOf(view, this.#group) === this.#self ? 0 : this.#silence + 1;
-    this.#stalled = Math.min(this.#age, isChanging ? Infinity : Math.max(waited, this.#silence));
-    this.#idle = isChanging || waited > 0 ? 0 : this.#idle + 1;
-    this.#suspected = this.#stalled >= this.#limit ? view : null;
+    const stalled = Math.min(this.#age, isChanging ? Infinity : Math.max(waited, this.#silence));
+    const limit = this.#timeout * this.#backoff;
+    this.#suspected = stalled >= limit ? view : null;
+    // Progress alone does not shorten the timeout, or a slow network would change views for ever.
+    this.#calm = isChanging || 4 * stalled > limit ? 0 : this.#calm + 1;
+    if (this.#calm >= 4 * limit) [this.#calm, this.#backoff] = [0, Math.ceil(this.#backoff / 2)];
   }
 
-  get #limit(): number {
-    return this.#timeout * this.#backoff;
-  }
-
-  /** Shortens the timeout again, but not below twice the last wait: the network may be that slow. */
-  #relax(): void {
-    while (this.#backoff > 1 && 4 * this.#stalled <= this.#limit) this.#backoff /= 2;
+  #isConnected(site: number): boolean {
+    return site === this.#self || this.#statuses.has(site);
   }
 
   /** Whether a quorum, including this replica, is in this view or a later one. */

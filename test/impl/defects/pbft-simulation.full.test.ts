@@ -10,7 +10,13 @@ interface PlantedBug extends Mutation {
   readonly shows: RegExp;
 }
 
-const CRASHES = { crashProbability: 0.1, requestProbability: 0.3, diskStallProbability: 0.05, packetLossProbability: 0.05, partitionProbability: 0.03 };
+const CRASHES = {
+  crashProbability: 0.1,
+  requestProbability: 0.3,
+  diskStallProbability: 0.05,
+  packetLossProbability: 0.05,
+  partitionProbability: 0.03,
+};
 
 const BUGS: readonly PlantedBug[] = [
   {
@@ -65,8 +71,7 @@ it.each(BUGS.map((bug) => [bug.name, bug] as const))(
     const file = copyOf(folder, "pbft", bug).replace("/adapters/", "/");
     const planted: typeof pbft = (await import(file)).default;
     expect(() => {
-      for (let run = 0; run < 100; run++)
-        runSchedule(planted, prngOf(1, run), CRASHES);
+      for (let run = 0; run < 100; run++) runSchedule(planted, prngOf(1, run), CRASHES);
     }).toThrow(bug.shows);
   },
 );

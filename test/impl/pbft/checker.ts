@@ -60,16 +60,25 @@ export class PbftChecker {
     this.#applied.set(node, index);
     if (event.kind === "install") {
       const expected = this.#commands.slice(0, this.#lengths[index]);
-      assert(index > last && event.chunks.join() === expected.join(), `node ${node} installs a wrong state`);
+      assert(
+        index > last && event.chunks.join() === expected.join(),
+        `node ${node} installs a wrong state`,
+      );
       this.counts.installs++;
       return;
     }
     assert(index === last + 1, `node ${node} applies ${index} after ${last}`);
     const [own, known] = [event.commands.join(), this.#slots[index - 1]];
     if (known !== undefined)
-      return assert(own === known, `node ${node} applies [${own}] at ${index}, where [${known}] was applied`);
+      return assert(
+        own === known,
+        `node ${node} applies [${own}] at ${index}, where [${known}] was applied`,
+      );
     for (const command of event.commands as readonly string[]) {
-      assert(command === UNCHECKED || !this.#commands.includes(command), `${command} is applied twice`);
+      assert(
+        command === UNCHECKED || !this.#commands.includes(command),
+        `${command} is applied twice`,
+      );
       assert(!this.#refused.has(command), `${command} is refused and applied`);
       this.#commands.push(command);
     }
@@ -89,7 +98,8 @@ export class PbftChecker {
       if (answer.outcome !== "done") return;
       const count = Number(answer.result);
       assert(count >= seen, `a caller gets the stale result ${count} after ${seen}`);
-      const isTrue = command === null ? count <= this.#commands.length : this.#commands[count - 1] === command;
+      const isTrue =
+        command === null ? count <= this.#commands.length : this.#commands[count - 1] === command;
       assert(isTrue, `a caller gets the wrong result ${count}`);
       this.#seen = Math.max(this.#seen, count);
     };
@@ -116,7 +126,8 @@ export class PbftChecker {
     this.counts.views = Math.max(this.counts.views, view);
     for (const [slot, latest] of votes.commits)
       assert(
-        slot <= (stable?.slot ?? 0) || prepared.some((one) => one.slot === slot && one.view >= latest),
+        slot <= (stable?.slot ?? 0) ||
+          prepared.some((one) => one.slot === slot && one.view >= latest),
         `node ${node} omits its certificate of ${slot}`,
       );
   }

@@ -78,7 +78,11 @@ class Schedule {
     [this.#liar, this.#correct] = [liar, REPLICAS.filter((self) => self !== liar)];
     this.#deceived = prng.some(this.#correct, 0.5);
     const interval = prng.pick([1, 2, 5]);
-    const sizes = { interval, window: interval * prng.pick([1, 2, 3]), snapshotAfter: prng.pick([1, 8_000]) };
+    const sizes = {
+      interval,
+      window: interval * prng.pick([1, 2, 3]),
+      snapshotAfter: prng.pick([1, 8_000]),
+    };
     const protocols = [...REPLICAS, liar ?? 0].map((self) => {
       const own = protocol({ ...optionsAt(self), machine: ledger, ...TIMING, ...sizes });
       return { ...own, start: (boot) => own.start({ ...boot, self }) } satisfies typeof own;
@@ -124,7 +128,8 @@ class Schedule {
 
   #request(self: number, onDone?: () => void): void {
     const node = this.#cluster.node(self);
-    if (!this.#correct.includes(self)) return void node.request({ kind: "write", command: UNCHECKED });
+    if (!this.#correct.includes(self))
+      return void node.request({ kind: "write", command: UNCHECKED });
     const command = this.#prng.chance(0.3) ? null : `write-${++this.#writes}`;
     const check = this.#checker.invoke(command);
     this.#pending[self]!.set(++this.#ids[self]!, (answer) => {
@@ -206,9 +211,25 @@ const altered = (message: PbftMessage, prng: Prng): PbftMessage =>
   match<PbftMessage, PbftMessage>(message)
     .with({ kind: "reply" }, (reply) => ({ ...reply, result: pack(["0"]) }))
     .with({ kind: "commit" }, (commit) => ({ ...commit, digest: NULL_DIGEST }))
-    .with({ kind: "pre-prepare" }, { kind: "batch" }, (order) => ({ ...order, slot: order.slot + 1 }))
-    .with({ kind: "status" }, (status) => ({ ...status, view: status.view + prng.below(3), suspects: true }))
-    .with({ kind: "view-change" }, ({ kind, change }) => ({ kind, change: { ...change, prepared: [] } }))
-    .with({ kind: "entries" }, ({ kind, entries }) => ({ kind, entries: entries.map((entry) => ({ ...entry, batch: [] })) }))
-    .with({ kind: "chunks" }, ({ kind, chunks }) => ({ kind, chunks: chunks.with(0, { ...chunks[0]!, text: "forged" }) }))
+    .with({ kind: "pre-prepare" }, { kind: "batch" }, (order) => ({
+      ...order,
+      slot: order.slot + 1,
+    }))
+    .with({ kind: "status" }, (status) => ({
+      ...status,
+      view: status.view + prng.below(3),
+      suspects: true,
+    }))
+    .with({ kind: "view-change" }, ({ kind, change }) => ({
+      kind,
+      change: { ...change, prepared: [] },
+    }))
+    .with({ kind: "entries" }, ({ kind, entries }) => ({
+      kind,
+      entries: entries.map((entry) => ({ ...entry, batch: [] })),
+    }))
+    .with({ kind: "chunks" }, ({ kind, chunks }) => ({
+      kind,
+      chunks: chunks.with(0, { ...chunks[0]!, text: "forged" }),
+    }))
     .otherwise(() => message);
