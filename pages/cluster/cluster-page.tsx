@@ -1,5 +1,6 @@
 /** Shows a running cluster: its leader, and each node's state and links. */
 import { useEffect, useState } from "preact/hooks";
+import { counted } from "../../checks/base/counted.ts";
 import { truncated } from "../../checks/base/truncated.ts";
 import type {
   ClusterPage as Page,
@@ -62,7 +63,7 @@ const headlineOf = (state: ClusterState | null): readonly [tone: string, text: s
   if (state === null) return ["doubtful", "asking the nodes"];
   const { leader, nodes } = state;
   const up = nodes.filter((node) => node.state !== "down").length;
-  const count = `${up} of ${nodes.length} nodes ${up === 1 ? "is" : "are"} up`;
+  const count = `${up} of ${counted(nodes.length, "node")} ${up === 1 ? "is" : "are"} up`;
   const tone = up === nodes.length ? "good" : "doubtful";
   if (leader === null)
     return nodes.some(({ view }) => "leader" in view)

@@ -1,5 +1,11 @@
 /** Runs one node from its folder, with its HTTP interface, until a signal or a failure stops it. */
-import { type NodeOptions, readDataFolder, serveHttp, startNode } from "../../../impl/runtime.ts";
+import {
+  jsonLogger,
+  type NodeOptions,
+  readDataFolder,
+  serveHttp,
+  startNode,
+} from "../../../impl/runtime.ts";
 import { UsageError } from "../../base/errors.ts";
 import { quote } from "../../model/schema/print.ts";
 import { dataFolder, isNodeFolder, nodeFolder, readConfig } from "./folders.ts";
@@ -32,6 +38,7 @@ export const serveNode = async (
       `${folder} runs the protocol ${quote(config.protocol)}: name its module with --module`,
     );
   const service = await loadService(module ?? argumentOf(config.protocol));
+  const logger = jsonLogger();
   const node = await startNode({
     protocol: service.protocol({
       cluster: config.cluster,
@@ -43,6 +50,11 @@ export const serveNode = async (
     self,
     folder: dataFolder(folder),
     listenHost: listen,
+    logger,
+    onEvent: ({ kind, index }) => {
+      if (kind === "install")
+        logger.info({ node: self, event: kind, index }, `installed the snapshot at index ${index}`);
+    },
     ...chaos,
   });
   try {

@@ -100,7 +100,7 @@ const runOnce = async (plan: Plan, setting: RunSetting): Promise<ProgramRun> => 
   signal.addEventListener("abort", interrupt);
   try {
     await cluster.start(cluster.nodes);
-    await untilServing(cluster, service, options.recovery ?? 10);
+    await untilServing(cluster, service);
     const run = await runWorkload({
       ...options,
       workload: client.workload,
@@ -139,13 +139,11 @@ const runOnce = async (plan: Plan, setting: RunSetting): Promise<ProgramRun> => 
   }
 };
 
+const START_MS = 30_000;
+
 /** Lets the first election pass. If none succeeds, the run's verdict says so. */
-const untilServing = async (
-  { config, signal }: ChaosCluster,
-  service: Service,
-  seconds: number,
-) => {
-  for (const end = performance.now() + seconds * 1000; performance.now() < end;) {
+const untilServing = async ({ config, signal }: ChaosCluster, service: Service) => {
+  for (const end = performance.now() + START_MS; performance.now() < end;) {
     if (signal.aborted || (await takesRequests(config, service, await statusesOf(config)))) return;
     await sleep(50, signal);
   }

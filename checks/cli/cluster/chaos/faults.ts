@@ -42,12 +42,13 @@ export const losePower = async (
 
 const cut =
   (kind: "partition" | "one-way"): Inject =>
-  ({ nodes, config, proxies }, random) => {
-    // Spares come last, so that the smaller side has a founder.
-    const order = [...shuffled(config.founders, random), ...nodes.slice(config.founders.length)];
-    const { description, drops } = LINK_FAULTS[kind](order.map(nameOf), random);
+  ({ config: { founders }, proxies }, random) => {
+    const order = shuffled(founders, random).map(nameOf);
+    const { description, drops } = LINK_FAULTS[kind](order, random);
+    // Cutting off a spare alone would have no effect, so it shares the side of a founder.
+    const sideOf = (node: number) => (node in founders ? nameOf(node) : order.at(-1)!);
     const mode = kind === "one-way" ? "silent" : pick(["reset", "silent"] as const, random);
-    proxies.partition({ mode, drops: (from, to) => drops!(nameOf(from), nameOf(to)) });
+    proxies.partition({ mode, drops: (from, to) => drops!(sideOf(from), sideOf(to)) });
     return { description: `${description} (${mode})`, heal: () => proxies.partition(null) };
   };
 
