@@ -52,12 +52,11 @@ const isReplicatedLog = (protocol: Protocol): protocol is ReplicatedLog => {
   try {
     protocol.codecs.request.decode({ kind: "propose", command: "" });
     protocol.codecs.request.decode({ kind: "compact", index: 0, chunks: [] });
+    const { core } = protocol.start({ self: 0, peers: [0], incarnation: 1, records: [] });
+    return "leader" in core;
   } catch {
     return false;
   }
-  return (
-    "leader" in protocol.start({ self: 0, peers: [0, 1, 2], incarnation: 1, records: [] }).core
-  );
 };
 
 /** `POST /requests` takes any request of the protocol, and responds with its result. */

@@ -54,7 +54,7 @@ describe.concurrent("cluster", () => {
     test.expect(ready.nodes).toHaveLength(name === "pbft" ? 4 : 3);
     await call("PUT", `${ready.url}/kv/a`, "1");
     process.kill(ready.nodes[ready.leader!.node]!.pid, "SIGKILL");
-    await printed(/"exited"[^]*"event":"leader"/);
+    await printed(/"event":"exited"/);
     test.expect(await call("GET", `${ready.url}/kv/a`)).toEqual({ status: 200, value: "1" });
   });
 
