@@ -116,6 +116,9 @@ const configOf = (json: unknown): ClusterConfig => {
 const nodeConfigOf = (path: string, json: unknown): NodeConfig => {
   const fields = fieldsOf(path, json, ["host", "peerPort", "httpPort", "publicKey"]);
   const { host, publicKey } = fields;
+  // The value is not quoted, since it may be a private key.
+  if (!isPublicKey(publicKey))
+    throw new NodeError(`${path}.publicKey must be a public Ed25519 key in PEM`);
   return {
     host:
       typeof host === "string" && /^(?:[\w.-]+|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i.test(host)
@@ -123,9 +126,7 @@ const nodeConfigOf = (path: string, json: unknown): NodeConfig => {
         : wrong(`${path}.host`, "a host name or an IP address", host),
     peerPort: integerOf(`${path}.peerPort`, fields.peerPort, 1, 65_535),
     httpPort: integerOf(`${path}.httpPort`, fields.httpPort, 1, 65_535),
-    publicKey: isPublicKey(publicKey)
-      ? publicKey
-      : wrong(`${path}.publicKey`, "a public Ed25519 key in PEM", publicKey),
+    publicKey,
   };
 };
 

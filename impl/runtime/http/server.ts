@@ -4,7 +4,13 @@ import { createServer, type IncomingMessage, type ServerResponse, STATUS_CODES }
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Types } from "../../core.ts";
-import { type Api, failure, type HttpRequest, type HttpResponse } from "../../services/api.ts";
+import {
+  type Api,
+  failure,
+  type HttpRequest,
+  type HttpResponse,
+  wrongMethod,
+} from "../../services/api.ts";
 import { addressText, LOOPBACK, nodeOf } from "../config.ts";
 import { listen } from "../listen.ts";
 import { codeOf, messageOf, quoted } from "../node-error.ts";
@@ -146,12 +152,13 @@ const ownReply = <T extends Types>(
   page: string | undefined,
   { method, path }: HttpRequest,
 ): Reply | null => {
-  if (path.length > 1 || (method !== "GET" && method !== "HEAD")) return null;
-  if (path[0] === "status") return { status: 200, body: node.status() };
-  if (path[0] === "metrics")
-    return { status: 200, type: "text/plain; version=0.0.4", text: node.metrics() };
-  if (path[0] !== "" || page === undefined) return null;
-  return { status: 200, type: "text/html; charset=utf-8", text: page };
+  const [name] = path;
+  const isPage = name === "" && page !== undefined;
+  if (path.length > 1 || !(isPage || name === "status" || name === "metrics")) return null;
+  if (method !== "GET" && method !== "HEAD") return wrongMethod("GET");
+  if (isPage) return { status: 200, type: "text/html; charset=utf-8", text: page };
+  if (name === "status") return { status: 200, body: node.status() };
+  return { status: 200, type: "text/plain; version=0.0.4", text: node.metrics() };
 };
 
 /** An exception of the caller's code may come after a write, so its outcome is unknown. */

@@ -71,6 +71,7 @@ test("it serves the API, the status, metrics, a page and routes on loopback", as
     [200, "<p>"],
     [200, {}],
   ]);
+  expect((await call("/status", { body: "" }))[0]).toBe(405);
   expect(await call("/nothing")).toEqual(failed(404, "not-found", '"/nothing"'));
 });
 
