@@ -1,104 +1,169 @@
 /**
- * Transactional outbox and inbox, without I/O: the outbox is for a service that updates its
- * database and must notify other services, the inbox for the receivers. This is the message table
- * of Pritchett, "BASE: An Acid Alternative" (2008).
+ * Letters that take effect exactly once, through a transactional outbox and an inbox. Node 0 is the
+ * broker, node 1 the consumer, and every other node a producer. A producer has one open transaction,
+ * and takes the requests `write`, `commit` and `roll-back`; a restart rolls back.
  *
- * The host writes the returned records in the same transaction as its own changes: outbox records
- * with the business rows, inbox records with the effect of the message. After a crash, or if the
- * database rejects that transaction, the host rebuilds both objects from the tables.
- *
- * Site 0 is the broker. It may receive and deliver a message more than once.
+ * The broker is an outbox too: each hop repeats a letter until the next has stored it. The consumer
+ * puts out each content as an `apply` event, all again after a restart, and so its log only grows.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { Natural, optionsOf, Positive, variant } from "../codec.ts";
+import type { Event } from "../core.ts";
+import { NOTHING, type Step } from "../step.ts";
+import { BROKER, Change, Inbox, Letter, Outbox } from "./message-table/tables.ts";
+import { type Site, type SiteBoot, siteCodecs, type SiteProtocol, startSite } from "./site.ts";
 
-/**
- * An application message. Its id must be unique forever, since the inbox drops duplicates. Do not
- * derive ids from the rows of the outbox table, which is often empty.
- */
-export interface Letter {
-  readonly id: string;
-  readonly content: string;
+export { Inbox, type Letter, Outbox } from "./message-table/tables.ts";
+
+const CONSUMER = 1;
+
+/** With the length of a letter, these bound a record and the messages of one relay. */
+const DRAFTS_MAX = 128;
+const BATCH = 128;
+
+const Message = S.Union(
+  variant("publish", { letter: Letter }),
+  variant("stored", { id: Letter.fields.id }),
+);
+
+const Request = S.Union(
+  variant("write", { letter: Letter }),
+  /** Refused unless the transaction has this many letters, so that a restart cannot go unnoticed. */
+  variant("commit", { letters: Natural }),
+  variant("roll-back", {}),
+);
+
+export interface MessageTableTypes {
+  readonly message: typeof Message.Type;
+  /** One database transaction, so that a crash keeps all of it or none. */
+  readonly record: readonly Change[];
+  readonly request: typeof Request.Type;
+  readonly result: "ok";
 }
 
-export interface Message extends Addressed {
-  readonly kind: "publish";
-  readonly letter: Letter;
+export interface MessageTableView {
+  readonly role: "broker" | "consumer" | "producer";
+  /** The ids in the outbox or the inbox. */
+  readonly ids: readonly string[];
+  /** The number of letters in a producer's open transaction. */
+  readonly drafts: number;
 }
 
-/** An insert into, or a delete from, the outbox table. */
-export type Change =
-  | { readonly kind: "insert"; readonly letter: Letter }
-  | { readonly kind: "delete"; readonly id: string };
+const Options = S.Struct({
+  /** The milliseconds between two runs of the relay. */
+  relay: Positive,
+  /** The rows of an outbox above which it takes no more letters. */
+  rowsMax: Positive,
+});
+export type Options = typeof Options.Type;
 
-const BROKER = 0;
+type Boot = SiteBoot<MessageTableTypes>;
+type TableSite = Site<MessageTableTypes, MessageTableView>;
 
-export class Outbox {
-  /** Messages that the broker has not acknowledged, oldest first. */
-  readonly #rows: Map<string, Letter>;
-  /** Messages written by the open database transaction, not yet committed. */
-  #drafts: readonly Letter[] = [];
+const atomically = ({ records }: Step<never, Change>) => ({
+  records: records.length > 0 ? [records] : [],
+});
 
-  /** @param rows the rows of the outbox table, in insertion order */
-  constructor(rows: readonly Letter[] = []) {
-    this.#rows = new Map(rows.map((letter) => [letter.id, letter]));
-  }
+const stored = (to: number, { id }: Letter) => [{ to: [to], kind: "stored" as const, id }];
 
-  get hasDrafts(): boolean {
-    return this.#drafts.length > 0;
-  }
+const insert = (letter: Letter): readonly Change[] => [{ kind: "insert", letter }];
 
-  get waiting(): readonly string[] {
-    return [...this.#rows.keys()];
-  }
+/** What the broker and a producer do alike: they relay their outbox to the node `next`. */
+const relaying = (outbox: Outbox, role: "broker" | "producer", next: number, { relay }: Options) =>
+  ({
+    timers: {
+      relay: { period: relay, runs: () => outbox.size > 0, fire: () => outbox.relay(BATCH, next) },
+    },
+    receive: (from, message) =>
+      from === next && message.kind === "stored" ? atomically(outbox.stored(message.id)) : NOTHING,
+    result: () => "ok",
+    checkpoint: () => outbox.waiting.map(insert),
+    view: () => ({ role, ids: outbox.waiting.map(({ id }) => id), drafts: outbox.drafts }),
+  }) satisfies Partial<TableSite>;
 
-  /** Adds a message to the open database transaction. It is not published before the commit. */
-  write(letter: Letter): void {
-    this.#drafts = [...this.#drafts, letter];
-  }
+const producer = ({ records }: Boot, options: Options): TableSite => {
+  const outbox = Outbox.recover(records.flat());
+  const write = ({ letter }: { readonly letter: Letter }) => {
+    if (outbox.drafts === DRAFTS_MAX) return "too-large";
+    if (outbox.size >= options.rowsMax) return "busy";
+    outbox.write(letter);
+    return NOTHING;
+  };
+  const rollBack = () => {
+    outbox.rollBack();
+    return NOTHING;
+  };
+  return {
+    ...relaying(outbox, "producer", BROKER, options),
+    requests: {
+      write,
+      commit: ({ letters }) =>
+        letters === outbox.drafts ? atomically(outbox.commit()) : "other-letters",
+      "roll-back": rollBack,
+    },
+  };
+};
 
-  /** Returns the outbox inserts of the open transaction. Call it as the transaction's last step. */
-  commit(): Step<never, Change> {
-    const letters = this.#drafts;
-    this.#drafts = [];
-    for (const letter of letters) this.#rows.set(letter.id, letter);
-    return { records: letters.map((letter) => ({ kind: "insert", letter })), messages: [] };
-  }
+const broker = ({ records }: Boot, options: Options): TableSite => {
+  const outbox = Outbox.recover(records.flat());
+  const site = relaying(outbox, "broker", CONSUMER, options);
+  return {
+    ...site,
+    requests: {},
+    receive: (from, message) => {
+      if (message.kind !== "publish") return site.receive(from, message);
+      if (outbox.size >= options.rowsMax) return NOTHING;
+      outbox.write(message.letter);
+      return { ...atomically(outbox.commit()), messages: stored(from, message.letter) };
+    },
+  };
+};
 
-  rollBack(): void {
-    this.#drafts = [];
-  }
+const consumer = ({ records }: Boot): TableSite => {
+  const letters = records
+    .flat()
+    .flatMap((change) => (change.kind === "insert" ? [change.letter] : []));
+  const inbox = new Inbox(letters.map(({ id }) => id));
+  let index = 0;
+  const apply = ({ content }: Letter): Event<never> => ({
+    kind: "apply",
+    index: ++index,
+    commands: [content],
+  });
+  return {
+    started: { events: letters.map(apply) },
+    requests: {},
+    timers: {},
+    receive: (from, message) => {
+      if (from !== BROKER || message.kind !== "publish") return NOTHING;
+      const fresh = inbox.receive(message.letter).records;
+      return {
+        records: fresh.map(insert),
+        messages: stored(from, message.letter),
+        events: fresh.map(apply),
+      };
+    },
+    result: () => null,
+    view: () => ({ role: "consumer", ids: inbox.seen, drafts: 0 }),
+  };
+};
 
-  /** Publishes up to `limit` unacknowledged messages, oldest first. Call it periodically. */
-  relay(limit: number): Step<Message> {
-    const letters = [...this.#rows.values()].slice(0, limit);
-    return send(...letters.map((letter) => ({ to: [BROKER], kind: "publish" as const, letter })));
-  }
+const codecs = siteCodecs<MessageTableTypes>({
+  message: Message,
+  record: S.Array(Change),
+  request: Request,
+});
 
-  /** Handles the broker's acknowledgement: only now is it safe to delete the outbox row. */
-  stored(id: string): Step<never, Change> {
-    return this.#rows.delete(id) ? { records: [{ kind: "delete", id }], messages: [] } : NOTHING;
-  }
-}
-
-export class Inbox {
-  readonly #seen: Set<string>;
-
-  /** @param seen the ids of all messages that have already been processed */
-  constructor(seen: readonly string[] = []) {
-    this.#seen = new Set(seen);
-  }
-
-  get seen(): readonly string[] {
-    return [...this.#seen];
-  }
-
-  /**
-   * Deduplicates: returns the message as a record only if it is new. The host writes that record
-   * and the message's effect in one transaction.
-   */
-  receive(letter: Letter): Step<never, Letter> {
-    if (this.#seen.has(letter.id)) return NOTHING;
-    this.#seen.add(letter.id);
-    return { records: [letter], messages: [] };
-  }
-}
+export default (
+  given: Partial<Options> = {},
+): SiteProtocol<MessageTableTypes, MessageTableView> => {
+  const name = "message-table";
+  const options = optionsOf(name, Options, { relay: 50, rowsMax: 1_024 }, given);
+  const start = startSite((boot: Boot) => {
+    const { self } = boot.group;
+    return self === CONSUMER
+      ? consumer(boot)
+      : (self === BROKER ? broker : producer)(boot, options);
+  });
+  return { name, codecs, links: "lossy", start };
+};

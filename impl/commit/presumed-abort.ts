@@ -1,206 +1,132 @@
 /**
- * Presumed abort without I/O: two-phase commit with recovery and cooperative termination, as in
- * section 7.4 of Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database
- * Systems" (1987), and with the presumption of Mohan, Lindsay & Obermarck (1986).
- *
- * Each method takes one input and returns the records to log and the messages to send. After a
- * crash the host recovers the node from its log and calls `wake`. Unexpected inputs (duplicate,
- * stale, or from an unknown site) are ignored.
- *
- * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
+ * Presumed-abort commit of one transaction. Node 0 coordinates, and takes the request `begin`; all
+ * other nodes are participants, which vote yes unless they have taken `give-up` or restarted. Every
+ * request is answered with the outcome, once its node knows it. `services/bank.ts` runs any number
+ * of transactions with the same roles.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { optionsOf, Positive, variant } from "../codec.ts";
+import { NOTHING } from "../step.ts";
+import {
+  COORDINATOR,
+  Coordinator,
+  CoordinatorRecord,
+  Kind,
+  Participant,
+  ParticipantRecord,
+} from "./presumed-abort/roles.ts";
+import {
+  AwaitOutcome,
+  type Outcome,
+  outcomeOf,
+  type Site,
+  type SiteBoot,
+  siteCodecs,
+  type SiteProtocol,
+  startSite,
+} from "./site.ts";
 
-export type Kind = "prepare" | "yes" | "no" | "commit" | "abort" | "ack" | "inquiry";
+export { Coordinator, Participant } from "./presumed-abort/roles.ts";
 
-export interface Message extends Addressed {
-  readonly kind: Kind;
+const Request = S.Union(variant("begin", {}), variant("give-up", {}), AwaitOutcome);
+
+export interface PresumedAbortTypes {
+  readonly message: { readonly kind: Kind };
+  readonly record: CoordinatorRecord | ParticipantRecord;
+  readonly request: typeof Request.Type;
+  readonly result: Outcome;
 }
 
-export const COORDINATOR = 0;
-
-const reply = (to: number, kind: Kind): Step<Message> => send({ to: [to], kind });
-
-/**
- * A coordinator log record. After `end` no participant needs the decision, so the transaction's log
- * can be deleted.
- */
-export type CoordinatorRecord = "commit" | "end";
-
-export class Coordinator {
-  readonly #participants: readonly number[];
-  #phase: "idle" | "collecting" | "committed" | "aborted" | "forgotten" = "idle";
-  /** Participants whose vote, or after a commit whose acknowledgement, is still outstanding. */
-  readonly #missing: Set<number>;
-
-  constructor(participants: number) {
-    this.#participants = Array.from({ length: participants }, (_, index) => index + 1);
-    this.#missing = new Set(this.#participants);
-  }
-
-  /** Recovers from the log. Without a commit record, the coordinator presumes abort. */
-  static recover(participants: number, log: readonly CoordinatorRecord[]): Coordinator {
-    const coordinator = new Coordinator(participants);
-    coordinator.#phase = log.at(-1) === "commit" ? "committed" : "forgotten";
-    return coordinator;
-  }
-
-  get phase(): string {
-    return this.#phase;
-  }
-
-  /** Participants that have voted yes or, after a commit decision, have acknowledged it. */
-  get responded(): readonly number[] {
-    return this.#participants.filter((site) => !this.#missing.has(site));
-  }
-
-  /** Resends a logged commit, which may not have reached every participant. Call after recovery. */
-  wake(): Step<Message> {
-    return this.#phase === "committed" ? this.#broadcast("commit") : NOTHING;
-  }
-
-  begin(): Step<Message, CoordinatorRecord> {
-    if (this.#phase !== "idle") return NOTHING;
-    this.#phase = "collecting";
-    return this.#broadcast("prepare");
-  }
-
-  /** Repeats the vote request or the commit to those that have not responded. */
-  retry(): Step<Message> {
-    const to = [...this.#missing];
-    if (this.#phase === "collecting") return send({ to, kind: "prepare" });
-    return this.#phase === "committed" ? send({ to, kind: "commit" }) : NOTHING;
-  }
-
-  voteTimeout(): Step<Message, CoordinatorRecord> {
-    return this.#phase === "collecting" ? this.#giveUp() : NOTHING;
-  }
-
-  receive(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
-    if (!(from >= 1 && from <= this.#participants.length)) return NOTHING;
-    if (kind === "inquiry") return this.#handleInquiry(from);
-    if (kind === "ack" && this.#phase === "committed") return this.#acknowledge(from);
-    if (this.#phase !== "collecting") return NOTHING;
-    if (kind === "no") return this.#giveUp();
-    return kind === "yes" ? this.#count(from) : NOTHING;
-  }
-
-  #count(from: number): Step<Message, CoordinatorRecord> {
-    this.#missing.delete(from);
-    if (this.#missing.size > 0) return NOTHING;
-    this.#settle("committed");
-    return { ...this.#broadcast("commit"), records: ["commit"] };
-  }
-
-  #acknowledge(from: number): Step<Message, CoordinatorRecord> {
-    this.#missing.delete(from);
-    if (this.#missing.size > 0) return NOTHING;
-    this.#settle("forgotten");
-    return { records: ["end"], messages: [] };
-  }
-
-  /** Aborts without logging: under presumed abort, a missing record means abort. */
-  #giveUp(): Step<Message, CoordinatorRecord> {
-    this.#settle("aborted");
-    return this.#broadcast("abort");
-  }
-
-  #handleInquiry(inquirer: number): Step<Message, CoordinatorRecord> {
-    if (this.#phase === "committed") return reply(inquirer, "commit");
-    const undecided = this.#phase === "idle" || this.#phase === "collecting";
-    return undecided ? NOTHING : reply(inquirer, "abort");
-  }
-
-  #settle(phase: "committed" | "aborted" | "forgotten"): void {
-    this.#phase = phase;
-    for (const site of this.#participants) this.#missing.add(site);
-  }
-
-  #broadcast(kind: Kind): Step<Message> {
-    return send({ to: this.#participants, kind });
-  }
+export interface PresumedAbortView {
+  readonly role: "coordinator" | "participant";
+  readonly phase: string;
+  /** The participants that have voted yes or, after a commit, have acknowledged it. */
+  readonly responded?: readonly number[];
 }
 
-export type ParticipantRecord = "yes" | "commit" | "abort";
-type ParticipantPhase = "working" | "ready" | "committed" | "aborted";
+const Options = S.Struct({
+  /** The milliseconds that the coordinator waits for votes, and a participant for the prepare. */
+  voteTimeout: Positive,
+  prepareTimeout: Positive,
+  /** The milliseconds between the inquiries of an uncertain participant. */
+  decisionTimeout: Positive,
+  /** The milliseconds after which the coordinator repeats unanswered messages. */
+  retry: Positive,
+});
+export type Options = typeof Options.Type;
 
-const REACHED: Readonly<Record<ParticipantRecord, ParticipantPhase>> = {
-  yes: "ready",
-  commit: "committed",
-  abort: "aborted",
+const DEFAULTS: Options = {
+  voteTimeout: 1_000,
+  prepareTimeout: 60_000,
+  decisionTimeout: 1_000,
+  retry: 200,
 };
 
-export class Participant {
-  /** The coordinator and the other participants: the sites that may know the decision. */
-  readonly #others: readonly number[];
-  #phase: ParticipantPhase = "working";
+type Role = (
+  boot: SiteBoot<PresumedAbortTypes>,
+  options: Options,
+) => Site<PresumedAbortTypes, PresumedAbortView>;
 
-  constructor(self: number, participants: number) {
-    this.#others = [...Array(participants + 1).keys()].filter((site) => site !== self);
-  }
+const coordinator: Role = ({ group, isRestart, records }, { voteTimeout, retry }) => {
+  const [count, log] = [group.size - 1, records as readonly CoordinatorRecord[]];
+  const site = isRestart ? Coordinator.recover(count, log) : new Coordinator(count);
+  const isCollecting = () => site.phase === "collecting";
+  // A coordinator that forgets the transaction after a commit must not presume abort to a client.
+  const forgotten = isRestart && log.length === 0 ? "aborted" : "committed";
+  return {
+    requests: { begin: () => site.begin(), outcome: () => NOTHING },
+    timers: {
+      "vote-timeout": { period: voteTimeout, runs: isCollecting, fire: () => site.voteTimeout() },
+      retry: {
+        period: retry,
+        runs: () => isCollecting() || site.phase === "committed",
+        fire: () => site.retry(),
+      },
+    },
+    receive: (from, { kind }) => site.receive(from, kind),
+    link: () => (group.isConnected ? site.wake() : NOTHING),
+    result: () => (site.phase === "forgotten" ? forgotten : outcomeOf(site.phase)),
+    view: () => ({ role: "coordinator", phase: site.phase, responded: site.responded }),
+  };
+};
 
-  /**
-   * Recovers from the log. A participant without a logged yes vote has lost its work and aborts.
-   */
-  static recover(self: number, participants: number, log: readonly ParticipantRecord[]) {
-    const participant = new Participant(self, participants);
-    participant.#phase = REACHED[log.at(-1) ?? "abort"];
-    return participant;
-  }
+const participant: Role = ({ group, isRestart, records }, { prepareTimeout, decisionTimeout }) => {
+  const [{ self }, count, log] = [group, group.size - 1, records as readonly ParticipantRecord[]];
+  const site = isRestart ? Participant.recover(self, count, log) : new Participant(self, count);
+  return {
+    requests: { "give-up": () => site.giveUp(), outcome: () => NOTHING },
+    timers: {
+      "prepare-timeout": {
+        period: prepareTimeout,
+        runs: () => site.phase === "working",
+        fire: () => site.giveUp(),
+      },
+      "decision-timeout": {
+        period: decisionTimeout,
+        runs: () => site.phase === "ready",
+        fire: () => site.wake(),
+      },
+    },
+    receive: (from, { kind }) => site.receive(from, kind),
+    link: () => (group.isConnected ? site.wake() : NOTHING),
+    result: () => outcomeOf(site.phase),
+    view: () => ({ role: "participant", phase: site.phase }),
+  };
+};
 
-  get phase(): ParticipantPhase {
-    return this.#phase;
-  }
+const codecs = siteCodecs<PresumedAbortTypes>({
+  message: S.Struct({ kind: Kind }),
+  record: S.Union(CoordinatorRecord, ParticipantRecord),
+  request: Request,
+});
 
-  /**
-   * Cooperative termination: an uncertain participant requests the decision from all other sites.
-   * Call after recovery and on each timeout.
-   */
-  wake(): Step<Message> {
-    return this.#phase === "ready" ? send({ to: this.#others, kind: "inquiry" }) : NOTHING;
-  }
-
-  /** Aborts unilaterally, which is allowed before voting yes and needs no log record. */
-  giveUp(): Step<Message, ParticipantRecord> {
-    if (this.#phase === "working") this.#phase = "aborted";
-    return NOTHING;
-  }
-
-  receive(from: number, kind: Kind): Step<Message, ParticipantRecord> {
-    if (!this.#others.includes(from)) return NOTHING;
-    if (kind === "prepare") return from === COORDINATOR ? this.#vote() : NOTHING;
-    if (kind === "inquiry") return this.#handleInquiry(from);
-    return kind === "commit" || kind === "abort" ? this.#learn(kind) : NOTHING;
-  }
-
-  #vote(): Step<Message, ParticipantRecord> {
-    if (this.#phase === "working") return this.#enter("yes", { to: [COORDINATOR], kind: "yes" });
-    return this.#phase === "aborted" ? reply(COORDINATOR, "no") : NOTHING;
-  }
-
-  /**
-   * Handles a decision request. A participant that has not voted aborts, so that it can never vote
-   * yes afterwards.
-   */
-  #handleInquiry(inquirer: number): Step<Message, ParticipantRecord> {
-    if (this.#phase === "ready") return NOTHING;
-    if (this.#phase === "committed") return reply(inquirer, "commit");
-    this.giveUp();
-    return reply(inquirer, "abort");
-  }
-
-  /** Repeated commits are acknowledged too, since the coordinator may have missed the first ack. */
-  #learn(decision: "commit" | "abort"): Step<Message, ParticipantRecord> {
-    if (decision === "abort") return this.#phase === "ready" ? this.#enter("abort") : this.giveUp();
-    if (this.#phase === "ready") return this.#enter("commit", { to: [COORDINATOR], kind: "ack" });
-    return this.#phase === "committed" ? reply(COORDINATOR, "ack") : NOTHING;
-  }
-
-  #enter(
-    record: ParticipantRecord,
-    ...messages: readonly Message[]
-  ): Step<Message, ParticipantRecord> {
-    this.#phase = REACHED[record];
-    return { records: [record], messages };
-  }
-}
+export default (
+  given: Partial<Options> = {},
+): SiteProtocol<PresumedAbortTypes, PresumedAbortView> => {
+  const name = "presumed-abort";
+  const options = optionsOf(name, Options, DEFAULTS, given);
+  const start = startSite((boot: SiteBoot<PresumedAbortTypes>) =>
+    (boot.group.self === COORDINATOR ? coordinator : participant)(boot, options),
+  );
+  return { name, codecs, links: "lossy", start };
+};

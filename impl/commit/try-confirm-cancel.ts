@@ -1,194 +1,154 @@
 /**
- * Try-confirm-cancel (TCC) without I/O: the manager of one transaction, and a branch, whose account
- * takes part in any number of transactions. The branch keeps a fence table like Apache Seata's
- * `tcc_fence_log`. Here each row also stores its amount, so the available balance follows from the
- * rows.
- *
- * Each method takes one input and returns the records to log and the messages to send. Unexpected
- * inputs (duplicate, stale, or from an unknown site) do not change the state.
- *
- * Sites are numbered: 1 to n are the branches. Managers have other numbers.
+ * Payments by try-confirm-cancel. The nodes from 1 are branches, one for each deposit. Every other
+ * node manages one transaction: it takes the request `begin`, and answers once all branches have
+ * confirmed or cancelled. It repeats its decision until then, also after a restart.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { Natural, optionsOf, Positive, variant } from "../codec.ts";
+import { NOTHING, type Step } from "../step.ts";
+import {
+  AwaitOutcome,
+  type Site,
+  type SiteBoot,
+  siteCodecs,
+  type SiteProtocol,
+  startSite,
+} from "./site.ts";
+import {
+  Branch,
+  type Call,
+  CallContent,
+  Manager,
+  Phase,
+  ReplyContent,
+  Row,
+} from "./try-confirm-cancel/roles.ts";
 
-export type Call = Addressed & { readonly transaction: string } & (
-    | { readonly kind: "try"; readonly amount: number }
-    | { readonly kind: "confirm" | "cancel" }
-  );
+export { Branch, Manager } from "./try-confirm-cancel/roles.ts";
 
-export interface Reply extends Addressed {
-  readonly transaction: string;
-  readonly kind: "reserved" | "refused" | "done";
+const Amounts = S.Array(Natural);
+
+/** `amounts` has what each branch must pay, starting with node 1. */
+const Request = S.Union(variant("begin", { amounts: Amounts }), AwaitOutcome);
+
+const ManagerRecord = S.Struct({ phase: Phase, amounts: Amounts });
+
+export interface TccTypes {
+  readonly message: CallContent | ReplyContent;
+  readonly record: typeof ManagerRecord.Type | Row;
+  readonly request: typeof Request.Type;
+  readonly result: "confirmed" | "cancelled";
 }
 
-const reply = (to: number, kind: Reply["kind"], transaction: string): Step<Reply> =>
-  send({ to: [to], kind, transaction });
+export interface TccView {
+  readonly role: "manager" | "branch";
+  readonly phase?: Phase;
+  readonly responded?: readonly number[];
+  readonly available?: number;
+  readonly reserved?: number;
+  readonly spent?: number;
+  /** A branch's status of each transaction, by the number of its manager. */
+  readonly fence?: Readonly<Record<string, string | null>>;
+}
 
-export type Phase = "idle" | "trying" | "confirming" | "cancelling" | "confirmed" | "cancelled";
+const Options = S.Struct({
+  /** The opening balance of each branch, starting with node 1. */
+  deposits: Amounts.pipe(S.minItems(1)),
+  /** The milliseconds that a manager waits for reservations. */
+  tryTimeout: Positive,
+  /** The milliseconds after which an unanswered decision is repeated. */
+  retry: Positive,
+});
+export type Options = typeof Options.Type;
 
-/** For each transaction phase: the reply expected from every participant, and the next phase. */
-const STEPS: Readonly<Partial<Record<Phase, readonly [Reply["kind"], Phase]>>> = {
-  trying: ["reserved", "confirming"],
-  confirming: ["done", "confirmed"],
-  cancelling: ["done", "cancelled"],
+const DEFAULTS: Options = { deposits: [100, 100], tryTimeout: 1_000, retry: 200 };
+
+type Role = (boot: SiteBoot<TccTypes>, options: Options) => Site<TccTypes, TccView>;
+
+const isCall = (message: TccTypes["message"]): message is CallContent =>
+  message.kind === "try" || message.kind === "confirm" || message.kind === "cancel";
+
+const manager: Role = ({ group, records }, { deposits, tryTimeout, retry }) => {
+  const [transaction, log] = [String(group.self), records.filter((record) => "phase" in record)];
+  let amounts = log[0]?.amounts ?? [];
+  let site = Manager.recover(
+    transaction,
+    amounts,
+    log.map(({ phase }) => phase),
+  );
+  const logged = ({ records: phases, messages }: Step<Call, Phase>) => ({
+    records: phases.map((phase) => ({ phase, amounts })),
+    messages,
+  });
+  const begin = (request: { readonly amounts: readonly number[] }) => {
+    if (request.amounts.length !== deposits.length) return "not-one-amount-for-each-branch";
+    if (site.phase !== "idle")
+      return String(request.amounts) === String(amounts) ? NOTHING : "begun-with-other-amounts";
+    amounts = request.amounts;
+    site = new Manager(transaction, amounts);
+    return logged(site.begin());
+  };
+  return {
+    setup: ` as a manager of ${deposits.length} branches`,
+    requests: { begin, outcome: () => NOTHING },
+    timers: {
+      "try-timeout": {
+        period: tryTimeout,
+        runs: () => site.phase === "trying",
+        fire: () => logged(site.tryTimeout()),
+      },
+      retry: {
+        period: retry,
+        runs: () => site.phase === "confirming" || site.phase === "cancelling",
+        fire: () => site.retry(),
+      },
+    },
+    receive: (from, message) => (isCall(message) ? NOTHING : logged(site.receive(from, message))),
+    result: () => (site.phase === "confirmed" || site.phase === "cancelled" ? site.phase : null),
+    view: () => ({ role: "manager", phase: site.phase, responded: site.responded }),
+  };
 };
 
-export class Manager {
-  readonly #transaction: string;
-  /** The amount that each participant in the transaction must pay, by node number. */
-  readonly #amounts: ReadonlyMap<number, number>;
-  #phase: Phase = "idle";
-  /** Participants that have not yet replied in the current phase (try, confirm or cancel). */
-  #missing: Set<number>;
+const branch: Role = ({ group, records }, { deposits }) => {
+  const deposit = deposits[group.self - 1]!;
+  const site = new Branch(
+    deposit,
+    records.filter((record) => "status" in record),
+  );
+  return {
+    setup: ` as a branch with a deposit of ${deposit}`,
+    requests: {},
+    timers: {},
+    receive: (from, message) =>
+      isCall(message) && message.transaction === String(from)
+        ? site.receive(from, message)
+        : NOTHING,
+    result: () => null,
+    view: () => {
+      const { available, reserved, spent } = site;
+      const fence = Object.fromEntries(
+        group.others.map((peer) => [peer, site.statusOf(String(peer))]),
+      );
+      return { role: "branch", available, reserved, spent, fence };
+    },
+  };
+};
 
-  /** @param amounts the amount that each participant must pay, starting with node 1 */
-  constructor(transaction: string, amounts: readonly number[]) {
-    this.#transaction = transaction;
-    this.#amounts = new Map(amounts.map((amount, index) => [index + 1, amount]));
-    this.#missing = new Set(this.#amounts.keys());
-  }
+const codecs = siteCodecs<TccTypes>({
+  message: S.Union(CallContent, ReplyContent),
+  record: S.Union(ManagerRecord, Row),
+  request: Request,
+});
 
-  /**
-   * Recovers the transaction's phase from the log. Replies received before the crash are lost: the
-   * caller must re-arm the try and retry timers, which then finish the transaction.
-   */
-  static recover(transaction: string, amounts: readonly number[], log: readonly Phase[]): Manager {
-    const manager = new Manager(transaction, amounts);
-    manager.#phase = log.at(-1) ?? "idle";
-    return manager;
-  }
-
-  get phase(): Phase {
-    return this.#phase;
-  }
-
-  /** Participants that have sent the expected reply in the current phase of the transaction. */
-  get responded(): readonly number[] {
-    return [...this.#amounts.keys()].filter((site) => !this.#missing.has(site));
-  }
-
-  begin(): Step<Call, Phase> {
-    return this.#phase === "idle" ? this.#enter("trying") : NOTHING;
-  }
-
-  /** Cancels the transaction. Call it when a reply to a try request times out. */
-  tryTimeout(): Step<Call, Phase> {
-    return this.#phase === "trying" ? this.#enter("cancelling") : NOTHING;
-  }
-
-  /**
-   * Resends confirm or cancel, since messages may be lost. Call it periodically until the
-   * transaction ends.
-   */
-  retry(): Step<Call> {
-    return this.#phase === "trying" ? NOTHING : send(...this.#calls());
-  }
-
-  receive(from: number, { kind, transaction }: Reply): Step<Call, Phase> {
-    if (transaction !== this.#transaction || !this.#amounts.has(from)) return NOTHING;
-    if (kind === "refused") return this.tryTimeout();
-    const [awaited, next] = STEPS[this.#phase] ?? [];
-    if (next === undefined || kind !== awaited) return NOTHING;
-    this.#missing.delete(from);
-    return this.#missing.size === 0 ? this.#enter(next) : NOTHING;
-  }
-
-  #enter(phase: Phase): Step<Call, Phase> {
-    this.#phase = phase;
-    this.#missing = new Set(this.#amounts.keys());
-    return { records: [phase], messages: this.#calls() };
-  }
-
-  /** Returns the pending try, confirm or cancel requests to participants that have not replied. */
-  #calls(): readonly Call[] {
-    const transaction = this.#transaction;
-    const to = [...this.#missing];
-    if (this.#phase === "confirming") return [{ to, kind: "confirm", transaction }];
-    if (this.#phase === "cancelling") return [{ to, kind: "cancel", transaction }];
-    if (this.#phase !== "trying") return [];
-    return [...this.#amounts].map(([site, amount]) => ({
-      to: [site],
-      kind: "try",
-      transaction,
-      amount,
-    }));
-  }
-}
-
-type Status = "tried" | "committed" | "rollbacked" | "suspended";
-
-/** A participant's record of one try-confirm-cancel transaction: its status and amount. */
-export interface Row {
-  readonly transaction: string;
-  readonly status: Status;
-  readonly amount: number;
-}
-
-export class Branch {
-  readonly #deposit: number;
-  /** Each transaction's status. A row may be deleted once its try request can no longer arrive. */
-  readonly #fence = new Map<string, Row>();
-  readonly #sums: Record<Status, number> = { tried: 0, committed: 0, rollbacked: 0, suspended: 0 };
-
-  /** @param rows the transaction status records written before a restart, oldest first */
-  constructor(deposit: number, rows: Iterable<Row> = []) {
-    this.#deposit = deposit;
-    for (const row of rows) this.#write(row);
-  }
-
-  get available(): number {
-    return this.#deposit - this.reserved - this.spent;
-  }
-
-  get reserved(): number {
-    return this.#sums.tried;
-  }
-
-  get spent(): number {
-    return this.#sums.committed;
-  }
-
-  statusOf(transaction: string): Status | null {
-    return this.#fence.get(transaction)?.status ?? null;
-  }
-
-  receive(from: number, call: Call): Step<Reply, Row> {
-    if (call.kind === "try") return this.#reserve(from, call.transaction, call.amount);
-    return call.kind === "confirm"
-      ? this.#confirm(from, call.transaction)
-      : this.#cancel(from, call.transaction);
-  }
-
-  #reserve(from: number, transaction: string, amount: number): Step<Reply, Row> {
-    if (this.#fence.has(transaction)) return NOTHING;
-    if (!(amount >= 0 && amount <= this.available)) return reply(from, "refused", transaction);
-    return this.#enter(from, "reserved", { transaction, status: "tried", amount });
-  }
-
-  #confirm(from: number, transaction: string): Step<Reply, Row> {
-    const row = this.#fence.get(transaction);
-    if (row?.status === "tried") return this.#enter(from, "done", { ...row, status: "committed" });
-    return row?.status === "committed" ? reply(from, "done", transaction) : NOTHING;
-  }
-
-  #cancel(from: number, transaction: string): Step<Reply, Row> {
-    const row = this.#fence.get(transaction);
-    // The cancel overtook its try request: record it, so that the late try reserves no funds.
-    if (row === undefined)
-      return this.#enter(from, "done", { transaction, status: "suspended", amount: 0 });
-    if (row.status === "tried") return this.#enter(from, "done", { ...row, status: "rollbacked" });
-    return row.status === "committed" ? NOTHING : reply(from, "done", transaction);
-  }
-
-  #enter(from: number, kind: Reply["kind"], row: Row): Step<Reply, Row> {
-    this.#write(row);
-    return { records: [row], messages: [{ to: [from], kind, transaction: row.transaction }] };
-  }
-
-  #write(row: Row): void {
-    const old = this.#fence.get(row.transaction);
-    if (old !== undefined) this.#sums[old.status] -= old.amount;
-    this.#sums[row.status] += row.amount;
-    this.#fence.set(row.transaction, row);
-  }
-}
+export default (given: Partial<Options> = {}): SiteProtocol<TccTypes, TccView> => {
+  const name = "try-confirm-cancel";
+  const options = optionsOf(name, Options, DEFAULTS, given);
+  const branches = options.deposits.length;
+  const start = startSite((boot: SiteBoot<TccTypes>) => {
+    const { self, size } = boot.group;
+    if (size <= branches)
+      throw new RangeError(`${name}: ${branches} deposits need at least ${branches + 1} nodes`);
+    return (self >= 1 && self <= branches ? branch : manager)(boot, options);
+  });
+  return { name, codecs, links: "lossy", start };
+};

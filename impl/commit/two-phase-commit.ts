@@ -1,199 +1,142 @@
 /**
- * Two-phase commit without I/O: the coordinator and a participant of one transaction, as in section
- * 7.4 of Bernstein, Hadzilacos & Goodman, "Concurrency Control and Recovery in Database Systems"
- * (1987).
+ * Two-phase commit of one transaction. Node 0 coordinates, and takes the request `begin`; all other
+ * nodes are participants. Every request is answered with the outcome, once its node knows it.
  *
- * Each method takes one input and returns the records to log and the messages to send. The host
- * provides timers and the disk. Unexpected inputs (duplicate, stale, or from an unknown site) are
- * ignored.
- *
- * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
+ * The coordinator repeats its messages until all have responded, also after a restart. An uncertain
+ * participant asks nobody, so it blocks while the coordinator is down.
  */
-import { type Addressed, NOTHING, type Step, send } from "../step.ts";
+import { Schema as S } from "@effect/schema";
+import { optionsOf, Positive, variant } from "../codec.ts";
+import { NOTHING } from "../step.ts";
+import {
+  AwaitOutcome,
+  type Outcome,
+  outcomeOf,
+  type Site,
+  type SiteBoot,
+  siteCodecs,
+  type SiteProtocol,
+  startSite,
+} from "./site.ts";
+import {
+  Coordinator,
+  type CoordinatorRecord,
+  Kind,
+  LogRecord,
+  Participant,
+} from "./two-phase-commit/roles.ts";
 
-export type Kind = "prepare" | "yes" | "no" | "commit" | "abort" | "ack";
+export { Coordinator, Participant } from "./two-phase-commit/roles.ts";
 
-export interface Message extends Addressed {
-  readonly kind: Kind;
+const Request = S.Union(variant("begin", {}), variant("vote", { isYes: S.Boolean }), AwaitOutcome);
+
+export interface TwoPhaseTypes {
+  readonly message: { readonly kind: Kind };
+  readonly record: LogRecord;
+  readonly request: typeof Request.Type;
+  readonly result: Outcome;
 }
 
-const COORDINATOR: readonly number[] = [0];
-const ACKNOWLEDGED: Step<Message> = send({ to: COORDINATOR, kind: "ack" });
-
-/** A set of participants, with a constant-time check that it contains all of them. */
-class ParticipantSet {
-  readonly #seen: Uint8Array;
-  #missing: number;
-
-  constructor(sites: number) {
-    this.#seen = new Uint8Array(sites + 1);
-    this.#missing = sites;
-  }
-
-  isParticipant(site: number): boolean {
-    return site > 0 && this.#seen[site] !== undefined;
-  }
-
-  add(site: number): void {
-    if (!this.isParticipant(site) || this.#seen[site] === 1) return;
-    this.#seen[site] = 1;
-    this.#missing--;
-  }
-
-  get isComplete(): boolean {
-    return this.#missing === 0;
-  }
-
-  members(): readonly number[] {
-    return [...this.#seen.keys()].filter((site) => this.#seen[site] === 1);
-  }
+export interface TwoPhaseView {
+  readonly role: "coordinator" | "participant";
+  readonly phase: string;
+  readonly yes?: readonly number[];
+  readonly acknowledged?: readonly number[];
+  readonly vote?: boolean | null;
 }
 
-export type CoordinatorRecord = "begin" | "commit" | "abort";
+const Options = S.Struct({
+  /** Whether a participant votes yes at once, or waits for a `vote` request after the prepare. */
+  votes: S.Literal("yes", "on-request"),
+  /** False gives the plain protocol of the model, whose coordinator may then repeat for ever. */
+  acknowledgesRepeats: S.Boolean,
+  /** The milliseconds that the coordinator waits for votes, and a participant for the prepare. */
+  voteTimeout: Positive,
+  prepareTimeout: Positive,
+  /** The milliseconds after which unanswered messages are repeated. */
+  retry: Positive,
+});
+export type Options = typeof Options.Type;
 
-type CoordinatorPhase = "idle" | "collecting" | "committed" | "aborted";
-
-const AFTER: Readonly<Record<CoordinatorRecord, CoordinatorPhase>> = {
-  begin: "collecting",
-  commit: "committed",
-  abort: "aborted",
+const DEFAULTS: Options = {
+  votes: "yes",
+  acknowledgesRepeats: true,
+  voteTimeout: 1_000,
+  prepareTimeout: 60_000,
+  retry: 200,
 };
 
-export class Coordinator {
-  #phase: CoordinatorPhase = "idle";
-  readonly #participants: readonly number[];
-  readonly #yes: ParticipantSet;
-  readonly #acks: ParticipantSet;
+type Role = (boot: SiteBoot<TwoPhaseTypes>, options: Options) => Site<TwoPhaseTypes, TwoPhaseView>;
 
-  constructor(participants: number) {
-    this.#participants = Array.from({ length: participants }, (_, index) => index + 1);
-    this.#yes = new ParticipantSet(participants);
-    this.#acks = new ParticipantSet(participants);
-  }
+const coordinator: Role = ({ group, records }, { voteTimeout, retry }) => {
+  const site = Coordinator.recover(group.size - 1, records as readonly CoordinatorRecord[]);
+  return {
+    requests: { begin: () => site.begin(), outcome: () => NOTHING },
+    timers: {
+      "vote-timeout": {
+        period: voteTimeout,
+        runs: () => site.phase === "collecting",
+        fire: () => site.voteTimeout(),
+      },
+      retry: {
+        period: retry,
+        runs: () => site.phase !== "idle" && !site.isForgettable,
+        fire: () => site.retry(),
+      },
+    },
+    receive: (from, { kind }) => site.receive(from, kind),
+    result: () => outcomeOf(site.phase),
+    view: () => ({
+      role: "coordinator",
+      phase: site.phase,
+      yes: site.yes,
+      acknowledged: site.acknowledged,
+    }),
+  };
+};
 
-  /**
-   * Recovers the coordinator from its log. If it was collecting votes, those are lost: the host
-   * re-arms the vote timer, and the transaction aborts when it expires.
-   */
-  static recover(participants: number, log: Iterable<CoordinatorRecord>): Coordinator {
-    const coordinator = new Coordinator(participants);
-    for (const record of log) coordinator.#phase = AFTER[record];
-    return coordinator;
-  }
+const participant: Role = ({ records }, { votes, acknowledgesRepeats, prepareTimeout }) => {
+  const site = Participant.recover(
+    records.filter((record) => record !== "begin"),
+    acknowledgesRepeats,
+  );
+  return {
+    requests: {
+      vote: ({ isYes }) => {
+        const step = site.castVote(isYes);
+        return step.records.length > 0 ? step : "not-asked";
+      },
+      outcome: () => NOTHING,
+    },
+    timers: {
+      "prepare-timeout": {
+        period: prepareTimeout,
+        runs: () => site.phase === "working",
+        fire: () => site.prepareTimeout(),
+      },
+    },
+    receive: (from, { kind }) => {
+      const step = site.receive(from, kind);
+      if (site.phase !== "asked" || votes === "on-request") return step;
+      const { records: voted, messages } = site.castVote(true);
+      return { records: [...step.records, ...voted], messages };
+    },
+    result: () => outcomeOf(site.phase),
+    view: () => ({ role: "participant", phase: site.phase, vote: site.vote }),
+  };
+};
 
-  get phase(): CoordinatorPhase {
-    return this.#phase;
-  }
+const codecs = siteCodecs<TwoPhaseTypes>({
+  message: S.Struct({ kind: Kind }),
+  record: LogRecord,
+  request: Request,
+});
 
-  get yes(): readonly number[] {
-    return this.#yes.members();
-  }
-
-  get acknowledged(): readonly number[] {
-    return this.#acks.members();
-  }
-
-  /** Whether all participants have acknowledged the decision, so that the log can be deleted. */
-  get isForgettable(): boolean {
-    return this.#acks.isComplete;
-  }
-
-  /** Two-phase commit, step 1: sends a vote request to all participants. */
-  begin(): Step<Message, CoordinatorRecord> {
-    return this.#phase === "idle" ? this.#enter("begin", "prepare") : NOTHING;
-  }
-
-  /** Two-phase commit, timeout action of step 3: a missing vote counts as a no. */
-  voteTimeout(): Step<Message, CoordinatorRecord> {
-    return this.#phase === "collecting" ? this.#enter("abort", "abort") : NOTHING;
-  }
-
-  receive(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
-    if (!this.#acks.isParticipant(from)) return NOTHING;
-    if (kind === "ack") this.#acks.add(from);
-    return this.#phase === "collecting" ? this.#count(from, kind) : NOTHING;
-  }
-
-  /** Two-phase commit, step 3: commits if all vote yes, and aborts on the first no. */
-  #count(from: number, kind: Kind): Step<Message, CoordinatorRecord> {
-    if (kind === "no") return this.#enter("abort", "abort");
-    if (kind !== "yes") return NOTHING;
-    this.#yes.add(from);
-    return this.#yes.isComplete ? this.#enter("commit", "commit") : NOTHING;
-  }
-
-  #enter(record: CoordinatorRecord, kind: Kind): Step<Message, CoordinatorRecord> {
-    this.#phase = AFTER[record];
-    return { records: [record], messages: [{ to: this.#participants, kind }] };
-  }
-}
-
-export type ParticipantRecord = "asked" | "yes" | "no" | "commit" | "abort";
-type ParticipantPhase = "working" | "asked" | "uncertain" | "committed" | "aborted";
-
-export class Participant {
-  #phase: ParticipantPhase = "working";
-  #vote: boolean | null = null;
-
-  /**
-   * Recovers from the log. A participant that logged a yes vote but no decision stays uncertain.
-   */
-  static recover(log: Iterable<ParticipantRecord>): Participant {
-    const participant = new Participant();
-    for (const record of log) participant.#apply(record);
-    return participant;
-  }
-
-  get phase(): ParticipantPhase {
-    return this.#phase;
-  }
-
-  get vote(): boolean | null {
-    return this.#vote;
-  }
-
-  /**
-   * Two-phase commit, timeout action of step 2: aborts if no vote request has arrived. After voting
-   * yes, a participant must not decide unilaterally.
-   */
-  prepareTimeout(): Step<Message, ParticipantRecord> {
-    return this.#phase === "working" ? this.#enter("abort", null) : NOTHING;
-  }
-
-  /** Two-phase commit, step 2: casts the vote of the site's local transaction manager. */
-  castVote(isYes: boolean): Step<Message, ParticipantRecord> {
-    if (this.#phase !== "asked") return NOTHING;
-    return isYes ? this.#enter("yes", "yes") : this.#enter("no", "no");
-  }
-
-  receive(from: number, kind: Kind): Step<Message, ParticipantRecord> {
-    if (from !== COORDINATOR[0]) return NOTHING;
-    if (kind === "prepare" && this.#phase === "working") return this.#enter("asked", null);
-    // Two-phase commit, step 4: an abort can precede this node's vote if another node voted no.
-    if (kind === "commit" && this.#phase === "uncertain") return this.#enter("commit", "ack");
-    if (kind !== "abort" || this.#phase === "committed") return NOTHING;
-    // The abort is logged already, but the coordinator still waits for the acknowledgement.
-    return this.#phase === "aborted" ? ACKNOWLEDGED : this.#enter("abort", "ack");
-  }
-
-  #enter(record: ParticipantRecord, reply: Kind | null): Step<Message, ParticipantRecord> {
-    this.#apply(record);
-    return {
-      records: [record],
-      messages: reply === null ? [] : [{ to: COORDINATOR, kind: reply }],
-    };
-  }
-
-  #apply(record: ParticipantRecord): void {
-    if (record === "yes" || record === "no") this.#vote = record === "yes";
-    this.#phase = REACHED[record];
-  }
-}
-
-const REACHED: Readonly<Record<ParticipantRecord, ParticipantPhase>> = {
-  asked: "asked",
-  yes: "uncertain",
-  no: "aborted",
-  commit: "committed",
-  abort: "aborted",
+export default (given: Partial<Options> = {}): SiteProtocol<TwoPhaseTypes, TwoPhaseView> => {
+  const name = "two-phase-commit";
+  const options = optionsOf(name, Options, DEFAULTS, given);
+  const start = startSite((boot: SiteBoot<TwoPhaseTypes>) =>
+    (boot.group.self === 0 ? coordinator : participant)(boot, options),
+  );
+  return { name, codecs, links: "lossy", start };
 };

@@ -4,13 +4,14 @@
  * serializable. Nothing is replicated: a request needs all three nodes.
  */
 import { match } from "ts-pattern";
-import { COORDINATOR } from "../commit/presumed-abort.ts";
-import type { Boot, Core, Input, Output, Protocol } from "../core.ts";
+import { optionsOf } from "../codec.ts";
+import { COORDINATOR } from "../commit/presumed-abort/roles.ts";
+import { after, type Boot, type Core, type Input, type Output, type Protocol } from "../core.ts";
 import { OutputBuilder } from "../output-builder.ts";
 import { BankCoordinator } from "./bank/coordinator.ts";
 import { BankParticipant } from "./bank/participant.ts";
 import {
-  type BankOptions,
+  BankOptions,
   type BankRecord,
   BANKS,
   type BankTypes,
@@ -34,25 +35,12 @@ const DEFAULTS: BankOptions = {
   checkpointAfter: 10_000,
 };
 
-/** A read is one message, and all sums must be exact. */
-const RANGES: Readonly<Record<keyof BankOptions, readonly [min: number, max: number]>> = {
-  accounts: [2, 1_000],
-  balance: [0, 1e9],
-  timeout: [1, 1e9],
-  pendingMax: [1, 1_000_000],
-  checkpointAfter: [1, 1e9],
-};
-
-/** @throws RangeError if an option is out of range */
+/** @throws TypeError for an option that is unknown or wrong */
 export const bank = (options: Partial<BankOptions> = {}): Protocol<BankTypes, BankCore> => {
-  const all = { ...DEFAULTS, ...options };
-  for (const [name, [min, max]] of Object.entries(RANGES)) {
-    const value = all[name as keyof BankOptions];
-    if (!(Number.isInteger(value) && value >= min && value <= max))
-      throw new RangeError(`${name} must be a whole number from ${min} to ${max}: ${value}`);
-  }
+  const name = "bank";
+  const all = optionsOf(name, BankOptions, DEFAULTS, options);
   return {
-    name: "bank",
+    name,
     links: "lossy",
     codecs,
     start: (boot) => {
@@ -126,7 +114,7 @@ class BankNode implements BankCore {
     this.#role.flush?.();
     if (this.#role.isWaiting && !this.#isTicking) {
       this.#isTicking = true;
-      this.#output.add({ timers: [{ name: "tick", after: [TICK, TICK] }] });
+      this.#output.add({ timers: [after("tick", TICK)] });
     }
     if (this.#records < this.#checkpointAfter) return;
     this.#records = 0;

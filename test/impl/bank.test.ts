@@ -177,7 +177,7 @@ describe("a bank", () => {
     );
     expect(() => bank().start({ ...boot, self: 2 })).toThrow("not of node 2");
     expect(() => bank().start({ ...boot, peers: [0, 1] })).toThrow("the nodes 0, 1 and 2");
-    expect(() => bank({ accounts: 1 })).toThrow(/accounts must be .*2/);
+    expect(() => bank({ accounts: 1 })).toThrow(/option accounts: .*2/);
   });
 
   it.each([0, 1, 2])("passes the random run %i", (run) => {

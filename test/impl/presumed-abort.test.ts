@@ -1,13 +1,8 @@
 import { describe, expect, it } from "vitest";
-import {
-  Coordinator,
-  type CoordinatorRecord,
-  type Kind,
-  type Message,
-  Participant,
-  type ParticipantRecord,
-} from "../../impl/commit/presumed-abort.ts";
-import { NOTHING, type Step, send } from "../../impl/step.ts";
+import presumedAbort, { Coordinator, Participant } from "../../impl/commit/presumed-abort.ts";
+import { NOTHING, send } from "../../impl/step.ts";
+import { Cluster } from "./cluster.ts";
+import { afterEveryRestart } from "./interrupted-run.ts";
 
 const committed = (participants: number): Coordinator => {
   const node = new Coordinator(participants);
@@ -132,54 +127,46 @@ describe("a presumed-abort participant", () => {
 });
 
 describe("a presumed-abort transaction", () => {
-  /** Runs with FIFO delivery, restarting one site from its log after `after` messages. */
-  const phasesOf = (site: number, after: number): readonly string[] => {
-    let coordinator = new Coordinator(3);
-    const participants = [1, 2, 3].map((self) => new Participant(self, 3));
-    const log: CoordinatorRecord[] = [];
-    const logs: ParticipantRecord[][] = [[], [], []];
-    const inFlight: (() => void)[] = [];
-
-    const post = (from: number, { messages }: Step<Message, unknown>): void => {
-      for (const { to, kind } of messages)
-        for (const site of to) inFlight.push(() => deliver(site, from, kind));
-    };
-    const deliver = (to: number, from: number, kind: Kind): void => {
-      if (to === 0) return lead(coordinator.receive(from, kind));
-      const output = participants[to - 1]!.receive(from, kind);
-      logs[to - 1]!.push(...output.records);
-      post(to, output);
-    };
-    const lead = (output: Step<Message, CoordinatorRecord>): void => {
-      log.push(...output.records);
-      post(0, output);
-    };
-    const restart = (): void => {
-      if (site === 0) coordinator = Coordinator.recover(3, log);
-      else participants[site - 1] = Participant.recover(site, 3, logs[site - 1]!);
-      post(site, (site === 0 ? coordinator : participants[site - 1]!).wake());
-    };
-
-    lead(coordinator.begin());
-    for (let time = 0, idle = 0; idle < 3; time++) {
-      if (time === after) restart();
-      inFlight.shift()?.();
-      if (inFlight.length > 0) continue;
-      idle++;
-      lead(coordinator.voteTimeout());
-      for (const [index, node] of participants.entries()) post(index + 1, node.wake());
-    }
-    return participants.map(({ phase }) => phase);
+  const begun = () => {
+    const cluster = new Cluster(presumedAbort(), { size: 4 });
+    cluster.node(0).request({ kind: "begin" });
+    return cluster;
+  };
+  /** The different answers of the given nodes. */
+  const outcomesOf = (cluster: ReturnType<typeof begun>, nodes = cluster.peers): string => {
+    const answers = nodes.map((self) => cluster.node(self).request({ kind: "outcome" }));
+    cluster.settle();
+    const results = answers
+      .map((one) => one())
+      .map((one) => (one?.outcome === "done" ? one.result : "none"));
+    return [...new Set(results)].join();
   };
 
-  it("ends atomically, whichever site restarts and whenever", () => {
-    const ends = new Set<string>();
-    for (let site = 0; site <= 3; site++)
-      for (let after = 0; after < 12; after++) {
-        const phases = new Set(phasesOf(site, after));
-        expect([...phases]).toHaveLength(1);
-        for (const phase of phases) ends.add(phase);
-      }
+  it("ends atomically on all nodes, whichever restarts and whenever", () => {
+    const ends = new Set(afterEveryRestart(begun, 13).map((cluster) => outcomesOf(cluster)));
     expect([...ends].toSorted()).toEqual(["aborted", "committed"]);
+  });
+
+  it("repeats a commit until it is acknowledged", () => {
+    const cluster = begun();
+    cluster.passes = ({ message }) => message.kind !== "ack";
+    cluster.run(1_000);
+    expect(cluster.node(0).core.view().phase).toBe("committed");
+    cluster.heal();
+    cluster.run(200);
+    expect([cluster.node(0).core.view().phase, outcomesOf(cluster)]).toEqual([
+      "forgotten",
+      "committed",
+    ]);
+  });
+
+  it("ends without the coordinator if one participant knows the decision", () => {
+    const cluster = begun();
+    cluster.passes = ({ from, to, message }) => message.kind !== "commit" || from > 0 || to === 1;
+    cluster.settle();
+    cluster.isolate(0);
+    expect(outcomesOf(cluster, [1, 2, 3])).toBe("committed,none");
+    cluster.run(1_000);
+    expect(outcomesOf(cluster, [1, 2, 3])).toBe("committed");
   });
 });

@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
-import {
+import threePhaseCommit, {
   Coordinator,
-  type Kind,
-  type Message,
   Participant,
 } from "../../impl/commit/three-phase-commit.ts";
+import type { Kind, Message } from "../../impl/commit/three-phase-commit/roles.ts";
 import { NOTHING, type Step, send } from "../../impl/step.ts";
+import { Cluster } from "./cluster.ts";
+import { afterEveryRestart, deliverSome } from "./interrupted-run.ts";
 
 const reply = (to: number, kind: Kind) => send({ to: [to], kind });
 const announce = (to: readonly number[], kind: Kind) => send({ to, kind });
@@ -129,41 +130,36 @@ describe("a three-phase commit participant", () => {
 });
 
 describe("a three-phase commit transaction", () => {
-  /**
-   * Crashes the coordinator after it sends `left` messages; the crash is detected at quiescence.
-   */
-  const phasesOf = (left: number): readonly string[] => {
-    const coordinator = new Coordinator(3);
-    const participants = [1, 2, 3].map((self) => new Participant(self, 3));
-    const inFlight: (() => void)[] = [];
-    let budget = left;
-
-    const post = (from: number, { messages }: Step<Message>): void => {
-      for (const { to, kind } of messages)
-        for (const site of to)
-          if (from > 0 || budget-- > 0) inFlight.push(() => deliver(site, from, kind));
-    };
-    const deliver = (to: number, from: number, kind: Kind): void => {
-      if (to > 0) post(to, participants[to - 1]!.receive(from, kind));
-      else if (budget > 0) post(0, coordinator.receive(from, kind));
-    };
-    const run = (): void => {
-      while (inFlight.length > 0) inFlight.shift()!();
-    };
-
-    post(0, coordinator.begin());
-    run();
-    for (const [index, node] of participants.entries()) post(index + 1, node.stopped(0));
-    run();
-    return participants.map(({ phase }) => phase);
+  const begun = () => {
+    const cluster = new Cluster(threePhaseCommit(), { size: 4 });
+    cluster.node(0).request({ kind: "begin" });
+    return cluster;
+  };
+  const phasesOf = ({ nodes }: ReturnType<typeof begun>): string => {
+    const survivors = nodes.map(({ core }) => core.view()).filter(({ role }) => role !== "stopped");
+    return [...new Set(survivors.map(({ phase }) => phase))].join();
   };
 
-  it("ends atomically, whenever the coordinator crashes", () => {
-    const ends = Array.from({ length: 10 }, (_, left) => new Set(phasesOf(left)));
-    expect(ends.map(({ size }) => size)).toEqual(Array.from({ length: 10 }, () => 1));
-    expect(ends.map(([phase]) => phase)).toEqual([
-      ...Array.from({ length: 4 }, () => "aborted"),
-      ...Array.from({ length: 6 }, () => "committed"),
-    ]);
+  it("ends atomically on the survivors, whichever node crashes and whenever", () => {
+    const ends = afterEveryRestart(begun, 16).map(phasesOf);
+    expect([...new Set(ends)].toSorted()).toEqual(["aborted", "committed"]);
+    // The seventh message is the first pre-commit.
+    expect(ends.indexOf("committed")).toBe(7);
+  });
+
+  it("ends when the first backup coordinator has crashed before the coordinator", () => {
+    const cluster = begun();
+    deliverSome(cluster, 9);
+    for (const self of [1, 0]) cluster.restart(self);
+    cluster.run(1_000);
+    expect(phasesOf(cluster)).toBe("committed");
+  });
+
+  it("does not begin without all its connections", () => {
+    const cluster = new Cluster(threePhaseCommit());
+    cluster.link(0, 2, false);
+    const answer = cluster.node(0).request({ kind: "begin" });
+    cluster.settle();
+    expect(answer()).toMatchObject({ outcome: "refused", reason: "not-connected" });
   });
 });

@@ -1,16 +1,11 @@
 import { describe, expect, it } from "vitest";
-import {
-  type Reply,
-  Branch,
-  type Call,
-  Manager,
-  type Phase,
-  type Row,
-} from "../../impl/commit/try-confirm-cancel.ts";
-import { NOTHING, type Step, send } from "../../impl/step.ts";
+import tryConfirmCancel, { Branch, Manager } from "../../impl/commit/try-confirm-cancel.ts";
+import type { Call, Reply, Row } from "../../impl/commit/try-confirm-cancel/roles.ts";
+import { NOTHING, send } from "../../impl/step.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/tiers.ts";
-import { PacketSimulator, type PacketSimulatorOptions } from "./packet-simulator.ts";
+import { Cluster } from "./cluster.ts";
+import { afterEveryRestart } from "./interrupted-run.ts";
 
 const transaction = "order 7";
 const replyOf = (kind: Reply["kind"]): Reply => ({ to: [0], kind, transaction });
@@ -115,71 +110,80 @@ describe("a TCC branch", () => {
   });
 });
 
-describe("concurrent payments from shared accounts on a faulty network", () => {
-  const networkOptions: PacketSimulatorOptions = {
-    packetLossProbability: 0.1,
-    packetDelayProbability: 0.2,
-    packetReplayProbability: 0.3,
+describe("a TCC payment", () => {
+  const begun = () => {
+    const cluster = new Cluster(tryConfirmCancel());
+    cluster.node(0).request({ kind: "begin", amounts: [20, 80] });
+    return cluster;
   };
-  const DEPOSITS = [100, 60, 30];
-  const PAYMENTS = 8;
-  /** A number of ticks that exceeds the maximum packet delay. */
-  const LAST_DELAY = 60;
+
+  it("ends atomically on all nodes, whichever restarts and whenever", () => {
+    const ends = afterEveryRestart(begun, 9).map(({ nodes }) =>
+      nodes
+        .map(({ core }) => core.view())
+        .map(({ phase, available }) => phase ?? available)
+        .join(),
+    );
+    expect([...new Set(ends)].toSorted()).toEqual(["cancelled,100,100", "confirmed,80,20"]);
+  });
+
+  it("answers a repeated request, and refuses other amounts and another deposit", () => {
+    const cluster = begun();
+    const answers = [[20, 80], [1, 1], [1]].map((amounts) =>
+      cluster.node(0).request({ kind: "begin", amounts }),
+    );
+    cluster.settle();
+    const refusal = { outcome: "refused" };
+    expect(answers.map((answer) => answer())).toMatchObject([
+      { result: "confirmed" },
+      refusal,
+      refusal,
+    ]);
+    const boot = { self: 1, peers: cluster.peers, incarnation: 2, records: cluster.node(1).disk };
+    expect(() => tryConfirmCancel({ deposits: [5, 5] }).start(boot)).toThrow(
+      "a deposit of 100, not",
+    );
+  });
+});
+
+describe("concurrent payments from shared accounts on a faulty network", () => {
+  const deposits = [100, 60, 30];
+  const MANAGERS = [0, 4, 5, 6, 7, 8, 9, 10];
 
   it.each(Array.from({ length: sized(5, 500) }, (_, run) => run))(
     "are atomic despite restarts, in run %i",
     (run) => {
       const prng = prngOf(1, run);
-      const [calls, replies] = [new PacketSimulator<Call>(prng), new PacketSimulator<Reply>(prng)];
-      const accounts = DEPOSITS.map((deposit) => {
-        return { deposit, branch: new Branch(deposit), rows: [] as Row[] };
-      });
-      const payments = Array.from({ length: PAYMENTS }, (_, index) => {
-        const [name, amounts] = [`payment ${index}`, DEPOSITS.map(() => prng.below(30))] as const;
-        return { name, amounts, manager: new Manager(name, amounts), log: [] as Phase[] };
-      });
-
-      const carryOut = (index: number, now: number, output: Step<Call, Phase>): void => {
-        payments[index]!.log.push(...output.records);
-        for (const call of output.messages) calls.post(index, call, now, networkOptions);
+      const cluster = new Cluster(tryConfirmCancel({ deposits }), { size: 11 });
+      const payments = MANAGERS.map((self) => ({
+        node: cluster.node(self),
+        amounts: deposits.map(() => prng.below(30)),
+      }));
+      const branches = () => [1, 2, 3].map((self) => cluster.node(self).core.view());
+      const delayed: typeof cluster.inFlight = [];
+      cluster.passes = (packet) => {
+        if (prng.chance(0.3)) delayed.push(packet);
+        return prng.chance(0.85);
       };
-      const deliver = (now: number): void => {
-        for (const { from, to, message, arrives } of calls.takeReady(now)) {
-          const { branch, rows } = accounts[to - 1]!;
-          const output = arrives ? branch.receive(from, message) : NOTHING;
-          rows.push(...output.records);
-          for (const reply of output.messages) replies.post(to, reply, now, networkOptions);
-        }
-        for (const { from, to, message, arrives } of replies.takeReady(now))
-          if (arrives) carryOut(to, now, payments[to]!.manager.receive(from, message));
-      };
-      const wake = (index: number, now: number): void => {
-        const payment = payments[index]!;
-        const { name, amounts, log } = payment;
-        if (prng.chance(0.02)) payment.manager = Manager.recover(name, amounts, log);
-        if (prng.chance(0.1)) carryOut(index, now, payment.manager.begin());
-        if (prng.chance(0.01)) carryOut(index, now, payment.manager.tryTimeout());
-        if (prng.chance(0.2)) carryOut(index, now, payment.manager.retry());
-      };
-      const hasEnded = ({ manager: { phase } }: (typeof payments)[number]): boolean =>
-        phase === "confirmed" || phase === "cancelled";
-
-      let isCovered = true;
-      for (let now = 0, calm = 0; calm < LAST_DELAY; now++) {
-        if (now === 2_000) expect.fail("a payment did not terminate");
-        if (payments.every(hasEnded)) calm++;
-        deliver(now);
-        for (const index of payments.keys()) wake(index, now);
-        for (const account of accounts)
-          if (prng.chance(0.02)) account.branch = new Branch(account.deposit, account.rows);
-        isCovered &&= accounts.every(({ branch }) => branch.available >= 0);
+      for (let step = 0; step < 60; step++) {
+        for (const { node, amounts } of prng.some(payments, 0.1))
+          node.request({ kind: "begin", amounts });
+        cluster.inFlight.push(...prng.some(delayed, 0.1));
+        cluster.run(100);
+        for (const self of prng.some(cluster.peers, 0.03)) cluster.restart(self);
+        for (const { available } of branches()) expect(available).toBeGreaterThanOrEqual(0);
       }
-      expect(isCovered).toBe(true);
-      const paid = payments.filter(({ manager }) => manager.phase === "confirmed");
-      for (const [at, { branch }] of accounts.entries()) {
-        const spent = paid.reduce((sum, { amounts }) => sum + amounts[at]!, 0);
-        expect([branch.reserved, branch.spent]).toEqual([0, spent]);
-      }
+      cluster.heal();
+      cluster.run(2_000);
+      cluster.inFlight.push(...delayed);
+      cluster.settle();
+      expect(cluster.nodes.filter(({ timers }) => timers.size > 0)).toEqual([]);
+      const paid = payments.filter(({ node }) => node.core.view().phase === "confirmed");
+      for (const [at, { reserved, spent }] of branches().entries())
+        expect([reserved, spent]).toEqual([
+          0,
+          paid.reduce((sum, { amounts }) => sum + amounts[at]!, 0),
+        ]);
     },
   );
 });

@@ -1,24 +1,23 @@
 import { describe, expect, it } from "vitest";
-import {
+import twoPhaseCommit, {
   Coordinator,
-  type CoordinatorRecord,
-  type Kind,
-  type Message,
+  type Options,
   Participant,
-  type ParticipantRecord,
 } from "../../impl/commit/two-phase-commit.ts";
-import { NOTHING, type Step } from "../../impl/step.ts";
+import { NOTHING } from "../../impl/step.ts";
+import { Cluster } from "./cluster.ts";
+import { afterEveryRestart } from "./interrupted-run.ts";
+
+type Reaction = ReturnType<Participant["receive"]>;
 
 /** Feeds inputs to a new participant. Returns the participant, its log and its last output. */
-const participantAfter = (
-  ...steps: readonly ((node: Participant) => Step<Message, ParticipantRecord>)[]
-) => {
+const participantAfter = (...steps: readonly ((node: Participant) => Reaction)[]) => {
   const node = new Participant();
   const outputs = steps.map((step) => step(node));
   return { node, log: recordsOf(outputs), last: outputs.at(-1) ?? NOTHING };
 };
 
-const recordsOf = <R>(outputs: readonly Step<Message, R>[]): readonly R[] =>
+const recordsOf = <R>(outputs: readonly { readonly records: readonly R[] }[]): readonly R[] =>
   outputs.flatMap(({ records }) => records);
 
 const prepared = (node: Participant) => node.receive(0, "prepare");
@@ -147,7 +146,6 @@ describe("a two-phase commit participant", () => {
     ["a second vote", [prepared, yes, no]],
     ["a vote after an abort", [prepared, aborted, yes]],
     ["a commit without its vote", [prepared, committed]],
-    ["a second commit", [prepared, yes, committed, committed]],
     ["an abort after the commit", [prepared, yes, committed, aborted]],
     ["a prepare after the abort", [aborted, prepared]],
   ])("ignores %s", (_, steps) => {
@@ -188,62 +186,71 @@ describe("a two-phase commit participant", () => {
 });
 
 describe("a two-phase commit transaction", () => {
-  /**
-   * Runs a transaction with FIFO delivery, restarting one site from its log after a given number of
-   * messages. Messages in flight at the crash are still delivered.
-   */
-  const phasesOf = (votes: readonly boolean[], crash: { site: number; after: number }) => {
-    let coordinator = new Coordinator(votes.length);
-    const participants = votes.map(() => new Participant());
-    const log: CoordinatorRecord[] = [];
-    const logs: ParticipantRecord[][] = votes.map(() => []);
-    const inFlight: (() => void)[] = [];
-
-    const post = (from: number, { messages }: Step<Message, unknown>): void => {
-      for (const { to, kind } of messages)
-        for (const site of to) inFlight.push(() => deliver(site, from, kind));
-    };
-    const lead = (output: Step<Message, CoordinatorRecord>): void => {
-      log.push(...recordsOf([output]));
-      post(0, output);
-    };
-    const follow = (site: number, output: Step<Message, ParticipantRecord>): void => {
-      logs[site - 1]!.push(...recordsOf([output]));
-      post(site, output);
-    };
-    const deliver = (site: number, from: number, kind: Kind): void => {
-      if (site === 0) return lead(coordinator.receive(from, kind));
-      follow(site, participants[site - 1]!.receive(from, kind));
-      if (kind === "prepare") follow(site, participants[site - 1]!.castVote(votes[site - 1]!));
-    };
-    const restart = (site: number): void => {
-      if (site === 0) coordinator = Coordinator.recover(votes.length, log);
-      else participants[site - 1] = Participant.recover(logs[site - 1]!);
-    };
-
-    lead(coordinator.begin());
-    for (let time = 0; inFlight.length > 0; time++) {
-      if (time === crash.after) restart(crash.site);
-      inFlight.shift()!();
-      if (inFlight.length === 0) lead(coordinator.voteTimeout());
-    }
-    return [coordinator, ...participants].map(({ phase }) => phase);
+  const begun = (options: Partial<Options> = {}) => {
+    const cluster = new Cluster(twoPhaseCommit(options), { size: 4 });
+    return Object.assign(cluster, { answer: cluster.node(0).request({ kind: "begin" }) });
   };
+  const phasesOf = ({ nodes }: Pick<ReturnType<typeof begun>, "nodes">) =>
+    [...new Set(nodes.map(({ core }) => core.view().phase))].join();
 
   it.each([
-    [
-      [true, true, true],
-      ["committed", "aborted"],
-    ],
-    [[true, false, true], ["aborted"]],
-  ])("with votes %j ends atomically, whichever site restarts and whenever", (votes, ends) => {
-    const seen = new Set<string>();
-    for (let site = 0; site <= votes.length; site++)
-      for (let after = 0; after < 12; after++) {
-        const phases = new Set(phasesOf(votes, { site, after }));
-        expect(phases.size).toBe(1);
-        for (const phase of phases) seen.add(phase);
-      }
-    expect([...seen].toSorted()).toEqual(ends.toSorted());
+    [true, "committed"],
+    [false, "aborted"],
+  ])("waits for the votes, of which the last is %s", (isYes, result) => {
+    const cluster = begun({ votes: "on-request" });
+    const early = cluster.node(1).request({ kind: "vote", isYes });
+    cluster.settle();
+    const answers = [true, true, isYes].map((vote, at) =>
+      cluster.node(at + 1).request({ kind: "vote", isYes: vote }),
+    );
+    cluster.settle();
+    expect(early()).toMatchObject({ outcome: "refused", reason: "not-asked" });
+    for (const answer of [cluster.answer, ...answers]) expect(answer()).toMatchObject({ result });
+  });
+
+  it("ends atomically on all nodes, whichever restarts and whenever", () => {
+    const ends = new Set(afterEveryRestart(begun, 13).map(phasesOf));
+    expect([...ends].toSorted()).toEqual(["aborted", "committed"]);
+  });
+
+  it("repeats a logged decision after a restart", () => {
+    const cluster = begun();
+    cluster.passes = ({ message }) => message.kind !== "commit";
+    cluster.settle();
+    expect(phasesOf(cluster)).toBe("committed,uncertain");
+    cluster.restart(0);
+    cluster.heal();
+    cluster.run(200);
+    expect(phasesOf(cluster)).toBe("committed");
+  });
+
+  it.each([
+    [true, [1, 2, 3], 4],
+    [false, [2, 3], 8],
+  ])(
+    "with acknowledgesRepeats: %s and a lost ack, hears from %j",
+    (acknowledgesRepeats, acknowledged, commits) => {
+      const cluster = begun({ acknowledgesRepeats });
+      const sent: string[] = [];
+      cluster.passes = ({ message: { kind } }) => {
+        const isFirstAck = kind === "ack" && !sent.includes(kind);
+        sent.push(kind);
+        return !isFirstAck;
+      };
+      cluster.run(1_000);
+      expect(cluster.node(0).core.view()).toMatchObject({ acknowledged });
+      expect(sent.filter((kind) => kind === "commit")).toHaveLength(commits);
+    },
+  );
+
+  it("refuses another role's request, and a restart among other nodes", () => {
+    const cluster = begun();
+    const answer = cluster.node(1).request({ kind: "begin" });
+    cluster.settle();
+    expect(answer()).toMatchObject({ outcome: "refused", reason: "wrong-role" });
+    const boot = { self: 0, peers: [0, 1], incarnation: 2, records: cluster.node(0).disk };
+    expect(() => twoPhaseCommit().start(boot)).toThrow(
+      "the log is of node 0 of 4, not of node 0 of 2",
+    );
   });
 });

@@ -1,79 +1,51 @@
-/** Conformance adapter for the transactional outbox: one message per order, in-memory tables. */
-import type { Context, Send } from "../../../models/language/protocol.ts";
-import type { Adapter, NodeEvent, RunningNode, StartNode } from "../../adapter.ts";
-import {
-  type Change,
-  Inbox,
-  type Letter,
-  type Message,
-  Outbox,
-} from "../../commit/message-table.ts";
-import { carryOut, sitesOf } from "../../sites.ts";
+/** Conformance adapter for the transactional outbox: one letter per order. */
+import messageTable, { type Letter, type MessageTableTypes } from "../../commit/message-table.ts";
+import type { Founding } from "../../commit/site.ts";
+import { adapt } from "../adapt.ts";
+import type { ModelNode } from "../model-node.ts";
 
-type Parameters = { readonly orders: number };
+const protocol = messageTable();
 
-const letterOf = (order: unknown): Letter => ({ id: String(order), content: "" });
-const ordersOf = (ids: readonly string[]): ReadonlySet<number> => new Set(ids.map(Number));
+const letterOf = (order: number): Letter => ({ id: String(order), content: "" });
 
-/** Replays the change log: returns the outbox rows that were inserted and not deleted. */
-const rowsOf = (changes: readonly Change[]): readonly Letter[] => {
-  const rows = new Map<string, Letter>();
-  for (const change of changes)
-    if (change.kind === "insert") rows.set(change.letter.id, change.letter);
-    else rows.delete(change.id);
-  return [...rows.values()];
-};
+/** Each order commits with one row of the outbox, and each parcel with one of the inbox. */
+const insertsOf = (records: readonly (MessageTableTypes["record"] | Founding)[]): number[] =>
+  records.flat().flatMap((change) => (change.kind === "insert" ? [Number(change.letter.id)] : []));
 
-const runProducer = (
-  context: Context<string, Parameters>,
-  changes: readonly Change[],
-): RunningNode => {
-  const { idsOf } = sitesOf(context, "broker");
-  const limit = context.parameters.orders;
-  const disk = [...changes];
-  const core = new Outbox(rowsOf(disk));
-  // Each customer order commits with one outbox table row, so counting inserts counts the orders.
-  const orders = (): number => disk.filter(({ kind }) => kind === "insert").length;
-
-  const sendOf = ({ to, letter }: Message): Send => ({
-    to: idsOf(to),
-    tag: "Publish",
-    payload: { order: Number(letter.id) },
-  });
-  const take = ({ tag, fields }: NodeEvent): readonly Send[] => {
-    if (tag === "Relay") return carryOut(core.relay(limit), disk, sendOf);
-    if (tag === "Commit") return carryOut(core.commit(), disk, sendOf);
-    if (tag === "Stored") return carryOut(core.stored(String(fields["order"])), disk, sendOf);
-    if (tag === "RollBack") core.rollBack();
-    else if (!core.hasDrafts && orders() < limit) core.write(letterOf(orders() + 1));
-    return [];
-  };
-  return {
-    take,
-    state: () => ({ open: core.hasDrafts, orders: orders(), outbox: ordersOf(core.waiting) }),
-    restarted: () => runProducer(context, disk),
-  };
-};
-
-const runConsumer = (letters: readonly Letter[]): RunningNode => {
-  const disk = [...letters];
-  const core = new Inbox(disk.map(({ id }) => id));
-  const parcelsOf = (order: number): number => disk.filter(({ id }) => Number(id) === order).length;
-  return {
-    take: ({ fields }) => {
-      disk.push(...core.receive(letterOf(fields["order"])).records);
-      return [];
+export default adapt((_: ModelNode<{ readonly orders: number }>) => protocol, {
+  numbering: ["broker", "consumer", "producer"],
+  inputs: {
+    Begin: (_, { parameters }, { core, records }) => {
+      const order = insertsOf(records).length + 1;
+      if (core.view().drafts > 0 || order > parameters.orders) return [];
+      return [{ kind: "request", request: { kind: "write", letter: letterOf(order) } }];
     },
-    state: () => ({
-      seen: ordersOf(core.seen),
-      parcels: new Map(disk.map(({ id }) => [Number(id), parcelsOf(Number(id))])),
-    }),
-    restarted: () => runConsumer(disk),
-  };
-};
-
-const producer: StartNode<Parameters> = (context) => runProducer(context, []);
-const consumer: StartNode = () => runConsumer([]);
-
-const adapter: Adapter = { roles: { producer, broker: "model", consumer } };
-export default adapter;
+    Commit: () => [{ kind: "request", request: { kind: "commit", letters: 1 } }],
+  },
+  receives: {
+    Stored: ({ order }) => ({ kind: "stored", id: String(order) }),
+    Placed: ({ order }) => ({ kind: "publish", letter: letterOf(order) }),
+  },
+  // The model's broker retains its messages, so its consumer acknowledges none.
+  sends: { publish: ({ letter }) => ({ order: Number(letter.id) }), stored: () => null },
+  roles: {
+    producer: {
+      state: (core, _, { records }) => {
+        const { drafts, ids } = core.view();
+        return {
+          open: drafts > 0,
+          orders: insertsOf(records).length,
+          outbox: new Set(ids.map(Number)),
+        };
+      },
+    },
+    broker: "model",
+    consumer: {
+      state: (core, _, { records }) => {
+        const parcels = new Map<number, number>();
+        for (const order of insertsOf(records)) parcels.set(order, (parcels.get(order) ?? 0) + 1);
+        return { seen: new Set(core.view().ids.map(Number)), parcels };
+      },
+    },
+  },
+});

@@ -4,7 +4,11 @@
  * are read only while no transaction is open, so that both banks have applied exactly the commits.
  */
 import { match, P } from "ts-pattern";
-import { Coordinator, type CoordinatorRecord, type Message } from "../../commit/presumed-abort.ts";
+import {
+  Coordinator,
+  type CoordinatorRecord,
+  type Message,
+} from "../../commit/presumed-abort/roles.ts";
 import type { Boot } from "../../core.ts";
 import type { OutputBuilder } from "../../output-builder.ts";
 import type { Step } from "../../step.ts";

@@ -2,7 +2,7 @@
  * Forwards requests from a bank to the coordinator, which executes each at most once. It detects
  * repetitions in memory, so a request is addressed to one incarnation, and no other executes it.
  */
-import { COORDINATOR } from "../../commit/presumed-abort.ts";
+import { COORDINATOR } from "../../commit/presumed-abort/roles.ts";
 import type { OutputBuilder } from "../../output-builder.ts";
 import {
   type BankAnswer,

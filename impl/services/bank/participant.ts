@@ -1,6 +1,6 @@
 /** A bank: its accounts, and one presumed-abort participant for each transaction. */
 import { match, P } from "ts-pattern";
-import { COORDINATOR, type Message, Participant } from "../../commit/presumed-abort.ts";
+import { COORDINATOR, type Message, Participant } from "../../commit/presumed-abort/roles.ts";
 import type { Boot } from "../../core.ts";
 import type { OutputBuilder } from "../../output-builder.ts";
 import { Accounts } from "./accounts.ts";

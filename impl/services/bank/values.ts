@@ -1,23 +1,25 @@
 /** The requests, messages and records of the bank, and what its two roles have in common. */
 import { Schema as S } from "@effect/schema";
-import { codecOf, Natural, variant } from "../../codec.ts";
+import { codecOf, Natural, Positive, variant } from "../../codec.ts";
 import type { Answer, Protocol, Types } from "../../core.ts";
 
-export interface BankOptions {
-  /** The number of accounts. Node 1 keeps the even ones, from 0, and node 2 the odd. Default: 5. */
-  readonly accounts: number;
-  /** The opening balance of each account. Default: 20. */
-  readonly balance: number;
+/** The limits keep a read within one message, and all sums exact. */
+export const BankOptions = S.Struct({
+  /** The number of accounts. Node 1 keeps the even ones, from 0, and node 2 the odd. */
+  accounts: S.Int.pipe(S.between(2, 1_000)),
+  /** The opening balance of each account. */
+  balance: S.Int.pipe(S.between(0, 1e9)),
   /**
    * The milliseconds after which the coordinator gives a request up. A bank that has forwarded it
-   * waits half as long again. Default: 2,000.
+   * waits half as long again.
    */
-  readonly timeout: number;
-  /** The pending requests of a node above which it refuses others as `busy`. Default: 1,000. */
-  readonly pendingMax: number;
-  /** The records between two checkpoints. Default: 10,000. */
-  readonly checkpointAfter: number;
-}
+  timeout: Positive,
+  /** The waiting requests of a node above which it refuses others as `busy`. */
+  pendingMax: Positive,
+  /** The records between two checkpoints. */
+  checkpointAfter: Positive,
+});
+export type BankOptions = typeof BankOptions.Type;
 
 export const BANKS: readonly number[] = [1, 2];
 

@@ -1,0 +1,192 @@
+/**
+ * Makes a `Protocol` of the roles of a commit protocol. A role says when each of its timers runs
+ * instead of setting them, so that a node that has recovered from its log has all that it needs.
+ */
+import { Schema as S } from "@effect/schema";
+import { match } from "ts-pattern";
+import { codecOf, variant } from "../codec.ts";
+import {
+  after,
+  type Boot,
+  type Core,
+  type Input,
+  type Output,
+  output,
+  type Protocol,
+  refused,
+  type Timer,
+  type Types,
+} from "../core.ts";
+import { Group } from "../parts/group.ts";
+import { Waiting } from "../parts/waiting.ts";
+
+export type Outcome = "committed" | "aborted";
+
+export const outcomeOf = (phase: string): Outcome | null =>
+  phase === "committed" || phase === "aborted" ? phase : null;
+
+/** The request that only waits for the transaction's outcome. */
+export const AwaitOutcome = variant("outcome", {});
+
+/** The first record of every log. A node refuses to restart with another setup. */
+const Founding = variant("founded", { version: S.Literal(1), setup: S.String });
+export type Founding = typeof Founding.Type;
+
+export interface SiteTypes extends Types {
+  readonly request: { readonly kind: string };
+}
+
+/** The types of the protocol whose roles have the types `T`. */
+export interface Founded<T extends SiteTypes> extends Types {
+  readonly message: T["message"];
+  readonly record: T["record"] | Founding;
+  readonly request: T["request"];
+  readonly result: T["result"];
+}
+
+export type Reaction<T extends Types> = Partial<Pick<Output<T>, "records" | "messages" | "events">>;
+
+/** One incarnation of a node, in its role. */
+export interface Site<T extends SiteTypes, View> {
+  /** The options on which the meaning of its log depends. */
+  readonly setup?: string;
+  readonly started?: Reaction<T>;
+  /** By kind. A text refuses the request with that reason. A missing kind is another role's. */
+  readonly requests: {
+    readonly [Kind in T["request"]["kind"]]?: (
+      request: Extract<T["request"], { kind: Kind }>,
+    ) => Reaction<T> | string;
+  };
+  /** By name. Each fires every `period` milliseconds for as long as it `runs`. */
+  readonly timers: Readonly<Record<string, SiteTimer<T>>>;
+  receive(from: number, message: T["message"]): Reaction<T>;
+  /** Called once the group knows of the change. */
+  link?(peer: number, up: boolean): Reaction<T>;
+  /** The result of all requests; null while they must wait. */
+  result(): T["result"] | null;
+  /** Records from which it recovers its present state, if its log would otherwise grow for ever. */
+  checkpoint?(): readonly T["record"][];
+  view(): View;
+}
+
+export interface SiteTimer<T extends Types> {
+  readonly period: number;
+  runs(): boolean;
+  fire(): Reaction<T>;
+}
+
+export interface SiteBoot<T extends SiteTypes> {
+  readonly group: Group;
+  readonly isRestart: boolean;
+  readonly records: readonly T["record"][];
+}
+
+export interface SiteCore<T extends SiteTypes, View extends object> extends Core<Founded<T>> {
+  view(): View;
+}
+
+export type SiteProtocol<T extends SiteTypes, View extends object> = Protocol<
+  Founded<T>,
+  SiteCore<T, View>
+>;
+
+export const siteCodecs = <T extends SiteTypes>(schemas: {
+  readonly [Name in "message" | "record" | "request"]: S.Schema<T[Name]>;
+}): Protocol<Founded<T>>["codecs"] => ({
+  message: codecOf(schemas.message),
+  record: codecOf(S.Union(Founding, schemas.record)),
+  request: codecOf(schemas.request),
+});
+
+/** Builds a protocol's `start`, which throws a `RangeError` for a log with another setup. */
+export const startSite =
+  <T extends SiteTypes, View extends object>(
+    siteOf: (boot: SiteBoot<T>) => Site<T, View>,
+  ): SiteProtocol<T, View>["start"] =>
+  (boot: Boot<Founded<T>>) => {
+    const group = new Group(boot);
+    if (group.size < 2) throw new RangeError("a commit protocol needs at least two nodes");
+    const [first, ...records] = boot.records as readonly [Founding?, ...T["record"][]];
+    const site = siteOf({ group, isRestart: boot.incarnation > 1, records });
+    const setup = `node ${group.self} of ${group.size}${site.setup ?? ""}`;
+    if (first !== undefined && first.setup !== setup)
+      throw new RangeError(`the log is of ${first.setup}, not of ${setup}`);
+    const founding: Founding = { kind: "founded", version: 1, setup };
+    const core = new SiteNode(group, site, founding, records.length);
+    return { core, output: core.finish({ ...site.started, records: first ? [] : [founding] }) };
+  };
+
+/** The records between two checkpoints. */
+const RECORDS_MAX = 4_096;
+
+class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, View> {
+  readonly #group: Group;
+  readonly #site: Site<T, View>;
+  readonly #founding: Founding;
+  readonly #waiting = new Waiting<T["result"]>();
+  /** The names of the timers that are set. */
+  readonly #set = new Set<string>();
+  #records: number;
+
+  constructor(group: Group, site: Site<T, View>, founding: Founding, records: number) {
+    [this.#group, this.#site, this.#founding, this.#records] = [group, site, founding, records];
+  }
+
+  view(): View {
+    return this.#site.view();
+  }
+
+  take(input: Input<Founded<T>>): Output<Founded<T>> {
+    if (input.kind === "flush" || input.kind === "synced") return output();
+    const [site, group] = [this.#site, this.#group];
+    const reaction = match(input as Exclude<Input<SiteTypes>, { kind: "flush" | "synced" }>)
+      .returnType<Reaction<T> | undefined>()
+      .with({ kind: "message" }, ({ from, message }) =>
+        group.has(from) ? site.receive(from, message) : undefined,
+      )
+      .with({ kind: "request" }, ({ id, request }) => this.#request(id, request))
+      .with({ kind: "timer" }, ({ name }) => {
+        this.#set.delete(name);
+        return site.timers[name]?.fire();
+      })
+      .with({ kind: "link" }, (link) => {
+        group.link(link);
+        return site.link?.(link.peer, link.up);
+      })
+      .exhaustive();
+    return this.finish(reaction);
+  }
+
+  /** Adds the timers, answers and checkpoint that the site's new state calls for. */
+  finish({ records = [], messages = [], events = [] }: Reaction<Founded<T>> = {}): Output<
+    Founded<T>
+  > {
+    const site = this.#site;
+    const timers: Timer[] = [];
+    for (const name in site.timers) {
+      const timer = site.timers[name]!;
+      if (timer.runs() === this.#set.has(name)) continue;
+      if (this.#set.delete(name)) timers.push({ name, after: null });
+      else {
+        this.#set.add(name);
+        timers.push(after(name, timer.period));
+      }
+    }
+    this.#records += records.length;
+    const state = this.#records < RECORDS_MAX ? undefined : site.checkpoint?.();
+    if (state !== undefined) this.#records = 0;
+    const answers = this.#waiting.answers(site.result());
+    const checkpoint = state && [this.#founding, ...state];
+    return output({ records, messages, timers, events: [...events, ...answers], checkpoint });
+  }
+
+  #request(id: number, request: T["request"]): Reaction<T> {
+    const handle = this.#site.requests[request.kind as T["request"]["kind"]];
+    if (handle === undefined) return { events: [refused(id, "wrong-role")] };
+    if (this.#waiting.isFull) return { events: [refused(id, "busy")] };
+    const reaction = handle(request as never);
+    if (typeof reaction === "string") return { events: [refused(id, reaction)] };
+    this.#waiting.add(id);
+    return reaction;
+  }
+}
