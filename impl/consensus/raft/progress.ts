@@ -5,7 +5,7 @@ import type { Snapshot } from "./values.ts";
 /** The CheckQuorum intervals without a response after which a peer is considered unreachable. */
 const SILENCE_MAX = 3;
 
-export interface Transfer {
+interface Transfer {
   readonly snapshot: Snapshot;
   readonly sender: SnapshotSender;
 }

@@ -28,6 +28,7 @@ const BUGS: readonly PlantedBug<RaftOptions>[] = [
     find: `isLeased ? ackedRound : this.#reads.beginRound()`,
     replace: `ackedRound`,
     options: { preVote: false, checkQuorum: false },
+    probabilities: PARTITIONS_ONLY,
     shows: STALE,
   },
   {
