@@ -2,10 +2,9 @@
  * Conformance adapter for Multi-Paxos. The model has one command per slot, and applies each command
  * once. It has no pre-vote, heartbeats or leases, so a restart forgets what is chosen.
  */
-import multiPaxos from "../../consensus/multi-paxos.ts";
+import multiPaxos, { type MultiPaxos, type MultiPaxosTypes } from "../../consensus/multi-paxos.ts";
 import type { Batch, Proposal } from "../../consensus/multi-paxos/values.ts";
 import { adapt } from "../adapt.ts";
-import type { ModelNode } from "../model-node.ts";
 
 type Proposals = ReadonlyMap<number, { readonly ballot: number; readonly command: number }>;
 
@@ -24,7 +23,7 @@ const protocol = multiPaxos({
   identify: (command) => [Number(command), 1],
 });
 
-export default adapt((_: ModelNode<{ told: boolean }>) => protocol, {
+export default adapt<MultiPaxosTypes, MultiPaxos, { told: boolean }>(() => protocol, {
   names: { LeaderTimeout: "election" },
   inputs: {
     Submit: ({ command }) => [

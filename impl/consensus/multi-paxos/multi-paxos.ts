@@ -156,7 +156,8 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   /** The commands of a turn share a slot, and its reads share a heartbeat round. */
   #flush(): void {
     const { leadership } = this.server;
-    while (leadership?.hasRoom && this.#requests.hasQueued) {
+    if (leadership === null) return;
+    while (leadership.hasRoom && this.#requests.hasQueued) {
       const { next: slot } = leadership;
       this.server.propose({ slot, batch: this.#requests.takeBatch(slot) });
     }
