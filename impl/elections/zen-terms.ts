@@ -93,8 +93,9 @@ export class ZenNode implements Core<ZenTypes> {
     if (message.kind === "heartbeat") return this.#follow(from, message.term);
     const { coordinator } = this;
     this.#out.add(coordinator.receive(from, message));
-    if (coordinator.isCommitted)
-      this.#out.add({ events: this.#waiting.answers(coordinator.published!.version) });
+    if (!coordinator.isCommitted) return;
+    this.#timeouts.reset("publication");
+    this.#out.add({ events: this.#waiting.answers(coordinator.published!.version) });
   }
 
   #join(candidate: number, term: number): void {
