@@ -15,7 +15,7 @@ import {
   type Protocol,
   refused,
 } from "../core.ts";
-import { Waiting } from "../group.ts";
+import { Waiting } from "../parts/waiting.ts";
 import { OutputBuilder } from "../output-builder.ts";
 import type { Step } from "../step.ts";
 import {

@@ -7,7 +7,7 @@ import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
 import { codecOf, Natural, NO_VALUES, optionsOf, Positive, variant } from "../codec.ts";
 import { after, type Boot, type Core, type Input, type Output, type Protocol } from "../core.ts";
-import { Waiting } from "../group.ts";
+import { Waiting } from "../parts/waiting.ts";
 import { OutputBuilder } from "../output-builder.ts";
 import { DEFAULT_WAITS, Elector } from "./fast-leader-election/elector.ts";
 import { Notification } from "./fast-leader-election/values.ts";

@@ -15,7 +15,7 @@ const REQUIRED: Readonly<Record<string, (self: number) => object>> = {
   pbft: (self) => ({ ...keys[self], cluster: "test", machine: keyValueStore }),
 };
 
-const MALFORMED = [null, 7, "append", [], {}, { kind: "no-such-kind" }, { kind: 7 }];
+const MALFORMED = [null, 7, "append", [7], {}, { kind: "no-such-kind" }, { kind: 7 }];
 
 describe.each(Object.keys(implementations))("strategos/impl/%s", async (name) => {
   const factory: (options: object) => Protocol = (await import(files[`strategos/impl/${name}`]!))

@@ -1,2 +1,0 @@
-export { Group } from "./parts/group.ts";
-export { Waiting } from "./parts/waiting.ts";
