@@ -1,6 +1,7 @@
 /**
  * PBFT as a replicated service: 3f + 1 nodes tolerate f that lie, and any number that crash and
- * restart. Every node takes reads and writes, which are linearizable for the callers of correct nodes.
+ * restart. Every node takes reads and writes, which are linearizable for the callers of correct
+ * nodes.
  */
 import { Schema as S } from "@effect/schema";
 import { codecOf, optionsOf, Positive } from "../codec.ts";
@@ -28,9 +29,13 @@ const Tuning = S.Struct({
   heartbeat: Positive,
   /** The milliseconds after which a silent or idle primary is suspected, at first. Default: 500. */
   electionTimeout: Positive,
-  /** The milliseconds after which a request is refused, or its outcome is unknown. Default: 3,000. */
+  /**
+   * The milliseconds after which a request is refused, or its outcome is unknown. Default: 3,000.
+   */
   timeout: Positive,
-  /** The characters of pending commands above which requests are refused as `busy`. Default: 16 Mi. */
+  /**
+   * The characters of pending commands above which requests are refused as `busy`. Default: 16 Mi.
+   */
   pendingMax: Positive,
   /** The sequence numbers between two checkpoints. Default: 32. */
   interval: Positive,

@@ -1,4 +1,6 @@
-/** Tests PBFT with large states and requests: snapshots, state transfer and the size of messages. */
+/**
+ * Tests PBFT with large states and requests: snapshots, state transfer and the size of messages.
+ */
 import { describe, expect, it } from "vitest";
 import { get, keyValueStore, put } from "../../impl/services/key-value.ts";
 import { call, clusterOf, type PbftCluster, record, write } from "./pbft/setup.ts";

@@ -144,7 +144,9 @@ const clientState = ({ clients }: ModelCore, { idOf }: Node) => ({
   ),
 });
 
-/** A traitor of the model can file a certificate under another slot, which no message can express. */
+/**
+ * A traitor of the model can file a certificate under another slot, which no message can express.
+ */
 const isExpressible = ({ prepared }: Change): boolean =>
   [...prepared].every(([slot, one]) => one.slot === slot);
 

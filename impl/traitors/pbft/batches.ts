@@ -1,6 +1,7 @@
 /**
- * The batches that a PBFT replica has accepted after its stable checkpoint, in any view. It must keep
- * them all: a certificate with its prepare may appear in a later view, and has only the digest.
+ * The batches that a PBFT replica has accepted after its stable checkpoint, in any view. It must
+ * keep them all: a certificate with its prepare may appear in a later view, and has only the
+ * digest.
  */
 import type { AtSlot, Batch } from "./messages.ts";
 import { digestOfBatch, NULL_DIGEST } from "./signing.ts";

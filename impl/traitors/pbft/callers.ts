@@ -20,7 +20,7 @@ interface Call {
   readonly deadline: number;
 }
 
-export interface CallersSetup {
+interface CallersSetup {
   /** The ticks after which a call expires, and after which its request is sent again. */
   readonly timeout: number;
   readonly resendAfter: number;
@@ -58,7 +58,9 @@ export class Callers {
     this.#cost += costOf(call);
   }
 
-  /** Calls that the replicas have not executed, since the reply was full, stay for the next request. */
+  /**
+   * Calls that the replicas have not executed, since the reply was full, stay for the next request.
+   */
   receive(from: number, reply: Reply): void {
     this.#client.receive(from, reply);
     if (this.#client.result === null || this.#sent.length === 0) return;

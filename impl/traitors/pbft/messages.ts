@@ -8,7 +8,7 @@ const Digest = S.String.pipe(S.length(64));
 
 /** PBFT's timestamp: a client numbers its requests from 1 in each of its incarnations. */
 const Timestamp = S.Struct({ incarnation: Natural, number: Natural });
-export type Timestamp = typeof Timestamp.Type;
+type Timestamp = typeof Timestamp.Type;
 
 /** Whether a timestamp is later than another one, if there is one. */
 export const isAfter = (one: Timestamp, other: Timestamp | undefined): boolean =>

@@ -12,7 +12,8 @@ export const latestStable = (changes: readonly ViewChange[]): Checkpoint | null 
 
 /**
  * Returns the digests of the batches that a new PBFT view must re-propose after the stable
- * checkpoint, by sequence number. The certificate of the highest view wins; gaps get a null request.
+ * checkpoint, by sequence number. The certificate of the highest view wins; gaps get a null
+ * request.
  */
 export const reproposals = (changes: readonly ViewChange[]): ReadonlyMap<number, string> => {
   const low = latestStable(changes)?.slot ?? 0;

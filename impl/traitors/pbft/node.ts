@@ -34,7 +34,7 @@ export interface PbftView extends LogView {
   readonly buffered: number;
 }
 
-export interface NodeSetup extends Timing {
+interface NodeSetup extends Timing {
   readonly group: Group;
   readonly keys: Keys;
   readonly machine: () => StateMachine;

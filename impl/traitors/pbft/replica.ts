@@ -213,7 +213,8 @@ export class Replica {
   }
 
   /**
-   * Returns records that can replace the log, if a later snapshot has become stable; otherwise null.
+   * Returns records that can replace the log, if a later snapshot has become stable; otherwise
+   * null.
    *
    * @throws Error if this replica's state differs from the one that a quorum has signed
    */
@@ -336,7 +337,9 @@ export class Replica {
     if (view === this.#view) this.#agreementAt(slot).commit(this.#self);
   }
 
-  /** Executes committed batches by sequence number, up to the first that is uncommitted or missing. */
+  /**
+   * Executes committed batches by sequence number, up to the first that is uncommitted or missing.
+   */
   #execute(): readonly Message[] {
     const messages: Message[] = [];
     for (;;) {

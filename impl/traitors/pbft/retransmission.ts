@@ -1,6 +1,6 @@
 /**
- * Receiver-based retransmission (Castro's thesis, 5.2): a PBFT replica says in its status how far it
- * is, and the others repeat their own messages from there on.
+ * Receiver-based retransmission (Castro's thesis, 5.2): a PBFT replica says in its status how far
+ * it is, and the others repeat their own messages from there on.
  */
 import { type Group, primaryOf } from "./group.ts";
 import { type Batch, type Content, lengthOf, type Status } from "./messages.ts";
@@ -22,7 +22,9 @@ export class Retransmission {
   readonly #replica: Replica;
   /** At each replica's previous status: how far it was, and how far this one was. */
   readonly #previous = new Map<number, { readonly settled: number; readonly high: number }>();
-  /** The replicas that were answered in this tick. A faulty one gets no more by asking more often. */
+  /**
+   * The replicas that were answered in this tick. A faulty one gets no more by asking more often.
+   */
   readonly #answered = new Set<number>();
 
   constructor(self: number, group: Group, replica: Replica) {

@@ -1,6 +1,7 @@
 /**
  * Makes a PBFT replica work on links that lose messages: queues client requests until they are
- * executed, batches them, buffers early messages, retransmits, times view changes, and transfers state.
+ * executed, batches them, buffers early messages, retransmits, times view changes, and transfers
+ * state.
  */
 import { match } from "ts-pattern";
 import { type Step, send } from "../../step.ts";
@@ -36,7 +37,7 @@ interface Waiting {
   ticks: number;
 }
 
-export interface ServerSetup {
+interface ServerSetup {
   readonly self: number;
   readonly group: Group;
   readonly keys: Keys;
@@ -184,7 +185,9 @@ export class Server {
     return oldest;
   }
 
-  /** A client has one request in progress at a time, so that a faulty one cannot fill the window. */
+  /**
+   * A client has one request in progress at a time, so that a faulty one cannot fill the window.
+   */
   #nextBatch(): Batch {
     const { state, nextSlot, batches, agreements } = this.#replica;
     if (nextSlot === null || this.#waiting.size === 0) return [];
@@ -199,8 +202,8 @@ export class Server {
   }
 
   /**
-   * Passes on a step of the replica. The proof of a checkpoint goes only to replicas that are stuck:
-   * it could overtake the last commits, and so cause a needless state transfer.
+   * Passes on a step of the replica. The proof of a checkpoint goes only to replicas that are
+   * stuck: it could overtake the last commits, and so cause a needless state transfer.
    */
   #emit({ records, messages }: Step<Message, PbftRecord>): void {
     this.#setup.emit({ records, messages: messages.filter(({ kind }) => kind !== "stable") });

@@ -1,7 +1,8 @@
 /**
  * Fetches the state of a stable checkpoint from replicas that may lie. It follows the hash chains
- * backwards from the checkpoint's digest, so each link is verified as it arrives and nothing else is
- * stored. A replica that lags a little gets only entries; otherwise a snapshot and those after it.
+ * backwards from the checkpoint's digest, so each link is verified as it arrives and nothing else
+ * is stored. A replica that lags a little gets only entries; otherwise a snapshot and those after
+ * it.
  */
 import { digestOfChunk, digestOfEntry } from "./history.ts";
 import type { AtSlot, Batch, Fetch, Fetched, SnapshotId } from "./messages.ts";

@@ -11,7 +11,9 @@ export interface Service {
   readonly restore: (chunks: readonly string[], slot: number) => void;
 }
 
-/** The first chunk of a snapshot. The result of each reply follows, and then the service's state. */
+/**
+ * The first chunk of a snapshot. The result of each reply follows, and then the service's state.
+ */
 type Header = readonly [
   slot: number,
   digest: string,

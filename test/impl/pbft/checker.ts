@@ -105,7 +105,9 @@ export class PbftChecker {
     };
   }
 
-  /** Checks that a replica never contradicts itself, which few runs would turn into disagreement. */
+  /**
+   * Checks that a replica never contradicts itself, which few runs would turn into disagreement.
+   */
   send(node: number, to: number, message: PbftMessage): void {
     const votes = this.#votes.get(`${node} ${to}`) ?? new Votes();
     this.#votes.set(`${node} ${to}`, votes);
