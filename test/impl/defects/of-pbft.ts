@@ -17,9 +17,9 @@ export const DEFECTS: readonly Defect[] = [
   {
     name: "forgets-what-was-prepared-with-the-view",
     part: "replica.ts",
-    find: `    this.#agreements.clear();`,
-    replace: `    this.#agreements.clear();
-    this.#certificates.clear();`,
+    find: `    const prepared = [`,
+    replace: `    this.#certificates.clear();
+    const prepared = [`,
     scenario: "single-votes",
     shows: { node: "replica1", event: "Timeout", after: 3, differs: ["state.prepared", "sends"] },
   },
