@@ -7,11 +7,19 @@
  * puts out each content as an `apply` event, all again after a restart, and so its log only grows.
  */
 import { Schema as S } from "@effect/schema";
-import { Natural, optionsOf, Positive, variant } from "../codec.ts";
+import { Natural, Positive, variant } from "../codec.ts";
 import type { Event } from "../core.ts";
+import { define } from "../define.ts";
 import { NOTHING, type Step } from "../step.ts";
 import { BROKER, Change, Inbox, Letter, Outbox } from "./message-table/tables.ts";
-import { type Site, type SiteBoot, siteCodecs, type SiteProtocol, startSite } from "./site.ts";
+import {
+  type Founded,
+  type Site,
+  type SiteBoot,
+  siteCodecs,
+  type SiteCore,
+  siteCore,
+} from "./site.ts";
 
 export { Inbox, type Letter, Outbox } from "./message-table/tables.ts";
 
@@ -154,16 +162,18 @@ const codecs = siteCodecs<MessageTableTypes>({
   request: Request,
 });
 
-export default (
-  given: Partial<Options> = {},
-): SiteProtocol<MessageTableTypes, MessageTableView> => {
-  const name = "message-table";
-  const options = optionsOf(name, Options, { relay: 50, rowsMax: 1_024 }, given);
-  const start = startSite((boot: Boot) => {
-    const { self } = boot.group;
-    return self === CONSUMER
-      ? consumer(boot)
-      : (self === BROKER ? broker : producer)(boot, options);
-  });
-  return { name, codecs, links: "lossy", start };
-};
+export default define<
+  Options,
+  Founded<MessageTableTypes>,
+  SiteCore<MessageTableTypes, MessageTableView>
+>({
+  name: "message-table",
+  links: "lossy",
+  codecs,
+  options: Options,
+  defaults: { relay: 50, rowsMax: 1_024 },
+  core: (boot, options) =>
+    siteCore(boot, (site: SiteBoot<MessageTableTypes>) =>
+      ([broker, consumer][site.group.self] ?? producer)(site, options),
+    ),
+});

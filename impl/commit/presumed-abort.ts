@@ -5,7 +5,8 @@
  * of transactions with the same roles.
  */
 import { Schema as S } from "@effect/schema";
-import { optionsOf, Positive, variant } from "../codec.ts";
+import { Positive, variant } from "../codec.ts";
+import { define } from "../define.ts";
 import { NOTHING } from "../step.ts";
 import {
   COORDINATOR,
@@ -19,11 +20,12 @@ import {
   AwaitOutcome,
   type Outcome,
   outcomeOf,
+  type Founded,
   type Site,
   type SiteBoot,
   siteCodecs,
-  type SiteProtocol,
-  startSite,
+  type SiteCore,
+  siteCore,
 } from "./site.ts";
 
 export { Coordinator, Participant } from "./presumed-abort/roles.ts";
@@ -120,13 +122,18 @@ const codecs = siteCodecs<PresumedAbortTypes>({
   request: Request,
 });
 
-export default (
-  given: Partial<Options> = {},
-): SiteProtocol<PresumedAbortTypes, PresumedAbortView> => {
-  const name = "presumed-abort";
-  const options = optionsOf(name, Options, DEFAULTS, given);
-  const start = startSite((boot: SiteBoot<PresumedAbortTypes>) =>
-    (boot.group.self === COORDINATOR ? coordinator : participant)(boot, options),
-  );
-  return { name, codecs, links: "lossy", start };
-};
+export default define<
+  Options,
+  Founded<PresumedAbortTypes>,
+  SiteCore<PresumedAbortTypes, PresumedAbortView>
+>({
+  name: "presumed-abort",
+  links: "lossy",
+  codecs,
+  options: Options,
+  defaults: DEFAULTS,
+  core: (boot, options) =>
+    siteCore(boot, (site: SiteBoot<PresumedAbortTypes>) =>
+      (site.group.self === COORDINATOR ? coordinator : participant)(site, options),
+    ),
+});

@@ -82,13 +82,9 @@ export interface SiteBoot<T extends SiteTypes> {
 }
 
 export interface SiteCore<T extends SiteTypes, View extends object> extends Core<Founded<T>> {
+  begin(): Output<Founded<T>>;
   view(): View;
 }
-
-export type SiteProtocol<T extends SiteTypes, View extends object> = Protocol<
-  Founded<T>,
-  SiteCore<T, View>
->;
 
 export const siteCodecs = <T extends SiteTypes>(schemas: {
   readonly [Name in "message" | "record" | "request"]: S.Schema<T[Name]>;
@@ -98,26 +94,14 @@ export const siteCodecs = <T extends SiteTypes>(schemas: {
   request: codecOf(schemas.request),
 });
 
-/** Builds a protocol's `start`, which throws a `RangeError` for a log with another setup. */
-export const startSite =
-  <T extends SiteTypes, View extends object>(
-    siteOf: (boot: SiteBoot<T>) => Site<T, View>,
-  ): SiteProtocol<T, View>["start"] =>
-  (boot: Boot<Founded<T>>) => {
-    const group = new Group(boot);
-    if (group.size < 2) throw new RangeError("a commit protocol needs at least two nodes");
-    const [first, ...records] = boot.records as readonly [Founding?, ...T["record"][]];
-    const site = siteOf({ group, isRestart: boot.incarnation > 1, records });
-    const setup = `node ${group.self} of ${group.size}${site.setup ?? ""}`;
-    if (first !== undefined && first.setup !== setup)
-      throw new RangeError(`the log is of ${first.setup}, not of ${setup}`);
-    const founding: Founding = { kind: "founded", version: 1, setup };
-    const core = new SiteNode(group, site, founding, records.length);
-    return { core, output: core.finish({ ...site.started, records: first ? [] : [founding] }) };
-  };
+/** @throws RangeError for a log with another setup */
+export const siteCore = <T extends SiteTypes, View extends object>(
+  boot: Boot<Founded<T>>,
+  siteOf: (boot: SiteBoot<T>) => Site<T, View>,
+): SiteCore<T, View> => new SiteNode(boot, siteOf);
 
 /** The records between two checkpoints. */
-const RECORDS_MAX = 4_096;
+const RECORDS_MAX = 1_024;
 
 class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, View> {
   readonly #group: Group;
@@ -126,10 +110,27 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
   readonly #waiting = new Waiting<T["result"]>();
   /** The names of the timers that are set. */
   readonly #set = new Set<string>();
+  readonly #isFounded: boolean;
   #records: number;
 
-  constructor(group: Group, site: Site<T, View>, founding: Founding, records: number) {
-    [this.#group, this.#site, this.#founding, this.#records] = [group, site, founding, records];
+  constructor(boot: Boot<Founded<T>>, siteOf: (boot: SiteBoot<T>) => Site<T, View>) {
+    const group = new Group(boot);
+    if (group.size < 2) throw new RangeError("a commit protocol needs at least two nodes");
+    const [first, ...records] = boot.records as readonly [Founding?, ...T["record"][]];
+    const site = siteOf({ group, isRestart: boot.incarnation > 1, records });
+    const setup = `node ${group.self} of ${group.size}${site.setup ?? ""}`;
+    if (first !== undefined && first.setup !== setup)
+      throw new RangeError(`the log is of ${first.setup}, not of ${setup}`);
+    this.#founding = { kind: "founded", version: 1, setup };
+    [this.#group, this.#site, this.#records] = [group, site, records.length];
+    this.#isFounded = first !== undefined;
+  }
+
+  begin(): Output<Founded<T>> {
+    return this.#finish({
+      ...this.#site.started,
+      records: this.#isFounded ? [] : [this.#founding],
+    });
   }
 
   view(): View {
@@ -139,7 +140,7 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
   take(input: Input<Founded<T>>): Output<Founded<T>> {
     if (input.kind === "flush" || input.kind === "synced") return output();
     const [site, group] = [this.#site, this.#group];
-    const reaction = match(input as Exclude<Input<SiteTypes>, { kind: "flush" | "synced" }>)
+    const reaction = match(input)
       .returnType<Reaction<T> | undefined>()
       .with({ kind: "message" }, ({ from, message }) =>
         group.has(from) ? site.receive(from, message) : undefined,
@@ -154,11 +155,11 @@ class SiteNode<T extends SiteTypes, View extends object> implements SiteCore<T, 
         return site.link?.(link.peer, link.up);
       })
       .exhaustive();
-    return this.finish(reaction);
+    return this.#finish(reaction);
   }
 
   /** Adds the timers, answers and checkpoint that the site's new state calls for. */
-  finish({ records = [], messages = [], events = [] }: Reaction<Founded<T>> = {}): Output<
+  #finish({ records = [], messages = [], events = [] }: Reaction<Founded<T>> = {}): Output<
     Founded<T>
   > {
     const site = this.#site;

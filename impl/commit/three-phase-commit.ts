@@ -7,18 +7,20 @@
  * restarts has lost its state, and takes no further part.
  */
 import { Schema as S } from "@effect/schema";
-import { optionsOf, Positive, variant } from "../codec.ts";
+import { Positive, variant } from "../codec.ts";
+import { define } from "../define.ts";
 import type { Group } from "../parts/group.ts";
 import { NOTHING } from "../step.ts";
 import {
   AwaitOutcome,
   type Outcome,
   outcomeOf,
+  type Founded,
   type Site,
   type SiteBoot,
   siteCodecs,
-  type SiteProtocol,
-  startSite,
+  type SiteCore,
+  siteCore,
 } from "./site.ts";
 import { Coordinator, Kind, Participant, type Phase } from "./three-phase-commit/roles.ts";
 
@@ -107,11 +109,18 @@ const codecs = siteCodecs<ThreePhaseTypes>({
   request: Request,
 });
 
-export default (given: Partial<Options> = {}): SiteProtocol<ThreePhaseTypes, ThreePhaseView> => {
-  const name = "three-phase-commit";
-  const options = optionsOf(name, Options, { peerTimeout: 200 }, given);
-  const start = startSite(({ group, isRestart }: SiteBoot<ThreePhaseTypes>) =>
-    isRestart ? STOPPED : (group.self === 0 ? coordinator : participant)(group, options),
-  );
-  return { name, codecs, links: "reliable", start };
-};
+export default define<Options, Founded<ThreePhaseTypes>, SiteCore<ThreePhaseTypes, ThreePhaseView>>(
+  {
+    name: "three-phase-commit",
+    links: "reliable",
+    codecs,
+    options: Options,
+    defaults: { peerTimeout: 200 },
+    core: (boot, options) =>
+      siteCore(boot, (site: SiteBoot<ThreePhaseTypes>) =>
+        site.isRestart
+          ? STOPPED
+          : (site.group.self === 0 ? coordinator : participant)(site.group, options),
+      ),
+  },
+);

@@ -4,15 +4,17 @@
  * confirmed or cancelled. It repeats its decision until then, also after a restart.
  */
 import { Schema as S } from "@effect/schema";
-import { Natural, optionsOf, Positive, variant } from "../codec.ts";
+import { Natural, Positive, variant } from "../codec.ts";
+import { define } from "../define.ts";
 import { NOTHING, type Step } from "../step.ts";
 import {
   AwaitOutcome,
+  type Founded,
   type Site,
   type SiteBoot,
   siteCodecs,
-  type SiteProtocol,
-  startSite,
+  type SiteCore,
+  siteCore,
 } from "./site.ts";
 import {
   Branch,
@@ -140,15 +142,17 @@ const codecs = siteCodecs<TccTypes>({
   request: Request,
 });
 
-export default (given: Partial<Options> = {}): SiteProtocol<TccTypes, TccView> => {
-  const name = "try-confirm-cancel";
-  const options = optionsOf(name, Options, DEFAULTS, given);
-  const branches = options.deposits.length;
-  const start = startSite((boot: SiteBoot<TccTypes>) => {
-    const { self, size } = boot.group;
-    if (size <= branches)
-      throw new RangeError(`${name}: ${branches} deposits need at least ${branches + 1} nodes`);
-    return (self >= 1 && self <= branches ? branch : manager)(boot, options);
-  });
-  return { name, codecs, links: "lossy", start };
-};
+export default define<Options, Founded<TccTypes>, SiteCore<TccTypes, TccView>>({
+  name: "try-confirm-cancel",
+  links: "lossy",
+  codecs,
+  options: Options,
+  defaults: DEFAULTS,
+  core: (boot, options) =>
+    siteCore(boot, (site: SiteBoot<TccTypes>) => {
+      const [{ self, size }, branches] = [site.group, options.deposits.length];
+      if (size <= branches)
+        throw new RangeError(`${branches} deposits need at least ${branches + 1} nodes`);
+      return (self >= 1 && self <= branches ? branch : manager)(site, options);
+    }),
+});

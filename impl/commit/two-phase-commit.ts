@@ -6,17 +6,19 @@
  * participant asks nobody, so it blocks while the coordinator is down.
  */
 import { Schema as S } from "@effect/schema";
-import { optionsOf, Positive, variant } from "../codec.ts";
+import { Positive, variant } from "../codec.ts";
+import { define } from "../define.ts";
 import { NOTHING } from "../step.ts";
 import {
   AwaitOutcome,
   type Outcome,
   outcomeOf,
+  type Founded,
   type Site,
   type SiteBoot,
   siteCodecs,
-  type SiteProtocol,
-  startSite,
+  type SiteCore,
+  siteCore,
 } from "./site.ts";
 import {
   Coordinator,
@@ -132,11 +134,14 @@ const codecs = siteCodecs<TwoPhaseTypes>({
   request: Request,
 });
 
-export default (given: Partial<Options> = {}): SiteProtocol<TwoPhaseTypes, TwoPhaseView> => {
-  const name = "two-phase-commit";
-  const options = optionsOf(name, Options, DEFAULTS, given);
-  const start = startSite((boot: SiteBoot<TwoPhaseTypes>) =>
-    (boot.group.self === 0 ? coordinator : participant)(boot, options),
-  );
-  return { name, codecs, links: "lossy", start };
-};
+export default define<Options, Founded<TwoPhaseTypes>, SiteCore<TwoPhaseTypes, TwoPhaseView>>({
+  name: "two-phase-commit",
+  links: "lossy",
+  codecs,
+  options: Options,
+  defaults: DEFAULTS,
+  core: (boot, options) =>
+    siteCore(boot, (site: SiteBoot<TwoPhaseTypes>) =>
+      (site.group.self === 0 ? coordinator : participant)(site, options),
+    ),
+});

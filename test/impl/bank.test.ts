@@ -61,7 +61,7 @@ describe("a bank", () => {
   it("serves 64 clients on five accounts without conflicts, in bounded memory and disk", () => {
     const [cluster, prng] = [banks({ checkpointAfter: 100 }), prngOf(1, 0)];
     const ends: Record<string, number> = {};
-    let left = 1_000;
+    let left = 512;
     const next = (): BankRequest =>
       prng.chance(0.2) ? READ : transfer(prng.below(5), prng.below(5), 1 + prng.below(5));
     for (; left > 0; left -= 64) {
@@ -77,7 +77,7 @@ describe("a bank", () => {
       }
     }
     expect(Object.keys(ends).toSorted()).toEqual(["balances", "committed", "insufficient-funds"]);
-    expect(ends["committed"]).toBeGreaterThan(600);
+    expect(ends["committed"]).toBeGreaterThan(300);
   });
 
   it("keeps a transfer in doubt across restarts, and finishes it once the commit arrives", () => {

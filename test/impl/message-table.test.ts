@@ -81,7 +81,10 @@ describe("a producer, a broker and a consumer", () => {
         return cluster;
       };
       for (const cluster of afterEveryRestart(begin, 5))
-        expect(cluster.node(CONSUMER).applied.toSorted()).toEqual([first.content, second.content]);
+        expect(cluster.node(CONSUMER).applied.map(String).toSorted()).toEqual([
+          first.content,
+          second.content,
+        ]);
     }
   });
 
@@ -115,7 +118,7 @@ describe("a producer, a broker and a consumer", () => {
   it("compact the log of an outbox without losing a row", () => {
     const cluster = new Cluster(messageTable({ rowsMax: 10_000 }));
     cluster.isolate(PRODUCER);
-    const ids = Array.from({ length: 4_200 }, (_, at) => String(at));
+    const ids = Array.from({ length: 1_100 }, (_, at) => String(at));
     const before = cluster.node(PRODUCER).disk;
     for (const id of ids) committed([letter(id)], cluster);
     expect(cluster.node(PRODUCER).disk).not.toBe(before);

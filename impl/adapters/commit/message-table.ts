@@ -4,7 +4,9 @@ import type { Founding } from "../../commit/site.ts";
 import { adapt } from "../adapt.ts";
 import type { ModelNode } from "../model-node.ts";
 
-const protocol = messageTable();
+const protocolOf: (
+  node: ModelNode<{ readonly orders: number }>,
+) => ReturnType<typeof messageTable> = () => messageTable();
 
 const letterOf = (order: number): Letter => ({ id: String(order), content: "" });
 
@@ -12,7 +14,7 @@ const letterOf = (order: number): Letter => ({ id: String(order), content: "" })
 const insertsOf = (records: readonly (MessageTableTypes["record"] | Founding)[]): number[] =>
   records.flat().flatMap((change) => (change.kind === "insert" ? [Number(change.letter.id)] : []));
 
-export default adapt((_: ModelNode<{ readonly orders: number }>) => protocol, {
+export default adapt(protocolOf, {
   numbering: ["broker", "consumer", "producer"],
   inputs: {
     Begin: (_, { parameters }, { core, records }) => {

@@ -37,14 +37,14 @@ const oneByOne =
   (context, initial) => {
     const node = start(context, initial);
     const participants = context.nodes["participant"]!;
-    const later = participants.slice(participants.indexOf(context.self) + 1);
+    const later = new Set(participants.slice(participants.indexOf(context.self) + 1));
     let untold = new Map<NodeId, Send>();
     const tell = (receiver: NodeId): readonly Send[] => {
       const send = untold.get(receiver);
       return untold.delete(receiver) ? [send!] : [];
     };
     const hold = (send: Send): readonly Send[] => {
-      if (!send.to.some((id) => later.includes(id))) return [send];
+      if (!send.to.some((id) => later.has(id))) return [send];
       untold = new Map(send.to.map((id) => [id, { ...send, to: [id] }]));
       return [];
     };
