@@ -141,7 +141,7 @@ describe("a Multi-Paxos lease", () => {
         cluster.fire(2, "election");
         return cluster.viewOf("role")[2];
       };
-      expect(roleAfterTimeout()).toBe("candidate");
+      expect(roleAfterTimeout()).toBe("preparing");
       cluster.fire(1, "lease");
       expect(roleAfterTimeout()).toBe("leader");
     },

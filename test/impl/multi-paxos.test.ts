@@ -238,7 +238,7 @@ describe("Multi-Paxos with bad input", () => {
       accepted: [{ ballot: 1, ...entry }],
       hasMore: false,
     });
-    expect(cluster.node(1).core.view()).toMatchObject({ role: "candidate", term: 2, last: 0 });
+    expect(cluster.node(1).core.view()).toMatchObject({ role: "preparing", term: 2, last: 0 });
   });
 
   it.each<[Partial<Options>, RegExp]>([

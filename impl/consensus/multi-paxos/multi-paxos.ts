@@ -22,13 +22,6 @@ import type { Message, MultiPaxosTypes } from "./values.ts";
 
 const COMMAND_LENGTH_MAX = 2 ** 20;
 
-const ROLES = {
-  follower: "follower",
-  canvassing: "candidate",
-  preparing: "candidate",
-  leading: "leader",
-} as const;
-
 export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   readonly server: Server;
   readonly #boot: Omit<Boot, "records">;
@@ -67,7 +60,7 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   view(): LogView {
     const { phase, leader, acceptor, log } = this.server;
     return {
-      role: ROLES[phase],
+      role: phase === "leading" ? "leader" : phase,
       leader,
       term: acceptor.promised,
       snapshot: log.snapshot.slot,
