@@ -23,7 +23,7 @@ const useCluster = () => {
         .catch(() => null);
       if (latest !== null) setState(latest);
       setLive(latest !== null);
-      setTimeout(poll, POLL_MS);
+      setTimeout(() => void poll(), POLL_MS);
     };
     void poll();
   }, []);

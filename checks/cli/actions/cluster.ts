@@ -13,8 +13,8 @@ export interface ClusterFlags extends LocalFlags, ChaosFlags {
 }
 
 const COMMON = ["nodes", "spares", "json"];
-const OF_LOCAL = [...COMMON, "data", "port", "logStderr"];
-const OF_INIT = [...COMMON, "data", "init"];
+const OF_LOCAL = new Set([...COMMON, "data", "port", "logStderr"]);
+const OF_INIT = new Set([...COMMON, "data", "init"]);
 
 export const runCluster = async (protocol: string, flags: ClusterFlags): Promise<ExitStatus> => {
   const { chaos, init } = flags;
@@ -24,11 +24,11 @@ export const runCluster = async (protocol: string, flags: ClusterFlags): Promise
     return runChaos(protocol, await loadService(protocol), chaos, flags);
   }
   if (init === undefined) {
-    refuse(flags, (name) => !OF_LOCAL.includes(name), "without --chaos");
+    refuse(flags, (name) => !OF_LOCAL.has(name), "without --chaos");
     const { runLocalCluster } = await import("../cluster/local-cluster.ts");
     await runLocalCluster(protocol, await loadService(protocol), flags);
   } else {
-    refuse(flags, (name) => !OF_INIT.includes(name), "with --init");
+    refuse(flags, (name) => !OF_INIT.has(name), "with --init");
     const { initCluster } = await import("../cluster/init-cluster.ts");
     await initCluster(protocol, await loadService(protocol), init, flags);
   }

@@ -9,6 +9,7 @@ import {
 import { UsageError } from "../../base/errors.ts";
 import { quote } from "../../model/schema/print.ts";
 import { dataFolder, isNodeFolder, nodeFolder, readConfig } from "./folders.ts";
+import { withKnownMembers } from "./known-members.ts";
 import { argumentOf, isBundled, loadService } from "./load-service.ts";
 import { clusterRoute, statusPage } from "./status-page.ts";
 import { stopSignal } from "./stop-signal.ts";
@@ -59,7 +60,8 @@ export const serveNode = async (
   });
   try {
     const http = await serveHttp(node, {
-      api: service.api,
+      api:
+        service.kind === "store" ? withKnownMembers(service.api, config.nodes.length) : service.api,
       page: statusPage(node),
       routes: clusterRoute(node),
       host: listen,

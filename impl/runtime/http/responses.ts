@@ -12,12 +12,17 @@ const EXPLANATIONS = new Map([
   ["stopped", "this node has stopped"],
   ["too-large", "the request is too large"],
   ["unsupported", "this protocol does not support the request"],
+  ["invalid-members", "a node may be named only once, as a voter or as a learner"],
+  ["unreachable", "too few of the new voters are connected to the leader"],
+  ["not-a-voter", "only a voter can lead"],
 ]);
 
 /** The statuses of refusals that a retry would not change. */
 const PERMANENT = new Map([
   ["too-large", 413],
   ["unsupported", 501],
+  ["invalid-members", 400],
+  ["not-a-voter", 409],
 ]);
 
 export const responseTo = (

@@ -109,6 +109,10 @@ describe.concurrent("cluster", () => {
     const { ready, printed } = await cluster(test, ["raft", "--nodes", "1", "--spares", "1"]);
     const [founder, spare] = ready.nodes;
     await call("PUT", `${founder!.url}/kv/a`, "1");
+    for (const body of ['{"voters": [0, 1, 2]}', '{"voters": [0], "learners": [0]}'])
+      test
+        .expect(await call("PUT", `${founder!.url}/members`, body))
+        .toMatchObject({ status: 400, error: "invalid-members" });
     await call("PUT", `${founder!.url}/members`, '{"voters": [1]}');
     await printed(/"event":"leader","node":1/);
     process.kill(founder!.pid, "SIGKILL");
