@@ -20,7 +20,7 @@ export interface Service {
   readonly protocol: (setting: NodeSetting) => Protocol;
 }
 
-export interface NodeSetting {
+interface NodeSetting {
   readonly cluster: string;
   readonly privateKey: string;
   /** By node number. */
