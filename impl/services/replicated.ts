@@ -65,7 +65,7 @@ export interface ReplicatedTypes<L extends LogTypes> extends ServiceTypes {
 }
 
 export interface ReplicatedCore<L extends LogTypes> extends Core<ReplicatedTypes<L>> {
-  view(): LogView & { readonly applied: number; readonly pending: number };
+  view(): LogView & { readonly applied: number };
 }
 
 /** @throws RangeError if an option is not positive */
@@ -154,21 +154,24 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
   }
 
   view() {
-    const pending = [...this.#pending.values()].reduce((sum, { ids }) => sum + ids.length, 0);
-    return { ...this.#log.view(), applied: this.#state.index, pending };
+    return { ...this.#log.view(), applied: this.#state.index };
   }
 
   take(input: Input<ReplicatedTypes<L>>, now?: number): Output<ReplicatedTypes<L>> {
-    if (input.kind === "request") this.#accept(input.id, input.request, now);
-    else if (input.kind === "message" && isForward(input.message))
-      this.#ask({ kind: "propose", command: input.message.batch, origin: input.from }, now);
-    else if (input.kind === "timer" && input.name === "requests") this.#expire(now);
-    else if (input.kind === "timer" && input.name === "snapshot") this.#snapshot(now);
-    else {
-      if (input.kind === "link") this.#relink(input.peer, input.up);
-      if (input.kind === "flush") this.#flush(now);
-      this.#follow(this.#log.take(input as Input<L>, now));
-    }
+    const toLog = () => this.#follow(this.#log.take(input as Input<L>, now));
+    match(input as Input<ReplicatedTypes<LogTypes>>)
+      .with({ kind: "request" }, ({ id, request }) => this.#accept(id, request, now))
+      .with({ kind: "flush" }, () => (this.#flush(now), toLog()))
+      .with({ kind: "message" }, ({ from, message }) =>
+        isForward(message)
+          ? this.#ask({ kind: "propose", command: message.batch, origin: from }, now)
+          : toLog(),
+      )
+      .with({ kind: "timer", name: "requests" }, () => this.#expire(now))
+      .with({ kind: "timer", name: "snapshot" }, () => this.#snapshot(now))
+      .with({ kind: "link" }, ({ peer, up }) => (this.#relink(peer, up), toLog()))
+      .with({ kind: "synced" }, { kind: "timer" }, toLog)
+      .exhaustive();
     return this.#output.take();
   }
 
