@@ -1,5 +1,6 @@
 /** The results of all benchmarks, as a JSON document and as a table. */
 import { aimsOf, type Aim } from "./aims.ts";
+import type { ClusterTimings } from "./clusters/clusters.ts";
 import type { EdgePassTiming } from "./edges.ts";
 import type { HarnessTiming } from "./harness.ts";
 import type { HistoryTiming } from "./histories.ts";
@@ -44,6 +45,8 @@ export interface Document {
   readonly worlds: readonly WorldTiming[];
   /** The speed at which `strategos test` routes messages; null if skipped. */
   readonly harness: HarnessTiming | null;
+  /** Durable writes to real clusters; null if skipped. */
+  readonly clusters: ClusterTimings | null;
   readonly aims: readonly Aim[];
   /** Notes on benchmarks that could not run on this machine. */
   readonly notMeasured: readonly string[];
@@ -53,7 +56,7 @@ export const documentOf = (
   measured: Pick<
     Document,
     | ("baseline" | "read" | "results" | "phases" | "edges" | "promises" | "transactions")
-    | ("histories" | "starts" | "simulation" | "worlds" | "harness" | "notMeasured")
+    | ("histories" | "starts" | "simulation" | "worlds" | "harness" | "clusters" | "notMeasured")
   >,
   node: string,
 ): Document => ({ version: 3, node, ...measured, aims: aimsOf(measured.results) });

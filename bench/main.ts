@@ -17,6 +17,7 @@
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
  *     npm run bench -- --only harness  messages a second that `strategos test` routes
+ *     npm run bench -- --only clusters  writes a second of `strategos cluster`, beside etcd
  *     npm run bench -- --only worlds  speed and heap of the simulator
  *
  * Compare only numbers from one run. Cases are interleaved and repeated, so that other load on the
@@ -27,6 +28,7 @@ import { parseArgs } from "node:util";
 import { aimText } from "./aims.ts";
 import { baselineFolder, commitOf, DEFAULT_BASELINE } from "./baseline.ts";
 import type { Case } from "./case.ts";
+import { clusterTexts, type ClusterTimings, measureClusters } from "./clusters/clusters.ts";
 import { abortOnSignals, compile, runJsonScript } from "./command.ts";
 import {
   documentOf,
@@ -131,6 +133,7 @@ const measureOthers = async (options: Options, commit: string | null) => ({
   simulation: await measureSimulation(options, COMPILED),
   worlds: await worldsOf(options),
   harness: await harnessOf(options),
+  clusters: await clustersOf(options),
 });
 const NO_OTHERS = {
   starts: [],
@@ -142,6 +145,7 @@ const NO_OTHERS = {
   simulation: null,
   worlds: [],
   harness: null,
+  clusters: null,
 };
 
 const phasesOf = async ({ quick, smoke, only }: Options): Promise<Document["phases"]> => {
@@ -175,6 +179,11 @@ const harnessOf = async ({ quick, smoke, only }: Options): Promise<HarnessTiming
   return (await runJsonScript(`${COMPILED}/harness.js`, smoke ? ["--smoke"] : [])) as HarnessTiming;
 };
 
+const clustersOf = async ({ quick, smoke, only }: Options): Promise<ClusterTimings | null> =>
+  quick || process.platform !== "linux" || !"clusters".includes(only.toLowerCase())
+    ? null
+    : measureClusters(ROOT, smoke);
+
 const historiesOf = async (
   { smoke, only }: Options,
   commit: string | null,
@@ -206,6 +215,7 @@ const textOf = ({
   simulation,
   worlds,
   harness,
+  clusters,
   aims,
   notMeasured,
 }: Document): string =>
@@ -222,6 +232,7 @@ const textOf = ({
     ...transactions.map(transactionsText),
     ...worlds.map(worldText),
     ...(harness === null ? [] : [harnessText(harness)]),
+    ...(clusters === null ? [] : clusterTexts(clusters)),
     ...(results.length === 0 ? [] : aims.map(aimText)),
   ].join("\n");
 
