@@ -117,14 +117,8 @@ const groupOf = (keys: readonly string[], { interval, window, snapshotAfter }: T
       `window must be from the interval, ${interval}, to ${windowMax}: ${window}`,
     );
   const faulty = Math.floor((replicas - 1) / 3);
-  return {
-    replicas,
-    faulty,
-    window,
-    interval,
-    snapshotAfter,
-    batchLengthMax: OPERATION_LENGTH_MAX,
-  };
+  const limits = { window, interval, snapshotAfter, batchLengthMax: OPERATION_LENGTH_MAX };
+  return { replicas, faulty, ...limits };
 };
 
 /** Returns a log's first record. @throws Error if the log has another one */

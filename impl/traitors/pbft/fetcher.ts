@@ -45,6 +45,6 @@ export class Fetcher {
       [this.#transfer, this.#idle, this.#isDue] = [new StateTransfer(missing, executed), 0, true];
     if (!this.#isDue) return [];
     this.#isDue = false;
-    return [{ to: [this.#sources[this.#source]!], ...this.#transfer.fetch }];
+    return [{ to: [this.#sources[this.#source]!], ...this.#transfer.next }];
   }
 }

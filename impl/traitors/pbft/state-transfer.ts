@@ -31,7 +31,7 @@ export class StateTransfer {
     [this.#executed, this.#after] = [executed, executed];
   }
 
-  get fetch(): Fetch {
+  get next(): Fetch {
     const last = this.#entry.slot;
     const snapshot = last <= (this.#snapshot?.slot ?? 0) ? this.#snapshot : null;
     return { kind: "fetch", last, after: this.#after, snapshot };
@@ -39,7 +39,7 @@ export class StateTransfer {
 
   /** Null until the transfer is complete. */
   get result(): Transferred | null {
-    const { last, snapshot } = this.fetch;
+    const { last, snapshot } = this.next;
     if (last === this.#executed) return { chunks: null, batches: this.#batches.toReversed() };
     if (snapshot?.count !== 0) return null;
     const batches = this.#batches.slice(0, this.target.slot - snapshot.slot).toReversed();
