@@ -45,7 +45,13 @@ export default adapt(protocolOf, {
   sends: {
     partition: partitionIn,
     "alter-isr": ({ isr, version }, { setOf }) => ({ isr: setOf(isr), version }),
-    fetched: ({ kind: _, entries, ...response }) => ({ ...response, records: epochsOf(entries) }),
+    fetched: ({ epoch, offset, entries, highWatermark, diverging }) => ({
+      epoch,
+      offset,
+      records: epochsOf(entries),
+      highWatermark,
+      diverging,
+    }),
   },
   roles: {
     controller: { state: ({ partition }: Controller, node) => partitionIn(partition, node) },
