@@ -52,6 +52,8 @@ const { output } = await build({
   output: {
     chunkFileNames: "chunks/[name].js",
     sourcemap: true,
+    // The package has the sources themselves.
+    sourcemapExcludeSources: true,
     codeSplitting: {
       includeDependenciesRecursively: false,
       groups: [

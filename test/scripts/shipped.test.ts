@@ -12,7 +12,7 @@ import { runNode } from "../support/processes.ts";
 /** Identifies a module by its exported names and the name of its model. */
 const identify = (module: Record<string, { name?: string } | undefined>) => ({
   exports: Object.keys(module).toSorted(),
-  model: module["default"]?.name ?? null,
+  model: typeof module["default"] === "object" ? (module["default"].name ?? null) : null,
 });
 
 const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
