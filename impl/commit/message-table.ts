@@ -76,7 +76,7 @@ const stored = (to: number, { id }: Letter) => [{ to: [to], kind: "stored" as co
 
 const insert = (letter: Letter): readonly Change[] => [{ kind: "insert", letter }];
 
-/** What the broker and a producer do alike: they relay their outbox to the node `next`. */
+/** What the broker and a producer share: they relay their outbox to the node `next`. */
 const relaying = (outbox: Outbox, role: "broker" | "producer", next: number, { relay }: Options) =>
   ({
     timers: {

@@ -52,7 +52,7 @@ export type Options = typeof Options.Type;
 
 type ThreePhaseSite = Site<ThreePhaseTypes, ThreePhaseView>;
 
-/** What both roles do alike: the failure detector has a timer `peer-timeout:N` for each peer. */
+/** What both roles share: the failure detector has a timer `peer-timeout:N` for each peer. */
 const common = (site: Coordinator | Participant, group: Group, { peerTimeout }: Options) => {
   const stopped = new Set<number>();
   const timerOf = (peer: number) => ({
