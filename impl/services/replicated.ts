@@ -5,7 +5,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { match } from "ts-pattern";
-import { codecOf, variant } from "../codec.ts";
+import { codecOf, optionsOf, Positive, variant } from "../codec.ts";
 import type {
   LogCore,
   LogRequest,
@@ -14,6 +14,7 @@ import type {
   ReplicatedLog,
 } from "../consensus/replicated-log.ts";
 import {
+  after,
   type Answer,
   type Boot,
   type Codec,
@@ -36,14 +37,15 @@ import {
   type StateMachine,
 } from "./state-machine.ts";
 
-export interface ReplicatedOptions {
+const ReplicatedOptions = S.Struct({
   /** The milliseconds after which a request is refused, or its outcome is unknown. Default: 3,000. */
-  readonly timeout: number;
+  timeout: Positive,
   /** The characters of pending commands above which requests are refused as `busy`. Default: 16 Mi. */
-  readonly pendingMax: number;
+  pendingMax: Positive,
   /** The characters of log between two snapshots of a small state. Default: 4 Mi. */
-  readonly snapshotAfter: number;
-}
+  snapshotAfter: Positive,
+});
+export type ReplicatedOptions = typeof ReplicatedOptions.Type;
 
 const DEFAULTS: ReplicatedOptions = { timeout: 3_000, pendingMax: 2 ** 24, snapshotAfter: 2 ** 22 };
 
@@ -54,6 +56,8 @@ const REQUEST_COST = 200;
 const TICK = 100;
 /** The ticks after which a forwarded batch may have been lost. */
 const RESEND_TICKS = 5;
+/** The prefix keeps these apart from the log's timers, which the host sets by name too. */
+const TIMERS = { tick: "replicated:tick", snapshot: "replicated:snapshot" } as const;
 
 const Forward = variant("forward", { batch: S.String });
 type Forward = typeof Forward.Type;
@@ -68,15 +72,13 @@ export interface ReplicatedCore<L extends LogTypes> extends Core<ReplicatedTypes
   view(): LogView & { readonly applied: number };
 }
 
-/** @throws RangeError if an option is not positive */
+/** @throws TypeError for an option that is unknown or wrong */
 export const replicated = <L extends LogTypes>(
   log: ReplicatedLog<L>,
   machine: () => StateMachine,
   options: Partial<ReplicatedOptions> = {},
 ): Protocol<ReplicatedTypes<L>, ReplicatedCore<L>> => {
-  const all = { ...DEFAULTS, ...options };
-  for (const [name, value] of Object.entries(all))
-    if (!(value > 0)) throw new RangeError(`${name} must be positive: ${value}`);
+  const all = optionsOf("replicated", ReplicatedOptions, DEFAULTS, options);
   const message: Codec<L["message"] | Forward> = {
     encode: (one) => (isForward(one) ? forwards.encode(one) : log.codecs.message.encode(one)),
     decode: (json) => (isForward(json) ? forwards : log.codecs.message).decode(json),
@@ -86,7 +88,7 @@ export const replicated = <L extends LogTypes>(
     links: log.links,
     codecs: { message, record: log.codecs.record, request: serviceRequests },
     start: (boot) => {
-      const { core, output } = log.start({ ...boot });
+      const { core, output } = log.start(boot);
       const replica = new Replica<L>(boot, core, machine(), all);
       return { core: replica, output: replica.begin(output) };
     },
@@ -167,8 +169,8 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
           ? this.#ask({ kind: "propose", command: message.batch, origin: from }, now)
           : toLog(),
       )
-      .with({ kind: "timer", name: "requests" }, () => this.#expire(now))
-      .with({ kind: "timer", name: "snapshot" }, () => this.#snapshot(now))
+      .with({ kind: "timer", name: TIMERS.tick }, () => this.#expire(now))
+      .with({ kind: "timer", name: TIMERS.snapshot }, () => this.#snapshot(now))
       .with({ kind: "link" }, ({ peer, up }) => (this.#relink(peer, up), toLog()))
       .with({ kind: "synced" }, { kind: "timer" }, toLog)
       .exhaustive();
@@ -211,7 +213,7 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
     for (const group of this.#groups.read.splice(0)) this.#open(group, false, now);
     if (this.#pending.size === 0 || this.#isTicking) return;
     this.#isTicking = true;
-    this.#output.add({ timers: [{ name: "requests", after: [TICK, TICK] }] });
+    this.#output.add({ timers: [after(TIMERS.tick, TICK)] });
   }
 
   #relink(peer: number, up: boolean): void {
@@ -279,7 +281,7 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
 
   /** A turn serializes one chunk, so that a large state does not delay heartbeats. */
   #scheduleSnapshot(): void {
-    this.#output.add({ timers: [{ name: "snapshot", after: [0, 0] }] });
+    this.#output.add({ timers: [after(TIMERS.snapshot, 0)] });
   }
 
   #ask(request: LogRequest, now?: number, handler?: (answer: Answer<number>) => void): void {

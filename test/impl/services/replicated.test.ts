@@ -95,6 +95,24 @@ describe.each(Object.entries(LOGS))("a service on %s", (_, log) => {
     expect(call(other, READ)).toMatchObject({ result: expect.stringMatching(/^b?$/) });
   });
 
+  it("answers a read although its first message is lost", () => {
+    const { cluster, call, leader, follower } = elected();
+    const answer = cluster.node(follower).request(READ);
+    cluster.node(follower).endTurn();
+    cluster.inFlight = [];
+    if (log.links === "ordered") for (const up of [false, true]) cluster.link(follower, leader, up);
+    cluster.run(2_900);
+    expect(answer()).toMatchObject(DONE);
+    expect(call(follower, READ)).toMatchObject(DONE);
+  });
+
+  it("answers a transfer of leadership to a node that is down", () => {
+    const { cluster, call, leader, other } = elected();
+    cluster.isolate(other);
+    const answer = call(leader, { kind: "transfer-leadership", to: other }, 5_000);
+    expect(answer).toMatchObject({ reason: log.name === "raft" ? "timeout" : "unsupported" });
+  });
+
   it("puts the writes of a turn in one entry", () => {
     const { cluster, leader } = elected();
     const node = cluster.node(leader);
@@ -147,6 +165,7 @@ describe.each(Object.entries(LOGS))("a service on %s", (_, log) => {
   });
 });
 
-it("rejects an option that is not positive", () => {
-  expect(() => replicated(raft(), journal, { timeout: 0 })).toThrow(/timeout/);
+it("rejects an option that is unknown or not positive", () => {
+  expect(() => replicated(raft(), journal, { timeout: 0 })).toThrow("option timeout");
+  expect(() => replicated(raft(), journal, { timeOut: 1 } as object)).toThrow("option timeOut");
 });
