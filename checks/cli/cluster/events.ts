@@ -75,7 +75,7 @@ const readyLines = (ready: Ready, kind: Service["kind"]): readonly string[] => {
     paint("strong", `${sanitize(protocol)} runs on ${counted(nodes.length, "node")}`),
     ...aligned(rows.map((row) => row.map(sanitize))),
     "",
-    "Any node takes requests:",
+    "Any member takes requests:",
     ...EXAMPLES[kind](url).map((line) => `  ${line}`),
     "",
     ...aligned([

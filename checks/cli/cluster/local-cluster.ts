@@ -162,7 +162,8 @@ class LocalCluster {
     const { argument, config, root, flags } = this.#setting;
     const leader = leaderOf(statuses);
     const nodes = statuses.map((status, node) => {
-      const { role }: { role?: unknown } = status!.view;
+      const view: { role?: unknown; leader?: unknown } = status!.view;
+      const role = view.leader === null && !config.founders.includes(node) ? "spare" : view.role;
       const url = urlOf(config.nodes[node]!);
       return { node, pid: status!.pid, url, role: typeof role === "string" ? role : "" };
     });

@@ -26,7 +26,7 @@ describe("cluster --chaos", () => {
     const flags = `--time-limit ${sized(10, 120)} --rate ${sized(50, 200)} ${PATIENT}`;
     const { status, text, report, out } = await chaos(protocol, flags);
     expect(status, text).toBe(0);
-    expect(report.bounds.faults).toEqual(CHAOS_FAULTS.slice(0, protocol === "raft" ? 8 : 6));
+    expect(report.bounds.faults).toEqual(CHAOS_FAULTS.slice(0, protocol === "raft" ? 9 : 7));
     expect(report.finalReads.ok).toBeGreaterThanOrEqual(report.bounds.nodes.length);
     expect(readdirSync(out)).toContain("test.html");
     expect((await strategos(["linearize", out])).status).toBe(0);

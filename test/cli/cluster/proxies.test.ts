@@ -17,6 +17,18 @@ const connection = async () => {
 
 const closed = (socket: Socket) => new Promise((done) => socket.resume().on("close", done));
 
+it("keeps the order of bytes when the latency falls", async () => {
+  const { proxies, near, far } = await connection();
+  let received = "";
+  far.on("data", (chunk) => (received += String(chunk)));
+  for (const latency of [100, 0]) {
+    proxies.latency = latency;
+    await new Promise((done) => near.write(`${latency};`, () => setTimeout(done, 20)));
+  }
+  while (received.length < 6) await once(far, "data");
+  expect(received).toBe("100;0;");
+});
+
 describe("a partition", () => {
   it("that is silent holds back one direction until it heals", async () => {
     const { proxies, near, far } = await connection();

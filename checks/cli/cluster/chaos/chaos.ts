@@ -69,7 +69,7 @@ const faultsOf = (argument: string, service: Service, flags: ChaosFlags): readon
   const isAdmin = (name: ChaosFault) => name === "membership" || name === "transfer";
   const obstacleTo = (name: ChaosFault): string | null => {
     if (isAdmin(name) && !service.changesMembers) return `${argument} does not support it`;
-    const needsPeer = ["partition", "one-way", "transfer"].includes(name);
+    const needsPeer = ["partition", "one-way", "slow-network", "transfer"].includes(name);
     return needsPeer && flags.nodes === 1 ? "there is only one node" : null;
   };
   // Whether a user's protocol supports a request shows only when it is made.

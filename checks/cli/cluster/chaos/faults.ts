@@ -137,11 +137,15 @@ export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
   },
   partition: cut("partition"),
   "one-way": cut("one-way"),
+  "slow-network": ({ proxies }, random) => {
+    // Short enough for the leader to stay, and long enough for forwarded writes to be repeated.
+    proxies.latency = 150 + random.below(50);
+    return { description: `${proxies.latency} ms`, heal: () => (proxies.latency = 0) };
+  },
   "slow-disk": (cluster, random) => {
     const victims = victimsOf(cluster, random, ["one", "all", "all"]);
     const slow = (syncDelay: number) =>
       victims.forEach((node) => cluster.send(node, { syncDelay }));
-    // Long enough for nodes to repeat what they have sent.
     const delay = 300 + random.below(500);
     slow(delay);
     return { description: `${namesOf(victims)}, ${delay} ms a sync`, heal: () => slow(0) };

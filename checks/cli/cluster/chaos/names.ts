@@ -6,6 +6,7 @@ export const CHAOS_FAULTS = [
   "pause",
   "partition",
   "one-way",
+  "slow-network",
   "slow-disk",
   "membership",
   "transfer",

@@ -9,7 +9,7 @@ import { VolatileDisk } from "./volatile-disk.ts";
 export type DiskOrder = { readonly syncDelay: number } | { readonly losePower: number };
 
 /** So small that segments are created and deleted several times a second. */
-const SEGMENT_BYTES = 2 ** 12;
+const SEGMENT_BYTES = 2 ** 11;
 
 export const nodeHooks = (proxyPorts: readonly number[]): ServeOptions["chaos"] => {
   const disk = new VolatileDisk();

@@ -1,6 +1,8 @@
-/** TCP proxies between the nodes of a cluster, one for each ordered pair, which can be partitioned. */
+/** TCP proxies between the nodes of a cluster, one for each ordered pair, which delay or cut links. */
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { Transform } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
 import { LOOPBACK } from "../../../../impl/runtime/config.ts";
 
 export interface Partition {
@@ -15,10 +17,14 @@ interface Flow {
   readonly to: number;
   readonly source: Socket;
   readonly sink: Socket;
+  /** Leads to the sink, and adds the latency. */
+  readonly wire: Transform;
   isOpen: boolean;
 }
 
 export class Proxies {
+  /** The milliseconds by which all bytes are delayed. */
+  latency = 0;
   readonly #servers: Server[] = [];
   readonly #flows = new Set<Flow>();
   #partition: Partition | null = null;
@@ -27,8 +33,8 @@ export class Proxies {
   async open(from: number, to: number, port: number): Promise<number> {
     const server = createServer({ noDelay: true }, (near) => {
       const far = connect({ host: LOOPBACK, port, noDelay: true });
-      this.#add({ from, to, source: near, sink: far, isOpen: false });
-      this.#add({ from: to, to: from, source: far, sink: near, isOpen: false });
+      this.#add(from, to, near, far);
+      this.#add(to, from, far, near);
     });
     this.#servers.push(server);
     await once(server.listen(0, LOOPBACK), "listening");
@@ -46,7 +52,18 @@ export class Proxies {
     for (const { source } of this.#flows) source.destroy();
   }
 
-  #add(flow: Flow): void {
+  #add(from: number, to: number, source: Socket, sink: Socket): void {
+    let last: Promise<unknown> = Promise.resolve();
+    const wire: Transform = new Transform({
+      transform: (chunk, _, next) => {
+        const due = this.latency > 0 ? delay(this.latency) : null;
+        last = last.then(() => due).then(() => wire.push(chunk));
+        next();
+      },
+      flush: (next) => void last.then(() => next()),
+    });
+    wire.pipe(sink);
+    const flow = { from, to, source, sink, wire, isOpen: false };
     this.#flows.add(flow);
     flow.source.on("error", () => {});
     flow.source.on("close", () => {
@@ -57,13 +74,13 @@ export class Proxies {
   }
 
   #update(flow: Flow): void {
-    const { from, to, source, sink } = flow;
+    const { from, to, source, wire } = flow;
     const isCut = this.#partition?.drops(from, to) ?? false;
     if (isCut ? this.#partition?.mode === "reset" : source.destroyed) return this.#end(flow);
     if (flow.isOpen === !isCut) return;
     flow.isOpen = !isCut;
-    if (isCut) source.unpipe(sink);
-    else source.pipe(sink);
+    if (isCut) source.unpipe(wire);
+    else source.pipe(wire);
   }
 
   #end(flow: Flow): void {
