@@ -137,7 +137,10 @@ export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
   },
   partition: cut("partition"),
   "one-way": cut("one-way"),
-  "slow-network": ({ proxies }, random) => {
+  "slow-network": async ({ config, proxies, signal }, random) => {
+    // Right after a restart, it would only delay the election.
+    for (let tries = 0; tries < 15 && leaderOf(await statusesOf(config)) === null; tries++)
+      await sleep(100, signal);
     // Short enough for the leader to stay, and long enough for forwarded writes to be repeated.
     proxies.latency = 150 + random.below(50);
     return { description: `${proxies.latency} ms`, heal: () => (proxies.latency = 0) };
@@ -146,7 +149,7 @@ export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
     const victims = victimsOf(cluster, random, ["one", "all", "all"]);
     const slow = (syncDelay: number) =>
       victims.forEach((node) => cluster.send(node, { syncDelay }));
-    const delay = 300 + random.below(500);
+    const delay = 500 + random.below(300);
     slow(delay);
     return { description: `${namesOf(victims)}, ${delay} ms a sync`, heal: () => slow(0) };
   },
