@@ -22,7 +22,7 @@ it("keeps the order of bytes when the latency falls", async () => {
   let received = "";
   far.on("data", (chunk) => (received += String(chunk)));
   for (const latency of [100, 0]) {
-    proxies.latency = latency;
+    proxies.latencies.set(1, latency);
     await new Promise((done) => near.write(`${latency};`, () => setTimeout(done, 20)));
   }
   while (received.length < 6) await once(far, "data");

@@ -137,13 +137,20 @@ export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
   },
   partition: cut("partition"),
   "one-way": cut("one-way"),
+  // A follower then repeats the writes that it has forwarded, while the others go on at full speed.
   "slow-network": async ({ config, proxies, signal }, random) => {
-    // Right after a restart, it would only delay the election.
-    for (let tries = 0; tries < 15 && leaderOf(await statusesOf(config)) === null; tries++)
+    let leader = leaderOf(await statusesOf(config));
+    for (let tries = 0; tries < 15 && leader === null; tries++) {
       await sleep(100, signal);
-    // Short enough for the leader to stay, and long enough for forwarded writes to be repeated.
-    proxies.latency = 150 + random.below(50);
-    return { description: `${proxies.latency} ms`, heal: () => (proxies.latency = 0) };
+      leader = leaderOf(await statusesOf(config));
+    }
+    const victim = shuffled(config.founders, random).find((node) => node !== leader?.node)!;
+    const latency = 550 + random.below(200);
+    proxies.latencies.set(victim, latency);
+    return {
+      description: `from ${nameOf(victim)}, ${latency} ms`,
+      heal: () => proxies.latencies.clear(),
+    };
   },
   "slow-disk": (cluster, random) => {
     const victims = victimsOf(cluster, random, ["one", "all", "all"]);

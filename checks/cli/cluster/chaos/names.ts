@@ -14,5 +14,8 @@ export const CHAOS_FAULTS = [
 
 export type ChaosFault = (typeof CHAOS_FAULTS)[number];
 
-/** More than for `test`: clients that wait for a slow disk must not leave the cluster idle. */
-export const CHAOS_LOAD = { rate: 200, concurrency: "5n" } as const;
+/**
+ * More than for `test`: clients that wait must not leave the cluster idle, and a key must still be
+ * in use when a delayed write arrives.
+ */
+export const CHAOS_LOAD = { rate: 200, concurrency: "5n", maxWritesPerKey: 100 } as const;

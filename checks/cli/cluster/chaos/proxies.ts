@@ -23,8 +23,8 @@ interface Flow {
 }
 
 export class Proxies {
-  /** The milliseconds by which all bytes are delayed. */
-  latency = 0;
+  /** The milliseconds by which the bytes from a node are delayed. */
+  readonly latencies = new Map<number, number>();
   readonly #servers: Server[] = [];
   readonly #flows = new Set<Flow>();
   #partition: Partition | null = null;
@@ -56,7 +56,7 @@ export class Proxies {
     let last: Promise<unknown> = Promise.resolve();
     const wire: Transform = new Transform({
       transform: (chunk, _, next) => {
-        const due = this.latency > 0 ? delay(this.latency) : null;
+        const due = this.latencies.has(from) ? delay(this.latencies.get(from)) : null;
         last = last.then(() => due).then(() => wire.push(chunk));
         next();
       },
