@@ -123,7 +123,8 @@ export type Answer<Result = unknown> =
    */
   | { readonly outcome: "refused" | "unknown"; readonly reason: string };
 
-const NONE: readonly never[] = Object.freeze([]);
+/** An empty list that saves an allocation. */
+export const NONE: readonly never[] = Object.freeze([]);
 
 /** Builds an output from the fields that are not empty. */
 export const output = <T extends Types>(fields: Partial<Output<T>> = {}): Output<T> => ({

@@ -15,8 +15,9 @@ import {
   type Protocol,
   refused,
 } from "../core.ts";
-import { Waiting } from "../parts/waiting.ts";
 import { OutputBuilder } from "../output-builder.ts";
+import { Founding, foundingOf } from "../parts/founding.ts";
+import { Waiting } from "../parts/waiting.ts";
 import type { Step } from "../step.ts";
 import {
   Acceptor,
@@ -35,8 +36,7 @@ export type { Cluster, Content, Value };
 export type { Proposal } from "./paxos/roles.ts";
 
 const DiskRecord = S.Union(
-  /** The first record. With other nodes or quorums, two values could be chosen. */
-  variant("founded", { version: S.Literal(1), as: S.String }),
+  Founding,
   variant("proposer", { ballot: Natural }),
   variant("acceptor", AcceptorRecord.fields),
 );
@@ -100,14 +100,13 @@ export class PaxosNode implements Core<PaxosTypes> {
   #ballots = 0;
 
   /** @throws Error if the records are those of another node or cluster */
-  constructor({ self, records }: Boot<PaxosTypes>, cluster: Cluster, retry = DEFAULTS.retry) {
+  constructor(boot: Boot<PaxosTypes>, cluster: Cluster, retry = DEFAULTS.retry) {
+    const { self, records } = boot;
     [this.#self, this.#cluster, this.#retry] = [self, cluster, retry];
     this.#latest = new Map(records.map((record) => [record.kind, record]));
     this.#records = records.length;
-    const as = describe(self, cluster);
-    const founded = records.find((record) => record.kind === "founded");
-    if (founded === undefined) this.#write({ kind: "founded", version: 1, as });
-    else if (founded.as !== as) throw new Error(`the log belongs to ${founded.as}, not to ${as}`);
+    const founding = foundingOf(boot, ...settingsOf(cluster));
+    if (records.length === 0) this.#write(founding);
     const ballots = records.flatMap((record) => (record.kind === "proposer" ? record.ballot : []));
     const states = records.filter((record) => record.kind === "acceptor");
     this.client = new Client(cluster);
@@ -220,9 +219,12 @@ export class PaxosNode implements Core<PaxosTypes> {
   }
 }
 
-const describe = (self: number, { proposers, acceptors, quorums }: Cluster): string =>
-  `node ${self} with proposers ${proposers.join(" ")}, acceptors ${acceptors.join(" ")} ` +
-  `and quorums of ${quorums.prepare} and ${quorums.accept}`;
+/** With other ones, two values could be chosen. */
+const settingsOf = ({ proposers, acceptors, quorums }: Cluster): readonly string[] => [
+  `proposers ${proposers.join(" ")}`,
+  `acceptors ${acceptors.join(" ")}`,
+  `quorums of ${quorums.prepare} and ${quorums.accept}`,
+];
 
 const clusterOf = (peers: readonly number[], options: Options): Cluster => {
   const nodesIn = (role: "proposers" | "acceptors" | "learners") => {

@@ -22,6 +22,8 @@ export interface Read {
   readonly index: number;
 }
 
+const WAITING_MAX = 2 ** 17;
+
 /**
  * Pending reads. Each waits for a quorum to confirm that no newer leader existed when it arrived.
  */
@@ -51,6 +53,11 @@ export class Reads {
 
   get isEmpty(): boolean {
     return this.#waiting.size === 0;
+  }
+
+  /** Whether a leader, which may lack a quorum for long, should let further reads time out. */
+  get isFull(): boolean {
+    return this.#waiting.size >= WAITING_MAX;
   }
 
   /** @param ackedRound the latest heartbeat round that a quorum has acknowledged */

@@ -6,6 +6,9 @@ import { Schema as S } from "@effect/schema";
 import { codecOf, Natural, TextOrBytes, variant } from "../codec.ts";
 import type { Codec, Core, Protocol, Types } from "../core.ts";
 
+/** A longer command is refused as `too-large`. */
+export const COMMAND_LENGTH_MAX = 2 ** 20;
+
 /** Requests that only a leader takes. A protocol that lacks one refuses it as `unsupported`. */
 export const AdminRequest = S.Union(
   /** Done once the new membership is committed. */

@@ -1,4 +1,4 @@
-const NONE: readonly never[] = Object.freeze([]);
+import { NONE } from "../core.ts";
 
 /**
  * Items that wait for a counter, such as the commit index, to reach their key. An operation takes

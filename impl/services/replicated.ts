@@ -88,7 +88,7 @@ export const replicated = <L extends LogTypes>(
     links: log.links,
     codecs: { message, record: log.codecs.record, request: serviceRequests },
     start: (boot) => {
-      const { core, output } = log.start(boot);
+      const { core, output } = log.start({ ...boot });
       const replica = new Replica<L>(boot, core, machine(), all);
       return { core: replica, output: replica.begin(output) };
     },

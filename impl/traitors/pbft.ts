@@ -6,7 +6,8 @@
 import { Schema as S } from "@effect/schema";
 import { codecOf, optionsOf, Positive } from "../codec.ts";
 import { DEFAULT_TIMING } from "../consensus/replicated-log.ts";
-import type { Boot, Protocol } from "../core.ts";
+import type { Protocol } from "../core.ts";
+import { foundersOf, foundingOf } from "../parts/founding.ts";
 import { serviceRequests, type StateMachine } from "../services/state-machine.ts";
 import { OPERATION_LENGTH_MAX } from "./pbft/callers.ts";
 import { type Group, sitesOf } from "./pbft/group.ts";
@@ -89,18 +90,18 @@ export default function pbft(options: PbftOptions): Protocol<PbftTypes, PbftNode
     links: "lossy",
     codecs: CODECS,
     start: (boot) => {
-      if (boot.peers.toSorted((one, other) => one - other).join() !== sitesOf(group).join())
+      if (foundersOf(boot.peers).join() !== sitesOf(group).join())
         throw new RangeError(`the nodes must be 0 to ${group.replicas - 1}, one for each key`);
       if (publicKeys[boot.self] !== own)
         throw new RangeError(`privateKey does not belong to publicKeys[${boot.self}]`);
-      const founded = foundingOf(boot, {
-        node: String(boot.self),
-        cluster,
-        publicKeys: digestOf(publicKeys),
-        interval: String(group.interval),
-        window: String(group.window),
-        snapshotAfter: String(group.snapshotAfter),
-      });
+      const founded = foundingOf(
+        boot,
+        `cluster ${cluster}`,
+        `publicKeys ${digestOf(publicKeys)}`,
+        `interval ${group.interval}`,
+        `window ${group.window}`,
+        `snapshotAfter ${group.snapshotAfter}`,
+      );
       const core = new PbftNode(boot, { ...tuning, group, keys, machine, founded });
       return { core, output: core.begin(boot.records) };
     },
@@ -119,16 +120,4 @@ const groupOf = (keys: readonly string[], { interval, window, snapshotAfter }: T
   const faulty = Math.floor((replicas - 1) / 3);
   const limits = { window, interval, snapshotAfter, batchLengthMax: OPERATION_LENGTH_MAX };
   return { replicas, faulty, ...limits };
-};
-
-/** Returns a log's first record. @throws Error if the log has another one */
-const foundingOf = (
-  { records: [first] }: Boot<PbftTypes>,
-  settings: Readonly<Record<string, string>>,
-): PbftRecord => {
-  const recorded = first?.kind === "founded" ? first.settings : {};
-  for (const [name, value] of Object.entries(settings))
-    if (first !== undefined && recorded[name] !== value)
-      throw new Error(`the log was written with ${name} ${recorded[name]}, not ${value}`);
-  return { kind: "founded", version: 1, settings };
 };

@@ -1,6 +1,6 @@
 /** Unit tests of what the consensus protocols share. */
 import { describe, expect, it } from "vitest";
-import { LeaseClock } from "../../impl/consensus/lease.ts";
+import { LEASE_DEFAULTS, LeaseClock } from "../../impl/consensus/lease.ts";
 import { ConfirmedReads, Reads } from "../../impl/consensus/reads.ts";
 import {
   piecesOf,
@@ -75,7 +75,7 @@ describe("waiting reads", () => {
 
 describe("a lease clock", () => {
   it("counts from the start of a round, allows for drift, and forgets earlier terms", () => {
-    const clock = new LeaseClock(300, 0.2);
+    const clock = new LeaseClock(300, { ...LEASE_DEFAULTS, leaseReads: true, clockDrift: 0.2 });
     clock.noteRound(1, 1, 0);
     clock.noteRound(1, 1, 90);
     clock.noteRound(1, 2, 100);

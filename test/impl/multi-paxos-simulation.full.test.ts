@@ -7,7 +7,7 @@ import { PARTITIONS_ONLY, runRandomSchedule } from "./random-schedule.ts";
 const RUNS = sized(20, 1_000);
 
 /** Makes promises, retransmissions and catch-up take several messages, and snapshots necessary. */
-const SMALL = { messageLength: 100, tailLength: 0, window: 3, queueLength: 100 };
+const SMALL = { batchLengthMax: 100, tailLength: 0, window: 3, backlogLengthMax: 100 };
 
 describe("simulated Multi-Paxos servers", () => {
   it.each<[number, Partial<Options>]>([

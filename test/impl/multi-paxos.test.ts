@@ -19,7 +19,7 @@ describe("a Multi-Paxos leader", () => {
     expect(cluster.node(2).applied).toEqual(commands);
   });
 
-  it.each([{ window: 1 }, { windowLength: 1 }])(
+  it.each([{ window: 1 }, { windowLengthMax: 1 }])(
     "batches while its window is full: %j",
     (options) => {
       const cluster = new PaxosCluster(options);
@@ -103,7 +103,7 @@ describe("a Multi-Paxos leader", () => {
   });
 
   it("bounds what it takes and what it sends while nobody responds, and answers in time", () => {
-    const limits = { messageLength: 1_000, windowLength: 5_000, queueLength: 10_000 };
+    const limits = { batchLengthMax: 1_000, windowLengthMax: 5_000, backlogLengthMax: 10_000 };
     const cluster = new PaxosCluster({ ...limits, checkQuorum: false });
     cluster.silence(0);
     const answers = numbered(1_000).map((command) => cluster.propose(0, command));
@@ -153,7 +153,7 @@ describe("a Multi-Paxos election", () => {
   );
 
   it("collects a long promise in pages", () => {
-    const cluster = new PaxosCluster({ messageLength: 200 });
+    const cluster = new PaxosCluster({ batchLengthMax: 200 });
     cluster.passes = ({ to, message }) => to !== 2 && message.kind !== "chosen";
     cluster.write(0, ...numbered(10));
     cluster.silence(0);
@@ -175,7 +175,7 @@ describe("a Multi-Paxos election", () => {
 
 describe("a lagging Multi-Paxos server", () => {
   it("catches up in bounded messages as soon as its link is up, without further heartbeats", () => {
-    const cluster = new PaxosCluster({ messageLength: 1_000 });
+    const cluster = new PaxosCluster({ batchLengthMax: 1_000 });
     cluster.isolate(2);
     cluster.write(0, ...numbered(300));
     cluster.heal();
@@ -209,16 +209,14 @@ describe("a lagging Multi-Paxos server", () => {
 
 describe("Multi-Paxos with bad input", () => {
   it.each([
-    [0, [0], "node 0 of 0"],
-    [1, [0, 1, 2], "node 1 of 0, 1, 2"],
-  ])("refuses the log of another node or cluster: %d of %j", (self, peers, other) => {
+    [0, [0], "founders 0 1 2, not founders 0"],
+    [1, [0, 1, 2], "node 0, not node 1"],
+  ])("refuses the log of another node or cluster: %d of %j", (self, peers, difference) => {
     const cluster = new PaxosCluster();
     cluster.write(0, "a");
     cluster.compact(0);
     const boot = { self, peers, incarnation: 2, records: cluster.node(0).disk };
-    expect(() => multiPaxos().start(boot)).toThrow(
-      `the log belongs to node 0 of 0, 1, 2, not to ${other}`,
-    );
+    expect(() => multiPaxos().start(boot)).toThrow(`the log was written with ${difference}`);
   });
 
   it("is not held up by huge slots or unknown senders", () => {
@@ -243,8 +241,8 @@ describe("Multi-Paxos with bad input", () => {
 
   it.each<[Partial<Options>, RegExp]>([
     [{ window: 0 }, /option window/],
-    [{ batchSizeMax: Number.NaN }, /option batchSizeMax/],
-    [{ heartbeat: 500 }, /electionTimeout must be longer than heartbeat/],
+    [{ commandsPerSlot: Number.NaN }, /option commandsPerSlot/],
+    [{ heartbeat: 500 }, /electionTimeout must be at least twice the heartbeat/],
     [{ leaseReads: true, checkQuorum: false }, /leaseReads needs checkQuorum/],
   ])("rejects the options %j", (options, message) => {
     expect(() => multiPaxos(options)).toThrow(message);

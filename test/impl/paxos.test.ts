@@ -118,8 +118,10 @@ describe("running Paxos nodes", () => {
   it("refuse a log that was written with other acceptors", () => {
     const nodes = new Nodes(paxos());
     nodes.settle();
-    const boot = { self: 0, peers: [0], incarnation: 2, records: nodes.node(0).disk };
-    expect(() => paxos().start(boot)).toThrow(/belongs to node 0 with .* acceptors 0 1 2/);
+    const boot = { self: 0, peers: [0, 1, 2], incarnation: 2, records: nodes.node(0).disk };
+    expect(() => paxos({ acceptors: [0] }).start(boot)).toThrow(
+      "with acceptors 0 1 2, not acceptors 0",
+    );
   });
 
   it.each<[Partial<Options>, RegExp]>([

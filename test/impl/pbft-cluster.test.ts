@@ -131,8 +131,8 @@ describe("PBFT after restarts", () => {
   });
 
   it.each<[Partial<PbftOptions>, string]>([
-    [{ cluster: "other" }, "cluster test, not other"],
-    [{ interval: 8 }, "interval 32, not 8"],
+    [{ cluster: "other" }, "cluster test, not cluster other"],
+    [{ interval: 8 }, "interval 32, not interval 8"],
     [{ publicKeys: [0, 2, 1, 3].map((at) => optionsAt(0).publicKeys[at]!) }, "publicKeys"],
   ])("refuses a log with other settings (%#)", (options, error) => {
     const cluster = clusterOf();

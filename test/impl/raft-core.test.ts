@@ -122,7 +122,7 @@ describe("a Raft leader", () => {
   });
 
   it.each([0, 1_000])("bounds what it accepts and sends, for commands of length %d", (length) => {
-    const limits = { batchLengthMax: 2_200, windowLengthMax: 5_000, uncommittedLengthMax: 20_000 };
+    const limits = { batchLengthMax: 2_200, windowLengthMax: 5_000, backlogLengthMax: 20_000 };
     const { cluster, leader, write, hold } = start(limits);
     const held = hold(({ to }) => to !== 0);
     const command = "x".repeat(length);
@@ -212,9 +212,10 @@ describe("a Raft snapshot", () => {
   });
 
   it.each([
-    ["once, even if the transfer outlasts several compactions", 10_000, 1],
-    ["again if the entries since then exceed the limit of the tail", 100, 2],
-  ])("is sent %s", (_, tailLengthMax, installs) => {
+    ["once, even if the transfer outlasts several compactions", 10_000, "later", 1],
+    ["once if the entries since then are few for the size of the state", 100, "x".repeat(300), 1],
+    ["again if the entries since then exceed the limit of the tail", 100, "later", 2],
+  ])("is sent %s", (_, tailLengthMax, state, installs) => {
     const { cluster, leader, third, write, compact, hold } = start({ ...NO_TAIL, tailLengthMax });
     cluster.isolate(2);
     write("x");
@@ -223,7 +224,7 @@ describe("a Raft snapshot", () => {
     const held = hold(({ message }) => message.kind === "install");
     for (let round = 0; round < 10; round++) {
       write("y");
-      compact(leader, "later");
+      compact(leader, state);
       cluster.run(300);
     }
     cluster.heal();
@@ -335,11 +336,10 @@ describe("a Raft server", () => {
     const { third, compact } = start();
     for (const isCompacted of [false, true]) {
       if (isCompacted) compact(third, "state");
-      const was = "the log is of node 2 in a cluster founded by 0, 1, 2";
       expect(() => recover(2, third.disk, [2])).toThrow(
-        `${was}, not of node 2 in a cluster founded by 2`,
+        "the log was written with founders 0 1 2, not founders 2",
       );
-      expect(() => recover(1, third.disk)).toThrow(was);
+      expect(() => recover(1, third.disk)).toThrow("with node 2, not node 1");
       expect(recover(2, third.disk, [2, 1, 0]).core.view().term).toBe(1);
     }
   });
@@ -383,7 +383,7 @@ describe("a Raft server", () => {
   it.each([
     [{ window: -1 }, "raft: option window: Expected a whole number from 0"],
     [{ prevote: true }, "raft: option prevote: is unexpected"],
-    [{ electionTimeout: 50 }, "electionTimeout must be longer than heartbeat"],
+    [{ electionTimeout: 50 }, "electionTimeout must be at least twice the heartbeat"],
     [{ leaseReads: true, checkQuorum: false }, "leaseReads needs checkQuorum"],
   ])("rejects the options %j", (options, message) => {
     expect(() => raft(options as Partial<RaftOptions>)).toThrow(message);

@@ -10,7 +10,7 @@ const RUNS = sized(5, 300);
 const SMALL: Partial<RaftOptions> = {
   batchLengthMax: 150,
   windowLengthMax: 400,
-  uncommittedLengthMax: 2_000,
+  backlogLengthMax: 2_000,
   tailLength: 0,
   tailLengthMax: 200,
 };
@@ -49,6 +49,15 @@ describe("five simulated Raft servers", () => {
     for (let run = 0; run < 4 * RUNS; run++)
       installed += runRandomSchedule(raft(options), prngOf(100, run)).installed;
     expect(installed).toBeGreaterThan(RUNS);
+  });
+
+  it("stay safe if two of them join later", () => {
+    let acknowledged = 0;
+    for (let run = 0; run < 4 * RUNS; run++)
+      acknowledged += runRandomSchedule(raft(SMALL), prngOf(101, run), {
+        peers: [0, 1, 2],
+      }).acknowledged;
+    expect(acknowledged).toBeGreaterThan(10 * RUNS);
   });
 
   it.each([true, false])(

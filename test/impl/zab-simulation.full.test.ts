@@ -7,13 +7,19 @@ import { runRandomSchedule } from "./random-schedule.ts";
 const RUNS = sized(10, 1_000);
 
 /** Limits that a few short commands reach, so that batches, evictions and snapshots are common. */
-const SMALL = { batchSize: 250, windowSize: 400, backlogSize: 2_000, tailSize: 1, lagSize: 500 };
+const SMALL = {
+  batchLengthMax: 250,
+  windowLengthMax: 400,
+  backlogLengthMax: 2_000,
+  tailLength: 1,
+  tailLengthMax: 500,
+};
 
 describe("simulated ZAB servers", () => {
   it.each<[number, Partial<ZabOptions>]>([
     [3, {}],
     [3, SMALL],
-    [4, { ...SMALL, windowSize: 1, tailSize: 500 }],
+    [4, { ...SMALL, windowLengthMax: 1, tailLength: 500 }],
     [5, SMALL],
   ])("stay safe under faults, and converge afterwards: %d with %j", (size, options) => {
     const runs = Array.from({ length: RUNS }, (_, run) =>

@@ -134,7 +134,7 @@ describe("a ZAB ensemble", () => {
   });
 
   it("serves a key-value store through leader changes and snapshots, on a level disk", () => {
-    const store = replicated(zab({ tailSize: 1 }), keyValueStore, { snapshotAfter: 1_000 });
+    const store = replicated(zab({ tailLength: 1 }), keyValueStore, { snapshotAfter: 1_000 });
     const cluster = new Cluster(store);
     for (let round = 0; round < 3; round++) {
       const [absent, node] = [round % 3, cluster.node((round + 1) % 3)];
@@ -171,7 +171,7 @@ describe("a ZAB leader", () => {
   });
 
   it("refuses what is too large, and proposals while its backlog is full", () => {
-    const cluster = start({ backlogSize: 1_000 });
+    const cluster = start({ backlogLengthMax: 1_000 });
     const leader = cluster.node(2);
     const large = propose(leader, "x".repeat(2 ** 20 + 1));
     const answers = commands(12).map((command) => propose(leader, command));
@@ -183,7 +183,7 @@ describe("a ZAB leader", () => {
   });
 
   it("sends a silent follower one window, and the rest once it answers", () => {
-    const cluster = start({ windowSize: 1_000 });
+    const cluster = start({ windowLengthMax: 1_000 });
     const { held, deliver } = holdUp(cluster, ({ to }) => to === 0);
     write(cluster, 2, commands(100));
     expect(held.filter(({ message }) => message.kind === "proposal")).toHaveLength(10);
@@ -218,7 +218,7 @@ describe("a ZAB leader", () => {
 });
 
 describe("synchronization", () => {
-  const SMALL = { batchSize: 300, windowSize: 600, tailSize: 500 };
+  const SMALL = { batchLengthMax: 300, windowLengthMax: 600, tailLength: 500 };
 
   /** Leaves node 0 without 50 transactions of an earlier epoch than the leader's. */
   const withLaggard = (): Ensemble => {
@@ -317,8 +317,8 @@ describe("synchronization", () => {
   });
 
   /** Compacts after each step of a transfer, and returns the pieces that it began with. */
-  const transferSlowly = (lagSize: number) => {
-    const cluster = start({ ...SMALL, lagSize });
+  const transferSlowly = (tailLengthMax: number) => {
+    const cluster = start({ ...SMALL, tailLengthMax });
     const [leader, chunks] = [cluster.node(2), commands(8)];
     cluster.isolate(0);
     write(cluster, 2, commands(20));
@@ -409,9 +409,9 @@ describe("a ZAB server's start", () => {
     compact(cluster.node(0));
     const { disk } = cluster.node(0);
     expect(() => recover(0, disk, [0])).toThrow(
-      "the log belongs to server 0 of 0, 1, 2, not to server 0 of 0",
+      "the log was written with founders 0 1 2, not founders 0",
     );
-    expect(() => recover(1, disk)).toThrow("not to server 1 of 0, 1, 2");
+    expect(() => recover(1, disk)).toThrow("with node 0, not node 1");
     expect(() => recover(3, [])).toThrow("ZAB has fixed members: there is no server 3 of 0, 1, 2");
   });
 
@@ -428,7 +428,7 @@ describe("a ZAB server's start", () => {
 
   it("refuses wrong options and malformed zxids", () => {
     expect(() => zab({ heartbeat: 400 })).toThrow("at least twice the heartbeat");
-    expect(() => zab({ windowSize: 0 })).toThrow("zab: option windowSize");
+    expect(() => zab({ windowLengthMax: 0 })).toThrow("zab: option windowLengthMax");
     for (const zxid of [1, "-0x1", `0x${"f".repeat(99)}`])
       expect(() => zab().codecs.message.decode({ kind: "commit", zxid })).toThrow(/^zxid: /);
   });

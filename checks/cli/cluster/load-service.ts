@@ -17,7 +17,7 @@ const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {
   },
   zab: async () => {
     const { default: zab } = await import("../../../impl/consensus/zab.ts");
-    return storeOn(zab(), zab({ tailSize: SHORT_TAIL }));
+    return storeOn(zab(), zab({ tailLength: SHORT_TAIL }));
   },
   pbft: async () => {
     const { default: pbft } = await import("../../../impl/traitors/pbft.ts");

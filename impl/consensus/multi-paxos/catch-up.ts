@@ -2,6 +2,7 @@
  * Brings lagging servers up to date. A follower asks for the next entries as soon as it has the
  * previous ones, so the transfer goes as fast as the link allows, with one message in flight.
  */
+import { heldLengthOf } from "../log-options.ts";
 import { SnapshotReceiver, SnapshotSender } from "../snapshot-transfer.ts";
 import { pageOf } from "./lengths.ts";
 import type { Options } from "./options.ts";
@@ -12,8 +13,6 @@ import type { MessageOf } from "./values.ts";
 /** The heartbeat intervals after which a message counts as lost, and a follower as gone. */
 const RETRY_TICKS = 4;
 const IDLE_TICKS = 10 * RETRY_TICKS;
-/** How much longer than the snapshot the entries may be that are held for a lagging follower. */
-const HELD_LENGTH_MAX = 2 ** 26;
 
 /** What a leader knows of a follower that is catching up. */
 interface Transfer {
@@ -83,7 +82,7 @@ export class CatchUp {
     const { log } = this.#storage;
     if (needs < log.first) return this.#sendSnapshot(site, this.#senderFor(site, needs));
     this.#transfers.set(site, { needs, sender: null, activeAt: this.#tick });
-    const entries = pageOf(log.entriesFrom(needs), this.#options.messageLength);
+    const entries = pageOf(log.entriesFrom(needs), this.#options.batchLengthMax);
     if (entries.length > 0)
       this.#outbox.send(site, { kind: "entries", entries, firstUnknown: log.firstUnknown });
   }
@@ -102,7 +101,7 @@ export class CatchUp {
   trim(): void {
     const { log } = this.#storage;
     const needed = Math.min(...[...this.#transfers.values()].map(({ needs }) => needs));
-    const heldMax = log.snapshot.chunks.reduce((sum, { length }) => sum + length, HELD_LENGTH_MAX);
+    const heldMax = heldLengthOf(log.snapshot.chunks, this.#options);
     const { tailLength } = this.#options;
     log.trim((slot, length) => length <= tailLength || (slot >= needed && length <= heldMax));
   }

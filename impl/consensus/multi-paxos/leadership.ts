@@ -41,7 +41,9 @@ export class Leadership {
 
   /** Whether the window allows another proposal. */
   get hasRoom(): boolean {
-    return this.#open.size < this.#options.window && this.#openLength < this.#options.windowLength;
+    return (
+      this.#open.size < this.#options.window && this.#openLength < this.#options.windowLengthMax
+    );
   }
 
   openSlot({ slot, batch }: Entry): void {
@@ -64,7 +66,7 @@ export class Leadership {
   /** Returns the first entries that a server has left unacknowledged for a heartbeat interval. */
   overdueAt(site: number): readonly Entry[] {
     const isOverdue = ({ slot, sites }: Open) => slot < this.#overdue && !sites.has(site);
-    return pageOf([...this.#open.values()].filter(isOverdue), this.#options.messageLength);
+    return pageOf([...this.#open.values()].filter(isOverdue), this.#options.batchLengthMax);
   }
 
   endInterval(): void {

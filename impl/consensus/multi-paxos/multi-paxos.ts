@@ -12,15 +12,18 @@ import {
 } from "../../core.ts";
 import { ElectionTimers, LeaseClock } from "../lease.ts";
 import type { Read } from "../reads.ts";
-import type { LogCore, LogRequest, LogView } from "../replicated-log.ts";
+import {
+  COMMAND_LENGTH_MAX,
+  type LogCore,
+  type LogRequest,
+  type LogView,
+} from "../replicated-log.ts";
 import type { Leadership } from "./leadership.ts";
 import type { Options } from "./options.ts";
 import { Outbox } from "./outbox.ts";
 import { Requests } from "./requests.ts";
 import { Server } from "./server.ts";
 import type { Message, MultiPaxosTypes } from "./values.ts";
-
-const COMMAND_LENGTH_MAX = 2 ** 20;
 
 export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   readonly server: Server;
@@ -29,7 +32,7 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   readonly #outbox: Outbox;
   readonly #requests: Requests;
   readonly #timers: ElectionTimers;
-  readonly #lease: LeaseClock | null;
+  readonly #clock: LeaseClock;
   /** Who the pending requests rely on: this server's leadership, or another leader. */
   #reliedOn: Leadership | number | null = null;
 
@@ -42,9 +45,8 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
     this.#outbox = new Outbox(peers.filter((site) => site !== self));
     this.server = new Server(boot, options, this.#outbox);
     this.#requests = new Requests(options, this.#outbox);
-    const { electionTimeout, leaseReads, clockDrift } = options;
-    this.#timers = new ElectionTimers(electionTimeout);
-    this.#lease = leaseReads ? new LeaseClock(electionTimeout, clockDrift) : null;
+    this.#timers = new ElectionTimers(options.electionTimeout);
+    this.#clock = new LeaseClock(options.electionTimeout, options);
   }
 
   get leader(): number | null {
@@ -142,8 +144,7 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
   }
 
   #readFor(read: Omit<Read, "index">, now?: number): void {
-    const freshFrom = now === undefined ? undefined : this.#lease?.freshFrom(now);
-    this.server.leadership?.read(read, this.server.log.last, freshFrom ?? Infinity);
+    this.server.leadership?.read(read, this.server.log.last, this.#clock.freshFrom(now));
   }
 
   /** The commands of a turn share a slot, and its reads share a heartbeat round. */
@@ -171,8 +172,7 @@ export class MultiPaxos implements LogCore<MultiPaxosTypes> {
       // Followers learn of a new leader from its first heartbeat.
       if (leadership !== null) this.#setHeartbeat(0);
     }
-    if (leadership !== null && now !== undefined)
-      this.#lease?.noteRound(acceptor.promised, leadership.rounds.sent, now);
+    if (leadership !== null) this.#clock.noteRound(acceptor.promised, leadership.rounds.sent, now);
     if (this.server.takeTimer()) this.#outbox.add({ timers: this.#timers.restart() });
     return this.#outbox.take();
   }

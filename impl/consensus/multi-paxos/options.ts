@@ -1,39 +1,19 @@
 /** Extensions and limits of a Multi-Paxos server. They must be equal on all servers of a cluster. */
 import { Schema as S } from "@effect/schema";
-import { Natural, optionsOf, Positive } from "../../codec.ts";
+import { optionsOf, Positive } from "../../codec.ts";
 import type { Command } from "../../core.ts";
-import { DEFAULT_TIMING } from "../replicated-log.ts";
+import { checkLease, LEASE_DEFAULTS, LeaseOptions } from "../lease.ts";
+import { checkTiming, LOG_DEFAULTS, LogOptions } from "../log-options.ts";
 
 type Identify = (command: Command) => readonly [client: number, number: number];
 
 const Options = S.Struct({
-  heartbeat: Positive,
-  electionTimeout: Positive,
-  /** A server checks that it could win before it starts a ballot, which would depose the leader. */
-  preVote: S.Boolean,
-  /**
-   * A leader steps down when no majority responds, and a server with a live leader ignores prepare
-   * requests. Required for lease reads.
-   */
-  checkQuorum: S.Boolean,
-  /** A leader serves reads without messages while its lease lasts. They rely on `clockDrift`. */
-  leaseReads: S.Boolean,
-  /** The fraction by which the rate of any clock may differ from real time. */
-  clockDrift: S.Number.pipe(S.nonNegative(), S.lessThan(1)),
-  /** The most slots in flight, and their total length. Commands that find no room are batched. */
+  ...LogOptions.fields,
+  ...LeaseOptions.fields,
+  /** The most slots in flight. Commands that find no room wait, and are batched. */
   window: Positive,
-  windowLength: Positive,
   /** The most commands in one slot. */
-  batchSizeMax: Positive,
-  /**
-   * The length at which a batch, a promise, a retransmission or a catch-up message is full. JSON
-   * may inflate it sixfold, and it must still fit in a frame.
-   */
-  messageLength: S.Int.pipe(S.between(1, 2 ** 21)),
-  /** The length of the commands that wait for the window, from which more are refused as `busy`. */
-  queueLength: Positive,
-  /** The length of the entries kept behind a snapshot, which spare a slow server the snapshot. */
-  tailLength: Natural,
+  commandsPerSlot: Positive,
   /**
    * Reads the client and its request number, from 1, out of a command. A command whose number is not
    * above its client's last applied one is skipped, and refused as `duplicate`. Without this, each
@@ -42,31 +22,20 @@ const Options = S.Struct({
   identify: S.NullOr(
     S.declare((value): value is Identify => typeof value === "function", { title: "a function" }),
   ),
-});
+}).pipe(
+  S.filter((options) => checkTiming(options)),
+  S.filter((options) => checkLease(options)),
+);
 export type Options = typeof Options.Type;
 
 const DEFAULTS: Options = {
-  ...DEFAULT_TIMING,
-  preVote: true,
-  checkQuorum: true,
-  leaseReads: false,
-  clockDrift: 0.1,
+  ...LOG_DEFAULTS,
+  ...LEASE_DEFAULTS,
   window: 64,
-  windowLength: 2 ** 22,
-  batchSizeMax: 1_024,
-  messageLength: 2 ** 20,
-  queueLength: 2 ** 24,
-  tailLength: 2 ** 22,
+  commandsPerSlot: 1_024,
   identify: null,
 };
 
-const Consistent = Options.pipe(
-  S.filter(({ electionTimeout, heartbeat, leaseReads, checkQuorum }) => {
-    if (electionTimeout <= heartbeat) return "electionTimeout must be longer than heartbeat";
-    return checkQuorum || !leaseReads || "leaseReads needs checkQuorum";
-  }),
-);
-
 /** Fills in default options. @throws TypeError if one is invalid */
 export const withDefaults = (given: Partial<Options>): Options =>
-  optionsOf("multi-paxos", Consistent, DEFAULTS, given);
+  optionsOf("multi-paxos", Options, DEFAULTS, given);

@@ -37,7 +37,7 @@ export class Requests {
   }
 
   get isBusy(): boolean {
-    return this.#queueLength >= this.#options.queueLength;
+    return this.#queueLength >= this.#options.backlogLengthMax;
   }
 
   enqueue(id: number, command: Command): void {
@@ -48,12 +48,12 @@ export class Requests {
 
   /** Removes the next commands from the queue, to be proposed in a slot. */
   takeBatch(slot: number): Batch {
-    const { batchSizeMax, messageLength } = this.#options;
+    const { commandsPerSlot, batchLengthMax } = this.#options;
     const [batch, ids]: [Command[], number[]] = [[], []];
     let length = 0;
     for (const [id, command] of this.#queue) {
       length += lengthOfCommand(command);
-      if (batch.length >= batchSizeMax || (length > messageLength && batch.length > 0)) break;
+      if (batch.length >= commandsPerSlot || (length > batchLengthMax && batch.length > 0)) break;
       batch.push(command);
       ids.push(id);
       this.#dequeue(id);

@@ -5,9 +5,6 @@
 import { reachedByMajority } from "../majority.ts";
 import { type Read, Reads } from "../reads.ts";
 
-/** A leader without a majority drops further reads, which then time out. */
-const WAITING_MAX = 2 ** 17;
-
 export class Rounds {
   readonly #self: number;
   readonly #servers: readonly number[];
@@ -16,7 +13,6 @@ export class Rounds {
   #sent = 0;
   /** The latest heartbeat round that a majority has acknowledged. */
   #ackedRound = 0;
-  #waiting = 0;
   /** The latest heartbeat round when the leader last checked that a majority still responds. */
   #checked = 0;
 
@@ -59,16 +55,13 @@ export class Rounds {
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read(read: Read, freshFrom: number): void {
-    if (this.#waiting >= WAITING_MAX) return;
-    this.#waiting++;
+    if (this.#reads.isFull) return;
     const ackedRound = this.#ackedRound;
     const isLeased = ackedRound > 0 && ackedRound >= freshFrom;
     this.#reads.add(read, isLeased ? ackedRound : this.#reads.beginRound());
   }
 
   takeReads(): readonly Read[] {
-    const reads = this.#reads.takeConfirmed(this.#ackedRound);
-    this.#waiting -= reads.length;
-    return reads;
+    return this.#reads.takeConfirmed(this.#ackedRound);
   }
 }

@@ -237,7 +237,7 @@ export class Server {
     if (first <= this.log.snapshot.slot) return;
     this.#restartsTimer = true;
     const [all, ballot] = [this.acceptor.acceptedFrom(first), this.acceptor.promised];
-    const accepted = pageOf(all, this.#options.messageLength);
+    const accepted = pageOf(all, this.#options.batchLengthMax);
     const hasMore = accepted.length < all.length;
     this.#outbox.send(to, { kind: "promise", ballot, accepted, hasMore });
   }

@@ -1,14 +1,13 @@
 /** Keeps a Multi-Paxos server's log on its disk, and recovers the log and the acceptor from it. */
 import { match } from "ts-pattern";
 import type { Boot } from "../../core.ts";
+import { type Founding, foundingOf } from "../../parts/founding.ts";
 import { piecesOf, SnapshotReceiver } from "../snapshot-transfer.ts";
 import { Acceptor } from "./acceptor.ts";
 import { Log } from "./log.ts";
 import type { Options } from "./options.ts";
 import type { Outbox } from "./outbox.ts";
 import type { DiskRecord, Entry, MultiPaxosTypes, Snapshot } from "./values.ts";
-
-type Founded = Extract<DiskRecord, { readonly kind: "founded" }>;
 
 /** The most chosen slots that a restart forgets, however rare heartbeats are. */
 const UNRECORDED_MAX = 1_024;
@@ -17,17 +16,17 @@ export class Storage {
   readonly acceptor: Acceptor;
   readonly log: Log;
   readonly #outbox: Outbox;
-  readonly #founded: Founded;
+  readonly #founding: Founding;
   /** The slots up to this one are recorded as chosen. */
   #recorded: number;
 
   /** @throws Error if the records are those of another node or cluster */
-  constructor({ self, peers, records }: Boot<MultiPaxosTypes>, options: Options, outbox: Outbox) {
-    const servers = peers.toSorted((one, other) => one - other);
-    this.#founded = { kind: "founded", version: 1, self, servers };
+  constructor(boot: Boot<MultiPaxosTypes>, options: Options, outbox: Outbox) {
+    const { records } = boot;
+    this.#founding = foundingOf(boot);
     [this.acceptor, this.log] = [new Acceptor(outbox), new Log(options.identify)];
     this.#outbox = outbox;
-    if (records.length === 0) outbox.add({ records: [this.#founded] });
+    if (records.length === 0) outbox.add({ records: [this.#founding] });
     const pieces = new SnapshotReceiver();
     for (const record of records) this.#restore(record, pieces);
     this.#recorded = this.log.firstUnknown - 1;
@@ -70,7 +69,7 @@ export class Storage {
     const pieces = piecesOf(slot, chunks).map((piece) => ({ kind: "snapshot", piece }) as const);
     const chosen = this.#takeChosen(slot + 1);
     this.#outbox.add({
-      checkpoint: [this.#founded, ...pieces, ...this.acceptor.records, ...chosen],
+      checkpoint: [this.#founding, ...pieces, ...this.acceptor.records, ...chosen],
     });
   }
 
@@ -99,10 +98,7 @@ export class Storage {
         if (!this.#adopt({ slot: piece.index, chunks }))
           throw new Error(`the snapshot of slot ${piece.index} lacks its client table`);
       })
-      .with({ kind: "founded" }, (founded) => {
-        const [was, is] = [founded, this.#founded].map(describe);
-        if (was !== is) throw new Error(`the log belongs to ${was}, not to ${is}`);
-      })
+      .with({ kind: "founded" }, () => {})
       .exhaustive();
   }
 
@@ -114,5 +110,3 @@ export class Storage {
     }
   }
 }
-
-const describe = ({ self, servers }: Founded): string => `node ${self} of ${servers.join(", ")}`;

@@ -1,6 +1,7 @@
 /** The messages and disk records of Multi-Paxos. */
 import { Schema as S } from "@effect/schema";
 import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import { Founding } from "../../parts/founding.ts";
 import { ReadIndex, ReadRequest } from "../reads.ts";
 import type { LogTypes } from "../replicated-log.ts";
 import { Piece } from "../snapshot-transfer.ts";
@@ -30,8 +31,7 @@ export interface Snapshot {
 }
 
 export const DiskRecord = S.Union(
-  /** The first record. With other servers, majorities would no longer intersect. */
-  variant("founded", { version: S.Literal(1), self: Natural, servers: S.Array(Natural) }),
+  Founding,
   variant("promised", { ballot: Natural }),
   variant("accepted", Proposal.fields),
   /** The proposals that are accepted in these slots, at this point of the log, are chosen. */

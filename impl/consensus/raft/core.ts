@@ -1,16 +1,22 @@
 /** A Raft server as a core: dispatches inputs to it, sets its timers and answers its requests. */
 import { match } from "ts-pattern";
-import type { Boot, Input, Output, Timer } from "../../core.ts";
+import { after, type Boot, type Input, NONE, type Output, type Timer } from "../../core.ts";
 import { OutputBuilder } from "../../output-builder.ts";
 import { ElectionTimers, LeaseClock } from "../lease.ts";
-import type { LogCore, LogRequest, LogTypes, LogView } from "../replicated-log.ts";
+import {
+  COMMAND_LENGTH_MAX,
+  type LogCore,
+  type LogRequest,
+  type LogTypes,
+  type LogView,
+} from "../replicated-log.ts";
 import { SortedQueue } from "../sorted-queue.ts";
 import { areValid, type Members, votersOf } from "./membership.ts";
 import type { Options } from "./options.ts";
 import { isQuorum } from "./quorum.ts";
 import { Raft } from "./raft.ts";
 import { Requests } from "./requests.ts";
-import { type Content, type DiskRecord, type Effects, NONE, type Position } from "./values.ts";
+import { type Content, type DiskRecord, type Effects, type Position } from "./values.ts";
 
 export interface RaftTypes extends LogTypes {
   readonly message: Content;
@@ -26,8 +32,6 @@ export interface RaftView extends LogView {
 
 type Request<Kind> = Extract<LogRequest, { readonly kind: Kind }>;
 
-const COMMAND_LENGTH_MAX = 2 ** 20;
-
 export class RaftCore implements LogCore<RaftTypes> {
   /** The server, for inspection. */
   readonly raft: Raft;
@@ -35,7 +39,7 @@ export class RaftCore implements LogCore<RaftTypes> {
   readonly #options: Options;
   readonly #requests = new Requests();
   readonly #timers: ElectionTimers;
-  readonly #clock: LeaseClock | null;
+  readonly #clock: LeaseClock;
   /** The timers `heartbeat` and `requests`, if they are set. */
   #isBeating = false;
   #isTicking = false;
@@ -51,10 +55,10 @@ export class RaftCore implements LogCore<RaftTypes> {
   #now: number | undefined;
 
   constructor(boot: Boot<RaftTypes>, options: Options) {
-    const { electionTimeout, leaseReads, clockDrift } = options;
+    const { electionTimeout } = options;
     [this.raft, this.#self, this.#options] = [new Raft(boot, options), boot.self, options];
     this.#timers = new ElectionTimers(electionTimeout);
-    this.#clock = leaseReads ? new LeaseClock(electionTimeout, clockDrift) : null;
+    this.#clock = new LeaseClock(electionTimeout, options);
   }
 
   /** A removed server no longer receives the log, so it knows no leader that would serve it. */
@@ -111,7 +115,7 @@ export class RaftCore implements LogCore<RaftTypes> {
   }
 
   get #freshFrom(): number {
-    return this.#now === undefined ? Infinity : (this.#clock?.freshFrom(this.#now) ?? Infinity);
+    return this.#clock.freshFrom(this.#now);
   }
 
   #flush(): Output<RaftTypes> {
@@ -226,8 +230,7 @@ export class RaftCore implements LogCore<RaftTypes> {
     const { leadership, term, log } = this.raft;
     const mark = later.length > 0 ? ++this.#marks : undefined;
     if (mark !== undefined) this.#unsynced.add(mark, log.last);
-    if (leadership !== null && this.#now !== undefined)
-      this.#clock?.noteRound(term, leadership.round, this.#now);
+    if (leadership !== null) this.#clock.noteRound(term, leadership.round, this.#now);
     const events = this.#requests.takeEvents(effects);
     let timers = effects.restartsTimer ? this.#timers.restart() : set;
     if (leadership !== null && !this.#isBeating) {
@@ -241,8 +244,6 @@ export class RaftCore implements LogCore<RaftTypes> {
     return { records, later, mark, messages, timers, events, checkpoint };
   }
 }
-
-const after = (name: string, time: number): Timer => ({ name, after: [time, time] });
 
 const IDLE: Effects = {
   records: NONE,

@@ -1,5 +1,6 @@
 /** Consecutive log entries in memory, with the length of any range of them in constant time. */
-import { type Entry, NONE, type Position, START } from "./values.ts";
+import { NONE } from "../../core.ts";
+import { type Entry, type Position, START } from "./values.ts";
 
 /** What an entry costs besides its command, so that limits also bound many short ones. */
 const ENTRY_LENGTH = 64;

@@ -1,5 +1,5 @@
 /** The volatile state and the decisions of a Raft leader. Discarded when it steps down. */
-import type { Command } from "../../core.ts";
+import { type Command, NONE } from "../../core.ts";
 import { type Read, Reads } from "../reads.ts";
 import type { Log } from "./log.ts";
 import {
@@ -14,7 +14,7 @@ import type { Options } from "./options.ts";
 import { Progress } from "./progress.ts";
 import { isQuorum, reachedByQuorum } from "./quorum.ts";
 import { Replication } from "./replication.ts";
-import { type Entry, type Membership, type Message, NONE, type Of } from "./values.ts";
+import { type Entry, type Membership, type Message, type Of } from "./values.ts";
 
 export class Leadership {
   readonly #self: number;
@@ -72,7 +72,7 @@ export class Leadership {
     const { entries, commit, lastIndex } = this.#log;
     // Entries of earlier terms do not count, since they commit only along with a new one.
     const length = entries.lengthOf(Math.max(commit, this.#start - 1), lastIndex);
-    return length >= this.#options.uncommittedLengthMax || this.isTransferring;
+    return length >= this.#options.backlogLengthMax || this.isTransferring;
   }
 
   /**
@@ -176,6 +176,7 @@ export class Leadership {
 
   /** @param freshFrom the oldest heartbeat round recent enough for its acks to grant a lease */
   read({ site, incarnation, id }: Omit<Read, "index">, freshFrom: number): void {
+    if (this.#reads.isFull) return;
     const ackedRound = this.#ackedRound;
     const isLeased = this.#hasLease && ackedRound > 0 && ackedRound >= freshFrom;
     const index = Math.max(this.#log.commit, this.#start);

@@ -1,4 +1,6 @@
 /** The log of a Raft server: a snapshot, the entries, the commit index, and their disk records. */
+import { NONE } from "../../core.ts";
+import { heldLengthOf } from "../log-options.ts";
 import { piecesOf, SnapshotReceiver } from "../snapshot-transfer.ts";
 import { Entries } from "./entries.ts";
 import type { Options } from "./options.ts";
@@ -6,7 +8,6 @@ import {
   type DiskRecord,
   type Entry,
   type Membership,
-  NONE,
   type Position,
   type Snapshot,
   type SnapshotPiece,
@@ -157,9 +158,8 @@ export class Log {
    */
   compact(index: number, chunks: readonly string[], needed: number): void {
     const [term, membership] = [this.termAt(index)!, this.#membershipAt(index)];
-    const { tailLength, tailLengthMax } = this.#options;
-    const held = Math.max(needed, this.#entries.tailOf(index, tailLengthMax));
-    const base = Math.min(held, this.#entries.tailOf(index, tailLength));
+    const held = Math.max(needed, this.#entries.tailOf(index, heldLengthOf(chunks, this.#options)));
+    const base = Math.min(held, this.#entries.tailOf(index, this.#options.tailLength));
     this.#begin({ index, term, membership, chunks }, base);
     this.#isCompacted = true;
   }

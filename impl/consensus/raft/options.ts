@@ -1,21 +1,12 @@
 import { Schema as S } from "@effect/schema";
-import { Natural, optionsOf, Positive } from "../../codec.ts";
-import { DEFAULT_TIMING } from "../replicated-log.ts";
+import { Natural, optionsOf } from "../../codec.ts";
+import { checkLease, LEASE_DEFAULTS, LeaseOptions } from "../lease.ts";
+import { checkTiming, LOG_DEFAULTS, LogOptions } from "../log-options.ts";
 
-/**
- * Extensions, timers and limits of a Raft server. They must be equal on all servers of a cluster.
- * Lengths count the characters or bytes of commands, and a fixed cost for each entry.
- */
+/** Extensions, timers and limits of a Raft server. They must be equal on all servers of a cluster. */
 const Options = S.Struct({
-  heartbeat: Positive,
-  electionTimeout: Positive,
-  /** PreVote: a server checks that it could win before it increments its term for an election. */
-  preVote: S.Boolean,
-  /**
-   * CheckQuorum: a leader steps down when no quorum responds, and a server with a live leader
-   * ignores vote requests. Required for lease reads.
-   */
-  checkQuorum: S.Boolean,
+  ...LogOptions.fields,
+  ...LeaseOptions.fields,
   /** A new leader appends a no-op entry, so that entries of earlier terms commit promptly. */
   noOp: S.Boolean,
   /**
@@ -24,13 +15,6 @@ const Options = S.Struct({
   syncsLater: S.Boolean,
   /** Entries are stored with the commit index, so that a restart applies them without a leader. */
   recordsCommit: S.Boolean,
-  /**
-   * A leader serves reads under a lease, without messages (Raft thesis, 6.4.1). Such a read can be
-   * stale if a clock exceeds `clockDrift`, as when a machine is suspended.
-   */
-  leaseReads: S.Boolean,
-  /** The fraction by which the rate of any server's clock may differ from real time. */
-  clockDrift: S.Number.pipe(S.nonNegative(), S.lessThan(1)),
   /**
    * The milliseconds for which a leader collects more entries for a peer, which trades latency for
    * fewer messages. With 0, it sends them at the end of the turn.
@@ -41,47 +25,22 @@ const Options = S.Struct({
    * message waits for the response to the previous one.
    */
   window: Natural,
-  /** The length of the entries in flight to a peer at which the leader waits for a response. */
-  windowLengthMax: Positive,
-  /**
-   * The maximum length of the entries in one message or record; a longer entry is alone. JSON may
-   * inflate it sixfold, and it must still fit in a frame.
-   */
-  batchLengthMax: S.Int.pipe(S.between(0, 2 ** 21)),
-  /** The length of the uncommitted entries at which a leader refuses proposals as `busy`. */
-  uncommittedLengthMax: Positive,
-  /** The length of the entries that stay in memory behind a snapshot, for followers that lag. */
-  tailLength: Natural,
-  /** The same, while a follower that responds needs them, as it does after a snapshot transfer. */
-  tailLengthMax: Natural,
-});
+}).pipe(
+  S.filter((options) => checkTiming(options)),
+  S.filter((options) => checkLease(options)),
+);
 export type Options = typeof Options.Type;
 
 const DEFAULTS: Options = {
-  ...DEFAULT_TIMING,
-  preVote: true,
-  checkQuorum: true,
+  ...LOG_DEFAULTS,
+  ...LEASE_DEFAULTS,
   noOp: true,
   syncsLater: true,
   recordsCommit: true,
-  leaseReads: false,
-  clockDrift: 0.1,
   linger: 0,
   window: 64,
-  windowLengthMax: 2 ** 21,
-  batchLengthMax: 2 ** 20,
-  uncommittedLengthMax: 2 ** 24,
-  tailLength: 2 ** 20,
-  tailLengthMax: 2 ** 26,
 };
-
-const Consistent = Options.pipe(
-  S.filter(({ electionTimeout, heartbeat, leaseReads, checkQuorum }) => {
-    if (electionTimeout <= heartbeat) return "electionTimeout must be longer than heartbeat";
-    return checkQuorum || !leaseReads || "leaseReads needs checkQuorum";
-  }),
-);
 
 /** Fills in default options. @throws TypeError if one is invalid */
 export const withDefaults = (given: Partial<Options>): Options =>
-  optionsOf("raft", Consistent, DEFAULTS, given);
+  optionsOf("raft", Options, DEFAULTS, given);

@@ -5,7 +5,8 @@
  * Each method takes one input and returns the effects for the host to perform. The host provides
  * clocks, disk, network and randomness. Duplicate and stale inputs do not change the state.
  */
-import type { Boot, Command } from "../../core.ts";
+import { type Boot, type Command, NONE, type Types } from "../../core.ts";
+import { foundersOf, type Founding, foundingOf } from "../../parts/founding.ts";
 import type { Leadership } from "./leadership.ts";
 import { Log } from "./log.ts";
 import { type Members, votersOf } from "./membership.ts";
@@ -17,15 +18,13 @@ import {
   type Effects,
   type Membership,
   type Message,
-  NONE,
   type Position,
 } from "./values.ts";
 import type { Voter } from "./voter.ts";
 
-type Founders = Extract<DiskRecord, { readonly kind: "founders" }>;
-
 export class Raft {
-  readonly #founders: Founders;
+  readonly #self: number;
+  readonly #founding: Founding;
   readonly #isNew: boolean;
   readonly #log: Log;
   readonly #server: Server;
@@ -37,21 +36,10 @@ export class Raft {
    *
    * @throws Error if the records are another server's or another cluster's, or some are missing
    */
-  constructor(
-    {
-      self,
-      peers,
-      incarnation,
-      records,
-    }: Omit<Boot, "records"> & { readonly records: readonly DiskRecord[] },
-    options: Options,
-  ) {
-    const voters = [...new Set(peers)].toSorted((a, b) => a - b);
-    this.#founders = { kind: "founders", version: 1, self, voters };
-    const recorded = records.find((record) => record.kind === "founders");
-    this.#isNew = recorded === undefined;
-    if (recorded !== undefined && describe(recorded) !== describe(this.#founders))
-      throw new Error(`the log is of ${describe(recorded)}, not of ${describe(this.#founders)}`);
+  constructor(boot: Boot<Types & { readonly record: DiskRecord }>, options: Options) {
+    const { self, peers, incarnation, records } = boot;
+    [this.#self, this.#founding, this.#isNew] = [self, foundingOf(boot), records.length === 0];
+    const voters = foundersOf(peers);
     this.#log = new Log({ voters, outgoing: [], learners: [], removed: [] }, options);
     this.#log.restore(records);
     this.#server = new Server(self, incarnation, this.#log, options);
@@ -103,7 +91,7 @@ export class Raft {
 
   /** Whether this server knows that its removal from the cluster is committed. */
   get isRemoved(): boolean {
-    const isOut = ({ removed }: Membership) => removed.includes(this.#founders.self);
+    const isOut = ({ removed }: Membership) => removed.includes(this.#self);
     return isOut(this.#log.membership) && this.#log.openMemberships.every(isOut);
   }
 
@@ -113,9 +101,9 @@ export class Raft {
    */
   start(): Effects {
     const voters = this.#log.openMemberships.flatMap(votersOf);
-    const isAlone = voters.every((site) => site === this.#founders.self);
+    const isAlone = voters.every((site) => site === this.#self);
     const effects = this.#effects(isAlone ? this.#server.electionTimeout() : NONE);
-    const records = this.#isNew ? [this.#founders, ...effects.records] : effects.records;
+    const records = this.#isNew ? [this.#founding, ...effects.records] : effects.records;
     return { ...effects, records, restartsTimer: true };
   }
 
@@ -146,7 +134,7 @@ export class Raft {
    *
    * @param origin the server that waits for the command to be committed
    */
-  propose(command: Command, origin = this.#founders.self): Effects {
+  propose(command: Command, origin = this.#self): Effects {
     this.#server.leadership?.propose(command, origin);
     return this.#effects();
   }
@@ -231,7 +219,7 @@ export class Raft {
       messages: join(messages, responses),
       later: log.takeLater(),
       checkpoint:
-        checkpoint === null ? undefined : [this.#founders, server.voter.ballot, ...checkpoint],
+        checkpoint === null ? undefined : [this.#founding, server.voter.ballot, ...checkpoint],
       installed: log.takeInstalled(),
       committed: log.takeCommitted(),
       reads: server.takeReads(),
@@ -239,9 +227,6 @@ export class Raft {
     };
   }
 }
-
-const describe = ({ self, voters }: Founders): string =>
-  `node ${self} in a cluster founded by ${voters.join(", ")}`;
 
 /** Concatenates two lists, without a copy if one is empty. */
 const join = <Item>(first: readonly Item[], second: readonly Item[]): readonly Item[] => {

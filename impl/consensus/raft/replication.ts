@@ -1,9 +1,10 @@
 /** What a Raft leader sends to each peer: entries, pieces of a snapshot, or the commit index. */
+import { NONE } from "../../core.ts";
 import type { Reads } from "../reads.ts";
 import type { Log } from "./log.ts";
 import type { Options } from "./options.ts";
 import type { Progress } from "./progress.ts";
-import { type Entry, type Message, NONE, type Position, START } from "./values.ts";
+import { type Entry, type Message, type Position, START } from "./values.ts";
 
 export class Replication {
   readonly #term: number;

@@ -1,8 +1,8 @@
 /** The requests that a Raft server has taken, until the log or a timeout decides their answers. */
-import { done, type Event, refused, unknown } from "../../core.ts";
+import { done, type Event, NONE, refused, unknown } from "../../core.ts";
 import { SortedQueue } from "../sorted-queue.ts";
 import { isJoint } from "./membership.ts";
-import { type Effects, type Entry, NONE, type Position } from "./values.ts";
+import { type Effects, type Entry, type Position } from "./values.ts";
 
 /** The election timeouts after which a request is given up: enough for a few elections. */
 const TICKS_MAX = 6;

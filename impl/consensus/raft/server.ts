@@ -1,11 +1,12 @@
 /** The role logic of a Raft server: handles messages and timers, and tracks the leader. */
+import { NONE } from "../../core.ts";
 import { ConfirmedReads } from "../reads.ts";
 import { handleAppend, handleSnapshot } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
 import type { Log } from "./log.ts";
 import { votersOf } from "./membership.ts";
 import type { Options } from "./options.ts";
-import { type Content, type Message, NONE, type Of } from "./values.ts";
+import { type Content, type Message, type Of } from "./values.ts";
 import { Voter } from "./voter.ts";
 
 export class Server {

@@ -1,6 +1,7 @@
 /** The messages, disk records and effects of Raft, with their schemas. */
 import { Schema as S } from "@effect/schema";
 import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import { Founding } from "../../parts/founding.ts";
 import type { Addressed, Step } from "../../step.ts";
 import { ReadIndex, ReadRequest } from "../reads.ts";
 import { Piece } from "../snapshot-transfer.ts";
@@ -48,8 +49,7 @@ export type SnapshotPiece = typeof SnapshotPiece.Type;
 
 /** A durable record. Recovery replays the records in order. */
 export const DiskRecord = S.Union(
-  /** The first record: the format's version, whose log this is, and the cluster's first voters. */
-  variant("founders", { version: S.Literal(1), self: Natural, voters: S.Array(Natural) }),
+  Founding,
   variant("ballot", { term: Natural, votedFor: S.NullOr(Natural) }),
   /** Replaces all log entries after the index `after`. Those up to `commit` are committed. */
   variant("entries", { after: Natural, entries: S.Array(Entry), commit: Natural }).pipe(
@@ -110,9 +110,6 @@ export type Content = typeof Content.Type;
 export type Of<Kind extends Content["kind"]> = Extract<Content, { readonly kind: Kind }>;
 
 export type Message = Addressed & Content;
-
-/** An empty list that saves an allocation for each input. */
-export const NONE: readonly never[] = Object.freeze([]);
 
 /**
  * The I/O that the caller must perform, in this order: fsync the records, send the messages,

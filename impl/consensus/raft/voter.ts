@@ -1,9 +1,10 @@
 /** The election state of a Raft server: its term, its vote, and the votes it has received. */
+import { NONE } from "../../core.ts";
 import type { Log } from "./log.ts";
 import { votersOf } from "./membership.ts";
 import type { Options } from "./options.ts";
 import { isQuorum } from "./quorum.ts";
-import { type DiskRecord, NONE, type Of } from "./values.ts";
+import { type DiskRecord, type Of } from "./values.ts";
 
 type VoteRequest = Of<"vote-request">;
 

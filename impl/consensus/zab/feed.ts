@@ -72,7 +72,7 @@ export class Feed {
       return this.#transfer.take().map((piece) => ({ kind: "snapshot", zxid, piece }));
     }
     const messages: LeaderMessage[] = [];
-    while (history.size(this.#acknowledged, this.#sent) < this.#options.windowSize) {
+    while (history.size(this.#acknowledged, this.#sent) < this.#options.windowLengthMax) {
       if (this.#next !== null) messages.push(...this.#batch(this.#next));
       else if (this.#sent === history.length) break;
       else messages.push({ kind: "proposal", transaction: history.at(++this.#sent) });
@@ -89,7 +89,7 @@ export class Feed {
   #batch(change: Pick<Difference, "by" | "after">): readonly LeaderMessage[] {
     const [{ history }, epoch, from] = [this.#ledger, this.#epoch, this.#sent];
     const end = Math.max(from, history.countTo(zxidOf(epoch, 0)));
-    this.#sent = history.endOfBatch(from, end, this.#options.batchSize);
+    this.#sent = history.endOfBatch(from, end, this.#options.batchLengthMax);
     const isLast = this.#sent === end;
     this.#next = isLast ? null : { by: "diff", after: history.zxidAt(this.#sent) };
     const [previous, missing] = [history.zxidAt(from), history.slice(from, this.#sent)];

@@ -96,11 +96,11 @@ export class Ledger {
   }
 
   /** Returns records that are equivalent to all so far. */
-  checkpoint(batchSize: number): readonly DiskRecord[] {
+  checkpoint(batchLengthMax: number): readonly DiskRecord[] {
     const { history } = this;
     const records = recordsOf(this.#snapshot);
     for (let from = this.#snapshot.index; from < history.length;) {
-      const to = history.endOfBatch(from, history.length, batchSize);
+      const to = history.endOfBatch(from, history.length, batchLengthMax);
       const [after, written] = [history.zxidAt(from), history.slice(from, to)];
       records.push({ kind: "transactions", after, written });
       from = to;

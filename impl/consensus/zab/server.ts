@@ -12,21 +12,28 @@ import {
 } from "../../core.ts";
 import { formatZxid } from "../../elections/fast-leader-election/values.ts";
 import { OutputBuilder } from "../../output-builder.ts";
+import { foundersOf, type Founding, foundingOf } from "../../parts/founding.ts";
 import { ConfirmedReads } from "../reads.ts";
-import type { LogCore, LogRequest, LogView } from "../replicated-log.ts";
+import {
+  COMMAND_LENGTH_MAX,
+  type LogCore,
+  type LogRequest,
+  type LogView,
+} from "../replicated-log.ts";
 import { SortedQueue } from "../sorted-queue.ts";
 import type { ZabOptions } from "./options.ts";
 import { QuorumPeer } from "./quorum-peer.ts";
-import { COUNTER_MAX, type DiskRecord, type ZabTypes, zxidOf } from "./values.ts";
+import { COUNTER_MAX, type ZabTypes, zxidOf } from "./values.ts";
 import { Zab } from "./zab.ts";
 
-const COMMAND_LENGTH_MAX = 2 ** 20;
 const READS_MAX = 2 ** 16;
 
 export class ZabServer implements LogCore<ZabTypes> {
   readonly zab: Zab;
   readonly #incarnation: number;
-  readonly #ensemble: Extract<DiskRecord, { kind: "ensemble" }>;
+  readonly #self: number;
+  readonly #servers: readonly number[];
+  readonly #founding: Founding;
   readonly #options: ZabOptions;
   readonly #output = new OutputBuilder<ZabTypes>();
   /** Null if the election is external. */
@@ -41,11 +48,15 @@ export class ZabServer implements LogCore<ZabTypes> {
   #checkpoint: number;
 
   /** @throws Error if the records belong to another server or another ensemble */
-  constructor({ self, peers, incarnation, records }: Boot<ZabTypes>, options: ZabOptions) {
-    const servers = [...new Set(peers)].toSorted((a, b) => a - b);
+  constructor(boot: Boot<ZabTypes>, options: ZabOptions) {
+    const { self, peers, incarnation, records } = boot;
+    const servers = foundersOf(peers);
+    if (!servers.includes(self))
+      throw new Error(`ZAB has fixed members: there is no server ${self} of ${servers.join(", ")}`);
+    [this.#self, this.#servers] = [self, servers];
     [this.#incarnation, this.#options] = [incarnation, options];
-    this.#ensemble = { kind: "ensemble", version: 1, self, servers };
-    this.#checkEnsemble(records.find((record) => record.kind === "ensemble"));
+    this.#founding = foundingOf(boot);
+    if (records.length === 0) this.#output.add({ records: [this.#founding] });
     this.zab = new Zab(self, servers, records, options);
     this.#checkpoint = this.zab.ledger.snapshot.index;
     this.#peer =
@@ -73,7 +84,7 @@ export class ZabServer implements LogCore<ZabTypes> {
       commit: ledger.delivered,
       last: ledger.history.length,
       zxid: formatZxid(ledger.history.last),
-      voters: this.#ensemble.servers,
+      voters: this.#servers,
     };
   }
 
@@ -92,23 +103,14 @@ export class ZabServer implements LogCore<ZabTypes> {
     const { ledger } = this.zab;
     if (ledger.snapshot.index !== this.#checkpoint) {
       this.#checkpoint = ledger.snapshot.index;
-      const checkpoint = [this.#ensemble, ...ledger.checkpoint(this.#options.batchSize)];
+      const checkpoint = [this.#founding, ...ledger.checkpoint(this.#options.batchLengthMax)];
       this.#output.add({ checkpoint });
     }
     return this.#output.take();
   }
 
-  #checkEnsemble(recorded: Extract<DiskRecord, { kind: "ensemble" }> | undefined): void {
-    const { self, servers } = this.#ensemble;
-    const given = `server ${self} of ${servers.join(", ")}`;
-    if (!servers.includes(self)) throw new Error(`ZAB has fixed members: there is no ${given}`);
-    if (recorded === undefined) return this.#output.add({ records: [this.#ensemble] });
-    const owner = `server ${recorded.self} of ${recorded.servers.join(", ")}`;
-    if (owner !== given) throw new Error(`the log belongs to ${owner}, not to ${given}`);
-  }
-
   #isPeer(site: number): boolean {
-    return site !== this.#ensemble.self && this.#ensemble.servers.includes(site);
+    return site !== this.#self && this.#servers.includes(site);
   }
 
   #receive(from: number, message: ZabTypes["message"]): void {
@@ -153,7 +155,7 @@ export class ZabServer implements LogCore<ZabTypes> {
     const { leadership, ledger } = this.zab;
     if (command.length > COMMAND_LENGTH_MAX) return "too-large";
     if (leadership?.stage !== "broadcast") return "not-leader";
-    if (leadership.backlog >= this.#options.backlogSize) return "busy";
+    if (leadership.backlog >= this.#options.backlogLengthMax) return "busy";
     // The counter must not overflow into the epoch, so an election starts a new one (ZOOKEEPER-1277).
     if (ledger.history.last >= zxidOf(ledger.currentEpoch, COUNTER_MAX)) {
       this.zab.resign();

@@ -3,6 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { Natural, TextOrBytes, variant } from "../../codec.ts";
 import type { Addressed, Output } from "../../core.ts";
 import { Notification, Zxid } from "../../elections/fast-leader-election/values.ts";
+import { Founding } from "../../parts/founding.ts";
 import { ReadIndex, ReadRequest } from "../reads.ts";
 import type { LogTypes } from "../replicated-log.ts";
 import { Piece } from "../snapshot-transfer.ts";
@@ -32,8 +33,7 @@ export interface Snapshot {
 const SnapshotPiece = variant("snapshot", { zxid: Zxid, piece: Piece });
 
 export const DiskRecord = S.Union(
-  /** The first record: the version of this format, and the server that owns the log. */
-  variant("ensemble", { version: S.Literal(1), self: Natural, servers: S.Array(Natural) }),
+  Founding,
   /** Replaces all transactions after the zxid `after`. */
   variant("transactions", { after: Zxid, written: S.Array(Transaction) }),
   /**

@@ -6,6 +6,7 @@
  * leader or a leader its majority. Channels must be FIFO. When a connection breaks, the follower
  * must `resign` and the leader must `disconnect` it. `take` returns what the calls have caused.
  */
+import { heldLengthOf } from "../log-options.ts";
 import type { Read } from "../reads.ts";
 import { Follower } from "./follower.ts";
 import { Leadership } from "./leadership.ts";
@@ -100,11 +101,10 @@ export class Zab {
 
   /** Replaces the delivered transactions up to `index` with a snapshot, but for a tail. */
   compact(index: number, chunks: readonly string[]): void {
-    const [{ history }, { tailSize, lagSize }] = [this.ledger, this.#options];
-    // A follower that receives a snapshot more slowly than the log grows could never catch up.
-    const lag = chunks.reduce((sum, chunk) => sum + 2 * chunk.length, lagSize);
-    const needed = this.leadership?.retain(history.startOfTail(index, Math.max(lag, tailSize)));
-    const base = Math.min(history.startOfTail(index, tailSize), needed ?? index);
+    const [{ history }, { tailLength }] = [this.ledger, this.#options];
+    const held = Math.max(heldLengthOf(chunks, this.#options), tailLength);
+    const needed = this.leadership?.retain(history.startOfTail(index, held));
+    const base = Math.min(history.startOfTail(index, tailLength), needed ?? index);
     this.ledger.compact(index, chunks, base);
   }
 

@@ -1,6 +1,7 @@
 /** The messages of PBFT's replicas and clients, and the records of a replica's log. */
 import { Schema as S } from "@effect/schema";
 import { Bytes, Natural, variant } from "../../codec.ts";
+import { Founding } from "../../parts/founding.ts";
 import type { Addressed } from "../../step.ts";
 
 /** SHA-256 in hex. The fixed length bounds the memory that votes take. */
@@ -142,11 +143,7 @@ export type PbftMessage = typeof PbftMessage.Type;
 export type Message = Addressed & PbftMessage;
 
 export const PbftRecord = S.Union(
-  /** The first record: what must not change at a restart, by name. */
-  variant("founded", {
-    version: S.Literal(1),
-    settings: S.Record({ key: S.String, value: S.String }),
-  }),
+  Founding,
   ...ViewStart.members,
   Stable,
   SlotBatch,

@@ -21,7 +21,7 @@ testPlantedBugs<Options>("multi-paxos", [
     name: "promise-counts-before-its-last-page",
     find: `if (!hasMore) this.#promises.add(from);`,
     replace: `this.#promises.add(from); hasMore = false;`,
-    options: { preVote: false, messageLength: 100 },
+    options: { preVote: false, batchLengthMax: 100 },
     shows: DIVERGES,
   },
   {

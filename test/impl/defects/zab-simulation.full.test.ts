@@ -4,7 +4,7 @@ import { PARTITIONS_ONLY } from "../random-schedule.ts";
 import { type PlantedBug, testPlantedBugs } from "./planted-bugs.ts";
 
 const STALE = /serves stale read \d+/;
-const SMALL = { batchSize: 1, windowSize: 1, tailSize: 1, lagSize: 500 };
+const SMALL = { batchLengthMax: 1, windowLengthMax: 1, tailLength: 1, tailLengthMax: 500 };
 const WRITES = { ...PARTITIONS_ONLY, writeProbability: 0.6 };
 
 const BUGS: readonly PlantedBug<ZabOptions>[] = [

@@ -33,8 +33,8 @@ const piece = ({ lastTerm, piece: { index, at, count } }: SnapshotPiece): string
 
 const record = (one: DiskRecord): string => {
   switch (one.kind) {
-    case "founders":
-      return `founders ${one.voters.join(" ")}`;
+    case "founded":
+      return one.settings[1]!;
     case "ballot":
       return `term ${one.term}, vote ${one.votedFor ?? "none"}`;
     case "entries":

@@ -28,7 +28,7 @@ const DONE = { outcome: "done" };
 const LOGS = {
   raft: raft({ tailLength: 1 }),
   "multi-paxos": multiPaxos({ tailLength: 1 }),
-  zab: zab({ tailSize: 1 }),
+  zab: zab({ tailLength: 1 }),
 } as unknown as Record<string, ReplicatedLog>;
 
 describe.each(Object.entries(LOGS))("a service on %s", (_, log) => {

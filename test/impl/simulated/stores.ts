@@ -24,7 +24,7 @@ export const RAFT = raft({ ...TIMING, tailLength: 200 });
 export const STORES: Readonly<Record<string, Store>> = {
   raft: { ...storeOn(RAFT), spares: 1 },
   "multi-paxos": storeOn(multiPaxos({ ...TIMING, tailLength: 200 })),
-  zab: storeOn(zab({ ...TIMING, tailSize: 200 })),
+  zab: storeOn(zab({ ...TIMING, tailLength: 200 })),
   pbft: {
     name: "pbft",
     founders: 4,
