@@ -24,6 +24,8 @@ export class TestNode<T extends Types, C extends Core<T>> {
   readonly timers = new Map<string, number>();
   /** Set it to keep appends pending until `sync`. */
   isDiskStalled = false;
+  /** Set it to ignore checkpoints, like a host that crashes before it has finished any. */
+  skipsCheckpoints = false;
   /** The rate of this node's clock and timers. */
   clockRate = 1;
   incarnation = 0;
@@ -106,8 +108,10 @@ export class TestNode<T extends Types, C extends Core<T>> {
         setTimer: (timer) => this.#setTimer(timer),
         append: (records, synced) =>
           void this.#unsynced.push({ records: stored(records), replaces: false, synced }),
-        compact: (records) =>
-          void this.#unsynced.push({ records: stored(records), replaces: true }),
+        compact: (records) => {
+          if (!this.skipsCheckpoints)
+            this.#unsynced.push({ records: stored(records), replaces: true });
+        },
         send: (to, messages) => {
           for (const one of messages)
             cluster.inFlight.push({ from: this.self, to, message: viaJson(message, one) });

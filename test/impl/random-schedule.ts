@@ -30,6 +30,9 @@ const CHANCES = {
   // Only at the low rates does a new leader have time to be elected, and to commit.
   partitionProbability: [0, 0.02, 0.02, 0.2],
   crashProbability: [0, 0.02, 0.05, 0.2],
+  /** That a crashed node stays down for a while. */
+  downtimeProbability: [0, 0.1, 0.5],
+  checkpointLossProbability: [0, 0.5],
   diskStallProbability: [0, 0.1, 0.5],
   pauseProbability: [0, 0, 0.02],
   writeProbability: [0.02, 0.2, 0.6],
@@ -60,6 +63,8 @@ export const PARTITIONS_ONLY: Probabilities = {
 export interface ScheduleOptions<T extends LogTypes, C extends LogCore<T>> {
   /** The number of nodes. Default: 5. */
   readonly size?: number;
+  /** The founding nodes, if the others can join later. Default: all. */
+  readonly peers?: readonly number[];
   /** The ticks with faults. Default: 300. */
   readonly ticks?: number;
   /** Fixed probabilities. The others are drawn. */
@@ -94,6 +99,7 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
   readonly #prng: Prng;
   readonly #options: ScheduleOptions<T, C>;
   readonly #cluster: Cluster<T, C>;
+  readonly #all: readonly number[];
   readonly #isOrdered: boolean;
   readonly #checker = new LogChecker();
   #probabilities: Probabilities;
@@ -102,13 +108,19 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
   /** For each node, the tick at which its disk and its process go on. */
   readonly #stalledUntil: number[] = [];
   readonly #pausedUntil: number[] = [];
+  /** The nodes that have crashed, with the tick at which each starts again. */
+  readonly #downUntil = new Map<number, number>();
+  /** Whether all nodes have always been the voters, so that any majority is a quorum. */
+  #hasFixedVoters = true;
   #now = 0;
 
   constructor(log: ReplicatedLog<T, C>, prng: Prng, options: ScheduleOptions<T, C>) {
     const { size = 5, clockDrift = 0.05, probabilities } = options;
     [this.#prng, this.#options, this.#isOrdered] = [prng, options, log.links === "ordered"];
     this.#probabilities = { ...drawProbabilities((all) => prng.pick(all)), ...probabilities };
-    this.#cluster = new Cluster(log, { size, random: () => prng.below(1_000) / 1_000 });
+    this.#all = [...Array(size).keys()];
+    const { peers = this.#all } = options;
+    this.#cluster = new Cluster(log, { size, peers, random: () => prng.below(1_000) / 1_000 });
     this.#cluster.onEvent = ({ self }, event) => this.#checker.take(self, event);
     for (const node of this.#cluster.nodes) node.clockRate = 1 + clockDrift * prng.pick([-1, 0, 1]);
   }
@@ -121,28 +133,34 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
         if (node.core.leader === node.self || this.#prng.chance(0.1)) this.#makeRequests(node);
       });
     }
-    this.#converge();
+    this.#probabilities = NO_FAULTS;
+    this.#setPartition(NO_PARTITION);
+    // A majority must not depend on what only the others know.
+    const minority = this.#hasFixedVoters ? (this.#all.length - 1) >> 1 : 0;
+    const absent = [...this.#downUntil.keys()].slice(0, minority);
+    if (absent.length > 0) this.#converge(absent);
+    this.#converge([]);
     return this.#checker.counts;
   }
 
-  /** Waits until all nodes vote, have answered all requests, and have applied a new command. */
-  #converge(): void {
-    const [checker, { nodes, peers }] = [this.#checker, this.#cluster];
-    this.#probabilities = NO_FAULTS;
-    this.#setPartition(NO_PARTITION);
+  /** Waits until all other nodes vote, have answered all requests, and have applied a command. */
+  #converge(absent: readonly number[]): void {
+    const checker = this.#checker;
+    const nodes = this.#cluster.nodes.filter(({ self }) => !absent.includes(self));
+    for (const self of this.#downUntil.keys())
+      this.#downUntil.set(self, absent.includes(self) ? Infinity : 0);
     const [{ nextId }, { acknowledged }] = [checker, checker.counts];
-    const knowsAll = ({ core }: TestNode<T, C>) => core.view().voters.length === peers.length;
     for (let tick = 0; tick < 2_000; tick++) {
       this.#tick((node) => {
         if (tick % 20 !== 0 || node.core.leader !== node.self) return;
         this.#propose(node);
-        if (!knowsAll(node)) this.#changeMembers(node, peers, []);
+        if (!this.#knowsAll(node)) this.#changeMembers(node, this.#all, []);
       });
       const { counts } = checker;
       const isCurrent = ({ self }: TestNode<T, C>) =>
         checker.stateOf(self).commands === counts.applied;
       const hasProgress = checker.oldestPending > nextId && counts.acknowledged > acknowledged;
-      if (hasProgress && nodes.every((node) => isCurrent(node) && knowsAll(node))) return;
+      if (hasProgress && nodes.every((node) => isCurrent(node) && this.#knowsAll(node))) return;
     }
     const views = nodes.map(({ core }) => JSON.stringify(core.view())).join("\n");
     const pending = checker.oldestPending < nextId ? `, nor answer ${checker.oldestPending}` : "";
@@ -153,9 +171,13 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
   #tick(makeRequests: (node: TestNode<T, C>) => void): void {
     const cluster = this.#cluster;
     cluster.now = ++this.#now * TICK;
-    const running = cluster.nodes.filter(({ self }) => !this.#isPaused(self));
+    for (const [self, until] of this.#downUntil) if (until <= this.#now) this.#restart(self);
+    const running = cluster.nodes.filter(
+      ({ self }) => !this.#isPaused(self) && !this.#downUntil.has(self),
+    );
     for (const node of running) {
       node.isDiskStalled = this.#now < (this.#stalledUntil[node.self] ?? 0);
+      node.skipsCheckpoints = this.#happens("checkpointLossProbability");
       makeRequests(node);
     }
     this.#deliver();
@@ -164,6 +186,7 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
       for (const name of Array.from(node.timers.keys()))
         if ((node.timers.get(name) ?? Infinity) <= cluster.now) node.fire(name);
       node.endTurn();
+      this.#hasFixedVoters &&= this.#knowsAll(node);
       // A term that is not yet on the disk has had no effect.
       if (!node.isDiskStalled) this.#checker.observe(node.self, node.core.view());
     }
@@ -187,6 +210,7 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
     const heldUp = new Set<string>();
     this.#packets = this.#packets.filter((packet) => {
       const { from, to, readyAt } = packet;
+      if (this.#downUntil.has(to)) return readyAt > this.#now;
       const isCut = this.#isCut(from, to);
       const waits = readyAt > this.#now || this.#isPaused(to);
       if (this.#isOrdered && (waits || isCut)) heldUp.add(`${from} ${to}`);
@@ -198,17 +222,17 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
   }
 
   #injectFaults(): void {
-    const [prng, { nodes, peers }] = [this.#prng, this.#cluster];
+    const [prng, all, { nodes }] = [this.#prng, this.#all, this.#cluster];
     if (this.#happens("partitionProbability")) this.#setPartition(this.#drawPartition());
     if (this.#happens("partitionProbability", 0.2)) this.#setPartition(NO_PARTITION);
     if (this.#isOrdered && this.#happens("packetLossProbability", 0.3)) {
-      this.#close(prng.pick(peers), prng.pick(peers));
+      this.#close(prng.pick(all), prng.pick(all));
       this.#setPartition(this.#partition);
     }
     if (this.#happens("diskStallProbability"))
-      this.#stalledUntil[prng.pick(peers)] = this.#now + 2 + prng.below(prng.pick([3, 3, LONG]));
+      this.#stalledUntil[prng.pick(all)] = this.#now + 2 + prng.below(prng.pick([3, 3, LONG]));
     if (this.#happens("pauseProbability"))
-      this.#pausedUntil[prng.pick(peers)] = this.#now + prng.below(LONG);
+      this.#pausedUntil[prng.pick(all)] = this.#now + prng.below(LONG);
     if (!this.#happens("crashProbability")) return;
     // Only a node with a stalled disk has records to lose. Sometimes all lose power together.
     const stalled = nodes.filter((node) => node.isDiskStalled);
@@ -216,31 +240,38 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
     for (const node of prng.chance(0.05) ? nodes : [one]) this.#crash(node);
   }
 
-  #crash(node: TestNode<T, C>): void {
-    for (const other of this.#cluster.peers) this.#close(node.self, other);
-    this.#checker.crash(node.self);
-    this.#pausedUntil[node.self] = this.#stalledUntil[node.self] = 0;
-    node.boot(this.#prng.pick([0, 0, 1, 2, 3, 5, Infinity]));
+  #crash({ self }: TestNode<T, C>): void {
+    for (const other of this.#all) this.#close(self, other);
+    this.#checker.crash(self);
+    const downtime = this.#happens("downtimeProbability") ? this.#prng.below(4 * LONG) : 0;
+    this.#downUntil.set(self, this.#now + downtime);
+  }
+
+  #restart(self: number): void {
+    this.#downUntil.delete(self);
+    this.#pausedUntil[self] = this.#stalledUntil[self] = 0;
+    this.#cluster.node(self).boot(this.#prng.pick([0, 0, 1, 2, 3, 5, Infinity]));
     this.#setPartition(this.#partition);
   }
 
   /** Separates random nodes, often a single leader, from all or some of the others. */
   #drawPartition(): Partition {
-    const [prng, { nodes, peers }] = [this.#prng, this.#cluster];
+    const [prng, all, { nodes }] = [this.#prng, this.#all, this.#cluster];
     const leaders = nodes.filter(({ self, core }) => core.leader === self);
     const isolatesLeader = leaders.length > 0 && prng.chance(0.5);
-    const some = isolatesLeader ? [prng.pick(leaders).self] : prng.some(peers, 0.4);
-    const rest = peers.filter((self) => !some.includes(self));
+    const some = isolatesLeader ? [prng.pick(leaders).self] : prng.some(all, 0.4);
+    const rest = all.filter((self) => !some.includes(self));
     const others = prng.some(rest, prng.pick([0.5, 1]));
     return { mode: prng.pick(["closed", "silent", "one-way"] as const), some, others };
   }
 
   #setPartition(partition: Partition): void {
     this.#partition = partition;
-    for (const one of this.#cluster.peers)
-      for (const other of this.#cluster.peers)
+    for (const one of this.#all)
+      for (const other of this.#all)
         if (partition.mode === "closed" && this.#isCut(one, other)) this.#close(one, other);
-        else this.#cluster.link(one, other, true);
+        else if (!this.#downUntil.has(one) && !this.#downUntil.has(other))
+          this.#cluster.link(one, other, true);
   }
 
   /** On a lossy link, packets may outlive their connection, and so their sender's incarnation. */
@@ -257,26 +288,30 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
     return isBetween(from, to) || (mode !== "one-way" && isBetween(to, from));
   }
 
+  #knowsAll({ core }: TestNode<T, C>): boolean {
+    return core.view().voters.length === this.#all.length;
+  }
+
   #isPaused(self: number): boolean {
     return this.#now < (this.#pausedUntil[self] ?? 0);
   }
 
   #makeRequests(node: TestNode<T, C>): void {
-    const [prng, { peers }] = [this.#prng, this.#cluster];
+    const [prng, all] = [this.#prng, this.#all];
     for (let count = 0; count < 3 && this.#happens("writeProbability"); count++)
       this.#propose(node);
     if (prng.chance(0.5)) this.#request(node, { kind: "read" });
     if (this.#happens("transferProbability"))
-      this.#request(node, { kind: "transfer-leadership", to: prng.pick(peers) });
+      this.#request(node, { kind: "transfer-leadership", to: prng.pick(all) });
     if (this.#happens("compactionProbability"))
       this.#request(node, this.#checker.compaction(node.self, prng.pick([0, 0, 1, 5])));
     if (!this.#happens("reconfigurationProbability")) return;
     // Either one node joins or leaves, or the voters are an arbitrary subset.
-    const [{ voters }, changed] = [node.core.view(), prng.pick(peers)];
+    const [{ voters }, changed] = [node.core.view(), prng.pick(all)];
     const next = prng.chance(0.5)
-      ? prng.some(peers, 0.7)
-      : peers.filter((self) => voters.includes(self) !== (self === changed));
-    const learners = peers.filter((self) => !next.includes(self) && prng.chance(0.5));
+      ? prng.some(all, 0.7)
+      : all.filter((self) => voters.includes(self) !== (self === changed));
+    const learners = all.filter((self) => !next.includes(self) && prng.chance(0.5));
     this.#changeMembers(node, next, learners);
   }
 
