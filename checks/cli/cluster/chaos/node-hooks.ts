@@ -8,8 +8,8 @@ import { VolatileDisk } from "./volatile-disk.ts";
 /** A line on the node's standard input. `losePower` is the seed that chooses what survives. */
 export type DiskOrder = { readonly syncDelay: number } | { readonly losePower: number };
 
-/** So small that segments are created and deleted several times a second. */
-const SEGMENT_BYTES = 2 ** 11;
+/** Many for each snapshot, whose sync of the folder would hide that a new segment lacks one. */
+const SEGMENT_BYTES = 2 ** 10;
 
 export const nodeHooks = (proxyPorts: readonly number[]): ServeOptions["chaos"] => {
   const disk = new VolatileDisk();
