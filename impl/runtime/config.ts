@@ -81,7 +81,8 @@ export const parseConfig = (json: unknown, source = "the configuration"): Cluste
 };
 
 export const nodeOf = ({ nodes }: ClusterConfig, self: number): NodeConfig =>
-  nodes[self] ?? wrong("the node number", `from 0 to ${nodes.length - 1}`, self);
+  nodes.find((_, node) => node === self) ??
+  wrong("the node number", `from 0 to ${nodes.length - 1}`, self);
 
 const wrong = (path: string, expected: string, actual: unknown): never => {
   throw new NodeError(`${path} must be ${expected}, not ${quoted(actual)}`);

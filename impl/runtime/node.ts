@@ -7,12 +7,7 @@ import { metricsOf } from "./metrics.ts";
 import { inFolder, messageOf, NodeError, quoted } from "./node-error.ts";
 import { Requests } from "./requests.ts";
 import type { NodeOptions, NodeStatus, RunningNode } from "./running-node.ts";
-import {
-  assertOwnFolder,
-  readDataFolder,
-  readIncarnation,
-  writeIncarnation,
-} from "./storage/data-folder.ts";
+import { assertOwnFolder, readDataFolder } from "./storage/data-folder.ts";
 import { nodeDisk } from "./storage/disk.ts";
 import { lockFolder } from "./storage/lock.ts";
 import { Log } from "./storage/log.ts";
@@ -123,6 +118,12 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   }
 
   request(request: T["request"]): Promise<Answer<T["result"]>> {
+    try {
+      this.#options.protocol.codecs.request.encode(request);
+    } catch (error) {
+      this.#logger.warn({ event: "bad-request" }, `a request is malformed: ${messageOf(error)}`);
+      return Promise.resolve({ outcome: "refused", reason: "bad-request" });
+    }
     return new Promise((resolve) => this.submit(request, resolve));
   }
 
@@ -165,18 +166,17 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   }
 
   async #recover(): Promise<Boot<T>> {
-    const { folder, protocol, disk = nodeDisk } = this.#options;
-    const incarnation = readIncarnation(disk, folder) + 1;
-    const { log, records } = await Log.open({
+    const { protocol, disk = nodeDisk } = this.#options;
+    const { log, records, incarnation } = await Log.open({
       ...this.#options,
       disk,
+      owner: { cluster: this.config.cluster, node: this.self },
       codec: protocol.codecs.record,
       logger: this.#logger,
       onProgress: () => this.#resumeReading(),
       onFailure: (error) => this.#fail(error),
     });
     [this.#log, this.#incarnation] = [log, incarnation];
-    await writeIncarnation(disk, folder, incarnation);
     return { self: this.self, peers: this.config.founders, incarnation, records };
   }
 

@@ -24,7 +24,7 @@ export interface NodeOptions<T extends Types = Types, C extends Core<T> = Core<T
    * `pool` does not. Default: `adaptive`, which blocks while recent syncs were fast.
    */
   readonly sync?: "adaptive" | "blocking" | "pool" | undefined;
-  /** The size at which the log starts a new segment. Default: 16 MiB. */
+  /** The size at which the log starts a new segment. Default: 16 MiB; at most 1 GiB. */
   readonly segmentBytes?: number | undefined;
   /** The milliseconds for a handshake, and of silence that close a connection. Default: 4,000. */
   readonly linkTimeout?: number | undefined;
@@ -39,9 +39,15 @@ export interface RunningNode<T extends Types = Types, C extends Core<T> = Core<T
   readonly core: C;
   /** Resolves once everything is closed: to null after `stop`, else to the failure. */
   readonly stopped: Promise<Error | null>;
-  /** Never rejects. At a stop, pending requests are `unknown` and later ones `refused`. */
+  /**
+   * Never rejects. A request that the protocol's codec does not accept is `refused`. At a stop,
+   * pending requests are `unknown` and later ones `refused`.
+   */
   request(request: T["request"]): Promise<Answer<T["result"]>>;
-  /** Like `request`, but calls back before the next blocking sync. An exception stops the node. */
+  /**
+   * Like `request`, but trusts the request, and calls back before the next blocking sync. An
+   * exception stops the node.
+   */
   submit(request: T["request"], answered: (answer: Answer<T["result"]>) => void): void;
   status(): NodeStatus;
   /** In Prometheus' text format. */

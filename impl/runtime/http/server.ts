@@ -195,7 +195,8 @@ const refuse = (request: IncomingMessage, response: ServerResponse, reply: HttpR
 
 const refuseMalformed = (error: Error, socket: Duplex): void => {
   // The client would take the refusal for the response to an earlier request that is still running.
-  const isAnswering = Boolean((socket as { _httpMessage?: unknown })._httpMessage);
+  const pending = (socket as { _httpMessage?: ServerResponse | null })._httpMessage;
+  const isAnswering = pending && (pending.req.complete || pending.headersSent);
   if (!socket.writable || isAnswering) return void socket.destroy();
   const status = codeOf(error) === "HPE_HEADER_OVERFLOW" ? 431 : 400;
   const { body } = failure(status, "bad-request", `the request is not HTTP: ${error.message}`);

@@ -1,11 +1,12 @@
-/** A node's data folder, apart from its log: whose it is, its private key, and its count of starts. */
+/** A node's data folder, apart from its log: whose it is, and its private key. */
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { join } from "node:path";
 import { type ClusterConfig, nodeOf, parseConfig } from "../config.ts";
 import { codeOf, inFolder, NodeError, quoted } from "../node-error.ts";
 import { type Disk, nodeDisk } from "./disk.ts";
-import { LogFile, readSealed, writeAll } from "./log-file.ts";
-import { FIRST_SEGMENT, nameOf } from "./recovery.ts";
+import { writeAll } from "./log-file.ts";
+import { PROGRESS } from "./progress.ts";
+import { createLog, EMPTY_SEGMENT } from "./recovery.ts";
 import { replaceFile, TEMPORARY } from "./replace-file.ts";
 
 /** The version of all files in the folder. */
@@ -13,8 +14,6 @@ const FORMAT = 1;
 
 const IDENTITY = "node.json";
 const KEY = "key.pem";
-const INCARNATION = "incarnation";
-const SEGMENT = nameOf("segment", FIRST_SEGMENT);
 
 export interface DataFolderOptions {
   readonly folder: string;
@@ -46,9 +45,8 @@ export const createDataFolder = async (options: DataFolderOptions): Promise<void
   try {
     await disk.makeFolder(folder);
     assertUnused(disk, folder);
-    await write(SEGMENT, "");
+    await createLog({ disk, folder, owner: identity });
     await write(KEY, privateKey);
-    await writeIncarnation(disk, folder, 0);
     // Last, so that a folder with an identity is complete.
     await write(IDENTITY, `${JSON.stringify(identity)}\n`);
   } catch (error) {
@@ -59,10 +57,9 @@ export const createDataFolder = async (options: DataFolderOptions): Promise<void
 /** Accepts only what an interrupted `createDataFolder` leaves. */
 const assertUnused = (disk: Disk, folder: string): void => {
   const isLeftOver = (name: string): boolean => {
-    if (name === SEGMENT) return disk.read(join(folder, name)).length === 0;
-    if (name === INCARNATION) return readIncarnation(disk, folder) === 0;
-    if (name === KEY) return names.includes(SEGMENT);
-    const temporary = [SEGMENT, KEY, INCARNATION, IDENTITY].map((file) => file + TEMPORARY);
+    if (name === EMPTY_SEGMENT) return disk.read(join(folder, name)).length === 0;
+    if (name === KEY || name === PROGRESS) return names.includes(EMPTY_SEGMENT);
+    const temporary = [EMPTY_SEGMENT, PROGRESS, KEY, IDENTITY].map((file) => file + TEMPORARY);
     return name === "lost+found" || temporary.includes(name);
   };
   const names = disk.list(folder);
@@ -88,7 +85,8 @@ export const readDataFolder = (folder: string, disk: Disk = nodeDisk): Identity 
       `${folder} is not a data folder. Create it only for a node that has never run: ` +
         "one that lost its data must be replaced with a spare node",
     );
-  const read = (name: string) => Buffer.from(disk.read(join(folder, name))).toString();
+  // The decoder drops the byte order mark that an editor may have added.
+  const read = (name: string) => new TextDecoder().decode(disk.read(join(folder, name)));
   const damaged = () => new NodeError(`${join(folder, IDENTITY)} is damaged`);
   try {
     const { format, cluster, protocol, node, founders } = Object(JSON.parse(read(IDENTITY)));
@@ -130,16 +128,3 @@ const assertOwnKey = (source: string, key: string, config: ClusterConfig, self: 
   }
   if (!isOwn) throw new NodeError(`${source} does not match the publicKey of node ${self}`);
 };
-
-export const readIncarnation = (disk: Disk, folder: string): number => {
-  let incarnation = 0;
-  readSealed(disk, join(folder, INCARNATION), 0, (json) => (incarnation = Number(json)));
-  return incarnation;
-};
-
-export const writeIncarnation = (disk: Disk, folder: string, incarnation: number): Promise<void> =>
-  replaceFile(disk, join(folder, INCARNATION), (file) => {
-    const frames = new LogFile(file, 0);
-    frames.write(`[${incarnation}]`);
-    frames.seal();
-  });

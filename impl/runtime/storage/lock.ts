@@ -4,7 +4,7 @@
  * a socket of its own and then tries the others: of two, at least one notices the other.
  */
 import { randomBytes } from "node:crypto";
-import { readdirSync, rmSync, symlinkSync } from "node:fs";
+import { readdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -33,8 +33,10 @@ const isListening = (path: string): Promise<boolean> =>
 export const lockFolder = async (folder: string): Promise<() => void> => {
   const own = `lock-${randomBytes(6).toString("hex")}`;
   const real = resolve(folder);
-  const isLong = Buffer.byteLength(join(real, own)) > PATH_BYTES_MAX;
-  const short = isLong ? join(tmpdir(), own) : real;
+  const fits = (path: string) => Buffer.byteLength(join(path, own)) <= PATH_BYTES_MAX;
+  // A folder whose path is too long is reached through a symbolic link.
+  const short = [real, join(tmpdir(), own)].find(fits) ?? join("/tmp", own);
+  const isLong = short !== real;
   const server = createServer((socket) => socket.destroy());
   const unlock = (): void => {
     server.close();
@@ -55,6 +57,6 @@ export const lockFolder = async (folder: string): Promise<() => void> => {
     unlock();
     throw error;
   } finally {
-    if (isLong) rmSync(short);
+    if (isLong) unlinkSync(short);
   }
 };

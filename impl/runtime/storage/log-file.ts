@@ -1,8 +1,10 @@
 /**
  * One file of frames. A frame's body is its own offset, the *mark*, and a JSON array of records. The
  * mark is the offset up to which the file had been fsynced when the frame was written. A file that
- * is complete ends with a *seal*. The CRCs are seeded with the file's number.
+ * is complete ends with a *seal*.
  */
+import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { bodyAt, frameOf, HEADER_BYTES, textOf, wordAt } from "../frames.ts";
 import { messageOf, NodeError } from "../node-error.ts";
 import type { Disk, DiskFile } from "./disk.ts";
@@ -11,10 +13,20 @@ const SEAL = '"end"';
 const WORDS_BYTES = 8;
 
 /** Node reads no larger file at once. */
-const FILE_BYTES_MAX = 2 ** 31 - 1;
+export const FILE_BYTES_MAX = 2 ** 31 - 1;
 
 /** Overwriting zeros spares fdatasync a change of the file's size, which is a third of its cost. */
 const PREALLOCATION = { min: 2 ** 10, max: 2 ** 18 };
+
+export interface LogFolder {
+  readonly disk: Disk;
+  readonly folder: string;
+  readonly owner: { readonly cluster: string; readonly node: number };
+}
+
+/** Seeds a file's CRCs, so that they fail under another name, and in another node's folder. */
+export const seedOf = ({ owner }: LogFolder, name: string): number =>
+  crc32(JSON.stringify([owner.cluster, owner.node, name]));
 
 export const writeAll = (file: DiskFile, bytes: Uint8Array, position: number): void => {
   for (let done = 0; done < bytes.length;) {
@@ -25,17 +37,21 @@ export const writeAll = (file: DiskFile, bytes: Uint8Array, position: number): v
 };
 
 export class LogFile {
-  readonly number: number;
   /** The end of the last frame. */
   size: number;
   readonly #file: DiskFile;
+  readonly #seed: number;
   #synced: number;
   #allocated: number;
 
   /** @param size the length of the frames that the file has, which must be fsynced */
-  constructor(file: DiskFile, number: number, size = 0) {
-    [this.#file, this.number] = [file, number];
+  constructor(file: DiskFile, seed: number, size = 0) {
+    [this.#file, this.#seed] = [file, seed];
     this.size = this.#synced = this.#allocated = size;
+  }
+
+  get syncedBytes(): number {
+    return this.#synced;
   }
 
   get unsyncedBytes(): number {
@@ -43,10 +59,17 @@ export class LogFile {
   }
 
   write(json: string): void {
-    const frame = frameOf(json, [this.size, this.#synced], this.number);
+    const frame = frameOf(json, [this.size, this.#synced], this.#seed);
     if (this.size + frame.length > FILE_BYTES_MAX) throw new Error("a file would exceed 2 GiB");
     writeAll(this.#file, frame, this.size);
     this.size += frame.length;
+  }
+
+  /** Writes a frame that the next one overwrites. */
+  writeInPlace(json: string): void {
+    const { size } = this;
+    this.write(json);
+    this.size = size;
   }
 
   seal(): void {
@@ -85,12 +108,16 @@ export interface Contents {
   readonly isSealed: boolean;
 }
 
-export const damaged = (path: string, offset: number, why: string): NodeError =>
-  new NodeError(`${path} is damaged at offset ${offset}: ${why}. No file was changed`);
+/** For a file whose valid frames are known to end too early. */
+export const damaged = ({ path, end }: Pick<Contents, "path" | "end">): NodeError => {
+  const foreign = end === 0 ? ", or the file is another node's" : "";
+  const why = `a frame that had been fsynced is missing or fails its check${foreign}`;
+  return new NodeError(`${path} is damaged at offset ${end}: ${why}. No file was changed`);
+};
 
-const frameAt = (bytes: Uint8Array, offset: number, number: number): Uint8Array | null => {
+const frameAt = (bytes: Uint8Array, offset: number, seed: number): Uint8Array | null => {
   if (wordAt(bytes, offset + HEADER_BYTES) !== offset) return null;
-  const body = bodyAt(bytes, offset, number);
+  const body = bodyAt(bytes, offset, seed);
   return body !== null && body.length > WORDS_BYTES ? body : null;
 };
 
@@ -100,14 +127,14 @@ const frameAt = (bytes: Uint8Array, offset: number, number: number): Uint8Array 
  * @throws NodeError if there is such a mark, or `take` throws
  */
 export const readLogFile = (
-  disk: Disk,
-  path: string,
-  number: number,
+  place: LogFolder,
+  name: string,
   take: (json: unknown) => void,
 ): Contents => {
-  const bytes = disk.read(path);
+  const [path, seed] = [join(place.folder, name), seedOf(place, name)];
+  const bytes = place.disk.read(path);
   let [end, mark] = [0, 0];
-  for (let body; (body = frameAt(bytes, end, number)) !== null;) {
+  for (let body; (body = frameAt(bytes, end, seed)) !== null;) {
     const [start, text] = [end, textOf(body.subarray(WORDS_BYTES))];
     [end, mark] = [end + HEADER_BYTES + body.length, wordAt(body, 4)];
     if (text === SEAL) return { path, bytes, end, mark, isSealed: true };
@@ -119,16 +146,8 @@ export const readLogFile = (
     }
   }
   for (let offset = end + 1; offset < bytes.length; offset++) {
-    const body = frameAt(bytes, offset, number);
-    if (body !== null && wordAt(body, 4) > end)
-      throw damaged(path, end, "a frame that had been fsynced fails its check");
+    const body = frameAt(bytes, offset, seed);
+    if (body !== null && wordAt(body, 4) > end) throw damaged({ path, end });
   }
   return { path, bytes, end, mark, isSealed: false };
-};
-
-/** Like `readLogFile`, for a file that was complete before it got its name. */
-export const readSealed: typeof readLogFile = (...args) => {
-  const contents = readLogFile(...args);
-  if (contents.isSealed) return contents;
-  throw damaged(contents.path, contents.end, "a frame is missing or fails its check");
 };

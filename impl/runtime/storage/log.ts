@@ -5,14 +5,12 @@ import { slicesOf } from "../frames.ts";
 import type { Logger } from "../logger.ts";
 import { messageOf, NodeError } from "../node-error.ts";
 import type { LogStatus, NodeOptions } from "../running-node.ts";
-import type { Disk } from "./disk.ts";
-import { LogFile } from "./log-file.ts";
+import { FILE_BYTES_MAX, LogFile, type LogFolder, seedOf } from "./log-file.ts";
+import { PROGRESS, type Progress, writeProgress } from "./progress.ts";
 import { nameOf, recover, type Recovered, removeObsolete } from "./recovery.ts";
 import { replaceFile } from "./replace-file.ts";
 
-export interface LogOptions<Record> extends Pick<NodeOptions, "sync" | "segmentBytes"> {
-  readonly disk: Disk;
-  readonly folder: string;
+export interface LogOptions<Record> extends LogFolder, Pick<NodeOptions, "sync" | "segmentBytes"> {
   readonly codec: Codec<Record>;
   readonly logger: Logger;
   /** Called after each group of appends, whether or not it has made the log idle. */
@@ -32,8 +30,11 @@ const SLOW_SYNC_MS = 25;
 /** More than this is never synced while blocking, nor left unsynced in a base file. */
 const LARGE_BYTES = 4 * 2 ** 20;
 
-/** How soon an empty frame marks the last records as synced, if no other frame does. */
-const MARK_DELAY_MS = 100;
+/** How soon after a sync the file `progress` tells of it. */
+const PROGRESS_DELAY_MS = 100;
+
+/** Leaves room in a file for the append that fills it. */
+const SEGMENT_BYTES = { default: 2 ** 24, max: 2 ** 30 };
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -41,7 +42,10 @@ export class Log<Record> {
   readonly #options: LogOptions<Record>;
   readonly #queue: Task<Record>[] = [];
   readonly #counts = { records: 0, syncs: 0, syncMs: 0, compactions: 0 };
+  readonly #incarnation: number;
+  readonly #progress: LogFile;
   #segment: LogFile;
+  #number: number;
   /** The next segment, once its name is durable; null if that failed. */
   #spare: Promise<LogFile | null>;
   /** The sizes of the sealed segments, by number. */
@@ -53,35 +57,39 @@ export class Log<Record> {
   #compacting: Promise<void> | undefined;
   #isWriting = false;
   #isCompacting = false;
-  #isMarked: boolean;
-  #markTimer: ReturnType<typeof setTimeout> | undefined;
+  #progressTimer: ReturnType<typeof setTimeout> | undefined;
   #fastSyncs = 0;
   #isClosing = false;
   #hasFailed = false;
 
-  /** @throws NodeError if the log is damaged */
+  /**
+   * Counts a start of the node.
+   * @throws NodeError if the log is damaged
+   */
   static async open<Record>(
     options: LogOptions<Record>,
-  ): Promise<{ log: Log<Record>; records: Record[] }> {
-    const { disk, folder, codec, logger } = options;
+  ): Promise<{ log: Log<Record>; records: Record[]; incarnation: number }> {
+    const { codec, logger } = options;
     const records: Record[] = [];
-    const recovered = await recover(disk, folder, (json) => records.push(codec.decode(json)));
+    const recovered = await recover(options, (json) => records.push(codec.decode(json)));
     if (recovered.torn !== null) {
       const { file, offset, bytes } = recovered.torn;
       const message = `cut off a torn tail of ${bytes} bytes at offset ${offset} of ${file}`;
       logger.warn({ event: "torn-tail", ...recovered.torn }, message);
     }
-    return { log: new Log(options, recovered), records };
+    const log = new Log(options, recovered, await writeProgress(options, recovered.progress));
+    return { log, records, incarnation: log.#incarnation };
   }
 
-  private constructor(options: LogOptions<Record>, { baseBytes, first, sizes }: Recovered) {
+  private constructor(options: LogOptions<Record>, recovered: Recovered, progressBytes: number) {
+    const { baseBytes, first, sizes, progress } = recovered;
     this.#options = options;
     this.#baseBytes = baseBytes;
     this.#sealed = new Map(sizes.slice(0, -1).map((size, at) => [first + at, size]));
-    this.#segment = this.#openSegment(first + sizes.length - 1, sizes.at(-1));
+    [this.#incarnation, this.#number] = [progress.incarnation, progress.segment];
+    this.#progress = this.#openFile(PROGRESS, progressBytes);
+    this.#segment = this.#openFile(nameOf("segment", this.#number), progress.offset);
     this.#spare = this.#prepareSpare();
-    this.#isMarked = this.#segment.size === 0;
-    this.#markSoon();
   }
 
   /** Whether appends are waiting for the disk. */
@@ -110,13 +118,14 @@ export class Log<Record> {
     this.#isClosing = true;
     await this.#writing;
     await this.#compacting;
-    clearTimeout(this.#markTimer);
+    clearTimeout(this.#progressTimer);
     const spare = await this.#spare;
     await this.#attempt(async () => {
-      this.#mark();
-      if (!this.#hasFailed && this.#segment.unsyncedBytes > 0) await this.#segment.sync();
+      this.#noteProgress();
+      if (!this.#hasFailed) await this.#progress.sync();
     });
-    for (const file of [this.#segment, spare]) await this.#attempt(() => file?.close());
+    for (const file of [this.#segment, spare, this.#progress])
+      await this.#attempt(() => file?.close());
   }
 
   #enqueue(task: Task<Record>): void {
@@ -137,7 +146,8 @@ export class Log<Record> {
           if (this.#hasFailed) return;
           segment.write(slice);
         }
-        const isFull = segment.size >= (this.#options.segmentBytes ?? 2 ** 24);
+        const { segmentBytes = SEGMENT_BYTES.default } = this.#options;
+        const isFull = segment.size >= Math.min(segmentBytes, SEGMENT_BYTES.max);
         const next = isFull || checkpoint !== null ? await this.#spare : null;
         if (this.#hasFailed) return;
         if (next !== null) segment.seal();
@@ -186,34 +196,28 @@ export class Log<Record> {
     this.#counts.syncs++;
     this.#counts.syncMs += milliseconds;
     this.#fastSyncs = milliseconds < SLOW_SYNC_MS ? this.#fastSyncs + 1 : 0;
-    this.#isMarked = false;
-    this.#markSoon();
+    this.#progressTimer ??= setTimeout(() => {
+      this.#progressTimer = undefined;
+      void this.#attempt(() => this.#noteProgress());
+    }, PROGRESS_DELAY_MS);
   }
 
-  #markSoon(): void {
-    if (this.#isMarked) return;
-    this.#markTimer ??= setTimeout(() => {
-      this.#markTimer = undefined;
-      void this.#attempt(() => this.#mark());
-    }, MARK_DELAY_MS);
+  #noteProgress(): void {
+    if (this.#hasFailed) return;
+    const [segment, offset] = [this.#number, this.#segment.syncedBytes];
+    const progress: Progress = { incarnation: this.#incarnation, segment, offset };
+    this.#progress.writeInPlace(JSON.stringify([progress]));
   }
 
-  /** Without a later mark, damage to the last records would be taken for a torn tail. */
-  #mark(): void {
-    if (this.#isMarked || this.#isWriting || this.#hasFailed) return;
-    this.#isMarked = true;
-    this.#segment.write("[]");
-  }
-
-  #openSegment(number: number, size?: number): LogFile {
+  #openFile(name: string, size?: number): LogFile {
     const { disk, folder } = this.#options;
-    return new LogFile(disk.open(join(folder, nameOf("segment", number))), number, size);
+    return new LogFile(disk.open(join(folder, name)), seedOf(this.#options, name), size);
   }
 
   async #prepareSpare(): Promise<LogFile | null> {
     let spare: LogFile | null = null;
     await this.#attempt(() => {
-      spare = this.#openSegment(this.#segment.number + 1);
+      spare = this.#openFile(nameOf("segment", this.#number + 1));
       return this.#options.disk.syncFolder(this.#options.folder);
     });
     return spare;
@@ -221,12 +225,12 @@ export class Log<Record> {
 
   #roll(next: LogFile, checkpoint: readonly Record[] | null): void {
     const sealed = this.#segment;
-    this.#sealed.set(sealed.number, sealed.size);
+    this.#sealed.set(this.#number++, sealed.size);
     this.#segment = next;
     this.#spare = this.#prepareSpare();
     sealed.close();
     if (checkpoint === null) return;
-    this.#base = { number: next.number, records: checkpoint };
+    this.#base = { number: this.#number, records: checkpoint };
     if (!this.#isCompacting) this.#compacting = this.#attempt(() => this.#writeBases());
   }
 
@@ -237,7 +241,7 @@ export class Log<Record> {
       const { number, records } = base;
       this.#base = null;
       const size = await this.#writeBase(number, records);
-      if (size === null) break;
+      if (size === null) continue;
       await removeObsolete(disk, folder, number);
       for (const sealed of this.#sealed.keys()) if (sealed < number) this.#sealed.delete(sealed);
       this.#baseBytes = size;
@@ -248,13 +252,20 @@ export class Log<Record> {
 
   /** Returns the file's size; null if it was abandoned. */
   async #writeBase(number: number, records: readonly Record[]): Promise<number | null> {
-    const { disk, folder } = this.#options;
+    const { disk, folder, logger } = this.#options;
+    const name = nameOf("base", number);
     let size: number | null = null;
     await nextTurn();
-    await replaceFile(disk, join(folder, nameOf("base", number)), async (file) => {
-      const base = new LogFile(file, number);
+    await replaceFile(disk, join(folder, name), async (file) => {
+      const base = new LogFile(file, seedOf(this.#options, name));
       for (const slice of slicesOf(records, this.#jsonOf)) {
         if (this.#isClosing || this.#hasFailed) return false;
+        // Stopping would not help, since the node would take the same snapshot after its restart.
+        if (base.size + Buffer.byteLength(slice) > FILE_BYTES_MAX - LARGE_BYTES) {
+          const message = `the log in ${folder} is not compacted while its snapshot exceeds 2 GiB`;
+          logger.error({ event: "snapshot-too-large" }, message);
+          return false;
+        }
         base.write(slice);
         // One large fsync at the end would delay those of the appends.
         await (base.unsyncedBytes < LARGE_BYTES ? nextTurn() : base.sync());

@@ -2,20 +2,30 @@
  * Reads a log at the start. It consists of `base-N.log`, which replaces all segments before N, and
  * of `segment-N.log` and its successors. Segments are sealed, up to the one that is being written;
  * those after that one are blank. A segment is sealed only when its successor exists, and written
- * only when its predecessor's seal is durable, so that a missing or truncated one is noticed.
+ * only when its predecessor's seal is durable, so that a missing or truncated one is noticed. For the
+ * last one, `progress.ts` does that.
  */
 import { join } from "node:path";
 import { NodeError } from "../node-error.ts";
 import type { Disk } from "./disk.ts";
-import { type Contents, damaged, readLogFile, readSealed, writeAll } from "./log-file.ts";
-import { TEMPORARY } from "./replace-file.ts";
+import { type Contents, damaged, type LogFolder, readLogFile, writeAll } from "./log-file.ts";
+import { type Progress, readProgress, writeProgress } from "./progress.ts";
+import { replaceFile, TEMPORARY } from "./replace-file.ts";
 
 type Kind = "base" | "segment";
 
-export const FIRST_SEGMENT = 1;
+const FIRST_SEGMENT = 1;
 
 export const nameOf = (kind: Kind, number: number): string =>
   `${kind}-${String(number).padStart(10, "0")}.log`;
+
+/** The segment of an empty log. */
+export const EMPTY_SEGMENT = nameOf("segment", FIRST_SEGMENT);
+
+export const createLog = async (place: LogFolder): Promise<void> => {
+  await replaceFile(place.disk, join(place.folder, EMPTY_SEGMENT), () => {});
+  await writeProgress(place, { incarnation: 0, segment: FIRST_SEGMENT, offset: 0 });
+};
 
 const numbersOf = (kind: Kind, names: readonly string[]): number[] =>
   names
@@ -27,6 +37,8 @@ export interface Recovered {
   readonly baseBytes: number;
   readonly first: number;
   readonly sizes: readonly number[];
+  /** The end of the log, and the number of this start. */
+  readonly progress: Progress;
   /** What was cut off. */
   readonly torn: { readonly file: string; readonly offset: number; readonly bytes: number } | null;
 }
@@ -36,31 +48,40 @@ export interface Recovered {
  * @throws NodeError if the log is damaged, before any file is changed
  */
 export const recover = async (
-  disk: Disk,
-  folder: string,
+  place: LogFolder,
   take: (json: unknown) => void,
 ): Promise<Recovered> => {
-  const names = disk.list(folder);
+  const { disk, folder } = place;
+  const [names, known] = [disk.list(folder), readProgress(place)];
   const first = Math.max(FIRST_SEGMENT, ...numbersOf("base", names));
-  const base = join(folder, nameOf("base", first));
-  const baseBytes = first === FIRST_SEGMENT ? 0 : readSealed(disk, base, first, take).end;
-  const { sizes, previous, current } = readSegments(disk, folder, names, first, take);
+  const baseBytes = first === FIRST_SEGMENT ? 0 : readBase(place, first, take);
+  const { sizes, previous, current, number } = readSegments(place, names, first, take);
+  if (number < known.segment || (number === known.segment && current.end < known.offset))
+    throw damaged(current);
   if (previous !== null && current.end === 0) await makeDurable(disk, previous);
   await makeDurable(disk, current);
   await disk.syncFolder(folder);
   await removeObsolete(disk, folder, first);
   const bytes = current.bytes.findLastIndex((byte) => byte !== 0) + 1 - current.end;
   const torn = bytes > 0 ? { file: current.path, offset: current.end, bytes } : null;
-  return { baseBytes, first, sizes, torn };
+  const progress = { incarnation: known.incarnation + 1, segment: number, offset: current.end };
+  return { baseBytes, first, sizes, progress, torn };
+};
+
+/** Returns the file's size. It was complete before it got its name. */
+const readBase = (place: LogFolder, number: number, take: (json: unknown) => void): number => {
+  const contents = readLogFile(place, nameOf("base", number), take);
+  if (!contents.isSealed) throw damaged(contents);
+  return contents.end;
 };
 
 const readSegments = (
-  disk: Disk,
-  folder: string,
+  place: LogFolder,
   names: readonly string[],
   first: number,
   take: (json: unknown) => void,
 ) => {
+  const { disk, folder } = place;
   const numbers = numbersOf("segment", names);
   const pathOf = (number: number) => join(folder, nameOf("segment", number));
   const sizes: number[] = [];
@@ -69,12 +90,12 @@ const readSegments = (
       throw new NodeError(
         `${pathOf(number)} is missing, and no base file replaces it. No file was changed`,
       );
-    const current = readLogFile(disk, pathOf(number), number, take);
+    const current = readLogFile(place, nameOf("segment", number), take);
     sizes.push(current.end);
     if (!current.isSealed) {
       if (numbers.some((later) => later > number && disk.read(pathOf(later)).some(Boolean)))
-        throw damaged(current.path, current.end, "its valid frames end, but a segment follows");
-      return { sizes, previous, current };
+        throw damaged(current);
+      return { sizes, previous, current, number };
     }
     previous = current;
   }

@@ -10,13 +10,15 @@ export const replaceFile = async (
   fill: (file: DiskFile) => void | Promise<boolean>,
 ): Promise<void> => {
   const file = disk.open(path + TEMPORARY);
+  let isFilled: boolean;
   try {
     file.truncate(0);
-    if ((await fill(file)) === false) return;
-    await file.sync();
+    isFilled = (await fill(file)) !== false;
+    if (isFilled) await file.sync();
   } finally {
     file.close();
   }
+  if (!isFilled) return disk.remove(path + TEMPORARY);
   await disk.rename(path + TEMPORARY, path);
   await disk.syncFolder(dirname(path));
 };

@@ -42,7 +42,7 @@ export const serveTcp = (accept: (socket: Socket) => void, port?: number): Promi
   return listening(server, port);
 };
 
-const freePorts = async (count: number): Promise<number[]> => {
+export const freePorts = async (count: number): Promise<number[]> => {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(servers.map((server) => listening(server)));
   for (const server of servers) server.close();

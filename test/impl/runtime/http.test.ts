@@ -99,9 +99,12 @@ test("bad requests never reach the core", async () => {
   );
   for (const path of ["/do/%", "/do/%ff", "*"])
     expect(await call(path, { body: "{}" })).toEqual(failed(400, "bad-request", "percent-encoded"));
-  const socket = connect(config.nodes[0]!.httpPort, "127.0.0.1");
-  socket.write("no HTTP\r\n\r\n");
-  expect(await text(socket)).toMatch(/^HTTP\/1.1 400 [^]*"outcome":"failed"/);
+  const badChunk = "POST /do HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nz";
+  for (const bytes of ["no HTTP\r\n\r\n", badChunk]) {
+    const socket = connect(config.nodes[0]!.httpPort, "127.0.0.1");
+    socket.write(bytes);
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 400 [^]*"outcome":"failed"/);
+  }
   expect(node.status().requests).toEqual({ pending: 0, done: 0, refused: 0, unknown: 0 });
 });
 

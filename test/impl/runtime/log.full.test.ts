@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { nodeDisk } from "../../../impl/runtime.ts";
 import { Log, type LogOptions } from "../../../impl/runtime/storage/log.ts";
-import { nameOf, recover } from "../../../impl/runtime/storage/recovery.ts";
+import { createLog, nameOf, recover } from "../../../impl/runtime/storage/recovery.ts";
 import {
   block,
   diskWith,
@@ -13,20 +13,25 @@ import {
   stallingDisk,
   until,
 } from "./fixtures.ts";
+import { sized } from "../../support/tiers.ts";
 import { toy } from "./toy.ts";
 
 const segment = (folder: string, number = 1) => join(folder, nameOf("segment", number));
 
-const emptyLog = (): string => {
+const progress = (folder: string) => join(folder, "progress");
+
+const owner = { cluster: "test", node: 0 };
+
+const emptyLog = async (options: Partial<LogOptions<string>> = {}): Promise<string> => {
   const folder = newFolder();
-  writeFileSync(segment(folder), "");
+  await createLog({ owner, ...options, disk: hastyDisk, folder });
   return folder;
 };
 
 const open = async (folder: string, options: Partial<LogOptions<string>> = {}) => {
   const [{ logger, logged }, failures] = [recordingLogger(), [] as string[]];
   const onFailure = ({ message }: Error) => void failures.push(message);
-  const defaults = { disk: nodeDisk, folder, codec: toy.codecs.record, logger, onFailure };
+  const defaults = { disk: nodeDisk, folder, owner, codec: toy.codecs.record, logger, onFailure };
   const { log, records } = await Log.open({ ...defaults, ...options });
   const append = (...more: string[]) => new Promise<void>((synced) => log.append(more, synced));
   return { log, records, append, logged, failures };
@@ -34,11 +39,14 @@ const open = async (folder: string, options: Partial<LogOptions<string>> = {}) =
 
 /** A closed log of one frame for each record, and the offset at which each frame ends. */
 const written = async (records: string[], options: Partial<LogOptions<string>> = {}) => {
-  const [folder, ends] = [emptyLog(), [] as number[]];
+  const [folder, ends] = [await emptyLog(options), [] as number[]];
   const { log, append } = await open(folder, options);
+  const atStart = readFileSync(progress(folder));
   for (const record of records) ends.push(await append(record).then(() => log.status().bytes));
   await log.close();
-  return { folder, ends, size: log.status().bytes };
+  /** Makes it the log of a node that lost power before it noted any progress. */
+  const forgetProgress = () => writeFileSync(progress(folder), atStart);
+  return { folder, ends, size: log.status().bytes, forgetProgress };
 };
 
 /** Skips the fsyncs, which thousands of recoveries do not need. */
@@ -46,7 +54,7 @@ const hastyDisk = { ...diskWith(() => ({ sync: async () => {} })), syncFolder: a
 
 const recordsIn = async (folder: string): Promise<unknown[]> => {
   const records: unknown[] = [];
-  await recover(hastyDisk, folder, (json) => records.push(json));
+  await recover({ disk: hastyDisk, folder, owner }, (json) => records.push(json));
   return records;
 };
 
@@ -54,9 +62,10 @@ const flipped = (bytes: Uint8Array, bit: number) =>
   bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
 
 describe("recovery", () => {
-  test("at every length of the last segment, the complete frames remain", async () => {
+  test("after a crash, at every length of the last segment, the complete frames remain", async () => {
     const records = ["a", "é\u{1F600}", "\ud800"];
-    const { folder, ends, size } = await written(records);
+    const { folder, ends, size, forgetProgress } = await written(records);
+    forgetProgress();
     const bytes = readFileSync(segment(folder));
     for (let length = 0; length <= size; length++) {
       writeFileSync(segment(folder), bytes.subarray(0, length));
@@ -65,7 +74,8 @@ describe("recovery", () => {
   });
 
   test("a torn tail is logged once, and appends continue in its place", async () => {
-    const { folder, ends } = await written(["a", "b"]);
+    const { folder, ends, forgetProgress } = await written(["a", "b"]);
+    forgetProgress();
     truncateSync(segment(folder), ends[1]! - 1);
     const { log, append, logged } = await open(folder);
     expect(logged("torn-tail")).toEqual([expect.stringContaining(`at offset ${ends[0]} of `)]);
@@ -87,25 +97,64 @@ describe("recovery", () => {
     }
   });
 
-  test("an idle log marks its last record as synced", async () => {
-    const folder = emptyLog();
+  test("after a stop, a last segment whose end is missing or zeroed is refused", async () => {
+    const { folder, size } = await written(["a", "b"]);
+    const bytes = readFileSync(segment(folder));
+    for (let length = 0; length < size; length++)
+      for (const rest of [bytes.subarray(0, length), Buffer.from(bytes).fill(0, length)]) {
+        writeFileSync(segment(folder), rest);
+        const before = filesOf(folder);
+        await expect(recordsIn(folder)).rejects.toThrow("1.log is damaged at offset");
+        expect(filesOf(folder)).toEqual(before);
+      }
+  });
+
+  test("so it is after a crash, once the log has noted its progress", async () => {
+    const folder = await emptyLog();
     const { log, append } = await open(folder);
-    const { bytes } = await append("a").then(() => log.status());
-    await until(() => log.status().bytes > bytes);
-    const killed = readFileSync(segment(folder));
+    const atStart = readFileSync(progress(folder));
+    await append("a");
+    await until(() => !readFileSync(progress(folder)).equals(atStart));
+    truncateSync(segment(folder));
+    await expect(recordsIn(folder)).rejects.toThrow("damaged at offset 0");
     await log.close();
-    writeFileSync(segment(folder), flipped(killed, 0));
+  });
+
+  test("a later frame shows damage to an earlier one, whatever progress was noted", async () => {
+    const { folder, forgetProgress } = await written(["a", "b"]);
+    forgetProgress();
+    writeFileSync(segment(folder), flipped(readFileSync(segment(folder)), 0));
     await expect(recordsIn(folder)).rejects.toThrow("damaged at offset 0");
   });
 
+  test("a torn note of progress leaves that of the start", async () => {
+    const { folder, size } = await written(["a"]);
+    await (await open(folder)).log.close();
+    truncateSync(progress(folder), readFileSync(progress(folder)).length - 1);
+    expect(await recordsIn(folder)).toEqual(["a"]);
+    truncateSync(segment(folder), size - 1);
+    await expect(recordsIn(folder)).rejects.toThrow("1.log is damaged at offset 0");
+  });
+
+  test.each([{ node: 1 }, { cluster: "other" }])("no file of %j is accepted", async (other) => {
+    const { folder } = await written(["a", "b"], { segmentBytes: 30 });
+    const foreign = await written(["A", "B"], { segmentBytes: 30, owner: { ...owner, ...other } });
+    for (const pathIn of [segment, progress]) {
+      writeFileSync(pathIn(folder), readFileSync(pathIn(foreign.folder)));
+      await expect(recordsIn(folder)).rejects.toThrow(`${pathIn(folder)} is damaged at offset 0`);
+    }
+    await expect(recordsIn(foreign.folder)).rejects.toThrow("or the file is another node's");
+  });
+
   test("a hole in a write that was never synced is a torn tail, even before valid frames", async () => {
-    const folder = emptyLog();
+    const folder = await emptyLog();
     const { log, append } = await open(folder);
     await append("a");
+    const noted = readFileSync(progress(folder));
     await append("b".repeat(2 ** 19), "c");
-    const torn = readFileSync(segment(folder)).fill(0, 512, 1024);
     await log.close();
-    writeFileSync(segment(folder), torn);
+    writeFileSync(segment(folder), readFileSync(segment(folder)).fill(0, 512, 1024));
+    writeFileSync(progress(folder), noted);
     expect(await recordsIn(folder)).toEqual(["a"]);
   });
 
@@ -139,7 +188,7 @@ describe("recovery", () => {
 
 describe("appends", () => {
   test("those that arrive during a sync share the next, and are reported in order", async () => {
-    const { log, append } = await open(emptyLog(), { sync: "pool" });
+    const { log, append } = await open(await emptyLog(), { sync: "pool" });
     const order: string[] = [];
     const records = ["a", "b", "c", "d"];
     await Promise.all(records.map((record) => append(record).then(() => order.push(record))));
@@ -151,7 +200,7 @@ describe("appends", () => {
     let blocked = 0;
     const syncBlocking = () => (blocked++, block(30));
     const disk = diskWith(() => ({ sync: async () => {}, syncBlocking }));
-    const { log, append } = await open(emptyLog(), { disk });
+    const { log, append } = await open(await emptyLog(), { disk });
     await until(() => append("a").then(() => blocked > 0));
     await append("b").then(() => log.close());
     expect(blocked).toBe(1);
@@ -168,8 +217,9 @@ describe("appends", () => {
     const disk = diskWith((file) => ({
       write: (bytes, at) => (sizes.push(bytes.length), file.write(bytes, at)),
     }));
-    const [folder, records] = [emptyLog(), Array<string>(20).fill("x".repeat(100_000))];
+    const [folder, records] = [await emptyLog(), Array<string>(20).fill("x".repeat(100_000))];
     const { log, append } = await open(folder, { disk, sync: "blocking" });
+    sizes.length = 0;
     const synced = append(...records);
     expect(sizes).toHaveLength(1);
     await synced.then(() => log.close());
@@ -183,7 +233,10 @@ describe("appends", () => {
       calls++;
       throw new Error("EIO: i/o error");
     };
-    const [folder, disk] = [emptyLog(), diskWith(() => ({ [method]: fail }))];
+    const [folder, disk] = [
+      await emptyLog(),
+      diskWith((_, path) => (path.endsWith(".log") ? { [method]: fail } : {})),
+    ];
     const { log, failures } = await open(folder, { disk, sync: "blocking" });
     for (const record of ["a", "b"]) log.append([record], () => failures.push("synced"));
     await log.close();
@@ -193,7 +246,7 @@ describe("appends", () => {
 
 describe("compaction", () => {
   const compacted = async () => {
-    const folder = emptyLog();
+    const folder = await emptyLog();
     const { log, append } = await open(folder, { sync: "pool" });
     void append("a");
     void append("b");
@@ -206,7 +259,9 @@ describe("compaction", () => {
 
   test("it replaces exactly the earlier records, and deletes their files", async () => {
     const { folder, base } = await compacted();
-    const names = [base, segment(folder, 2), segment(folder, 3)].map((path) => basename(path));
+    const names = [base, progress(folder), segment(folder, 2), segment(folder, 3)].map((path) =>
+      basename(path),
+    );
     expect(readdirSync(folder)).toEqual(names);
     expect(await recordsIn(folder)).toEqual(["ab", "c"]);
   });
@@ -222,7 +277,7 @@ describe("compaction", () => {
   });
 
   test("appends do not wait for it, and of waiting checkpoints only the last is written", async () => {
-    const [folder, { disk, stall, resume }] = [emptyLog(), stallingDisk(/base/)];
+    const [folder, { disk, stall, resume }] = [await emptyLog(), stallingDisk(/base/)];
     const { log, append } = await open(folder, { disk });
     stall();
     for (const record of ["a", "b", "c"]) {
@@ -235,8 +290,28 @@ describe("compaction", () => {
     expect([await recordsIn(folder), log.status().compactions]).toEqual([["before c", "c"], 2]);
   });
 
+  test.runIf(sized(false, true))(
+    "a snapshot above 2 GiB is skipped, and a later one taken",
+    async () => {
+      let isDiscarding = true;
+      const disk = diskWith((_, path) =>
+        isDiscarding && path.includes("base-") ? { write: ({ length }) => length } : {},
+      );
+      const folder = await emptyLog();
+      const { log, append, logged, failures } = await open(folder, { disk });
+      log.compact(Array<string>(2 ** 11).fill("x".repeat(2 ** 20)));
+      await until(() => logged("snapshot-too-large").length > 0);
+      isDiscarding = false;
+      log.compact(["small"]);
+      await append("a");
+      await until(() => log.status().compactions === 1);
+      await log.close();
+      expect([await recordsIn(folder), failures]).toEqual([["small", "a"], []]);
+    },
+  );
+
   test("one that a stop interrupts loses nothing", async () => {
-    const folder = emptyLog();
+    const folder = await emptyLog();
     const { log, append } = await open(folder);
     await append("a");
     log.compact(["A"]);

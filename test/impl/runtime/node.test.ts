@@ -1,6 +1,16 @@
-import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { codecOf, Schema } from "../../../impl/codec.ts";
 import type { Event } from "../../../impl/core.ts";
 import {
   createCluster,
@@ -84,8 +94,8 @@ describe("the data folder", () => {
     ["node.json", '{"format":1', "node.json is damaged"],
     ["node.json", "null", "node.json is damaged"],
     ["key.pem", "", "key.pem is not a private key"],
-    ["incarnation", "", "incarnation is damaged at offset 0"],
-    ["incarnation", null, "no such file or directory"],
+    ["progress", "", "progress is damaged at offset 0"],
+    ["progress", null, "no such file or directory"],
   ])("%s with the contents %j is refused", async (name, text, message) => {
     const { start, folders } = await toyCluster();
     if (text === null) rmSync(join(folders[0]!, name));
@@ -93,6 +103,16 @@ describe("the data folder", () => {
     const started = start();
     await expect(started).rejects.toThrow(message);
     await expect(started).rejects.toThrow(NodeError);
+  });
+
+  test("a copy works, even if an editor has added byte order marks and CRLF", async () => {
+    const [{ start, folders }, folder] = [await toyCluster(), join(newFolder(), "données 数据")];
+    const node = await start();
+    await node.request({ records: ["a"] }).then(() => node.stop());
+    cpSync(folders[0]!, folder, { recursive: true });
+    for (const path of ["node.json", "key.pem"].map((name) => join(folder, name)))
+      writeFileSync(path, `\uFEFF${readFileSync(path, "utf8").replaceAll("\n", "\r\n")}`);
+    expect((await start(0, { folder })).core.boot.records).toEqual(["a"]);
   });
 
   test("creating one overwrites only what an interrupted creation left", async () => {
@@ -104,12 +124,18 @@ describe("the data folder", () => {
     await create();
     await (await start()).stop();
     rmSync(join(folder, "node.json"));
-    await expect(create()).rejects.toThrow('is not empty: it has "incarnation"');
+    await expect(create()).rejects.toThrow('is not empty: it has "segment-0000000002.log"');
   });
 
-  test.each([5, 120])("one in use is refused, with a name of %i characters", async (length) => {
+  test.each([
+    ["a short name", "x", "t"],
+    ["a name that is too long for a socket", "数".repeat(40), "t"],
+    ["a temporary folder that is too long as well", "x".repeat(120), "t".repeat(120)],
+  ])("one in use is refused, with %s", async (_, name, temporary) => {
     const { start, config, privateKeys } = await toyCluster();
-    const folder = join(newFolder(), "new", "x".repeat(length));
+    const folder = join(newFolder(), "new", name);
+    vi.stubEnv("TMPDIR", mkdirSync(join(newFolder(), temporary), { recursive: true }));
+    onTestFinished(() => void vi.unstubAllEnvs());
     await createDataFolder({ folder, config, self: 0, privateKey: privateKeys[0]! });
     const node = await start(0, { folder });
     await expect(start(0, { folder })).rejects.toThrow(`${folder} is in use by a node`);
@@ -178,6 +204,20 @@ describe("a node", () => {
   test("a request without an answer is unknown after a timeout", async () => {
     const node = await (await toyCluster()).start(0, { requestTimeout: 1 });
     expect(await node.request({ answer: null })).toEqual({ outcome: "unknown", reason: "timeout" });
+  });
+
+  test("a malformed request is refused, and never reaches the core", async () => {
+    const codecs = { ...toy.codecs, request: codecOf(Schema.Struct({})) };
+    const protocol = { ...toy, codecs } as typeof toy;
+    const node = await (await toyCluster()).start(0, { protocol });
+    expect(await node.request(null as never)).toEqual({
+      outcome: "refused",
+      reason: "bad-request",
+    });
+    expect([node.logged("bad-request").length, (await node.request({})).outcome]).toEqual([
+      1,
+      "done",
+    ]);
   });
 
   test("at a stop, pending requests are unknown and later ones refused", async () => {

@@ -9,8 +9,6 @@ import {
   createDataFolder,
   isDataFolder,
   readDataFolder,
-  readIncarnation,
-  writeIncarnation,
 } from "../../../../impl/runtime/storage/data-folder.ts";
 import { nodeDisk as disk } from "../../../../impl/runtime/storage/disk.ts";
 import { lockFolder } from "../../../../impl/runtime/storage/lock.ts";
@@ -111,11 +109,9 @@ const openFolder = async ({ protocol, names, self, fail }: PipeNodeOptions) => {
     if (found.cluster !== cluster || found.protocol !== protocol.name || found.node !== self)
       throw new UsageError(`${folder} is of an earlier run with other nodes or another protocol`);
     const unlock = await lockFolder(folder);
-    const incarnation = readIncarnation(disk, folder) + 1;
     const [codec, logger] = [protocol.codecs.record, jsonLogger()];
-    const opened = await Log.open({ disk, folder, codec, logger, onFailure: fail });
-    await writeIncarnation(disk, folder, incarnation);
-    return { ...opened, incarnation, unlock };
+    const opened = await Log.open({ disk, folder, owner: found, codec, logger, onFailure: fail });
+    return { ...opened, unlock };
   } catch (error) {
     throw inFolder(folder, error);
   }
