@@ -94,14 +94,9 @@ export default function pbft(options: PbftOptions): Protocol<PbftTypes, PbftNode
         throw new RangeError(`the nodes must be 0 to ${group.replicas - 1}, one for each key`);
       if (publicKeys[boot.self] !== own)
         throw new RangeError(`privateKey does not belong to publicKeys[${boot.self}]`);
-      const founded = foundingOf(
-        boot,
-        `cluster ${cluster}`,
-        `publicKeys ${digestOf(publicKeys)}`,
-        `interval ${group.interval}`,
-        `window ${group.window}`,
-        `snapshotAfter ${group.snapshotAfter}`,
-      );
+      const { interval, window, snapshotAfter } = group;
+      const fixed = { cluster, publicKeys: digestOf(publicKeys), interval, window, snapshotAfter };
+      const founded = foundingOf(boot, ...Object.entries(fixed).map((pair) => pair.join(" ")));
       const core = new PbftNode(boot, { ...tuning, group, keys, machine, founded });
       return { core, output: core.begin(boot.records) };
     },
