@@ -14,6 +14,8 @@ export interface Batch {
   readonly commands: readonly string[];
 }
 
+type BatchId = Pick<Batch, "node" | "incarnation" | "number">;
+
 /** A line of numbers, then the commands as they are: JSON would escape their quotes once more. */
 export const encodeBatch = ({ node, incarnation, number, floor, commands }: Batch): string =>
   `${node} ${incarnation} ${number} ${floor} ${commands.map(({ length }) => length).join(" ")}\n${commands.join("")}`;
@@ -59,10 +61,17 @@ export class AppliedBatches {
   }
 
   /** Whether a batch must be skipped: it was applied, or its node has given it up or restarted. */
-  has({ node, incarnation, number }: Omit<Batch, "floor" | "commands">): boolean {
+  has({ node, incarnation, number }: BatchId): boolean {
     const sender = this.#senders.get(node);
     if (sender === undefined || incarnation > sender.incarnation) return false;
     return incarnation < sender.incarnation || number < sender.floor || sender.applied.has(number);
+  }
+
+  /** Whether this batch or a later one of its node was applied. */
+  reaches({ node, incarnation, number }: BatchId): boolean {
+    const sender = this.#senders.get(node);
+    if (sender === undefined || incarnation > sender.incarnation) return false;
+    return incarnation < sender.incarnation || [...sender.applied].some((one) => one >= number);
   }
 
   add({ node, incarnation, number, floor }: Batch): void {

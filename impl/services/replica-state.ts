@@ -30,7 +30,7 @@ export class ReplicaState {
     return this.#index;
   }
 
-  get batches(): Pick<AppliedBatches, "has"> {
+  get batches(): Pick<AppliedBatches, "has" | "reaches"> {
     return this.#batches;
   }
 
@@ -38,7 +38,7 @@ export class ReplicaState {
   apply(
     index: number,
     commands: readonly Command[],
-    report: (batch: Batch, results: readonly string[]) => void,
+    report: (batch: Batch, text: Command, results: readonly string[]) => void,
   ): void {
     this.#index = index;
     this.#logLength += ENTRY_COST;
@@ -48,7 +48,7 @@ export class ReplicaState {
       if (batch === null || this.#batches.has(batch)) continue;
       this.#batches.add(batch);
       const results = batch.commands.map((one) => this.machine.apply(one));
-      report(batch, results);
+      report(batch, command, results);
     }
   }
 

@@ -18,6 +18,7 @@ import {
   type Answer,
   type Boot,
   type Codec,
+  type Command,
   type Core,
   done,
   type Event,
@@ -306,18 +307,31 @@ class Replica<L extends LogTypes> implements ReplicatedCore<L> {
     if (this.#state.beginSnapshot()) this.#scheduleSnapshot();
   }
 
-  readonly #applied = ({ node, incarnation, number }: Batch, results: readonly string[]): void => {
-    if (node === this.#self && incarnation === this.#incarnation)
-      this.#close(number, (id, at) => done(id, results[at]!));
+  readonly #applied = (batch: Batch, text: Command, results: readonly string[]): void => {
+    const { node, incarnation, number } = batch;
+    if (node !== this.#self || incarnation < this.#incarnation) return;
+    const pending = this.#pending.get(number);
+    const isKnown = pending === undefined ? number <= this.#numbers : pending.batch === text;
+    if (incarnation > this.#incarnation || !isKnown) this.#failOnLostDisk();
+    this.#close(number, (id, at) => done(id, results[at]!));
   };
 
   /** A snapshot has the effects of writes, but not their results. */
   #install(index: number, chunks: readonly string[]): void {
     this.#state.install(index, chunks);
     const sender = { node: this.#self, incarnation: this.#incarnation };
+    if (this.#state.batches.reaches({ ...sender, number: this.#numbers + 1 }))
+      this.#failOnLostDisk();
     for (const [number, { batch }] of this.#pending)
       if (batch !== null && this.#state.batches.has({ ...sender, number }))
         this.#close(number, (id) => unknown(id, "result-lost"));
+  }
+
+  /** Such a node repeats the numbers of its batches, and would take old results for new ones. */
+  #failOnLostDisk(): never {
+    throw new Error(
+      `node ${this.#self} has lost its disk: the log has writes that it does not know of. Replace it with a node of another number`,
+    );
   }
 
   #emit(event: Event<string>): void {

@@ -121,6 +121,8 @@ export class LogChecker {
     const position = this.#positions.get(command) ?? Infinity;
     if (answer.outcome === "done") {
       check(position < commands, () => `${self} acknowledges ${command} before it applies it`);
+      const entry = this.#entries.get(answer.result) ?? "no entry";
+      check(entry.split(/[[,\]]/).includes(command), () => `${self} finds ${command} in ${entry}`);
       this.counts.acknowledged++;
     } else {
       check(position === Infinity, () => `${self} refuses ${command}, which was applied`);

@@ -137,6 +137,15 @@ describe("a Raft leader", () => {
     expect(write(command)).toMatchObject(DONE);
   });
 
+  it("keeps a bounded number of reads while no quorum responds", () => {
+    const { cluster, leader } = start();
+    for (let id = 0; id < 2 ** 17 + 10; id++)
+      leader.core.take({ kind: "request", id, request: { kind: "read" } });
+    leader.fire("heartbeat");
+    cluster.settle();
+    expect(leader.events.filter(({ kind }) => kind === "answer").length).toBe(2 ** 17);
+  });
+
   it("ignores a response to entries or a heartbeat round that it never sent", () => {
     const { cluster, leader, hold } = start();
     hold(() => true);

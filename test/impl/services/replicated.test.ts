@@ -165,6 +165,35 @@ describe.each(Object.entries(LOGS))("a service on %s", (_, log) => {
   });
 });
 
+it.each([
+  ["an entry", 1, {}],
+  ["an entry of a later start", 2, {}],
+  ["a snapshot", 1, { snapshotAfter: 1 }],
+])("stops a node that has lost its disk, when it finds its writes in %s", (_, starts, options) => {
+  const cluster = new Cluster(replicated(raft({ tailLength: 0 }), journal, options));
+  const node = cluster.node(2);
+  const change = (...voters: [number, ...number[]]) => {
+    for (const one of cluster.nodes) one.request({ kind: "change-members", voters, learners: [] });
+    cluster.run(2_000);
+  };
+  if (starts > 1) cluster.restart(2);
+  cluster.run(2_000);
+  for (const command of "ab") {
+    node.request(write(command));
+    cluster.run(100);
+  }
+  change(0, 1);
+  cluster.isolate(2);
+  [node.disk, node.incarnation] = [[], 0];
+  node.boot();
+  const answer = node.request(write("c"));
+  expect(() => {
+    cluster.heal();
+    change(0, 1, 2);
+  }).toThrow("node 2 has lost its disk");
+  expect(answer()).toBeUndefined();
+});
+
 it("rejects an option that is unknown or not positive", () => {
   expect(() => replicated(raft(), journal, { timeout: 0 })).toThrow("option timeout");
   expect(() => replicated(raft(), journal, { timeOut: 1 } as object)).toThrow("option timeOut");
