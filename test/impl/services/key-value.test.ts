@@ -9,9 +9,9 @@ const served = (machine = keyValueStore()) => {
     const reply = keyValueApi({ method, path: path.split("/").slice(1), headers, body });
     if (reply === null || !("request" in reply))
       return reply && { status: reply.status, ...reply.body };
-    const { request, respond } = reply;
+    const { request } = reply;
     if (request.kind !== "read" && request.kind !== "write") return request;
-    const response = respond(
+    const response = reply.respond(
       request.kind === "read" ? machine.query(request.query) : machine.apply(request.command),
     );
     return { status: response.status, ...response.body };

@@ -128,7 +128,9 @@ describe.each(Object.entries(LOGS))("a service on %s", (_, log) => {
   it("refuses too much at once, and takes requests again afterwards", () => {
     const { cluster, call, leader } = elected({ pendingMax: 1_000 });
     expect(call(leader, write("x".repeat(1_000_001)))).toMatchObject({ reason: "too-large" });
-    const answers = [..."abc"].map((text) => cluster.node(leader).request(write(text.repeat(400))));
+    const answers = ["a", "b", "c"].map((text) =>
+      cluster.node(leader).request(write(text.repeat(400))),
+    );
     cluster.run(100);
     expect(answers.map((answer) => answer())).toMatchObject([DONE, DONE, { reason: "busy" }]);
     expect(call(leader, write("d"))).toMatchObject(DONE);
@@ -150,7 +152,7 @@ describe.each(Object.entries(LOGS))("a service on %s", (_, log) => {
       const [{ cluster, call }, prng] = [elected({ snapshotAfter: 300 }), prngOf(1, run)];
       const id = Number((call(0, write(OPEN_SESSION)) as { result: string }).result);
       if (log.links === "lossy") cluster.passes = () => !prng.chance(0.2);
-      const results = [..."abcd"].flatMap((command, at) => {
+      const results = ["a", "b", "c", "d"].flatMap((command, at) => {
         const own = [];
         for (let attempt = 0; attempt < 200 && own.length < 3; attempt++) {
           if (prng.chance(0.2)) cluster.restart(prng.below(3));
