@@ -23,8 +23,8 @@ export interface ClusterTimings {
     clients: number;
     computedMessages: number | null;
   })[];
-  /** The resident MiB of the largest node, after each tenth of the writes. */
-  readonly memory: readonly { system: string; writes: number; mebibytes: readonly number[] }[];
+  /** The resident MiB of the largest Raft node, after each tenth of the writes. */
+  readonly memory: { readonly writes: number; readonly mebibytes: readonly number[] };
 }
 
 const PROTOCOLS = ["raft", "multi-paxos", "zab", "pbft"];
@@ -45,25 +45,22 @@ export const measureClusters = async (root: string, smoke: boolean): Promise<Clu
     const cases = counts.flatMap((clients) =>
       systems.map((system) => ({ system, clients, all: [] as Load[] })),
     );
-    // The first round warms up the compilers.
-    for (let round = 0; round <= rounds; round++)
+    // V8 takes some seconds under load to optimize a node.
+    for (const system of systems) await load(system, 16, { ms: 5 * ms });
+    for (let round = 0; round < rounds; round++)
       for (const { system, clients, all } of cases) all.push(await load(system, clients, { ms }));
     const loads = cases.map(({ system: { name }, clients, all }) => ({
       system: name,
       clients,
-      ...medianOf(all.slice(1)),
+      ...medianOf(all),
       computedMessages: computedMessages(root, name),
     }));
-    const memory = [];
-    for (const system of systems.slice(-protocols.length)) {
-      const mebibytes = [];
-      for (let tenth = 0; tenth < 10; tenth++) {
-        await load(system, 64, { writes: writes / 10 });
-        mebibytes.push(Math.max(...system.pids.map(residentMebibytes)));
-      }
-      memory.push({ system: system.name, writes, mebibytes });
+    const [raft, mebibytes] = [systems.find(({ name }) => name === "raft")!, [] as number[]];
+    for (let tenth = 0; tenth < 10; tenth++) {
+      await load(raft, 64, { writes: writes / 10 });
+      mebibytes.push(Math.max(...raft.pids.map(residentMebibytes)));
     }
-    return { loads, memory };
+    return { loads, memory: { writes, mebibytes } };
   } finally {
     await Promise.all(systems.map(({ stop }) => stop()));
   }
@@ -153,9 +150,6 @@ export const clusterTexts = ({ loads, memory }: ClusterTimings): readonly string
   ];
   return [
     ...aligned([heading, ...rows]),
-    ...memory.map(
-      ({ system, writes, mebibytes }) =>
-        `${system}: MiB of the largest node over ${writes.toLocaleString("en")} writes: ${mebibytes.join(" ")}`,
-    ),
+    `raft: MiB of the largest node over ${memory.writes.toLocaleString("en")} writes: ${memory.mebibytes.join(" ")}`,
   ];
 };

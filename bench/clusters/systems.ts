@@ -18,7 +18,7 @@ export interface System {
   readonly stop: () => Promise<void>;
 }
 
-export interface Connection {
+interface Connection {
   readonly put: (key: string, value: string) => Promise<boolean>;
   readonly close: () => void;
 }

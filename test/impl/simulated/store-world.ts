@@ -9,7 +9,7 @@ import { keyValueStore } from "../../../impl/services/key-value.ts";
 import type { ServiceTypes, StateMachine } from "../../../impl/services/state-machine.ts";
 import { root } from "../../cli/strategos.ts";
 
-export interface Keys {
+interface Keys {
   readonly cluster: string;
   readonly privateKey: string;
   readonly publicKeys: readonly string[];
