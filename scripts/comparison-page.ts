@@ -94,7 +94,8 @@ const SUMMARY =
   "Byzantine server, for which they need four servers instead of three.\n\n" +
   "Multi-Paxos, Raft and ZAB elect a leader first. Once they have one, a decision takes fewer " +
   "messages than in two-phase commit, which needs a vote from every participant and may have " +
-  "to wait for its coordinator.";
+  "to wait for its coordinator. [PERFORMANCE](PERFORMANCE.md#clusters) has the measured cost of " +
+  "Raft, Multi-Paxos, ZAB and PBFT beside these figures.";
 
 /** Lists the models that are neither compared nor explicitly excluded. */
 const notCompared = (): typeof leftOut => {

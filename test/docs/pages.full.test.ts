@@ -10,6 +10,7 @@ const pages = [
   "docs/EXPORTS.md",
   "docs/HISTORIES.md",
   "docs/BRING-YOUR-OWN.md",
+  "docs/IMPLEMENTATIONS.md",
   "docs/SIMULATOR.md",
   "docs/RECIPES.md",
   "docs/TRAITORS.md",
