@@ -157,10 +157,16 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   async stop(): Promise<void> {
     if (!this.#isRunning) return void (await this.stopped);
     this.#isRunning = false;
+    // Closing waits for the disk, and the process may be killed meanwhile.
+    const cause = this.#failure;
+    if (cause !== null) this.#logFailure(cause);
     await this.#close();
-    const failure = this.#failure;
-    this.#resolveStopped(failure);
-    if (failure === null) return this.#logger.info({ event: "stop" }, "the node has stopped");
+    this.#resolveStopped(this.#failure);
+    if (this.#failure === null) this.#logger.info({ event: "stop" }, "the node has stopped");
+    else if (cause === null) this.#logFailure(this.#failure);
+  }
+
+  #logFailure(failure: Error): void {
     const stack = failure instanceof NodeError ? undefined : failure.stack;
     this.#logger.error({ event: "failure", stack }, `the node has stopped: ${failure.message}`);
   }

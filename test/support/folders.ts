@@ -3,15 +3,8 @@
  * package is copied into it once, as users install it: Vitest treats a symlinked package as project
  * source, and would recompile it each time.
  */
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TestProject } from "vitest/node";
@@ -26,7 +19,7 @@ declare module "vitest" {
 
 const PARTS = ["dist", "models", "impl", "templates", "docs/schemas", "package.json"];
 
-export default ({ provide }: TestProject): (() => void) => {
+export default ({ provide }: TestProject): (() => Promise<void>) => {
   const folders = mkdtempSync(join(tmpdir(), "strategos-"));
   const modules = join(folders, "installed/node_modules");
   const { dependencies } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -39,5 +32,6 @@ export default ({ provide }: TestProject): (() => void) => {
     cpSync(part, join(modules, "strategos", part), { recursive: true });
   provide("folders", folders);
   provide("installed", join(modules, "strategos"));
-  return () => rmSync(folders, { recursive: true, force: true });
+  // Removing synced files can take long. If it blocked, Vitest would miss its last worker's exit.
+  return () => rm(folders, { recursive: true, force: true });
 };

@@ -54,8 +54,11 @@ const isFree = (port: number): Promise<boolean> =>
     server.listen(port, LOOPBACK, () => server.close(() => resolve(true)));
   });
 
-/** Below the ephemeral ports, of which any connection could take one while its node is down. */
-const [FREE_MIN, FREE_MAX] = [10_000, 32_000];
+/**
+ * Above 10080, which browsers and `fetch` refuse, and below the ephemeral ports, of which any
+ * connection could take one while its node is down.
+ */
+const [FREE_MIN, FREE_MAX] = [10_100, 32_000];
 
 export const freeAddresses = async (count: number): Promise<readonly NodeAddress[]> => {
   for (let attempt = 0; attempt < 100; attempt++) {

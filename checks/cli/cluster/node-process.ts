@@ -35,6 +35,10 @@ export interface Ending {
 export const endingText = ({ how, error }: Ending): string =>
   error === null ? how : `${how}: ${error}`;
 
+/** A node logs a failure at once, but prints its last line only if it is not killed before. */
+const errorIn = (line: string): string | undefined =>
+  (/^strategos: (.*)/.exec(line) ?? /"event":"failure".*"message":"(.*)"\}$/.exec(line))?.[1];
+
 const STOP_MS = 10_000;
 
 export const startProcess = async (
@@ -47,7 +51,7 @@ export const startProcess = async (
   const program = [moduleFile("checks/cli/cluster/node-program"), JSON.stringify(order)];
   const group = await startGroup([process.execPath, ...options, ...program], ".");
   let error: string | null = null;
-  const lines = new Lines(2 ** 16, (line) => (error = /^strategos: (.*)/.exec(line)?.[1] ?? error));
+  const lines = new Lines(2 ** 16, (line) => (error = errorIn(line) ?? error));
   group.stderr.on("data", (chunk: Buffer) => (lines.push(chunk), onStderr(chunk)));
   const ended = group.ended.then((how) => ({ how, error }));
   return {

@@ -8,12 +8,15 @@ import { leaderOf, statusOf } from "./statuses.ts";
 export const statusPage = ({ config, self }: RunningNode): string =>
   htmlOf({ kind: "cluster", title: `${config.protocol} cluster`, bounds: [], self });
 
-export const clusterRoute =
-  (node: RunningNode): Route =>
-  ({ method, path }) =>
-    method === "GET" && path.join("/") === "cluster"
-      ? stateOf(node).then((body) => ({ status: 200, body }))
-      : null;
+/** Concurrent requests share one state, since each state takes a connection to every other node. */
+export const clusterRoute = (node: RunningNode): Route => {
+  let state: Promise<ClusterState> | null = null;
+  return ({ method, path }) => {
+    if (method !== "GET" || path.join("/") !== "cluster") return null;
+    state ??= stateOf(node).finally(() => (state = null));
+    return state.then((body) => ({ status: 200, body }));
+  };
+};
 
 const stateOf = async (running: RunningNode): Promise<ClusterState> => {
   const { config, self } = running;

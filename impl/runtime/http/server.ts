@@ -39,6 +39,8 @@ export interface HttpOptions<T extends Types> {
   readonly allowedHosts?: readonly string[] | undefined;
   /** Default: 2 MiB. */
   readonly bodyBytesMax?: number | undefined;
+  /** Further connections are closed unread, so that the log can still open files. Default: 512. */
+  readonly connectionsMax?: number | undefined;
 }
 
 export interface HttpServer {
@@ -57,7 +59,7 @@ export const serveHttp = async <T extends Types>(
 ): Promise<HttpServer> => {
   const own = nodeOf(node.config, node.self);
   const { host = LOOPBACK, port = own.httpPort, allowedHosts = [] } = options;
-  const { bodyBytesMax = 2 * 2 ** 20 } = options;
+  const { bodyBytesMax = 2 * 2 ** 20, connectionsMax = 512 } = options;
   const checkOrigin = originCheck([own.host, host, ...allowedHosts]);
   const tooLarge = failure(413, "too-large", `the body exceeds ${bodyBytesMax} bytes`);
   const refusalOf = ({ headers }: IncomingMessage) =>
@@ -71,6 +73,7 @@ export const serveHttp = async <T extends Types>(
     });
   };
   const server = createServer({ requireHostHeader: false, keepAliveTimeout: 60_000 }, receive);
+  server.maxConnections = connectionsMax;
   server.on("checkContinue", (request, response) => {
     if (refusalOf(request) === null) response.writeContinue();
     receive(request, response);

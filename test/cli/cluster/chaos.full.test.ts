@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { CHAOS_FAULTS } from "../../../checks/cli/cluster/chaos/names.ts";
 import type { ProgramReport } from "../../../checks/harness/maelstrom/report.ts";
+import { mutate } from "../../impl/defects/defect.ts";
+import { SEEDED_DEFECTS } from "../../impl/defects/seeded.ts";
 import { runNode } from "../../support/processes.ts";
 import { sized } from "../../support/tiers.ts";
 import { main, root, strategos, temporaryFolder, write } from "../strategos.ts";
@@ -19,12 +21,20 @@ const chaos = async (protocol: string, flags: string, program = main) => {
 /** A slow machine may take long to recover. */
 const PATIENT = "--recovery 120";
 
+/** Repeats a vacuous run for longer, since a slow machine may get too little done. */
+const conclusive = async (protocol: string, seconds: number, flags: string) => {
+  for (let limit = seconds; ; limit *= 3) {
+    const run = await chaos(protocol, `--time-limit ${limit} ${flags} ${PATIENT}`);
+    if (run.report.verdict !== "vacuous" || limit > 60) return run;
+  }
+};
+
 describe("cluster --chaos", () => {
   const protocols = ["raft", "presumed-abort", ...sized([], ["multi-paxos", "zab", "pbft"])];
 
   it.concurrent.for(protocols)("finds nothing in %s", async (protocol, { expect }) => {
-    const flags = `--time-limit ${sized(10, 120)} --rate ${sized(50, 200)} ${PATIENT}`;
-    const { status, text, report, out } = await chaos(protocol, flags);
+    const flags = `--rate ${sized(50, 200)}`;
+    const { status, text, report, out } = await conclusive(protocol, sized(10, 120), flags);
     expect(status, text).toBe(0);
     expect(report.bounds.faults).toEqual(CHAOS_FAULTS.slice(0, protocol === "raft" ? 9 : 7));
     expect(report.finalReads.ok).toBeGreaterThanOrEqual(report.bounds.nodes.length);
@@ -32,11 +42,22 @@ describe("cluster --chaos", () => {
     expect((await strategos(["linearize", out])).status).toBe(0);
   });
 
-  it("carries out changes of membership and leader", async () => {
-    const flags = `--nemesis membership,transfer --time-limit 4 --rate 30 ${PATIENT}`;
-    const { status, text, out } = await chaos("raft", flags);
+  it.concurrent.for([
+    ["membership", "n3.log", /"leader":\d/],
+    ["transfer", "n0.log", /"leader":(\d)[^]*"leader":(?!\1)\d/],
+  ] as const)("carries out the fault %s", async ([fault, log, change], { expect }) => {
+    const { status, text, out } = await conclusive("raft", 3, `--nemesis ${fault} --rate 30`);
     expect(status, text).toBe(0);
-    expect(readFileSync(join(out, "node-logs/n3.log"), "utf8")).toMatch(/"leader":\d/);
+    expect(readFileSync(join(out, "node-logs", log), "utf8")).toMatch(change);
+  });
+
+  it.concurrent("is vacuous if the protocol refuses a fault", async ({ expect }) => {
+    const module = 'export { default } from "strategos/impl/multi-paxos";';
+    const fixed = write(temporaryFolder(), "fixed.ts", module);
+    const flags = `--nodes 2 --nemesis transfer --time-limit 3 --rate 30 ${PATIENT}`;
+    const { status, text, report } = await chaos(fixed, flags);
+    expect([status, report.verdict], text).toEqual([1, "vacuous"]);
+    expect(text).toContain("No fault of the kind transfer was carried out");
   });
 });
 
@@ -61,9 +82,23 @@ describe.concurrent("after the last restart, cluster --chaos", () => {
 
   it("fails a node that exits by itself", async ({ expect }) => {
     const fragile = raftWith("(boot.incarnation > 1 ? process.exit(7) : raft().start(boot))");
-    const { status, report } = await chaos(fragile, short);
+    const { status, report } = await chaos(fragile, `${short} ${PATIENT}`);
     expect([status, report.problem?.node]).toEqual([2, "n0"]);
     expect(report.problem?.message).toContain("defect.ts:2 ended the process");
+  });
+
+  it("knows why a node failed that is killed before it has stopped", async ({ expect }) => {
+    const take = `() => {
+      queueMicrotask(() => process.kill(process.pid, "SIGKILL"));
+      throw new Error("broken");
+    }`;
+    const broken = raftWith(`{
+      const started = raft().start(boot);
+      if (boot.incarnation > 1) started.core.take = ${take};
+      return started;
+    }`);
+    const { status, report } = await chaos(broken, `${short} ${PATIENT}`);
+    expect([status, report.problem?.message]).toEqual([2, expect.stringMatching(/KILL.*broken/)]);
   });
 
   it("fails a cluster that does not recover", async ({ expect }) => {
@@ -75,41 +110,15 @@ describe.concurrent("after the last restart, cluster --chaos", () => {
   });
 });
 
-const DEFECTS = [
-  {
-    name: "an answer before the sync",
-    file: "impl/runtime/storage/log.ts",
-    right: "this.#enqueue({ records, synced });",
-    wrong: "this.#enqueue({ records, synced: () => {} }); synced();",
-  },
-  {
-    name: "a missing folder sync",
-    file: "impl/runtime/storage/log.ts",
-    right: "return this.#options.disk.syncFolder(this.#options.folder);",
-    wrong: "",
-  },
-  {
-    name: "a repeated forwarded write",
-    file: "impl/services/replica-state.ts",
-    right: " || this.#batches.has(batch)",
-    wrong: "",
-  },
-];
-
-describe.each(DEFECTS)("the seeded defect of $name", ({ file, right, wrong }) => {
-  const source = readFileSync(join(root, file), "utf8");
-
-  it("quotes the source", () => {
-    expect(source.split(right)).toHaveLength(2);
-  });
-
+describe.each(SEEDED_DEFECTS)("the seeded defect of $name", (defect) => {
   // Real processes are not deterministic, so further seeds may follow the first minute.
   it.runIf(sized(false, true))("is found with the default faults", async () => {
     const copy = temporaryFolder();
     for (const part of ["checks", "impl", "models", "scripts", "dist/pages", "package.json"])
       cpSync(join(root, part), join(copy, part), { recursive: true });
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
-    writeFileSync(join(copy, file), source.replace(right, wrong));
+    const file = join(copy, "impl", defect.part);
+    writeFileSync(file, mutate(readFileSync(file, "utf8"), defect));
     expect((await runNode([join(copy, "scripts/bundle.mjs")])).status).toBe(0);
     const program = join(copy, "dist/checks/cli/main.js");
     const { report, text } = await chaos("raft", "--time-limit 50 --test-count 4", program);

@@ -20,7 +20,9 @@ const paste = (line: string): Promise<string> =>
   eventually(async () => {
     const env = { ...process.env, no_proxy: "127.0.0.1" };
     const { out } = await ended(start("/bin/sh", ["-c", line], { env }));
-    return /"(?:no-leader|timeout|unavailable)"/.test(out) ? null : out || "nothing";
+    return /"(?:no-leader|not-leader|busy|timeout|result-lost)"/.test(out)
+      ? null
+      : out || "nothing";
   });
 
 describe.concurrent("cluster", () => {
@@ -63,7 +65,8 @@ describe.concurrent("cluster", () => {
     const refusal = async (...args: string[]) =>
       (await strategos(["cluster", ...args, "--data", data])).err.replace(data, "DIR");
     const first = await cluster(test, ["presumed-abort", "--data", data]);
-    await call("POST", `${first.ready.url}/transfers`, '{"from": 0, "to": 1, "amount": 5}');
+    const transfer = '{"from": 0, "to": 1, "amount": 1}';
+    await eventually(async () => (await call("POST", `${first.ready.url}/transfers`, transfer)).ok);
     const { accounts } = await call("GET", `${first.ready.url}/accounts`);
     expect(accounts).not.toMatchObject({ 0: 20 });
     expect(await refusal("presumed-abort")).toMatch(/DIR is in use: n0 runs with pid \d+\n$/);
@@ -113,7 +116,10 @@ describe.concurrent("cluster", () => {
       test
         .expect(await call("PUT", `${founder!.url}/members`, body))
         .toMatchObject({ status: 400, error: "invalid-members" });
-    await call("PUT", `${founder!.url}/members`, '{"voters": [1]}');
+    // After a timeout the change may have been made, and then only the spare confirms it.
+    const isChanged = async ({ url }: { url: string }) =>
+      (await fetch(`${url}/members`, { method: "PUT", body: '{"voters": [1]}' })).ok;
+    await eventually(async () => (await isChanged(founder!)) || isChanged(spare!));
     await printed(/"event":"leader","node":1/);
     process.kill(founder!.pid, "SIGKILL");
     test.expect(await call("GET", `${spare!.url}/kv/a`)).toMatchObject({ value: "1" });

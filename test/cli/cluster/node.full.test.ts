@@ -59,10 +59,11 @@ describe.concurrent("node", () => {
   });
 
   it("refuses a write definitely while it knows no leader", async ({ expect }) => {
-    const { child, ask } = nodeIn(temporaryFolder());
+    const { child, ask, end } = nodeIn(temporaryFolder());
     await ask(init("n0", "n1", "n2"));
     expect(await ask({ type: "write", key: 1, value: 1 })).toMatchObject({ code: 11 });
     child.stdin!.end();
+    expect((await end).status).toBe(0);
   });
 
   it.for(["raft", "multi-paxos"])("passes strategos test: %s", async (name, { expect }) => {

@@ -130,6 +130,15 @@ test("when the node stops, a pending request is unknown and the port is freed", 
   await expect(call("/status")).rejects.toThrow("ECONNREFUSED");
 });
 
+test("a connection above the limit is closed, and its request has no effect", async () => {
+  const { call, node } = await served({ connectionsMax: 1 });
+  const pending = call("/do", { body: '{"answer":null}' });
+  await until(() => node.status().requests.pending === 1);
+  await expect(call("/do", { body: "{}" })).rejects.toThrow(/ECONNRESET|EPIPE|hang up/);
+  expect(node.status().requests).toMatchObject({ pending: 1, done: 0 });
+  await Promise.all([node.stop(), pending]);
+});
+
 test("a port in use is named", async () => {
   const [node, port] = [await (await toyCluster()).start(), await serveTcp(() => {})];
   const message = `cannot listen for HTTP on 127.0.0.1:${port}: the port is in use`;

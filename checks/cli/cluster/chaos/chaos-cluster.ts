@@ -29,7 +29,8 @@ export class ChaosCluster {
   readonly signal: AbortSignal;
   readonly proxies = new Proxies();
   readonly logs: readonly NodeLog[];
-  readonly warnings = new Set<string>();
+  /** The faults that the cluster did not carry out, each with its error. */
+  readonly refusals: { readonly name: string; readonly error: string }[] = [];
   /** Why the cluster did not recover from a fault. */
   readonly outages: string[] = [];
   readonly #options: ChaosClusterOptions;

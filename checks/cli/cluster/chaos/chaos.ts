@@ -20,6 +20,7 @@ import { isBundled } from "../load-service.ts";
 import type { Service } from "../service.ts";
 import { type SizeFlags, sizeOf } from "../size.ts";
 import { statusesOf, takesRequests } from "../statuses.ts";
+import { audited } from "./audit.ts";
 import { ChaosCluster } from "./chaos-cluster.ts";
 import { bankClient, type Client, sendTo, storeClient } from "./clients.ts";
 import { crash, FAULTS, losePower } from "./faults.ts";
@@ -128,10 +129,8 @@ const runOnce = async (plan: Plan, setting: RunSetting): Promise<ProgramRun> => 
         await pipeline(historyLines(recorder.calls), file);
       },
     });
-    const [report, logs] = [
-      reportOf(run, cluster, argument),
-      cluster.logs.map((log) => log.excerpt),
-    ];
+    const report = reportOf(audited(run, recorder.calls), cluster, argument);
+    const logs = cluster.logs.map((log) => log.excerpt);
     return { report, calls: recorder.calls, messages: [], omitted: 0, logs };
   } finally {
     signal.removeEventListener("abort", interrupt);
@@ -150,14 +149,27 @@ const untilServing = async ({ config, signal }: ChaosCluster, service: Service) 
 };
 
 const reportOf = (run: RunReport, cluster: ChaosCluster, argument: string): ProgramReport => {
-  const { problem, outages, warnings, logs, signal } = cluster;
-  const reasons = [...outages, ...run.reasons];
+  const { problem, outages, refusals, logs, signal } = cluster;
+  const refused = refusals.map(
+    ({ name, error }) => `a fault of the kind ${name} was not carried out: ${error}`,
+  );
+  const untested = run.bounds.faults.filter((kind) => {
+    const countIn = (faults: readonly { name: string }[]) =>
+      faults.filter(({ name }) => name === kind).length;
+    return countIn(refusals) > 0 && countIn(refusals) === countIn(run.faults);
+  });
+  const reasons = [
+    ...outages,
+    ...run.reasons,
+    ...untested.map((kind) => `no fault of the kind ${kind} was carried out`),
+  ];
   // All faults are healed by then, so that a node which answers no read has not recovered.
   const isDown = run.reasons.some((reason) => reason.startsWith("a final read got no response"));
   return {
     ...run,
     reasons,
-    warnings: [...run.warnings, ...warnings, ...logs.flatMap((log) => log.warnings)],
+    warnings: [...run.warnings, ...new Set(refused), ...logs.flatMap((log) => log.warnings)],
+    ...(untested.length > 0 && run.verdict === "nothing-found" && { verdict: "vacuous" }),
     ...((isDown || outages.length > 0) && !signal.aborted && { verdict: "violated" }),
     // A problem cuts the run short, which explains all else that is amiss.
     ...(problem !== null && { verdict: "invalid-model", reasons: [], warnings: [] }),

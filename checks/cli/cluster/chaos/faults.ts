@@ -111,8 +111,8 @@ const transfer: Inject = async (cluster, random) => {
   };
 };
 
-const noted = ({ warnings }: ChaosCluster, name: ChaosFault, error: string | null): string => {
-  if (error !== null) warnings.add(`a fault of the kind ${name} was not carried out: ${error}`);
+const noted = ({ refusals }: ChaosCluster, name: ChaosFault, error: string | null): string => {
+  if (error !== null) refusals.push({ name, error });
   return error === null ? "" : ` (${error})`;
 };
 
