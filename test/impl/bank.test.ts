@@ -58,6 +58,20 @@ describe("a bank", () => {
     expect(balancesOf(cluster)).toEqual([0, 30, 20, 30, 20]);
   });
 
+  it("keeps its sums exact while a transfer of the largest amount is open", () => {
+    const cluster = banks();
+    cluster.node(0).request(transfer(0, 1, 2));
+    cluster.node(0).request(transfer(2, 1, Number.MAX_SAFE_INTEGER));
+    cluster.settle();
+    cluster.passes = ({ to, message }) => to !== 2 || message.kind !== "commit";
+    expect(ask(cluster, 0, transfer(0, 1, 1))).toMatchObject(result("committed"));
+    const answer = cluster.node(0).request(transfer(1, 0, 23));
+    cluster.settle();
+    cluster.heal();
+    cluster.run(500);
+    expect(answer()).toMatchObject(result("committed"));
+  });
+
   it("serves 64 clients on five accounts without conflicts, in bounded memory and disk", () => {
     const [cluster, prng] = [banks({ checkpointAfter: 100 }), prngOf(1, 0)];
     const ends: Record<string, number> = {};

@@ -35,6 +35,8 @@ export class BankParticipant implements Role {
   readonly #self: number;
   readonly #output: OutputBuilder<BankTypes>;
   readonly #forwarder: Forwarder;
+  /** All the money of both banks. */
+  readonly #total: number;
   #accounts: Accounts;
   /** The transactions from the floor on. This bank has not voted on one that is missing. */
   readonly #entries = new Map<string, Entry>();
@@ -45,6 +47,7 @@ export class BankParticipant implements Role {
   constructor(boot: Boot<BankTypes>, options: BankOptions, output: OutputBuilder<BankTypes>) {
     [this.#self, this.#output] = [boot.self, output];
     this.#forwarder = new Forwarder(boot.incarnation, options, output);
+    this.#total = options.accounts * options.balance;
     const own = [...Array(options.accounts).keys()].filter((one) => bankOf(one) === boot.self);
     this.#accounts = new Accounts(own.map((account) => [account, options.balance]));
     for (const record of boot.records)
@@ -139,6 +142,8 @@ export class BankParticipant implements Role {
     const isMissing = (account: number) =>
       bankOf(account) === this.#self && !this.#accounts.has(account);
     if (isMissing(transfer.from) || isMissing(transfer.to)) return "no-such-account";
+    // The payee's bank objects too, since such an amount could make its sums inexact.
+    if (transfer.amount > this.#total) return "insufficient-funds";
     return this.#accounts.objectionTo(transfer);
   }
 
