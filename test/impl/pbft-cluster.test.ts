@@ -61,7 +61,11 @@ describe("a PBFT node", () => {
     const cluster = clusterOf();
     const answer = cluster.node(1).request(get("k"));
     cluster.node(1).endTurn();
-    const message = { kind: "reply", incarnation: 1, number: 1, result: pack(["=lie"]) } as const;
+    const [nonce] = cluster.inFlight.flatMap(({ message }) =>
+      message.kind === "request" ? unpack(message.request.operation) : [],
+    );
+    const result = pack([nonce!.slice(1), "=lie"]);
+    const message = { kind: "reply", incarnation: 1, number: 1, result } as const;
     for (const from of [3, 3, 7]) cluster.deliver({ from, to: 1, message });
     cluster.settle();
     expect(answer()).toMatchObject(done(""));
@@ -118,6 +122,33 @@ describe("PBFT after restarts", () => {
     call(cluster, 1, put("k", "old"));
     cluster.restart(1);
     expect(call(cluster, 1, get("k"))).toMatchObject(done("=old"));
+  });
+
+  const wipe = (cluster: PbftCluster, self: number) => {
+    Object.assign(cluster.node(self), { disk: [], incarnation: 0 });
+    cluster.restart(self);
+  };
+
+  it.each([
+    ["the same read", get("k"), get("k"), "=other", "=other"],
+    ["the same write", put("k", "v"), put("k", "v"), "ok", "=v"],
+    ["another request", get("k"), put("k", "v"), "ok", "=v"],
+  ])("gives a node that has lost its disk no old reply to %s", (_, old, next, result, value) => {
+    const cluster = clusterOf();
+    call(cluster, 1, old);
+    call(cluster, 2, put("k", "other"));
+    wipe(cluster, 1);
+    expect(call(cluster, 1, next)).toMatchObject(done(result));
+    expect(call(cluster, 2, get("k"))).toMatchObject(done(value));
+  });
+
+  it("serves a node that has lost its disk, and its count of starts, once it has caught up", () => {
+    const cluster = clusterOf();
+    cluster.restart(1);
+    write(cluster, 1, 3);
+    wipe(cluster, 1);
+    cluster.run(300);
+    expect(call(cluster, 1, get("2"))).toMatchObject(done("=v"));
   });
 
   it.each([1, 3, 11])("keeps %i writes, and goes on, when all nodes lose power", (count) => {

@@ -2,10 +2,11 @@
  * The reads and writes of a node's callers. A PBFT client has one request at a time, so all that
  * arrive in the meantime become the next one.
  */
+import { randomUUID } from "node:crypto";
 import { done, type Event, refused, unknown } from "../../core.ts";
 import type { Client } from "./client.ts";
 import type { Message, Reply } from "./messages.ts";
-import { pack, unpack } from "./operations.ts";
+import { ECHO, pack, unpack } from "./operations.ts";
 
 /** The longest command or query, and about the longest operation. */
 const LENGTH_MAX = 1_000_000;
@@ -32,6 +33,11 @@ interface CallersSetup {
 export class Callers {
   readonly #client: Client;
   readonly #setup: CallersSetup;
+  /**
+   * Every request has this echoed. A node that has lost its disk repeats its timestamps, and would
+   * otherwise take the reply to an old request for that to a new one.
+   */
+  readonly #nonce = randomUUID();
   /** The calls without an answer, oldest first. */
   readonly #calls = new Set<Call>();
   /** The calls in the client's request, and the tick at which it was last sent. */
@@ -59,12 +65,14 @@ export class Callers {
   }
 
   /**
-   * Calls that the replicas have not executed, since the reply was full, stay for the next request.
+   * Calls that the replicas have not executed stay for the next request: the reply was full, or
+   * another request has had the timestamp.
    */
   receive(from: number, reply: Reply): void {
     this.#client.receive(from, reply);
     if (this.#client.result === null || this.#sent.length === 0) return;
-    const results = unpack(this.#client.result);
+    const [nonce, ...rest] = unpack(this.#client.result);
+    const results = nonce === this.#nonce ? rest : [];
     for (const [at, call] of this.#sent.slice(0, results.length).entries())
       this.#close(call, done(call.id, results[at]!));
     this.#sent = [];
@@ -81,15 +89,20 @@ export class Callers {
     if (lastSent !== undefined && !this.#calls.has(lastSent)) this.#sent = [];
   }
 
-  /** Returns the request to send at the end of a turn, if any. */
-  flush(): readonly Message[] {
+  /**
+   * Returns the request to send at the end of a turn, if any.
+   *
+   * @param last the last reply that this node's replica has for the client
+   */
+  flush(last: Reply | undefined): readonly Message[] {
     const isRepeated = this.#sent.length > 0;
     if (isRepeated ? this.#tick < this.#sentAt + this.#setup.resendAfter : this.pending === 0)
       return [];
     this.#sentAt = this.#tick;
     if (isRepeated) return this.#client.resend().messages;
     this.#sent = this.#oldest();
-    return this.#client.invoke(pack(this.#sent.map(({ item }) => item))).messages;
+    const items = [ECHO + this.#nonce, ...this.#sent.map(({ item }) => item)];
+    return this.#client.invoke(pack(items), last).messages;
   }
 
   #oldest(): readonly Call[] {

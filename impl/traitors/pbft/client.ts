@@ -4,7 +4,7 @@
  */
 import { NOTHING, type Step, send } from "../../step.ts";
 import { type Group, sitesOf } from "./group.ts";
-import { isSame, type Message, type Reply, type Request } from "./messages.ts";
+import { isAfter, isSame, type Message, type Reply, type Request } from "./messages.ts";
 import { type Keys, requestStatement } from "./signing.ts";
 
 export class Client {
@@ -31,10 +31,16 @@ export class Client {
     return this.#results;
   }
 
-  /** Sends a request to all replicas. If the previous one is pending, it may still be executed. */
-  invoke(operation: string): Step<Message> {
-    const number = (this.#request?.number ?? 0) + 1;
-    const unsigned = { client: this.#self, incarnation: this.#incarnation, number, operation };
+  /**
+   * Sends a request to all replicas. If the previous one is pending, it may still be executed.
+   *
+   * @param last a true reply to this client, whose timestamp the request must exceed. It can be
+   * later than the client's own after the loss of a disk.
+   */
+  invoke(operation: string, last?: Reply): Step<Message> {
+    const own = this.#request ?? { incarnation: this.#incarnation, number: 0 };
+    const { incarnation, number } = isAfter(own, last) ? own : last!;
+    const unsigned = { client: this.#self, incarnation, number: number + 1, operation };
     this.#request = { ...unsigned, signature: this.#keys.sign(requestStatement(unsigned)) };
     this.#result = null;
     this.#results.clear();

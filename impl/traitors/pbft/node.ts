@@ -130,7 +130,8 @@ export class PbftNode implements Core<PbftTypes> {
   }
 
   #flush(): void {
-    this.#emit(send(...this.#callers.flush()));
+    const client = this.#setup.group.replicas + this.#self;
+    this.#emit(send(...this.#callers.flush(this.#replica.state.replyTo(client))));
     this.#server.flush();
     const records = this.#replica.compact();
     if (records !== null) this.#output.add({ checkpoint: [this.#setup.founded, ...records] });

@@ -3,8 +3,8 @@ import type { Event } from "../../core.ts";
 import type { StateMachine } from "../../services/state-machine.ts";
 import type { Service } from "./state.ts";
 
-/** The first character of an item, which its command or query follows. */
-export const [WRITE, READ] = ["w", "r"];
+/** The first character of an item. A command follows, a query, or a text that is its own result. */
+export const [WRITE, READ, ECHO] = ["w", "r", "e"];
 
 /** An operation ends with the item whose result exceeds this total length, to bound the reply. */
 const RESULTS_LENGTH = 2 ** 18;
@@ -31,9 +31,10 @@ export const serviceOf = (machine: StateMachine, emit: (event: Event<never>) => 
       const results: string[] = [];
       let length = 0;
       for (const item of unpack(operation)) {
-        const [isWrite, text] = [item.startsWith(WRITE), item.slice(1)];
-        if (isWrite) commands.push(text);
-        results.push(isWrite ? machine.apply(text) : machine.query(text));
+        const [kind, text] = [item[0], item.slice(1)];
+        if (kind === WRITE) commands.push(text);
+        if (kind === ECHO) results.push(text);
+        else results.push(kind === WRITE ? machine.apply(text) : machine.query(text));
         length += results.at(-1)!.length + 2;
         if (length > RESULTS_LENGTH) break;
       }

@@ -55,10 +55,10 @@ const BUGS: readonly PlantedBug[] = [
     shows: /which it has left|votes for two batches/,
   },
   {
-    name: "restart-repeats-request-numbers",
-    part: "node.ts",
-    find: `group, keys, incarnation)`,
-    replace: `group, keys, 1)`,
+    name: "takes-the-reply-to-any-of-its-requests",
+    part: "client.ts",
+    find: ` && isSame(timestamp, this.#request)`,
+    replace: ``,
     shows: /stale result|wrong result/,
   },
 ];

@@ -9,7 +9,7 @@ import { match } from "ts-pattern";
 import type { Answer } from "../../../impl/core.ts";
 import type pbft from "../../../impl/traitors/pbft.ts";
 import type { PbftMessage, PbftTypes } from "../../../impl/traitors/pbft.ts";
-import { pack } from "../../../impl/traitors/pbft/operations.ts";
+import { pack, unpack } from "../../../impl/traitors/pbft/operations.ts";
 import { NULL_DIGEST } from "../../../impl/traitors/pbft/signing.ts";
 import type { Prng } from "../../fuzz/prng.ts";
 import { Cluster, type Packet } from "../cluster.ts";
@@ -209,7 +209,10 @@ class Schedule {
 /** Alters what no signature protects. */
 const altered = (message: PbftMessage, prng: Prng): PbftMessage =>
   match<PbftMessage, PbftMessage>(message)
-    .with({ kind: "reply" }, (reply) => ({ ...reply, result: pack(["0"]) }))
+    .with({ kind: "reply" }, (reply) => ({
+      ...reply,
+      result: pack([unpack(reply.result)[0] ?? "", "0"]),
+    }))
     .with({ kind: "commit" }, (commit) => ({ ...commit, digest: NULL_DIGEST }))
     .with({ kind: "pre-prepare" }, { kind: "batch" }, (order) => ({
       ...order,
