@@ -83,12 +83,13 @@ const load = async (
   await Promise.all(Array.from({ length: clients }, client));
   const [seconds, used] = [(performance.now() - since) / 1e3, cpuMicros(system) - cpu];
   close();
-  const { length } = latencies.sort((a, b) => a - b);
+  const sorted = latencies.toSorted((a, b) => a - b);
+  const { length } = sorted;
   return {
     writesPerSecond: length / seconds,
     cpuMicrosPerWrite: used / length,
-    medianMs: latencies[length >> 1] ?? NaN,
-    p99Ms: latencies[Math.floor(length * 0.99)] ?? NaN,
+    medianMs: sorted[length >> 1] ?? NaN,
+    p99Ms: sorted[Math.floor(length * 0.99)] ?? NaN,
     messagesPerWrite: messages === null ? null : ((await system.messages())! - messages) / length,
     failed: started - length,
   };

@@ -64,7 +64,7 @@ export const storeWorld = (store: Store) => {
       onEvent: (event) => seen.event(event, node.core.view() as LogView),
     });
     await runtime.serveHttp(node, { api: keyValueApi, host: "0.0.0.0" });
-    throw await node.stopped;
+    throw (await node.stopped) ?? new Error("the node has stopped");
   };
 
   return world(
