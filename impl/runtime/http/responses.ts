@@ -38,7 +38,13 @@ export const responseTo = (
     return failure(504, reason, `${explanation}; it may or may not take effect`, "unknown");
   const status = PERMANENT.get(reason);
   if (status !== undefined) return failure(status, reason, explanation);
-  const { leader } = node.core.view() as { leader?: unknown };
+  const { leader, role } = node.core.view() as { leader?: unknown; role?: unknown };
+  if (role === "removed")
+    return failure(
+      503,
+      reason,
+      "this node is no member; the request had no effect, so try another",
+    );
   const other = typeof leader === "number" && leader !== node.self && node.config.nodes[leader];
   const advice = other
     ? `try the leader, node ${leader} at http://${addressText({ ...other, port: other.httpPort })}`
