@@ -10,6 +10,7 @@ it("lets a module import everything that the package exports", async () => {
   const names = Object.keys(exports).map((name) =>
     join("strategos", name)
       .replace("models/*", "models/two-phase-commit")
+      .replace("impl/*", "impl/raft")
       .replace("schemas/*", "schemas/check.schema.json"),
   );
   expect(names).toContain("strategos/vitest");

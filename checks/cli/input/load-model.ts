@@ -129,7 +129,10 @@ const syntaxErrorText = (place: string, message: string): string => {
 const suggestModule = (message: string): string => {
   const named = message.replace(moduleFile("checks/index"), "strategos");
   const [, specifier] = /^Cannot find module '(strategos\/[^']*)'/.exec(named) ?? [];
-  return specifier === undefined ? message : unknownName("module", specifier, packageModules());
+  if (specifier === undefined) return message;
+  const isImpl = (name: string) => name.startsWith("strategos/impl");
+  const known = packageModules().filter((name) => isImpl(name) === isImpl(specifier));
+  return unknownName("module", specifier, known);
 };
 
 const packageModules = (): readonly string[] => {
