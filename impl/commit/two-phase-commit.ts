@@ -106,7 +106,7 @@ const participant: Role = ({ records }, { votes, acknowledgesRepeats, prepareTim
     requests: {
       vote: ({ isYes }) => {
         const step = site.castVote(isYes);
-        return step.records.length > 0 ? step : "not-asked";
+        return step === NOTHING ? "not-asked" : step;
       },
       outcome: () => NOTHING,
     },
