@@ -96,13 +96,15 @@ const load = async (
 };
 
 const medianOf = (loads: readonly Load[]): Load => {
-  const median = (name: keyof Load) =>
-    loads.map((one) => one[name]).toSorted((a, b) => a! - b!)[loads.length >> 1];
-  const names = Object.keys(loads[0]!) as (keyof Load)[];
-  const failed = loads.reduce((sum, one) => sum + one.failed, 0);
+  const median = <Name extends keyof Load>(name: Name): Load[Name] =>
+    loads.toSorted((a, b) => Number(a[name]) - Number(b[name]))[loads.length >> 1]![name];
   return {
-    ...(Object.fromEntries(names.map((name) => [name, median(name)])) as unknown as Load),
-    failed,
+    writesPerSecond: median("writesPerSecond"),
+    cpuMicrosPerWrite: median("cpuMicrosPerWrite"),
+    medianMs: median("medianMs"),
+    p99Ms: median("p99Ms"),
+    messagesPerWrite: median("messagesPerWrite"),
+    failed: loads.reduce((sum, one) => sum + one.failed, 0),
   };
 };
 

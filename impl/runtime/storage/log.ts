@@ -30,7 +30,7 @@ const SLOW_SYNC_MS = 25;
 /** More than this is never synced while blocking, nor left unsynced in a base file. */
 const LARGE_BYTES = 4 * 2 ** 20;
 
-/** How soon after a sync the file `progress` tells of it. */
+/** The delay between an fsync and recording its offset in the file `progress`. */
 const PROGRESS_DELAY_MS = 100;
 
 /** Leaves room in a file for the append that fills it. */
