@@ -1,0 +1,116 @@
+/** The public option and report types of trace validation (`validate`). Scripts rely on them. */
+import type { LogMapping, LogOptions } from "./log.ts";
+import type { Json, Problem, Stop } from "./report.ts";
+
+export interface ValidateOptions extends LogOptions {
+  /** Translates a log that is not in the standard format. */
+  readonly mapping?: LogMapping | undefined;
+  /** The name of a bug to inject, from the model's `bugs`. */
+  readonly bug?: string | undefined;
+  /** Checks only the invariants with these names. */
+  readonly properties?: readonly string[] | undefined;
+  /**
+   * How far back the check looks: the lines whose explanation it may revise or that a restart may
+   * undo, and the sends that it keeps for each pair of nodes. Default: 10,000.
+   */
+  readonly window?: number | undefined;
+  /** The maximum number of rule calls in search of one more explained line. Default: 1,000,000. */
+  readonly maxStates?: number | undefined;
+  /** The memory limit for the whole process, in MiB. */
+  readonly maxMemory?: number | undefined;
+  /** The time limit in seconds. */
+  readonly timeout?: number | undefined;
+  /** Interrupts the check when aborted. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called about 30 times a second. */
+  readonly onLines?: ((lines: LineCounts, seconds: number) => void) | undefined;
+}
+
+export type ValidateVerdict =
+  /** A run of the model explains every line, and satisfies the invariants. */
+  | "explained"
+  /** No run within the bounds explains the log. */
+  | "not-explained"
+  /** The run that explains the log violates an invariant. */
+  | "violated"
+  /** No line made a rule of the model fire. */
+  | "vacuous"
+  | "budget-exceeded"
+  | "invalid-model";
+
+export interface ValidateReport extends Stop {
+  /** The version of the JSON format. */
+  readonly version: 1;
+  readonly model: string;
+  readonly digest: string;
+  readonly scenario: string;
+  readonly bug: string | null;
+  readonly parameters: Readonly<Record<string, Json>>;
+  readonly verdict: ValidateVerdict;
+  readonly bounds: {
+    readonly window: number;
+    readonly unlogged: readonly string[];
+    readonly maxUnlogged: number;
+  };
+  readonly lines: LineCounts;
+  /** The nodes that have a log, with their numbers of lines. */
+  readonly nodes: readonly { readonly node: string; readonly lines: number }[];
+  readonly rules: readonly RuleUse[];
+  readonly properties: readonly InvariantReport[];
+  /** The violated invariant, and the line at which it first fails. */
+  readonly violation: { readonly property: string; readonly at: LogPlace | null } | null;
+  /** The first line that no state survives. Over budget, the line at which the best run ended. */
+  readonly rejection: Rejection | null;
+  readonly problem: Problem | null;
+  readonly seconds: number;
+}
+
+export interface LineCounts {
+  /** The lines of nodes that were read. */
+  readonly read: number;
+  /** Those that the run explains, including the undone ones. */
+  readonly explained: number;
+  /** Those whose effect a restart undid. */
+  readonly undone: number;
+  /** The lines of other loggers. */
+  readonly skipped: number;
+}
+
+/** How often the run that explains the log used a rule. */
+export interface RuleUse {
+  /** The role and the event, such as `server.Vote`. */
+  readonly name: string;
+  readonly logged: number;
+  readonly unlogged: number;
+  /** The messages that were received while the rule was not enabled. */
+  readonly ignored: number;
+}
+
+export interface InvariantReport {
+  readonly name: string;
+  readonly kind: string;
+  /** Only `always` and `alwaysStep` are checked, and not if they read `inboxEmpty`. */
+  readonly status: "holds" | "violated" | "not-judged";
+}
+
+export interface LogPlace {
+  readonly node: string;
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface Rejection extends LogPlace {
+  /** Why the line fails, for the possible states that explain most of it. */
+  readonly reasons: readonly Reason[];
+}
+
+export interface Reason {
+  /**
+   * `guard`: the rule is not enabled. `state`, `sends`: its result differs from the log. `unsent`:
+   * no node has sent the message. `undone`: the restart loses a step whose message was received.
+   */
+  readonly kind: "guard" | "state" | "sends" | "unsent" | "undone";
+  /** The rule of the step that fails, such as `server.Vote`; null if it only compares the state. */
+  readonly rule: string | null;
+  readonly text: string;
+}
