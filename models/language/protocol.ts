@@ -56,6 +56,7 @@ export type { Recursion, Scenes } from "./protocol-recursion.ts";
 
 export { add, each, empty, equal, put } from "./collections.ts";
 export * from "./linearizable.ts";
+export * from "./log-mapping.ts";
 export * from "./logs.ts";
 export * from "./objects.ts";
 export * from "./sessions.ts";

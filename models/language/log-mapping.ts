@@ -1,0 +1,87 @@
+/** The log format that `validate` reads, and the mapping that translates other formats to it. */
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A node's name in the model, or its name in the option `nodes`. */
+export type NodeName = string | number;
+
+/** One step of a node. Without `on`, it only compares the state. */
+export interface LogStep {
+  /** A message, timer or request of the model; or `Crash`, or `Restart`. */
+  readonly on?: string | undefined;
+  /** The sender of a message. Default: any node that has sent it. */
+  readonly from?: NodeName | undefined;
+  /** The fields of the event. For each one that is omitted, all possible values are tried. */
+  readonly fields?: Fields | undefined;
+  /** Some of the messages that the step sends. */
+  readonly sends?: readonly LogSend[] | undefined;
+  /** Some fields of the state after the step. */
+  readonly state?: Fields | undefined;
+  /** Says that this step and all earlier ones are durable, so that no restart undoes them. */
+  readonly synced?: boolean | undefined;
+}
+
+export interface LogSend {
+  readonly to: NodeName;
+  readonly tag: string;
+  /** Some fields of the message. */
+  readonly fields?: Fields | undefined;
+}
+
+/** A line of a log, version 1: one input of a node, logged before its messages leave. */
+export interface LogLine extends LogStep {
+  /** The version of the format. Default: 1. */
+  readonly version?: 1 | undefined;
+  readonly node: NodeName;
+  /** Counts the node's lines, so that a missing one is noticed. It may start again at a restart. */
+  readonly seq?: number | undefined;
+  /** Several steps of the model. They precede the line's own step, and no other node's interleave. */
+  readonly steps?: readonly LogStep[] | undefined;
+}
+
+/** The options that belong to a kind of log. Those of a call or command override a mapping's. */
+export interface LogOptions {
+  /** The scenario that gives the parameters and the kind of network. Default: the model's first. */
+  readonly scenario?: string | undefined;
+  /** Values that override the scenario's parameters. */
+  readonly parameters?: Fields | undefined;
+  /** The log's names for the model's nodes, in the model's order. */
+  readonly nodes?: readonly NodeName[] | undefined;
+  /** The events that may happen without a line in the log, such as `VoteYes` or `server.Tick`. */
+  readonly unlogged?: readonly string[] | undefined;
+  /** The maximum number of unlogged steps of a node between two of its lines. Default: 3. */
+  readonly maxUnlogged?: number | undefined;
+}
+
+/**
+ * Translates a program's own log to the model's terms.
+ * @typeParam Line a parsed line of the program's log
+ * @typeParam State the state of a node in the model
+ * @typeParam Memory what `steps` remembers of a node's earlier lines
+ */
+export interface LogMapping<Line = never, State = never, Memory = never> extends LogOptions {
+  /** The node that wrote a line; null or undefined skips the line. Default: its field `node`. */
+  node?(line: Line): NodeName | null | undefined;
+  /** A line's sequence number, if it has one. Default: its field `seq`. */
+  seq?(line: Line): number | undefined;
+  /** The model's steps for a line, perhaps none. Default: the line is a `LogLine`. */
+  steps?(line: Line, context: LineContext<Line, Memory>): readonly LogStep[];
+  /** What a step's `state` is compared with. Default: the model's state. */
+  view?(state: State, node: string): object;
+  /**
+   * What the `fields` of a sent or received message are compared with. The result must identify the
+   * message among those of its sender, receiver and tag. Default: the model's fields.
+   */
+  shown?(fields: never, tag: string): object;
+  /** The state in which a node starts, given an initial state of the model. It is taken on trust. */
+  start?(initial: State, first: Line, node: string): State;
+}
+
+export interface LineContext<Line, Memory> {
+  /** The node's name in the model. */
+  readonly node: string;
+  /** The node's previous line. */
+  readonly before: Line | undefined;
+  /** An object for each node, initially empty, that `steps` may write to. */
+  readonly memory: Partial<Memory>;
+}
