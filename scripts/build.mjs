@@ -76,7 +76,7 @@ function exitWithoutTools() {
  */
 function hasShortName(file) {
   const folders = dirname(file).split(sep).slice(1);
-  return folders.length <= 1 && folders[0] !== "adapters" && folders[0] !== "runtime";
+  return folders.length <= 1 && !["adapters", "logs", "runtime"].includes(folders[0] ?? "");
 }
 
 /**

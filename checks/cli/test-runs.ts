@@ -43,6 +43,8 @@ interface Test {
   readonly warnings: readonly string[];
   /** What the folder holds besides the reports. */
   readonly evidence: string;
+  /** The command line that checks the traces in a run's folder against a model, if one fits. */
+  readonly validation?: ((folder: string) => string) | undefined;
   /** The command line that repeats a run's faults. */
   readonly commandOf: (seed: number) => string;
   /** @param log prints a line without disturbing the progress line. */
@@ -128,7 +130,8 @@ const withProgress = async (
 const footerText = ({ report }: ProgramRun, folder: string, command: string, test: Test) => {
   const again = report.verdict === "violated" ? [`the same faults again: ${command}`] : [];
   const page = `wrote ${join(folder, "test.html")}, with ${test.evidence} beside it`;
-  return `\n${[page, ...again].map(sanitize).join("\n")}\n`;
+  const validate = test.validation ? [`to check its traces: ${test.validation(folder)}`] : [];
+  return `\n${[page, ...again, ...validate].map(sanitize).join("\n")}\n`;
 };
 
 /** Flags that only choose the output, which a command that repeats a run leaves out. */

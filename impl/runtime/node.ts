@@ -1,5 +1,6 @@
 /** A node: a `Host` on a data folder, TCP connections and Node's timers. */
 import type { Answer, Boot, Core, Event, Timer, Types } from "../core.ts";
+import { traced } from "../trace.ts";
 import { type ClusterConfig, nodeOf, parseConfig } from "./config.ts";
 import { Host } from "./host.ts";
 import { jsonLogger, type Logger, nodeLogger } from "./logger.ts";
@@ -12,6 +13,7 @@ import { nodeDisk } from "./storage/disk.ts";
 import { lockFolder } from "./storage/lock.ts";
 import { Log } from "./storage/log.ts";
 import { Timers } from "./timers.ts";
+import { TraceFile } from "./trace-file.ts";
 import { Transport } from "./transport/transport.ts";
 
 /** The node stops reading from its peers when this much has arrived during one sync. */
@@ -68,6 +70,7 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   /** These two are missing only while `start` runs. */
   #log!: Log<T["record"]>;
   #host!: Host<T, C>;
+  #trace: TraceFile | undefined;
   #unlock = (): void => {};
   #resolveStopped!: (failure: Error | null) => void;
   #isRunning = false;
@@ -97,9 +100,10 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   }
 
   async start(): Promise<void> {
-    const { folder, protocol } = this.#options;
+    const { folder, protocol, trace } = this.#options;
     try {
       this.#unlock = await lockFolder(folder);
+      if (trace !== undefined) this.#trace = new TraceFile(trace, this.config.cluster);
       await this.#transport.listen();
       const boot = await this.#recover();
       if (this.#failure !== null) throw this.#failure;
@@ -187,8 +191,9 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
   }
 
   #hostOf(boot: Boot<T>): Host<T, C> {
+    const [{ protocol }, trace] = [this.#options, this.#trace];
     // A callback may stop the node in the middle of a turn, whose rest must then do nothing.
-    return new Host(this.#options.protocol, boot, {
+    return new Host(trace ? traced(protocol, trace.write, this.config.cluster) : protocol, boot, {
       now: () => performance.now(),
       schedule: (turn) => void setImmediate(() => this.#endTurn(turn)),
       setTimer: (timer) => this.#setTimer(timer),
@@ -269,6 +274,7 @@ class Node<T extends Types, C extends Core<T>> implements RunningNode<T, C> {
     await Promise.resolve();
     this.#timers.clear();
     await (this.#log as Log<T["record"]> | undefined)?.close();
+    this.#trace?.close();
     this.#unlock();
   }
 }

@@ -18,6 +18,8 @@ export interface NodeOptions<T extends Types = Types, C extends Core<T> = Core<T
   readonly listenHost?: string | undefined;
   /** Where to reach a peer instead, such as a proxy. Of each pair, the higher number dials. */
   readonly dial?: ((peer: number) => Address | undefined) | undefined;
+  /** A file to which to append the trace that `strategos validate` checks. Default: none. */
+  readonly trace?: string | undefined;
   readonly disk?: Disk | undefined;
   /**
    * A `blocking` fdatasync is the cheapest, but a slow one stalls heartbeats, which one in the thread

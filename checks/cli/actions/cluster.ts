@@ -13,13 +13,13 @@ export interface ClusterFlags extends LocalFlags, ChaosFlags {
 }
 
 const COMMON = ["nodes", "spares", "json"];
-const OF_LOCAL = new Set([...COMMON, "data", "port", "logStderr"]);
+const OF_LOCAL = new Set([...COMMON, "data", "port", "trace", "logStderr"]);
 const OF_INIT = new Set([...COMMON, "data", "init"]);
 
 export const runCluster = async (protocol: string, flags: ClusterFlags): Promise<ExitStatus> => {
   const { chaos, init } = flags;
   if (chaos !== undefined) {
-    refuse(flags, (name) => ["data", "port", "init"].includes(name), "with --chaos");
+    refuse(flags, (name) => ["data", "port", "init", "trace"].includes(name), "with --chaos");
     const { runChaos } = await import("../cluster/chaos/chaos.ts");
     return runChaos(protocol, await loadService(protocol), chaos, flags);
   }

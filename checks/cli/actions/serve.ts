@@ -8,7 +8,7 @@ import type { ExitStatus } from "../exit-status.ts";
 import { printError } from "../print-error.ts";
 
 /** The flags of `serve`, as parsed by `commander`. */
-export type ServeFlags = Pick<ServeOptions, "listen" | "allowHost" | "module">;
+export type ServeFlags = Pick<ServeOptions, "listen" | "allowHost" | "module" | "trace">;
 
 export const runServe = async (folder: string, flags: ServeFlags): Promise<ExitStatus> => {
   const { listen } = flags;

@@ -25,6 +25,10 @@ export const nodeFolder = (root: string, node: number): string => join(root, nam
 
 export const dataFolder = (folder: string): string => join(folder, "data");
 
+/** Creates the folder of a cluster's traces if need be, and returns the path of a node's. */
+export const traceFile = (folder: string, node: number): string =>
+  join(destinationIn(folder, [], false, "--trace").folder, `${nameOf(node)}.jsonl`);
+
 export const isNodeFolder = (folder: string): boolean => existsSync(join(folder, CONFIG));
 
 export const readConfig = (folder: string): ClusterConfig =>

@@ -65,5 +65,10 @@ export const loadService = async (argument: string): Promise<Service> => {
 };
 
 /** The command line that runs a node of the service which `argument` names. */
-export const serveCommand = (folder: string, argument: string): string =>
-  commandLine("serve", folder, ...(isBundled(argument) ? [] : ["--module", argument]));
+export const serveCommand = (folder: string, argument: string, trace?: string): string =>
+  commandLine(
+    "serve",
+    folder,
+    ...(isBundled(argument) ? [] : ["--module", argument]),
+    ...(trace === undefined ? [] : ["--trace", trace]),
+  );

@@ -8,6 +8,7 @@ import { Lines } from "../../harness/maelstrom/lines.ts";
 import { sleep } from "../../harness/run/sleep.ts";
 import { jsonText, sanitize } from "../../reports/text/terminal.ts";
 import { attempt } from "../output/attempt.ts";
+import { destinationIn } from "../output/destination.ts";
 import { printError } from "../print-error.ts";
 import { urlOf } from "./addresses.ts";
 import { type ClusterEvent, eventText, type Ready } from "./events.ts";
@@ -21,6 +22,7 @@ import { stopSignal } from "./stop-signal.ts";
 
 export interface LocalFlags extends FolderFlags {
   readonly data?: string;
+  readonly trace?: string;
   readonly json?: true;
   readonly logStderr?: true;
 }
@@ -40,6 +42,8 @@ export const runLocalCluster = async (
   if (!isKept)
     attempt("without --data", () => (root = mkdtempSync(join(tmpdir(), "strategos-cluster-"))));
   try {
+    // The nodes would race to create the folder.
+    if (flags.trace !== undefined) destinationIn(flags.trace, [], false, "--trace");
     const config = await openLocalFolder(root, service, flags);
     const cluster = new LocalCluster({ argument, service, flags, root, config, signal });
     await cluster.run();
@@ -98,7 +102,8 @@ class LocalCluster {
     const show = (line: string) => process.stderr.write(`${nameOf(node)}: ${sanitize(line)}\n`);
     const lines = flags.logStderr && new Lines(2 ** 16, show);
     let hasFailed = false;
-    return startProcess({ folder, module: isBundled(argument) ? undefined : argument }, (chunk) => {
+    const module = isBundled(argument) ? undefined : argument;
+    return startProcess({ folder, module, trace: flags.trace }, (chunk) => {
       lines?.push(chunk);
       try {
         appendFileSync(join(folder, "node.log"), chunk);
@@ -153,9 +158,10 @@ class LocalCluster {
 
   /** With absolute paths, since it will be pasted into another terminal. */
   #commandOf(node: number): string {
-    const { argument, root } = this.#setting;
+    const { argument, root, flags } = this.#setting;
     const folder = resolve(nodeFolder(root, node));
-    return serveCommand(folder, isBundled(argument) ? argument : resolve(argument));
+    const trace = flags.trace && resolve(flags.trace);
+    return serveCommand(folder, isBundled(argument) ? argument : resolve(argument), trace);
   }
 
   #ready(statuses: Statuses): Ready {

@@ -9,6 +9,8 @@ import { startGroup } from "../../harness/maelstrom/process-group.ts";
 export interface NodeOrder {
   readonly folder: string;
   readonly module: string | undefined;
+  /** The folder in which to write the trace. */
+  readonly trace: string | undefined;
   /** Only under chaos: the port at which to reach each peer. */
   readonly proxyPorts?: readonly number[];
 }

@@ -5,10 +5,10 @@ import type { NodeOrder } from "./node-process.ts";
 import { serveNode } from "./serve-node.ts";
 
 reportUnexpectedExits();
-const { folder, module, proxyPorts } = JSON.parse(process.argv[2]!) as NodeOrder;
+const { folder, module, trace, proxyPorts } = JSON.parse(process.argv[2]!) as NodeOrder;
 try {
   const chaos = proxyPorts && (await import("./chaos/node-hooks.ts")).nodeHooks(proxyPorts);
-  await serveNode({ folder, module, chaos }, () => process.stdout.write("serving\n"));
+  await serveNode({ folder, module, trace, chaos }, () => process.stdout.write("serving\n"));
   exitWith(0);
 } catch (error) {
   exitWith(reportError(error));

@@ -8,7 +8,7 @@ import {
 } from "../../../impl/runtime.ts";
 import { UsageError } from "../../base/errors.ts";
 import { quote } from "../../model/schema/print.ts";
-import { dataFolder, isNodeFolder, nodeFolder, readConfig } from "./folders.ts";
+import { dataFolder, isNodeFolder, nodeFolder, readConfig, traceFile } from "./folders.ts";
 import { withKnownMembers } from "./known-members.ts";
 import { argumentOf, isBundled, loadService } from "./load-service.ts";
 import { clusterRoute, statusPage } from "./status-page.ts";
@@ -21,13 +21,15 @@ export interface ServeOptions {
   /** The address on which to listen, for HTTP and for peers. */
   readonly listen?: string | undefined;
   readonly allowHost?: readonly string[] | undefined;
+  /** The folder in which to write the trace. */
+  readonly trace?: string | undefined;
   /** How a test under faults changes the node. */
   readonly chaos?: Pick<NodeOptions, "dial" | "disk" | "segmentBytes"> | undefined;
 }
 
 /** Rejects with the reason if the node cannot start, or fails. */
 export const serveNode = async (
-  { folder, module, listen, allowHost, chaos }: ServeOptions,
+  { folder, module, listen, allowHost, trace, chaos }: ServeOptions,
   onServing: (node: number, url: string) => void,
 ): Promise<void> => {
   const stop = stopSignal();
@@ -50,6 +52,7 @@ export const serveNode = async (
     config,
     self,
     folder: dataFolder(folder),
+    trace: trace === undefined ? undefined : traceFile(trace, self),
     listenHost: listen,
     logger,
     onEvent: ({ kind, index }) => {

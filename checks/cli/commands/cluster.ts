@@ -43,6 +43,11 @@ export const addCluster = (program: Command, done: (status: number) => void): vo
       "start nothing, but write a folder in --data for each of these machines, such as db1,db2,db3:9000",
       text("--init"),
     )
+    .option(
+      "--trace <DIR>",
+      "write each node's trace to a file in DIR, for `validate`; --chaos always writes them",
+      text("--trace"),
+    )
     .option("--json", "print JSON: a line for each event, or the report of --chaos")
     .option(...RUN.logStderr)
     .optionsGroup("A test under faults:")
@@ -68,7 +73,7 @@ export const addCluster = (program: Command, done: (status: number) => void): vo
     .option(...RUN.testCount)
     .option(
       "--out <DIR>",
-      "the folder for the page, history, logs and data (default: a new one in .strategos)",
+      "the folder for the page, history, logs, traces and data (default: a new one in .strategos)",
       text("--out"),
     )
     .option(...RUN.force)

@@ -27,6 +27,11 @@ export const addServe = (program: Command, done: (status: number) => void): void
       collected,
     )
     .option("--module <FILE>", "the module of a protocol of your own", text("--module"))
+    .option(
+      "--trace <DIR>",
+      "append the node's trace to a file in DIR, for `validate`",
+      text("--trace"),
+    )
     .addHelpText("after", exampleText("strategos serve data/n0", note))
     .action(async (folder: string, flags: ServeFlags) => {
       const { runServe } = await import("../actions/serve.ts");

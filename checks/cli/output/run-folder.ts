@@ -17,6 +17,7 @@ const RUN_FILES: readonly string[] = [
   "messages.jsonl",
   "node-logs",
   "nodes",
+  "traces",
 ];
 
 /** Creates an empty folder for a run. @throws UsageError */

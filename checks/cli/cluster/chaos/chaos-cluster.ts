@@ -45,7 +45,7 @@ export class ChaosCluster {
     const { folder, config, onLog, ending } = options;
     [this.#options, this.config, this.signal] = [options, config, ending.signal];
     this.nodes = [...config.nodes.keys()];
-    mkdirSync(join(folder, "node-logs"), { recursive: true });
+    for (const name of ["node-logs", "traces"]) mkdirSync(join(folder, name), { recursive: true });
     this.logs = this.nodes.map((node) => new NodeLog(folder, nameOf(node), onLog));
   }
 
@@ -96,7 +96,8 @@ export class ChaosCluster {
         config.nodes.map(({ peerPort }, peer) => this.proxies.open(node, peer, peerPort)),
       ));
     this.#proxyPorts.set(node, proxyPorts);
-    const order = { folder: nodeFolder(join(folder, "nodes"), node), module, proxyPorts };
+    const trace = join(folder, "traces");
+    const order = { folder: nodeFolder(join(folder, "nodes"), node), module, trace, proxyPorts };
     const process = await startProcess(order, (chunk) => this.logs[node]!.write(chunk));
     this.#processes.set(node, process);
     void process.ended.then((ending) => {

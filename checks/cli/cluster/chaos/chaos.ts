@@ -2,6 +2,7 @@
 import { createWriteStream } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { mappingOf, MAPPINGS } from "../../../../impl/logs/index.ts";
 import { commandLine } from "../../../base/command-line.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
@@ -60,10 +61,18 @@ export const runChaos = (
     name: service.name.replaceAll(/[^\w-]/g, "-"),
     seed: atMost("--chaos", seed, 2 ** 31 - 1),
     warnings: kind === "bank" && hasKeys ? ["the options about keys have no effect on banks"] : [],
-    evidence: "the history, logs and data",
+    evidence: "the history, logs, traces and data",
+    validation: validationOf(service),
     commandOf: (chaos) => commandLine("cluster", argument, ...flagWords({ ...flags, chaos })),
     run: (setting) => runOnce({ argument, service, size, client, faults, options }, setting),
   });
+};
+
+const validationOf = ({ name }: Service) => {
+  const mapping = mappingOf({ input: { kind: "start", protocol: name } });
+  if (mapping === undefined) return undefined;
+  return (folder: string) =>
+    commandLine("validate", MAPPINGS[mapping]!.model, join(folder, "traces"));
 };
 
 const faultsOf = (argument: string, service: Service, flags: ChaosFlags): readonly ChaosFault[] => {
