@@ -17,6 +17,7 @@ import paxos from "./consensus/paxos.ts";
 import raftAtomic from "./consensus/raft-atomic.ts";
 import raftElections from "./consensus/raft-elections.ts";
 import raftMembership from "./consensus/raft-membership.ts";
+import raftOpen from "./consensus/raft-open.ts";
 import raftPreVote from "./consensus/raft-pre-vote.ts";
 import raftReads from "./consensus/raft-reads.ts";
 import raftSessions from "./consensus/raft-sessions.ts";
@@ -145,6 +146,7 @@ export const groups: readonly Group[] = [
       raftReads,
       raftSessions,
       raftSnapshots,
+      raftOpen,
       zab,
       zabMembership,
       zabObservers,
