@@ -12,7 +12,7 @@ export interface TraceLine<T extends Types = Types, View = object> {
   readonly node: number;
   /** Counts the lines of an incarnation, from 1. */
   readonly seq: number;
-  readonly input: Input<T> | TraceStart;
+  readonly input: Input<T> | TraceStart<T>;
   readonly records?: readonly T["record"][];
   readonly later?: readonly T["record"][];
   readonly mark?: number;
@@ -24,7 +24,7 @@ export interface TraceLine<T extends Types = Types, View = object> {
 }
 
 /** The input of an incarnation's first line. */
-export interface TraceStart {
+export interface TraceStart<T extends Types = Types> {
   readonly kind: "start";
   /** The version of the trace's format. */
   readonly version: 1;
@@ -32,6 +32,8 @@ export interface TraceStart {
   readonly cluster?: string | undefined;
   readonly incarnation: number;
   readonly peers: readonly number[];
+  /** The records that the node has read from its disk. */
+  readonly stored?: readonly T["record"][] | undefined;
 }
 
 /** Whether a parsed line begins an incarnation in a trace of this protocol. */
@@ -66,7 +68,8 @@ export const traced = <T extends Types, C extends Core<T>>(
       return output;
     };
     const { name } = protocol;
-    note({ kind: "start", version: 1, protocol: name, cluster, incarnation, peers }, first);
+    const stored = unlessEmpty(boot.records.map((one) => protocol.codecs.record.encode(one)));
+    note({ kind: "start", version: 1, protocol: name, cluster, incarnation, peers, stored }, first);
     const take = core.take.bind(core);
     // The core is changed in place, since a copy would lack its private fields.
     core.take = (input, now) => note(input, take(input, now));
