@@ -93,6 +93,8 @@ export interface Node {
    * this node.
    */
   readonly faults: Readonly<Record<NodeFault, number>>;
+  /** The fields of the state that survive a crash. */
+  readonly durable: readonly string[];
   /** Whether the node is down in the initial state. */
   readonly startsDown: boolean;
   /** Maps the node's state to its state after a power loss, which discards unsynced writes. */

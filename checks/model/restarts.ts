@@ -65,18 +65,18 @@ const canonical = (codec: Codec, state: Fields): Fields =>
   deepFreeze(codec.decode(codec.encode(state)) as Fields);
 
 /** Combines an initial state with the durable fields of a crashed node's state. */
-const withDurable = (start: Fields, state: Fields, durable: readonly string[]): Fields => {
+export const withDurable = (start: Fields, state: Fields, durable: readonly string[]): Fields => {
   const others = Object.entries(start).filter(([field]) => !durable.includes(field));
   const own = Object.entries(state).filter(([field]) => durable.includes(field));
   return Object.fromEntries([...others, ...own]);
 };
 
 /** The field names in a state's schema; null if it is not a struct or a union of structs. */
-const fieldsOf = (shape: Shape): readonly string[] | null => {
-  if (shape.kind === "refined") return fieldsOf(shape.of);
+export const fieldNamesOf = (shape: Shape): readonly string[] | null => {
+  if (shape.kind === "refined") return fieldNamesOf(shape.of);
   if (shape.kind === "struct") return shape.fields.map(({ name }) => name);
   if (shape.kind !== "union") return null;
-  const parts = shape.members.map(fieldsOf);
+  const parts = shape.members.map(fieldNamesOf);
   return parts.includes(null) ? null : [...new Set(parts.flatMap((part) => part ?? []))];
 };
 
@@ -88,7 +88,7 @@ export const refuseUnknownFields = (
   unsynced: Readonly<Record<string, string>>,
 ): void => {
   expectNames(`role ${role}, durable`, durable);
-  const known = fieldsOf(shape);
+  const known = fieldNamesOf(shape);
   if (known === null) return;
   refuseUnknown(`role ${role}, durable`, durable, known);
   const lasting = [...Object.keys(unsynced), ...Object.values(unsynced)];

@@ -1,0 +1,115 @@
+/** Reads the sources into the nodes' logs, only as far ahead as the search needs. */
+import { UsageError } from "../../../base/errors.ts";
+import type { LogSource, ParsedLine } from "../../../results/log.ts";
+import { NodeLog } from "./line.ts";
+import type { Setup } from "./setup.ts";
+import { Translator, writerOf } from "./translator.ts";
+
+/** The lines of a source that are kept ready. A smaller log is read whole before the search. */
+const STOCK = 2_000;
+
+type Batch = readonly ParsedLine[];
+
+interface Reader {
+  readonly name: string;
+  readonly batches: AsyncIterator<Batch> | Iterator<Batch>;
+  isDone: boolean;
+  /** Lines that continue a node's log, while an earlier source still has lines of that node. */
+  held: Batch | null;
+}
+
+export class Feed {
+  readonly logs: readonly NodeLog[];
+  /** The number of lines of other loggers. */
+  skipped = 0;
+  readonly #setup: Setup;
+  readonly #readers: readonly Reader[];
+  readonly #translators: readonly Translator[];
+  /** By node: the source of its latest line. */
+  readonly #owners: (Reader | undefined)[] = [];
+
+  constructor(setup: Setup, sources: readonly LogSource[]) {
+    this.#setup = setup;
+    this.logs = setup.instance.nodes.map((node) => new NodeLog(node));
+    this.#translators = this.logs.map((log) => new Translator(setup, log));
+    this.#readers = sources.map(({ name, batches }) => ({
+      name,
+      batches:
+        Symbol.asyncIterator in batches
+          ? batches[Symbol.asyncIterator]()
+          : batches[Symbol.iterator](),
+      isDone: false,
+      held: null,
+    }));
+  }
+
+  /**
+   * Restocks the sources, and reads at least one more batch for each of the nodes in `needed`.
+   * @param cursorOf the number of a node's lines that the search has explained
+   * @throws UsageError with file and line, for a malformed line
+   */
+  async read(cursorOf: (node: number) => number, needed: readonly number[]): Promise<void> {
+    const owners = needed.map((node) => this.#owners[node]);
+    const needsAll = owners.some((owner) => owner === undefined || owner.isDone);
+    for (const reader of this.#readers) {
+      const stock = () =>
+        this.logs.reduce(
+          (sum, log, node) =>
+            sum + (this.#owners[node] === reader ? log.length - cursorOf(node) : 0),
+          0,
+        );
+      let isNeeded = needsAll || owners.includes(reader);
+      // A source of other loggers' lines alone never fills its stock.
+      for (let read = 0; !reader.isDone && read < STOCK && (isNeeded || stock() < STOCK);) {
+        const count = await this.#readBatch(reader);
+        if (count === 0) break;
+        [read, isNeeded] = [read + count, false];
+      }
+    }
+    const isHeld = this.#readers.some(({ held }) => held !== null);
+    const areDone = this.#readers.every(({ isDone }) => isDone);
+    this.logs.forEach((log, node) => {
+      log.isEnded = areDone || (this.#owners[node]?.isDone === true && !isHeld);
+    });
+  }
+
+  async close(): Promise<void> {
+    for (const { batches } of this.#readers) await batches.return?.();
+  }
+
+  /** Returns the number of lines that it has added or skipped. */
+  async #readBatch(reader: Reader): Promise<number> {
+    let batch = reader.held;
+    if (batch === null) {
+      const next = await reader.batches.next();
+      reader.isDone = next.done === true;
+      batch = next.done === true ? [] : next.value;
+    }
+    const count = batch.findIndex((line) => !this.#add(reader, line));
+    reader.held = count === -1 ? null : batch.slice(count);
+    return count === -1 ? batch.length : count;
+  }
+
+  /** Returns false if the line has to wait for the end of an earlier source. */
+  #add(reader: Reader, line: ParsedLine): boolean {
+    try {
+      const node = writerOf(this.#setup, line.value);
+      if (node === null) {
+        this.skipped++;
+        return true;
+      }
+      const owner = this.#owners[node.index] ?? reader;
+      if (owner !== reader) {
+        if (this.#readers.indexOf(owner) > this.#readers.indexOf(reader))
+          throw new UsageError(`${node.id} also has lines in ${owner.name}: join the two files`);
+        if (!owner.isDone) return false;
+      }
+      this.#owners[node.index] = reader;
+      this.#translators[node.index]!.add(reader.name, line);
+      return true;
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      throw new UsageError(`${reader.name}:${line.number}: ${error.message}`, { cause: error });
+    }
+  }
+}

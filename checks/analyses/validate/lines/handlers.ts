@@ -1,0 +1,88 @@
+/** The events that a node's log may name, with rules that run without the bounds of the schemas. */
+import { UsageError } from "../../../base/errors.ts";
+import { unknownName } from "../../../base/names.ts";
+import type { AnyRule } from "../../../model/apply.ts";
+import { deepFreeze } from "../../../model/freeze.ts";
+import type { Instance, Node } from "../../../model/instance.ts";
+import { outcomesOf } from "../../../model/outcomes.ts";
+import { withDurable } from "../../../model/restarts.ts";
+import type { Shape } from "../../../model/schema/shape.ts";
+import type { Fields } from "./values.ts";
+
+export interface Handler {
+  /** `start` sets the state that a mapping gives; like `crash`, it is no rule of the model. */
+  readonly kind: "message" | "timer" | "request" | "restart" | "crash" | "start";
+  /** The role and the tag, such as `server.Vote`. */
+  readonly name: string;
+  readonly tag: string;
+  /** One rule; for a restart, one for each initial state, after a crash and after a power loss. */
+  readonly rules: readonly AnyRule[];
+  readonly shape: Shape;
+  /** The fields that a timer or request may have within the bounds of its schema. */
+  readonly payloads: readonly object[];
+}
+
+/** The handlers of one node, by tag. */
+export type Handlers = ReadonlyMap<string, Handler>;
+
+export const handlersOf = (instance: Instance, node: Node): Handlers => {
+  const handlers = new Map<string, Handler & { payloads: object[] }>();
+  for (const { name, tag, rule, shape } of node.receives)
+    handlers.set(tag, { kind: "message", name, tag, rules: [rule], shape, payloads: [] });
+  for (const { kind, name, tag, rule, shape, payload } of node.inputs) {
+    if (kind === "restart") continue;
+    if (handlers.get(tag)?.payloads.push(payload) === undefined)
+      handlers.set(tag, { kind, name, tag, rules: [rule], shape, payloads: [payload] });
+  }
+  const crash = withoutFields("crash", node, "Crash", [(state) => ({ state, sends: [] })]);
+  const restart = withoutFields("restart", node, "Restart", restartRules(instance, node));
+  return new Map([["Crash", crash], ["Restart", restart], ...handlers]);
+};
+
+export const withoutFields = (
+  kind: Handler["kind"],
+  { role }: Node,
+  tag: string,
+  rules: readonly AnyRule[],
+): Handler => {
+  const shape = { kind: "struct", fields: [] } as const;
+  return { kind, name: `${role}.${tag}`, tag, rules, shape, payloads: [{}] };
+};
+
+const restartRules = ({ model, bug }: Instance, node: Node): readonly AnyRule[] => {
+  const { role, context, durable, afterPowerLoss } = node;
+  const declared = model.vocabulary.roles[role]!;
+  if (declared.durable === undefined && durable.length === 0) return [];
+  const written = bug?.rules?.[role]?.["Restart"] ?? model.rules[role]!["Restart"];
+  const losses = [(state: object) => state, ...(declared.unsynced ? [afterPowerLoss] : [])];
+  return outcomesOf(model, role, context).flatMap((initial) =>
+    losses.map((lose): AnyRule => (state, event) => {
+      const kept = withDurable(initial.state as Fields, lose(state) as Fields, durable);
+      return written === undefined
+        ? { state: kept, sends: [] }
+        : written(deepFreeze(kept), event, context);
+    }),
+  );
+};
+
+/** Whether a handler is a rule that the model's author wrote for a message, timer or request. */
+export const isEvent = ({ kind }: Handler): boolean =>
+  kind === "message" || kind === "timer" || kind === "request";
+
+/**
+ * The events of each node that the names select, by tag or by role and tag.
+ * @throws UsageError for a name that selects none
+ */
+export const selectHandlers = (
+  handlers: readonly Handlers[],
+  names: readonly string[],
+): readonly (readonly Handler[])[] => {
+  const events = handlers.map((ofNode) => [...ofNode.values()].filter(isEvent));
+  const tags = [...new Set(events.flat().map(({ tag }) => tag))];
+  for (const name of names)
+    if (!events.flat().some((handler) => handler.name === name || handler.tag === name))
+      throw new UsageError(`unlogged: ${unknownName("event", name, tags)}`);
+  return events.map((all) =>
+    all.filter(({ name, tag }) => names.includes(name) || names.includes(tag)),
+  );
+};

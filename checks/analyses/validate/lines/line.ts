@@ -1,0 +1,75 @@
+/** A log's lines in the model's terms, and the queue of each node's lines. */
+import type { Node } from "../../../model/instance.ts";
+import type { Handler } from "./handlers.ts";
+import type { Fields } from "./values.ts";
+
+export interface Line {
+  /** Counts the lines of its node, from 0. */
+  readonly index: number;
+  readonly file: string;
+  readonly number: number;
+  /** The line as it was parsed. */
+  readonly value: unknown;
+  readonly steps: readonly Step[];
+}
+
+export interface Step {
+  /** Null if the step only compares the state. */
+  readonly handler: Handler | null;
+  /** The index of a message's sender; null if the log omits it. */
+  readonly from: number | null;
+  readonly fields: Fields;
+  /** The hash of a message's tag and fields. */
+  readonly hash: number;
+  /**
+   * All events that the step may stand for. Null for a message whose sender or fields are missing,
+   * unless the search has identified it.
+   */
+  events: readonly object[] | null;
+  readonly sends: readonly ExpectedSend[];
+  readonly state: Fields | undefined;
+  readonly isSynced: boolean;
+}
+
+export interface ExpectedSend {
+  readonly to: number;
+  readonly tag: string;
+  readonly fields: Fields;
+}
+
+export const isRestart = (line: Line): boolean => line.steps[0]?.handler?.kind === "restart";
+
+/** The lines of one node that have been read, and that the search may still need. */
+export class NodeLog {
+  readonly node: Node;
+  /** Whether no more lines will follow. */
+  isEnded = false;
+  /** The index of the last line that restarts the node; -1 if there is none. */
+  lastRestart = -1;
+  readonly #lines: Line[] = [];
+  #dropped = 0;
+
+  constructor(node: Node) {
+    this.node = node;
+  }
+
+  get length(): number {
+    return this.#dropped + this.#lines.length;
+  }
+
+  at(index: number): Line | undefined {
+    return this.#lines[index - this.#dropped];
+  }
+
+  add(line: Line): void {
+    this.#lines.push(line);
+    if (isRestart(line)) this.lastRestart = line.index;
+  }
+
+  /** Removes and returns the lines before an index. */
+  dropBefore(index: number): readonly Line[] {
+    const lines = this.#lines.splice(0, index - this.#dropped);
+    this.#dropped = index;
+    return lines;
+  }
+}

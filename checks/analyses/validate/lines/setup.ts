@@ -1,0 +1,71 @@
+/** What stays fixed while a log is validated: the model's instance, the mapping and the bounds. */
+import type { Model } from "../../../../models/language/protocol.ts";
+import { UsageError } from "../../../base/errors.ts";
+import { type Instance, instanceOf } from "../../../model/instance.ts";
+import type { LogMapping } from "../../../results/log.ts";
+import { REDUCTIONS } from "../../../results/trace.ts";
+import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
+import { type Handler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
+import type { Names } from "./values.ts";
+
+export interface Setup {
+  readonly instance: Instance;
+  readonly mapping: LogMapping<unknown, object, object>;
+  readonly names: Names;
+  /** By node. */
+  readonly handlers: readonly Handlers[];
+  /** By node: the events that may happen without a line. */
+  readonly unlogged: readonly (readonly Handler[])[];
+  readonly bounds: ValidateReport["bounds"];
+}
+
+export const boundsOf = (options: ValidateOptions): Setup["bounds"] => {
+  const { mapping, window = 10_000 } = options;
+  const { unlogged = mapping?.unlogged ?? [], maxUnlogged = mapping?.maxUnlogged ?? 3 } = options;
+  for (const [name, value] of Object.entries({ window, maxUnlogged }))
+    if (!Number.isSafeInteger(value) || value < 1)
+      throw new UsageError(`${name}: expected a whole number from 1, actual ${String(value)}`);
+  return { window, unlogged, maxUnlogged };
+};
+
+/** @throws UsageError for an unknown name, or a model that logs cannot follow */
+export const setupOf = (model: Model, scenario: string, options: ValidateOptions): Setup => {
+  const mapping = (options.mapping ?? {}) as Setup["mapping"];
+  const instance = instanceOf(model, {
+    scenario,
+    ...(options.bug !== undefined && { bug: options.bug }),
+    parameters: { ...mapping.parameters, ...options.parameters },
+    without: REDUCTIONS,
+  });
+  if (instance.inRounds)
+    throw new UsageError(`${model.name} runs in synchronous rounds, which logs cannot follow`);
+  const bounds = boundsOf(options);
+  const handlers = instance.nodes.map((node) => handlersOf(instance, node));
+  const names = namesOf(instance, (options.nodes ?? mapping.nodes ?? []).map(String));
+  const unlogged = selectHandlers(handlers, bounds.unlogged);
+  return { instance, mapping, names, handlers, unlogged, bounds };
+};
+
+const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]): Names => {
+  if (given.length > everyone.length)
+    throw new UsageError(`nodes: ${given.length} names, but the model has ${everyone.join(", ")}`);
+  const names = new Map<string, string>(everyone.map((id) => [id, id]));
+  given.forEach((name, index) => {
+    if (given.indexOf(name) !== index) throw new UsageError(`nodes: ${name} is given twice`);
+    if ((names.get(name) ?? everyone[index]) !== everyone[index])
+      throw new UsageError(`nodes: ${name} is the model's name of another node`);
+    names.set(name, everyone[index]!);
+  });
+  return names;
+};
+
+/** Calls a function of the mapping. @throws UsageError if it throws */
+export const callMapping = <T>(name: string, call: () => T): T => {
+  try {
+    return call();
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const message = error instanceof Error ? error.message : String(error);
+    throw new UsageError(`the mapping's ${name} throws: ${message}`, { cause: error });
+  }
+};

@@ -1,0 +1,222 @@
+/** Applies the mapping to parsed lines, and checks their names, fields and sequence numbers. */
+import { equal } from "../../../../models/language/protocol.ts";
+import { UsageError } from "../../../base/errors.ts";
+import { unknownName } from "../../../base/names.ts";
+import { truncated } from "../../../base/truncated.ts";
+import { deepFreeze } from "../../../model/freeze.ts";
+import type { Node } from "../../../model/instance.ts";
+import { fieldNamesOf } from "../../../model/restarts.ts";
+import { isPlainObject } from "../../../model/schema/plain.ts";
+import { described } from "../../../model/schema/print.ts";
+import type { StructShape } from "../../../model/schema/shape.ts";
+import type { LogLine, LogSend, LogStep, ParsedLine } from "../../../results/log.ts";
+import { type Handler, withoutFields } from "./handlers.ts";
+import { type ExpectedSend, isRestart, type Line, type NodeLog, type Step } from "./line.ts";
+import { callMapping, type Setup } from "./setup.ts";
+import { countOf, type Fields, fieldsOf, hashOf, nodeOf } from "./values.ts";
+
+const STEP_KEYS = ["on", "from", "fields", "sends", "state", "synced"];
+const LINE_KEYS = [...STEP_KEYS, "version", "node", "seq", "steps"];
+const NONE: readonly never[] = [];
+const NO_FIELDS: Fields = Object.freeze({});
+
+/** The node that wrote a line; null for a line of another logger. @throws UsageError */
+export const writerOf = (setup: Setup, value: unknown): Node | null => {
+  const { mapping } = setup;
+  if (value === undefined) return null;
+  if (mapping.node !== undefined) {
+    const name = callMapping("node", () => mapping.node!(value));
+    return name === null || name === undefined ? null : nodeNamed(setup, name, "node");
+  }
+  if (!isPlainObject(value)) return null;
+  const isStep = mapping.steps === undefined && ("on" in value || "steps" in value);
+  if (value["node"] === undefined && !(isStep && "seq" in value)) return null;
+  const isOurs = isStep || mapping.steps !== undefined || "seq" in value || "state" in value;
+  return isOurs ? nodeNamed(setup, value["node"], "node") : null;
+};
+
+const nodeNamed = ({ instance, names }: Setup, name: unknown, path: string): Node => {
+  const index = instance.indexOf.get(nodeOf(name, names) ?? "");
+  if (index !== undefined) return instance.nodes[index]!;
+  if (typeof name !== "string" && typeof name !== "number") throw wrong(path, "a node", name);
+  const unknown = unknownName("node", String(name), [...names.keys()]);
+  throw new UsageError(`${unknown}; set the model's parameters, or list the log's names in nodes`);
+};
+
+const wrong = (path: string, expected: string, actual: unknown): UsageError =>
+  new UsageError(`${path}: expected ${expected}, actual ${truncated(described(actual), 80)}`);
+
+const objectAt = (path: string, value: unknown): Fields => {
+  if (!isPlainObject(value)) throw wrong(path, "an object", value);
+  return value;
+};
+
+const listAt = <T>(path: string, value: readonly T[] | null | undefined): readonly T[] => {
+  if (value === undefined || value === null) return NONE;
+  if (!Array.isArray(value)) throw wrong(path, "a list", value);
+  return value;
+};
+
+/** A misspelt key would silently check nothing. */
+const expectKeys = (path: string, value: unknown, known: readonly string[]): void => {
+  for (const key in objectAt(path, value))
+    if (!known.includes(key)) throw new UsageError(unknownName("field", key, known, { of: path }));
+};
+
+/** Translates the lines of one node, in order. */
+export class Translator {
+  readonly #setup: Setup;
+  readonly #log: NodeLog;
+  readonly #node: Node;
+  /** Null if any field may be logged. */
+  readonly #stateFields: readonly string[] | null;
+  readonly #memory = {};
+  #before: unknown;
+  #seq: number | undefined;
+  #isDown = false;
+
+  constructor(setup: Setup, log: NodeLog) {
+    [this.#setup, this.#log, this.#node] = [setup, log, log.node];
+    this.#stateFields = setup.mapping.view === undefined ? fieldNamesOf(log.node.shape) : null;
+  }
+
+  /** Adds a line to the node's log. @throws UsageError */
+  add(file: string, { number, value }: ParsedLine): void {
+    const index = this.#log.length;
+    const steps = this.#stepsOf(value).map((step, at) => this.#stepOf(step, at));
+    const line = { index, file, number, value, steps };
+    if (isRestart(line) && steps.some(({ handler }) => handler?.kind === "message"))
+      throw new UsageError("a line that restarts its node cannot receive a message");
+    this.#follow(line);
+    if (index === 0 && this.#setup.mapping.start !== undefined) steps.unshift(this.#start(value));
+    this.#before = value;
+    this.#log.add(line);
+  }
+
+  #stepsOf(value: unknown): readonly LogStep[] {
+    const { mapping } = this.#setup;
+    if (mapping.steps !== undefined) {
+      const context = { node: this.#node.id, before: this.#before, memory: this.#memory };
+      const steps = callMapping("steps", () => mapping.steps!(value, context));
+      if (!Array.isArray(steps)) throw wrong("the mapping's steps", "a list", steps);
+      for (const step of steps) expectKeys("a step", step, STEP_KEYS);
+      return steps;
+    }
+    expectKeys("a line", value, LINE_KEYS);
+    const line = value as LogLine;
+    if ((line.version ?? 1) !== 1) throw wrong("version", "1", line.version);
+    const steps = listAt("steps", line.steps);
+    for (const step of steps) expectKeys("a step", step, STEP_KEYS);
+    return [...steps, line];
+  }
+
+  /** Checks that no line is missing before this one. */
+  #follow(line: Line): void {
+    const { mapping } = this.#setup;
+    const given =
+      mapping.seq === undefined
+        ? (line.value as Fields)["seq"]
+        : callMapping("seq", () => mapping.seq!(line.value));
+    const [seq, last] = [given ?? undefined, this.#seq];
+    if (seq === undefined) return;
+    if (typeof seq !== "number" || !Number.isSafeInteger(seq))
+      throw wrong("seq", "a whole number", seq);
+    this.#seq = seq;
+    const mayBegin = last === undefined || isRestart(line);
+    if (seq - 1 === last || (mayBegin && (seq === 0 || seq === 1))) return;
+    if (last === undefined && mapping.start !== undefined) return;
+    const fault = seq > (last ?? 0) ? "lines are missing" : "a line is repeated or out of order";
+    const place = last === undefined ? "begins with" : `goes from ${last} to`;
+    throw new UsageError(`the seq of ${this.#node.id} ${place} ${seq}: ${fault}`);
+  }
+
+  #start(first: unknown): Step {
+    const [{ mapping }, node] = [this.#setup, this.#node];
+    const rule = (initial: object) => ({
+      state: callMapping("start", () => mapping.start!(initial, first, node.id)),
+      sends: NONE,
+    });
+    const handler = withoutFields("start", node, "start", [rule]);
+    return { ...this.#stepOf({}, 0), handler, events: handler.payloads, isSynced: true };
+  }
+
+  #stepOf(step: LogStep, at: number): Step {
+    const handler = this.#handlerOf(step, at);
+    const sender = step.from ?? null;
+    const from = sender === null ? null : nodeNamed(this.#setup, sender, "from");
+    const isMessage = handler?.kind === "message";
+    if (from !== null && !isMessage)
+      throw new UsageError(`from: ${handler?.tag ?? "a step without on"} is not a message`);
+    const given = objectAt("fields", step.fields ?? NO_FIELDS);
+    if (handler === null && countOf(given) > 0) throw new UsageError("fields: the step has no on");
+    const fields = handler === null ? NO_FIELDS : this.#fieldsOf(handler, given);
+    const state = step.state ?? undefined;
+    if (state !== undefined) expectKeys("state", state, this.#stateFields ?? Object.keys(state));
+    if (typeof (step.synced ?? false) !== "boolean")
+      throw wrong("synced", "true or false", step.synced);
+    return {
+      handler,
+      from: from?.index ?? null,
+      fields,
+      hash: isMessage ? hashOf(handler.tag, fields) : 0,
+      events: handler === null ? NONE : this.#eventsOf(handler, fields, from),
+      sends: listAt("sends", step.sends).map((send) => this.#sendOf(send)),
+      state,
+      isSynced: step.synced === true,
+    };
+  }
+
+  #handlerOf({ on }: LogStep, at: number): Handler | null {
+    if (on === undefined || on === null) return null;
+    if (typeof on !== "string") throw wrong("on", "text", on);
+    const { index, id, role } = this.#node;
+    const handlers = this.#setup.handlers[index]!;
+    const handler = handlers.get(on);
+    if (handler === undefined) {
+      const isJoint = this.#setup.instance.joint.some(({ tag }) => tag === on);
+      if (isJoint) throw new UsageError(`${on} is a joint step, which logs cannot follow`);
+      throw new UsageError(unknownName("event", on, [...handlers.keys()], { of: role }));
+    }
+    if (handler.kind === "restart" && at > 0)
+      throw new UsageError("Restart must be the first step of its line");
+    if (this.#isDown && handler.kind !== "restart")
+      throw new UsageError(`${id} has crashed: expected Restart, actual ${on}`);
+    this.#isDown = handler.kind === "crash";
+    return handler;
+  }
+
+  #fieldsOf({ kind, tag, shape }: Handler, given: Fields): Fields {
+    const { mapping, names } = this.#setup;
+    return kind === "message" && mapping.shown ? given : fieldsOf(shape, given, names, tag);
+  }
+
+  /** An omitted field of a timer or request may have any value within the bounds of its schema. */
+  #eventsOf(handler: Handler, fields: Fields, from: Node | null): readonly object[] | null {
+    const declared = (handler.shape as StructShape).fields;
+    const isComplete = countOf(fields) === declared.length;
+    if (handler.kind === "message")
+      return isComplete && from !== null && this.#setup.mapping.shown === undefined
+        ? [deepFreeze({ ...fields, from: from.id })]
+        : null;
+    if (isComplete) return [deepFreeze(fields)];
+    const events: object[] = [];
+    for (const payload of handler.payloads) {
+      const event = { ...payload, ...fields };
+      if (!events.some((other) => equal(other, event))) events.push(deepFreeze(event));
+    }
+    return events;
+  }
+
+  #sendOf(send: LogSend): ExpectedSend {
+    expectKeys("a send", send, ["to", "tag", "fields"]);
+    const { index, role, receives } = nodeNamed(this.#setup, send.to, "to");
+    const { tag } = send;
+    const handler = this.#setup.handlers[index]!.get(tag);
+    if (handler?.kind !== "message") {
+      const tags = receives.map((message) => message.tag);
+      throw new UsageError(`sends: ${unknownName("message", `${tag}`, tags, { of: role })}`);
+    }
+    const fields = this.#fieldsOf(handler, objectAt("fields", send.fields ?? NO_FIELDS));
+    return { to: index, tag, fields };
+  }
+}

@@ -1,0 +1,212 @@
+/** Relates the JSON values of a log to the values of a model, ignoring the bounds of schemas. */
+import { UsageError } from "../../../base/errors.ts";
+import { unknownName } from "../../../base/names.ts";
+import { truncated } from "../../../base/truncated.ts";
+import { isPlainObject } from "../../../model/schema/plain.ts";
+import { described } from "../../../model/schema/print.ts";
+import type { Shape, StructShape } from "../../../model/schema/shape.ts";
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** The model's name for each name by which a log may call a node. */
+export type Names = ReadonlyMap<string, string>;
+
+/**
+ * Converts the logged fields of an event to the model's values. Any of them may be omitted.
+ * @throws UsageError for an unknown field, or a value of the wrong type
+ */
+export const fieldsOf = (shape: Shape, json: Fields, names: Names, path: string): Fields => {
+  const { fields } = shape as StructShape;
+  const values: Record<string, unknown> = {};
+  for (const name in json) {
+    if (json[name] === undefined) continue;
+    const field = fields.find((one) => one.name === name);
+    if (field === undefined) {
+      const known = fields.map((one) => one.name);
+      throw new UsageError(unknownName("field", name, known, { of: path }));
+    }
+    values[name] = valueOf(field.shape, json[name], names);
+    if (values[name] === undefined) {
+      const actual = truncated(described(json[name]), 80);
+      throw new UsageError(`${path}.${name}: expected ${kindOf(field.shape)}, actual ${actual}`);
+    }
+  }
+  return values;
+};
+
+/**
+ * Returns undefined for a value of the wrong type. Literals are bounds too, so that any text passes
+ * for `"a" | "b"`, except where they tell the members of a union apart.
+ */
+const valueOf = (shape: Shape, json: unknown, names: Names, isExact = false): unknown => {
+  const itemsOf = (of: (index: number) => Shape): unknown[] | undefined => {
+    if (!Array.isArray(json) && !(json instanceof Set)) return undefined;
+    const items = Array.from(json, (item, index) => valueOf(of(index), item, names, isExact));
+    return items.includes(undefined) ? undefined : items;
+  };
+  switch (shape.kind) {
+    case "int":
+      return Number.isSafeInteger(json) ? json : undefined;
+    case "string":
+      return typeof json === "string" ? json : undefined;
+    case "literal":
+      return shape.values.some((one) =>
+        isExact || one === null ? one === json : typeof one === typeof json,
+      )
+        ? json
+        : undefined;
+    case "node":
+      return nodeOf(json, names);
+    case "list":
+      return itemsOf(() => shape.item);
+    case "tuple":
+      return Array.isArray(json) && json.length === shape.items.length
+        ? itemsOf((index) => shape.items[index]!)
+        : undefined;
+    case "set": {
+      const items = itemsOf(() => shape.item);
+      return items && new Set(items);
+    }
+    case "map": {
+      const item = { kind: "tuple", items: [shape.key, shape.value] } as const;
+      const entries = entriesOf(json)?.map((entry) => valueOf(item, entry, names, isExact));
+      if (entries === undefined || entries.includes(undefined)) return undefined;
+      const pairs = entries as [string, unknown][];
+      return shape.record ? Object.fromEntries(pairs) : new Map(pairs);
+    }
+    case "struct": {
+      if (!isPlainObject(json)) return undefined;
+      const given = shape.fields.filter((one) => !one.optional || json[one.name] !== undefined);
+      const pairs = given.map((one) => [
+        one.name,
+        valueOf(one.shape, json[one.name], names, isExact),
+      ]);
+      const isWhole = pairs.length >= countOf(json) && pairs.every((pair) => pair[1] !== undefined);
+      return isWhole ? Object.fromEntries(pairs) : undefined;
+    }
+    case "union":
+      return (isExact ? [true] : [true, false])
+        .flatMap((exactly) => shape.members.map((one) => valueOf(one, json, names, exactly)))
+        .find((value) => value !== undefined);
+    case "refined":
+      return valueOf(shape.of, json, names, isExact);
+  }
+};
+
+const kindOf = (shape: Shape): string => {
+  switch (shape.kind) {
+    case "int":
+      return "a whole number";
+    case "string":
+      return "text";
+    case "literal":
+      return `a value such as ${described(shape.values[0])}`;
+    case "node":
+      return "the name of a node";
+    case "list":
+    case "set":
+      return `a list, each item ${kindOf(shape.item)}`;
+    case "tuple":
+      return `a list of ${shape.items.length} items`;
+    case "map":
+      return `an object or a list of pairs, each value ${kindOf(shape.value)}`;
+    case "struct":
+      return `an object with the fields ${shape.fields.map(({ name }) => name).join(", ")}`;
+    case "union":
+      return shape.members.map(kindOf).join(" or ");
+    case "refined":
+      return kindOf(shape.of);
+  }
+};
+
+/** The model's name for a node of the log; undefined if there is no such node. */
+export const nodeOf = (json: unknown, names: Names): string | undefined =>
+  typeof json === "string" || typeof json === "number" ? names.get(String(json)) : undefined;
+
+/** A map may be logged as an object or as a list of pairs. */
+const entriesOf = (json: unknown): readonly unknown[] | undefined => {
+  if (Array.isArray(json) || json instanceof Map) return [...json];
+  if (!isPlainObject(json)) return undefined;
+  return Object.entries(json).map(([key, item]) => [/^-?\d+$/.test(key) ? +key : key, item]);
+};
+
+/** The number of fields that are not undefined. */
+export const countOf = (fields: object): number => {
+  let count = 0;
+  for (const name in fields) if ((fields as Fields)[name] !== undefined) count++;
+  return count;
+};
+
+/** Whether a logged value describes one of the model. It may omit fields of objects, at any depth. */
+export const matches = (logged: unknown, actual: unknown, names: Names): boolean => {
+  if (logged === actual) return true;
+  if (typeof actual !== "object" || actual === null)
+    return typeof actual === "string" && nodeOf(logged, names) === actual;
+  if (typeof logged !== "object" || logged === null) return false;
+  if (Array.isArray(actual))
+    return (
+      Array.isArray(logged) &&
+      logged.length === actual.length &&
+      logged.every((item, index) => matches(item, actual[index], names))
+    );
+  if (actual instanceof Set || actual instanceof Map) {
+    const items = actual instanceof Map ? entriesOf(logged) : logged;
+    if (!Array.isArray(items) && !(items instanceof Set)) return false;
+    const [some, others] = [[...items], [...actual]];
+    return (
+      some.length === others.length &&
+      areAmong(some, others, (one, other) => matches(one, other, names))
+    );
+  }
+  return isPlainObject(logged) && differingField(logged, actual as Fields, names) === null;
+};
+
+/** The first logged field that does not describe the model's; null if there is none. */
+export const differingField = (logged: Fields, actual: Fields, names: Names): string | null => {
+  for (const name in logged) {
+    const value = logged[name];
+    if (value === undefined || value === actual[name]) continue;
+    if (!matches(value, actual[name in actual ? name : (names.get(name) ?? name)], names))
+      return name;
+  }
+  return null;
+};
+
+/** Whether each of `some` fits another one of `others`: bipartite matching by augmenting paths. */
+export const areAmong = <One, Other>(
+  some: readonly One[],
+  others: readonly Other[],
+  fits: (one: One, other: Other) => boolean,
+): boolean => {
+  if (some.length === 1) return others.some((other) => fits(some[0]!, other));
+  const partners: (number | undefined)[] = [];
+  const assign = (one: number, tried: boolean[]): boolean =>
+    others.some((other, at) => {
+      if (tried[at] === true || !fits(some[one]!, other)) return false;
+      tried[at] = true;
+      const rival = partners[at];
+      if (rival !== undefined && !assign(rival, tried)) return false;
+      partners[at] = one;
+      return true;
+    });
+  return some.every((_, one) => assign(one, []));
+};
+
+/** Hashes a tag and those fields that are numbers or text, in any order. */
+export const hashOf = (tag: string, fields: object): number => {
+  let hash = hashOfText(tag);
+  for (const name in fields) {
+    const value = (fields as Fields)[name];
+    if (typeof value !== "number" && typeof value !== "string") continue;
+    const mixed = Math.imul(typeof value === "number" ? value : hashOfText(value), 0x9e3779b1);
+    hash = (hash + Math.imul(mixed ^ (mixed >>> 15), hashOfText(name) | 1)) | 0;
+  }
+  // Small integers are the fastest keys of a Map.
+  return hash >> 2;
+};
+
+const hashOfText = (text: string): number => {
+  let hash = text.length;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x1000193);
+  return hash;
+};

@@ -1,0 +1,148 @@
+/** Updates the history variable along a run, and checks the model's invariants after each step. */
+import { equal, type Observation } from "../../../../models/language/protocol.ts";
+import { UsageError } from "../../../base/errors.ts";
+import { callModel } from "../../../model/apply.ts";
+import type { Instance, Node } from "../../../model/instance.ts";
+import { guardedContext } from "../../../model/misspelt-reads.ts";
+import { named } from "../../../model/named.ts";
+import { evaluateOnce, type ObserveFunction } from "../../../model/predicate.ts";
+import { recorderOf, recording } from "../../../model/recorders.ts";
+import type { InvariantReport } from "../../../results/validate-report.ts";
+import type { Taken } from "./stepper.ts";
+
+/** The part of a global state that invariants read. */
+export interface Observable {
+  readonly nodes: readonly { readonly state: object; readonly isUp: boolean }[];
+  readonly history: object;
+}
+
+const isInvariant = (kind: string): boolean => kind === "always" || kind === "alwaysStep";
+
+export class Invariants {
+  readonly #instance: Instance;
+  readonly #selected: readonly string[];
+  readonly #checked: readonly (readonly [name: string, observer: Observer])[];
+  readonly #observers: readonly Observer[];
+  readonly #readsHistory: boolean;
+
+  /** @throws UsageError if a chosen property is unknown, or no invariant */
+  constructor(instance: Instance, chosen: readonly string[] | undefined) {
+    const { model } = instance;
+    for (const name of chosen ?? [])
+      if (!isInvariant(named("property", model.properties, name, model).kind))
+        throw new UsageError(`property "${name}": only always and alwaysStep are checked on a log`);
+    this.#instance = instance;
+    this.#selected = Object.keys(model.properties).filter((name) => chosen?.includes(name) ?? true);
+    const observers = new Map<Observation, Observer>();
+    this.#checked = this.#selected.flatMap((name) => {
+      const { kind, observation } = model.properties[name]!;
+      if (!isInvariant(kind)) return [];
+      if (!observers.has(observation))
+        observers.set(observation, new Observer(instance, observation));
+      return [[name, observers.get(observation)!] as const];
+    });
+    this.#observers = [...observers.values()];
+    this.#readsHistory = [...observers.keys()].some(({ history }) => history !== undefined);
+  }
+
+  /** The history variable after a step. */
+  record(history: object, node: Node, { handler, isEnabled, event, before, after }: Taken): object {
+    if (!this.#readsHistory || handler === null || !isEnabled) return history;
+    const { kind, tag, name } = handler;
+    const recorder = recorderOf(this.#instance.model, node.role, tag);
+    if (recorder === undefined || kind === "crash" || kind === "start") return history;
+    const update = recording(recorder, { node, tag, event, before, after });
+    return callModel(() => update(history), { rule: `history.${name}` });
+  }
+
+  /** Moves to a state that has been checked before. */
+  skipTo(state: Observable): void {
+    for (const observer of this.#observers) observer.observe(state);
+  }
+
+  /**
+   * Moves to the next state, and returns the first invariant that it violates, or null.
+   * @param isInitial whether it is no successor of the last state, so that `alwaysStep` is exempt.
+   */
+  check(state: Observable, isInitial: boolean): string | null {
+    this.skipTo(state);
+    for (const [name, { seen, before, readsInbox }] of this.#checked) {
+      if (readsInbox || (seen === before && !isInitial)) continue;
+      const { kind, holds } = this.#instance.model.properties[name]!;
+      if (kind === "alwaysStep" && isInitial) continue;
+      if (!evaluateOnce(holds, kind === "always" ? [seen] : [before, seen], `property ${name}`))
+        return name;
+    }
+    return null;
+  }
+
+  /** @param isComplete whether the run has explained the whole log, without a violation. */
+  report(violated: string | null, isComplete: boolean): readonly InvariantReport[] {
+    return this.#selected.map((name) => {
+      const { kind } = this.#instance.model.properties[name]!;
+      const isChecked = this.#checked.some(([one, { readsInbox }]) => one === name && !readsInbox);
+      const status = isChecked && isComplete ? "holds" : "not-judged";
+      return { name, kind, status: name === violated ? "violated" : status };
+    });
+  }
+}
+
+/** One value of an observation: of a node, or of the history variable. */
+interface Part {
+  readonly name: string;
+  readonly node: number | null;
+  /** The position in its role's list. */
+  readonly at: number;
+  readonly look: ObserveFunction;
+  /** For a node that is down, and for one that is up. */
+  readonly contexts: readonly object[];
+  /** The arguments that gave `value`. */
+  state?: object;
+  isUp?: boolean;
+  value?: unknown;
+}
+
+/** Computes the argument of predicates, which stays the same object until a value changes. */
+class Observer {
+  seen: Readonly<Record<string, unknown>>;
+  before: object = {};
+  /** Whether it has read `inboxEmpty`, which a log cannot tell: a message may be lost or late. */
+  readsInbox = false;
+  readonly #parts: readonly Part[];
+
+  constructor({ nodes, setting }: Instance, observation: Observation) {
+    const looks = Object.entries(observation).filter(([, look]) => look !== undefined);
+    const inboxEmpty = { get: () => (this.readsInbox = true), enumerable: true };
+    const contextsOf = ({ context }: Node) =>
+      [false, true].map((up) =>
+        guardedContext(Object.defineProperties({ ...context, up }, { inboxEmpty })),
+      );
+    this.seen = Object.fromEntries(looks.map(([name]) => [name, []]));
+    this.#parts = (looks as [string, ObserveFunction][]).flatMap(([name, look]): Part[] =>
+      name === "history"
+        ? [{ name, node: null, at: 0, look, contexts: [setting, setting] }]
+        : nodes
+            .filter(({ role }) => role === name)
+            .map((node, at) => ({ name, node: node.index, at, look, contexts: contextsOf(node) })),
+    );
+  }
+
+  observe({ nodes, history }: Observable): void {
+    this.before = this.seen;
+    for (const part of this.#parts) {
+      const { name, node, look, contexts } = part;
+      const state = node === null ? history : nodes[node]!.state;
+      const isUp = node === null || nodes[node]!.isUp;
+      if (state === part.state && isUp === part.isUp) continue;
+      const value = callModel(() => look(state, contexts[+isUp]!), {
+        rule: `observation of ${name}`,
+      });
+      const isSame = part.state !== undefined && equal(value, part.value);
+      [part.state, part.isUp, part.value] = [state, isUp, value];
+      if (isSame) continue;
+      const all = node === null ? null : [...(this.seen[name] as unknown[])];
+      if (all !== null) all[part.at] = value;
+      this.seen = { ...this.seen, [name]: all ?? value };
+    }
+  }
+}

@@ -1,0 +1,209 @@
+/**
+ * The moves that the search may make from the current point of a run. Nodes affect each other only
+ * by sending, so if a node's next line depends on no future send, that node's moves suffice: a
+ * persistent set. Then a log with complete fields has one move at each point.
+ */
+import { initialOutcomes, mayStart } from "../../../model/initial.ts";
+import type { Node } from "../../../model/instance.ts";
+import { isRestart, type Line, type NodeLog } from "../lines/line.ts";
+import type { Setup } from "../lines/setup.ts";
+import { matches } from "../lines/values.ts";
+import type { Network } from "./network.ts";
+import { awaitedStep, type Obstacle } from "./obstacles.ts";
+import { PossibleStates } from "./possible-states.ts";
+import type { Move, Point, Run } from "./run.ts";
+import type { Stepper } from "./stepper.ts";
+import { undoingMoves } from "./undo.ts";
+
+/** The lines of its node against which a move is tried, if there are several. */
+const LOOKAHEAD = 16;
+const NONE: readonly never[] = [];
+
+export interface Parts {
+  readonly setup: Setup;
+  readonly logs: readonly NodeLog[];
+  readonly network: Network;
+  readonly stepper: Stepper;
+  readonly run: Run;
+}
+
+/**
+ * Moves, the most promising first. A null says that the rest take no line and send nothing that a
+ * line waits for. They are computed lazily, so the run must be at the same point for each.
+ */
+export type Choices = Iterator<Move | null, void>;
+
+export class Moves {
+  /** Whether a node's moves were left out, since its next line had not been read yet. */
+  isPartial = false;
+  readonly #parts: Parts;
+  readonly #onUndo: (from: Point, move: Move) => void;
+  readonly #outcomes;
+  /** By node: its initial states. */
+  readonly starts: readonly (readonly Move[])[];
+  /** The node whose turn is next. Taking turns keeps the nodes within a window of each other. */
+  #turn = 0;
+
+  /** @param onUndo is given the moves that restart a node from an earlier point. */
+  constructor(parts: Parts, onUndo: (from: Point, move: Move) => void) {
+    const { setup, stepper } = parts;
+    [this.#parts, this.#onUndo] = [parts, onUndo];
+    this.#outcomes = initialOutcomes(setup.instance);
+    this.starts = setup.instance.nodes.map((node) =>
+      this.#outcomes[node.index]!.map((outcome) => {
+        const taken = stepper.initial(node, outcome);
+        return { node, line: null, taken: [taken], state: taken.after };
+      }),
+    );
+  }
+
+  /** The initial states of the next node that has not started. */
+  starting(): readonly Move[] {
+    const { setup, run } = this.#parts;
+    const { instance } = setup;
+    const moves = this.starts[run.tip.depth]!;
+    if (instance.model.initially === undefined) return this.#viable(moves);
+    if (run.tip.depth < instance.nodes.length - 1) return moves;
+    const earlier = run.points.slice(1).map(({ move }) => move!);
+    const outcomeOf = (move: Move, node: number) =>
+      this.#outcomes[node]![this.starts[node]!.indexOf(move)]!;
+    return moves.filter((move) => mayStart(instance, [...earlier, move].map(outcomeOf)));
+  }
+
+  nextLine(node: number): Line | undefined {
+    return this.#parts.logs[node]!.at(this.#parts.run.nodes[node]!.cursor);
+  }
+
+  /** Whether a node may have a next line that has not been read yet. */
+  isUnread(node: number): boolean {
+    return this.nextLine(node) === undefined && !this.#parts.logs[node]!.isEnded;
+  }
+
+  /** A node whose next line depends on no future send; null if there is none. */
+  independentNode(): Node | null {
+    const { setup, network } = this.#parts;
+    const { nodes } = setup.instance;
+    const ahead: Node[] = [];
+    const awaited: (number | null)[] = [];
+    for (let count = 0; count < nodes.length; count++) {
+      const node = nodes[(this.#turn = (this.#turn + 1) % nodes.length)]!;
+      const line = this.nextLine(node.index);
+      if (line === undefined || !this.#identifiesInputs(node.index, line)) continue;
+      const step = awaitedStep(network, node.index, line);
+      if (step !== null) awaited.push(step.from);
+      else if (this.#isAhead(node.index)) ahead.push(node);
+      else return node;
+    }
+    return ahead.find(({ index }) => awaited.includes(index)) ?? ahead[0] ?? null;
+  }
+
+  /** The moves that take a node's next line at once. */
+  direct(node: Node): readonly Move[] {
+    const { run, stepper } = this.#parts;
+    const line = this.nextLine(node.index)!;
+    const paths = stepper.follow(
+      node,
+      { taken: NONE, state: run.nodes[node.index]!.state },
+      line.steps,
+    );
+    if (isRestart(line)) {
+      const undoing = undoingMoves(run, stepper, { node, line }, paths);
+      const viable = new WeakSet(
+        this.#viable(
+          undoing.map(({ move }) => move),
+          paths.length > 0,
+        ),
+      );
+      for (const { from, move } of undoing.toReversed())
+        if (viable.has(move)) this.#onUndo(from, move);
+    }
+    return this.#viable(paths.map(({ taken, state }) => ({ node, line, taken, state })));
+  }
+
+  /** The moves that take a node's next line after unlogged steps. */
+  *indirect(node: Node): Generator<Move> {
+    const line = this.nextLine(node.index)!;
+    for (const path of this.#unlogged(node))
+      for (const { taken, state } of this.#parts.stepper.follow(node, path, line.steps))
+        yield { node, line, taken, state };
+  }
+
+  /** The moves of all nodes. Lines are tried in the order of their numbers, which one file may keep. */
+  *all(obstacles: readonly Obstacle[]): Generator<Move | null> {
+    const { nodes } = this.#parts.setup.instance;
+    const pending = obstacles
+      .toSorted((a, b) => a.line.number - b.line.number)
+      .map(({ node }) => node);
+    const unread = nodes.filter(({ index }) => this.isUnread(index));
+    for (const node of pending) yield* this.direct(node);
+    for (const node of pending) yield* this.indirect(node);
+    const others: Move[] = [];
+    for (const node of nodes)
+      for (const path of this.#unlogged(node)) {
+        // A step that sends nothing can be postponed until the node's next line.
+        const { sends } = path.taken.at(-1)!;
+        const isAwaited = obstacles.some(({ node: { index }, awaited }) =>
+          sends.some(
+            ({ from, to, tag, shown }) =>
+              to === index &&
+              tag === awaited?.handler!.tag &&
+              from === (awaited.from ?? from) &&
+              matches(awaited.fields, shown, this.#parts.setup.names),
+          ),
+        );
+        if (isAwaited) yield { ...path, node, line: null };
+        else if (sends.length > 0) others.push({ ...path, node, line: null });
+      }
+    yield null;
+    yield* others;
+    for (const node of unread) {
+      if (this.isUnread(node.index)) this.isPartial = true;
+      if (this.nextLine(node.index) === undefined) continue;
+      yield* this.direct(node);
+      yield* this.indirect(node);
+    }
+  }
+
+  receivesUnlogged(node: number): boolean {
+    return this.#parts.setup.unlogged[node]!.some(({ kind }) => kind === "message");
+  }
+
+  #unlogged(node: Node) {
+    const { run, stepper, setup } = this.#parts;
+    const { state, unlogged, isUp } = run.nodes[node.index]!;
+    return stepper.unlogged(node, state, isUp ? setup.bounds.maxUnlogged - unlogged : 0);
+  }
+
+  #identifiesInputs(node: number, { steps }: Line): boolean {
+    for (const step of steps)
+      if (step.handler?.kind === "message" && !this.#parts.network.identifies(node, step))
+        return false;
+    return !this.receivesUnlogged(node);
+  }
+
+  /** Whether a node has sent so much that a receiver should go first, before old sends are dropped. */
+  #isAhead(node: number): boolean {
+    const { logs, network, setup } = this.#parts;
+    for (let to = 0; to < logs.length; to++)
+      if (2 * network.backlog(node, to) > setup.bounds.window && this.nextLine(to) !== undefined)
+        return true;
+    return false;
+  }
+
+  /**
+   * Drops the moves that their node's next lines refute. If that is all of them, the one that gets
+   * furthest remains, so that the right line is rejected.
+   */
+  #viable(moves: readonly Move[], hasOthers = false): readonly Move[] {
+    if (moves.length < (hasOthers ? 1 : 2)) return moves;
+    const { setup, stepper, logs } = this.#parts;
+    const lengths = moves.map(({ node, line, state }) => {
+      const start = line === null ? 0 : line.index + 1;
+      const possible = new PossibleStates(setup, stepper, node, [state], false);
+      return possible.survival(logs[node.index]!, start, start + LOOKAHEAD);
+    });
+    const longest = lengths.reduce((a, b) => Math.max(a, b));
+    if (longest === Infinity) return moves.filter((_, at) => lengths[at] === Infinity);
+    return hasOthers ? [] : [moves[lengths.indexOf(longest)]!];
+  }
+}

@@ -1,0 +1,203 @@
+/**
+ * The messages that a run has sent. Any of them may be lost; the scenario says which may be
+ * duplicated or reordered. Each change can be reverted, in reverse order.
+ */
+import { equal } from "../../../../models/language/protocol.ts";
+import { firstIndex } from "../../../base/sorted.ts";
+import { isInOrder } from "../../../model/network-kinds.ts";
+import type { Step } from "../lines/line.ts";
+import type { Setup } from "../lines/setup.ts";
+import { countOf, matches } from "../lines/values.ts";
+
+export interface Envelope {
+  readonly from: number;
+  readonly to: number;
+  readonly tag: string;
+  readonly payload: object;
+  /** The fields as the log shows them, and their hash. */
+  readonly shown: object;
+  readonly hash: number;
+}
+
+/** All sends of equal messages on one channel. */
+interface Message {
+  readonly envelope: Envelope;
+  readonly kind: Kind;
+  /** The position of each send in its channel, ascending. */
+  readonly sends: number[];
+  /** Where order does not matter: the position after the last of `sends` that was received. */
+  next: number;
+}
+
+/** How messages with one tag are delivered to one node. */
+interface Kind {
+  readonly mayRepeat: boolean;
+  /** Messages of one queue arrive in order; null if order does not matter. */
+  readonly queue: string | null;
+  /** The most fields that any such message has shown. A step with as many identifies its message. */
+  fields: number;
+}
+
+class Channel {
+  readonly byHash = new Map<number, Message[]>();
+  /** The message of each send from position `dropped` on. */
+  readonly sends: Message[] = [];
+  dropped = 0;
+  /** The position after the latest send that was received, in all and for each queue. */
+  next = 0;
+  readonly nextOf = new Map<string, number>();
+
+  get length(): number {
+    return this.dropped + this.sends.length;
+  }
+}
+
+/** Reverts a receive. */
+export type Receipt = () => void;
+
+export class Network {
+  readonly #setup: Setup;
+  /** By receiver, then by sender or tag. */
+  readonly #channels: readonly (readonly Channel[])[];
+  readonly #kinds: readonly ReadonlyMap<string, Kind>[];
+
+  constructor(setup: Setup) {
+    const { nodes } = setup.instance;
+    this.#setup = setup;
+    this.#channels = nodes.map(() => nodes.map(() => new Channel()));
+    this.#kinds = nodes.map(
+      ({ receives }) =>
+        new Map(
+          receives.map(({ tag, network, duplicate }) => {
+            const latest = network === "latest" ? tag : null;
+            const mayRepeat = network === "set" || duplicate >= 0;
+            return [tag, { mayRepeat, queue: isInOrder(network) ? "" : latest, fields: 0 }];
+          }),
+        ),
+    );
+  }
+
+  send(envelope: Envelope): void {
+    const { from, to, tag, shown, hash } = envelope;
+    const channel = this.#channels[to]![from]!;
+    let message = this.#find(envelope);
+    if (message === undefined) {
+      const kind = this.#kinds[to]!.get(tag)!;
+      kind.fields = Math.max(kind.fields, countOf(shown));
+      message = { envelope, kind, sends: [], next: 0 };
+      if (channel.byHash.get(hash)?.push(message) === undefined)
+        channel.byHash.set(hash, [message]);
+    }
+    message.sends.push(channel.length);
+    channel.sends.push(message);
+  }
+
+  unsend({ from, to }: Envelope): void {
+    const channel = this.#channels[to]![from]!;
+    const message = channel.sends.pop()!;
+    message.sends.pop();
+    forgetIfUnsent(channel, message);
+  }
+
+  /** Receives the earliest deliverable copy of a message. */
+  receive(envelope: Envelope): Receipt {
+    const channel = this.#channels[envelope.to]![envelope.from]!;
+    const message = this.#find(envelope)!;
+    const { queue } = message.kind;
+    const [ofMessage, ofChannel] = [message.next, channel.next];
+    const ofQueue = queue === null ? 0 : (channel.nextOf.get(queue) ?? 0);
+    message.next = positionOf(channel, message)! + 1;
+    channel.next = Math.max(channel.next, message.next);
+    if (queue !== null) channel.nextOf.set(queue, message.next);
+    return () => {
+      [message.next, channel.next] = [ofMessage, ofChannel];
+      if (queue !== null) channel.nextOf.set(queue, ofQueue);
+    };
+  }
+
+  /** Whether a step's sender and fields identify its message, so that no later send can differ. */
+  identifies(to: number, { handler, from, fields }: Step): boolean {
+    return from !== null && countOf(fields) >= this.#kinds[to]!.get(handler!.tag)!.fields;
+  }
+
+  /** The distinct messages that a logged step may receive now, oldest first. */
+  matching(to: number, step: Step): readonly Envelope[] {
+    const { tag } = step.handler!;
+    const fits = ({ shown }: Envelope) => matches(step.fields, shown, this.#setup.names);
+    if (!this.identifies(to, step)) return this.deliverable(to, tag, step.from).filter(fits);
+    const channel = this.#channels[to]![step.from!]!;
+    const found: Envelope[] = [];
+    for (const message of channel.byHash.get(step.hash) ?? []) {
+      const { envelope } = message;
+      if (envelope.tag === tag && positionOf(channel, message) !== undefined && fits(envelope))
+        found.push(envelope);
+    }
+    return found;
+  }
+
+  /** The distinct messages with a tag that a node may receive now: new ones first, oldest first. */
+  deliverable(to: number, tag: string, from: number | null = null): readonly Envelope[] {
+    const channels = this.#channels[to]!.filter((_, sender) => (from ?? sender) === sender);
+    const messages = channels.flatMap((channel) =>
+      channel.sends.filter(
+        (message, at) =>
+          message.envelope.tag === tag && positionOf(channel, message) === channel.dropped + at,
+      ),
+    );
+    const isRepeated = ({ next, sends }: Message) => Number(next > sends.at(-1)!);
+    return messages.sort((a, b) => isRepeated(a) - isRepeated(b)).map(({ envelope }) => envelope);
+  }
+
+  /** The sends from one node to another that are still kept, in order, and the number of others. */
+  sentOn(from: number, to: number): { kept: readonly Envelope[]; dropped: number } {
+    const { sends, dropped } = this.#channels[to]![from]!;
+    return { kept: sends.map(({ envelope }) => envelope), dropped };
+  }
+
+  /** The number of sends from one node to another since the latest that was received. */
+  backlog(from: number, to: number): number {
+    const channel = this.#channels[to]![from]!;
+    return channel.length - channel.next;
+  }
+
+  /** Drops the oldest sends of a channel beyond the window, except the last `revertible` ones. */
+  prune(revertible: (from: number, to: number) => number): void {
+    for (const [to, channels] of this.#channels.entries())
+      for (const [from, channel] of channels.entries()) {
+        const count = channel.sends.length - this.#setup.bounds.window - revertible(from, to);
+        if (count <= 0) continue;
+        channel.dropped += count;
+        for (const message of channel.sends.splice(0, count)) {
+          const kept = firstIndex(message.sends, (position) => position >= channel.dropped);
+          if (kept === 0) continue;
+          message.sends.splice(0, kept);
+          forgetIfUnsent(channel, message);
+        }
+      }
+  }
+
+  #find(envelope: Envelope): Message | undefined {
+    const { from, to, tag, payload, hash } = envelope;
+    return this.#channels
+      [to]![from]!.byHash.get(hash)
+      ?.find((one) => one.envelope.tag === tag && equal(one.envelope.payload, payload));
+  }
+}
+
+/** The position of the earliest deliverable copy of a message; undefined if there is none. */
+const positionOf = (channel: Channel, { kind, sends, next }: Message): number | undefined => {
+  const first = kind.queue === null ? next : (channel.nextOf.get(kind.queue) ?? 0);
+  const at = firstIndex(sends, (position) => position >= first);
+  if (!kind.mayRepeat) return sends[at];
+  // In a queue, a duplicate of the last message leaves more of the later ones deliverable.
+  if (kind.queue !== null) return sends[at - 1] === first - 1 ? first - 1 : sends[at];
+  return sends[at] ?? sends.at(-1);
+};
+
+const forgetIfUnsent = ({ byHash }: Channel, message: Message): void => {
+  if (message.sends.length > 0) return;
+  const { hash } = message.envelope;
+  const others = byHash.get(hash)!.filter((other) => other !== message);
+  if (others.length > 0) byHash.set(hash, others);
+  else byHash.delete(hash);
+};

@@ -1,0 +1,81 @@
+/** What keeps the nodes of a run from taking their next lines. */
+import type { Node } from "../../../model/instance.ts";
+import type { Line, NodeLog, Step } from "../lines/line.ts";
+import { matches, type Names } from "../lines/values.ts";
+import type { Network, Receipt } from "./network.ts";
+import type { Run, Undoing } from "./run.ts";
+
+export interface Obstacle {
+  readonly node: Node;
+  readonly line: Line;
+  /** The step whose message is missing; null if the line disagrees with the node's state. */
+  readonly awaited: Step | null;
+  /** Set if the missing message was sent by a step that a restart of its sender has undone. */
+  readonly undone: {
+    readonly undoing: Undoing;
+    readonly send: Undoing["sends"][number];
+  } | null;
+}
+
+/** The first step of a line whose message cannot be received now; null if there is none. */
+export const awaitedStep = (network: Network, node: number, { steps }: Line): Step | null => {
+  let awaited: Step | null = null;
+  const receipts: Receipt[] = [];
+  const last = steps.findLast(({ handler }) => handler?.kind === "message");
+  for (const step of steps) {
+    if (awaited !== null || step.handler?.kind !== "message") continue;
+    const [envelope] = network.matching(node, step);
+    if (envelope === undefined) awaited = step;
+    else if (step !== last) receipts.push(network.receive(envelope));
+  }
+  for (const revert of receipts.reverse()) revert();
+  return awaited;
+};
+
+/** The obstacle of each node that has a line left, the likeliest cause of the others first. */
+export const obstaclesOf = (
+  { run, network, names }: { readonly run: Run; readonly network: Network; readonly names: Names },
+  logs: readonly NodeLog[],
+): readonly Obstacle[] => {
+  const undoneSend = (to: number, { handler, from, fields }: Step): Obstacle["undone"] => {
+    const senders = from === null ? run.nodes : [run.nodes[from]!];
+    for (const undoing of senders.flatMap(({ undoings }) => undoings).reverse()) {
+      const send = undoing.sends.find(
+        ({ envelope }) =>
+          envelope.to === to &&
+          envelope.tag === handler!.tag &&
+          matches(fields, envelope.shown, names),
+      );
+      if (send !== undefined) return { undoing, send };
+    }
+    return null;
+  };
+  const obstacles = logs.flatMap((log): Obstacle[] => {
+    const { node } = log;
+    const line = log.at(run.nodes[node.index]!.cursor);
+    if (line === undefined) return [];
+    const awaited = awaitedStep(network, node.index, line);
+    return [{ node, line, awaited, undone: awaited && undoneSend(node.index, awaited) }];
+  });
+  const obstacleOf = (node: number | null) => obstacles.find((one) => one.node.index === node);
+  const isInCycle = (first: Obstacle): boolean => {
+    let next: Obstacle | undefined = first;
+    return obstacles.some(() => (next = obstacleOf(next?.awaited?.from ?? null)) === first);
+  };
+  /** A similar message in flight suggests that this receive is wrong, and the others only wait. */
+  const hasNearMiss = ({ node, awaited }: Obstacle): boolean => {
+    const { kept } = network.sentOn(awaited!.from!, node.index);
+    const recent = kept.slice(
+      Math.max(0, kept.length - network.backlog(awaited!.from!, node.index)),
+    );
+    return recent.some(({ tag }) => tag === awaited!.handler!.tag);
+  };
+  const rankOf = (one: Obstacle): number => {
+    if (one.undone !== null) return 0;
+    if (one.awaited === null) return 1;
+    if (obstacleOf(one.awaited.from) === undefined) return 2;
+    if (!isInCycle(one)) return 5;
+    return hasNearMiss(one) ? 3 : 4;
+  };
+  return obstacles.toSorted((a, b) => rankOf(a) - rankOf(b));
+};

@@ -1,0 +1,89 @@
+/**
+ * The states that one node may be in after each of its lines, judged by its own log alone. The set
+ * may be too large, never too small: once it is empty, no run explains the line, whatever the other
+ * nodes do. The search uses that to prune, and to reject a line without trying every run.
+ */
+import type { Node } from "../../../model/instance.ts";
+import { isRestart, type Line, type NodeLog } from "../lines/line.ts";
+import type { Setup } from "../lines/setup.ts";
+import { type Stepper, textOf } from "./stepper.ts";
+
+/** Larger sets are given up. */
+const STATES_MAX = 500;
+const PAST_MAX = 200_000;
+
+export class PossibleStates {
+  readonly #setup: Setup;
+  readonly #stepper: Stepper;
+  readonly #node: Node;
+  /** Null if they are unknown, because they depend on messages that the log does not identify. */
+  #states: readonly object[] | null;
+  /** The states to which a restart may go back; null if they are unknown. */
+  #past: object[] | null;
+
+  /** @param isFinal whether no restart can undo what led to these states. */
+  constructor(
+    setup: Setup,
+    stepper: Stepper,
+    node: Node,
+    states: readonly object[],
+    isFinal: boolean,
+  ) {
+    [this.#setup, this.#stepper, this.#node] = [setup, stepper, node];
+    const receivesUnlogged = setup.unlogged[node.index]!.some(({ kind }) => kind === "message");
+    this.#states = receivesUnlogged ? null : states;
+    this.#past = isFinal ? [] : null;
+  }
+
+  /** The number of lines from `start` to `end` that some state survives; infinite if all may. */
+  survival(log: NodeLog, start: number, end: number): number {
+    const [states, past] = [this.#states, this.#past];
+    this.#past = past && [...past];
+    try {
+      for (let index = start; index < Math.min(end, log.length) && this.#states !== null; index++)
+        if (!this.take(log.at(index)!)) return index - start;
+      return Infinity;
+    } finally {
+      [this.#states, this.#past] = [states, past];
+    }
+  }
+
+  /** Advances by a line, and returns whether any state may survive it. */
+  take(line: Line): boolean {
+    const [node, stepper, { bounds, unlogged }] = [this.#node, this.#stepper, this.#setup];
+    const isUnknown =
+      line.steps.some(({ events }) => events === null) || (isRestart(line) && this.#past === null);
+    if (this.#states === null || isUnknown) {
+      this.#states = null;
+      return true;
+    }
+    let before = this.#states;
+    for (let left = unlogged[node.index]!.length > 0 ? bounds.maxUnlogged : 0; left > 0; left--) {
+      const after = before.flatMap((state) => [...stepper.unlogged(node, state, 1)]);
+      before = distinct([...before, ...after.map(({ state }) => state)]);
+      if (before.length > STATES_MAX) break;
+    }
+    const isTooLarge = before.length > STATES_MAX;
+    if (isRestart(line)) before = [...before, ...this.#past!.splice(0)];
+    else this.#past?.push(...before);
+    const paths = before.flatMap((state) =>
+      stepper.follow(node, { taken: [], state }, line.steps, true),
+    );
+    for (const { taken } of paths)
+      for (const { after } of taken.slice(0, -1)) this.#past?.push(after);
+    if (this.#past !== null && this.#past.length > PAST_MAX) this.#past = null;
+    const states = distinct(paths.map(({ state }) => state));
+    this.#states = isTooLarge || states.length > STATES_MAX ? null : states;
+    return this.#states === null || states.length > 0;
+  }
+
+  /** Takes lines that have left the window. A restart may undo these, but no earlier ones. */
+  settle(lines: readonly Line[]): void {
+    const earlier = this.#past?.length ?? 0;
+    for (const line of lines) this.take(line);
+    if (!lines.some(isRestart)) this.#past?.splice(0, earlier);
+  }
+}
+
+const distinct = (states: readonly object[]): readonly object[] =>
+  states.length < 2 ? states : [...new Map(states.map((state) => [textOf(state), state])).values()];

@@ -1,0 +1,182 @@
+/**
+ * The run of the model that explains the log so far. The runs that the search has tried form a tree
+ * of points; this class holds the global state of one of them, and moves to others by reverting and
+ * repeating moves, without calling rules.
+ */
+import type { Node } from "../../../model/instance.ts";
+import type { Line } from "../lines/line.ts";
+import type { Setup } from "../lines/setup.ts";
+import type { Invariants } from "./invariants.ts";
+import type { Envelope, Network, Receipt } from "./network.ts";
+import type { Path } from "./stepper.ts";
+
+/** What one node does without interleaving: it starts, takes a line, or takes unlogged steps. */
+export interface Move extends Path {
+  readonly node: Node;
+  readonly line: Line | null;
+  /** Set if the line is a restart that undoes the lines before it, which the move then skips. */
+  readonly undoes?: Undoing;
+}
+
+export interface Undoing {
+  readonly restart: Line;
+  /** The node's state before the restart if nothing is undone; null if that fits the line too. */
+  readonly unfit: object | null;
+  /** The number of lines that were explained when the search reached the restart. */
+  readonly position: number;
+  /** The messages that the undone steps sent. */
+  readonly sends: readonly { readonly envelope: Envelope; readonly line: Line | null }[];
+}
+
+/** How far a node has come. */
+export interface Progress {
+  readonly state: object;
+  readonly isUp: boolean;
+  /** The index of its next line. */
+  readonly cursor: number;
+  /** Its unlogged steps since its last line. */
+  readonly unlogged: number;
+  /** Its latest restarts that undid steps. */
+  readonly undoings: readonly Undoing[];
+}
+
+export interface Point {
+  /** Null at the root, before which the run is final. */
+  parent: Point | null;
+  readonly depth: number;
+  /** The number of lines that are explained. */
+  readonly position: number;
+  /** The move that leads here, and its node's progress before and after. Null at depth 0. */
+  readonly move: Move | null;
+  readonly before: Progress;
+  readonly after: Progress;
+  readonly history: object;
+  /** The first violation of an invariant up to this point. */
+  readonly violation: { readonly property: string; readonly move: Move } | null;
+  receipts: readonly Receipt[];
+}
+
+const NONE: readonly never[] = [];
+const UNSTARTED: Progress = { state: {}, isUp: true, cursor: 0, unlogged: 0, undoings: NONE };
+const UNDOINGS_KEPT = 8;
+
+export class Run {
+  /** The points from the root to the current one. The first moves start the nodes, in order. */
+  readonly points: Point[];
+  /** By node. */
+  readonly nodes: Progress[];
+  readonly #network: Network;
+  readonly #invariants: Invariants;
+
+  constructor({ instance: { nodes, model } }: Setup, network: Network, invariants: Invariants) {
+    [this.#network, this.#invariants] = [network, invariants];
+    this.nodes = nodes.map(() => UNSTARTED);
+    const [before, after, history] = [UNSTARTED, UNSTARTED, model.history?.initial ?? {}];
+    const origin = { parent: null, depth: 0, position: 0, move: null };
+    this.points = [{ ...origin, before, after, history, violation: null, receipts: NONE }];
+  }
+
+  get tip(): Point {
+    return this.points.at(-1)!;
+  }
+
+  /** Makes a move from the current point, and checks the invariants after each of its steps. */
+  extend(move: Move): void {
+    const parent = this.tip;
+    const { node, line, taken, state, undoes } = move;
+    const before = this.nodes[node.index]!;
+    const isStart = before === UNSTARTED;
+    const depth = parent.depth + 1;
+    let { history, violation } = parent;
+    let { isUp } = before;
+    for (const one of taken) {
+      const kind = one.handler?.kind;
+      if (kind === undefined && !isStart) continue;
+      isUp = isStart ? !node.startsDown : kind !== "crash";
+      history = this.#invariants.record(history, node, one);
+      if (violation !== null || depth < this.nodes.length) continue;
+      this.nodes[node.index] = { ...before, state: one.after, isUp };
+      const isInitial = isStart || kind === "start";
+      const property = this.#invariants.check({ nodes: this.nodes, history }, isInitial);
+      if (property !== null) violation = { property, move };
+    }
+    const cursor = line === null ? before.cursor : line.index + 1;
+    const unlogged = line === null && !isStart ? before.unlogged + taken.length : 0;
+    const undoings = undoes ? [...before.undoings, undoes].slice(-UNDOINGS_KEPT) : before.undoings;
+    const after = { state, isUp, cursor, unlogged, undoings };
+    const position = parent.position + cursor - before.cursor;
+    this.#apply({
+      parent,
+      depth,
+      position,
+      move,
+      before,
+      after,
+      history,
+      violation,
+      receipts: NONE,
+    });
+  }
+
+  /** Goes to a point that it `reaches`. */
+  goTo(target: Point): void {
+    const forward: Point[] = [];
+    let fork = target;
+    for (; !this.#contains(fork); fork = fork.parent!) forward.push(fork);
+    while (this.tip !== fork) this.#revert();
+    for (const point of forward.reverse()) this.#apply(point);
+    if (target.depth >= this.nodes.length && target.violation === null)
+      this.#invariants.skipTo({ nodes: this.nodes, history: target.history });
+  }
+
+  /** Whether a point descends from the root. */
+  reaches(point: Point): boolean {
+    let fork: Point | null = point;
+    while (fork !== null && !this.#contains(fork)) fork = fork.parent;
+    return fork !== null;
+  }
+
+  #contains(point: Point): boolean {
+    return this.points[point.depth - this.points[0]!.depth] === point;
+  }
+
+  /** A node's progress at the root. */
+  progressAtRoot(node: number): Progress {
+    const first = this.points.find(({ move }, at) => at > 0 && move!.node.index === node);
+    return first?.before ?? this.nodes[node]!;
+  }
+
+  /** Makes the first `count` moves final, and returns their points. */
+  settle(count: number): readonly Point[] {
+    const settled = this.points.slice(1, count + 1);
+    this.points.splice(0, count);
+    // Cut every link, since points that the search still holds would keep all earlier ones alive.
+    for (const point of settled) point.parent = null;
+    const size = this.nodes.length;
+    const revertible = new Int32Array(size * size);
+    for (const { move } of this.points)
+      for (const { sends } of move!.taken)
+        for (const { from, to } of sends) revertible[from * size + to]!++;
+    this.#network.prune((from, to) => revertible[from * size + to]!);
+    return settled;
+  }
+
+  #apply(point: Point): void {
+    const { node, taken } = point.move!;
+    point.receipts = NONE;
+    for (const { received, sends } of taken) {
+      if (received !== null) point.receipts = [...point.receipts, this.#network.receive(received)];
+      for (const envelope of sends) this.#network.send(envelope);
+    }
+    this.nodes[node.index] = point.after;
+    this.points.push(point);
+  }
+
+  #revert(): void {
+    const { move, before, receipts } = this.points.pop()!;
+    for (const revert of receipts.toReversed()) revert();
+    for (const { sends } of move!.taken)
+      for (const envelope of sends) this.#network.unsend(envelope);
+    this.nodes[move!.node.index] = before;
+  }
+}

@@ -1,0 +1,298 @@
+/**
+ * Searches for one run of the model that explains all lines. It takes the most promising move until
+ * it fails, and then resumes at the best of the choices that it passed: a late one, with few
+ * deviations since the last progress. Moves that leave the window are final, so memory stays level.
+ */
+import { Interrupted, InvalidModel } from "../../../base/errors.ts";
+import { firstIndex } from "../../../base/sorted.ts";
+import { enterModel, leaveModel } from "../../../model/determinism.ts";
+import type { Node } from "../../../model/instance.ts";
+import type { NodeLog } from "../lines/line.ts";
+import type { Setup } from "../lines/setup.ts";
+import type { Invariants } from "./invariants.ts";
+import { type Choices, Moves, type Parts } from "./moves.ts";
+import { Network } from "./network.ts";
+import { type Obstacle, obstaclesOf } from "./obstacles.ts";
+import { PossibleStates } from "./possible-states.ts";
+import { type Move, type Point, Run } from "./run.ts";
+import { Stepper } from "./stepper.ts";
+import { Visited } from "./visited.ts";
+
+/** The moves, and the rule calls, after which `advance` returns. */
+const [SLICE_MOVES, SLICE_CALLS] = [500, 5_000];
+/** A further deviation from the most promising moves costs as much as going back this many lines. */
+const DEVIATION = 16;
+/** The rule calls without progress after which the failing node's own log is asked for a refutation. */
+const PATIENCE = 5_000;
+
+/** `undecided`: no run was found, but some choices were not tried, as they had left the window. */
+export type Outcome = "explained" | "violated" | "not-explained" | "undecided" | "over-budget";
+
+interface Alternative {
+  readonly point: Point;
+  readonly choices: Choices;
+  readonly deviations: number;
+  readonly score: number;
+}
+
+interface Failure {
+  readonly point: Point;
+  readonly rank: number;
+  /** The node whose line has no move; null if no node has one. */
+  readonly node: Node | null;
+  isExamined: boolean;
+}
+
+export interface SearchOptions {
+  /** The maximum number of rule calls without one more explained line. */
+  readonly maxCalls: number;
+  readonly onSettled: (point: Point) => void;
+}
+
+export class Search {
+  readonly parts: Parts;
+  /** Null while the search is running. */
+  outcome: Outcome | null = null;
+  /** The nodes of which it needs more lines before it can go on. */
+  needed: readonly number[] = [];
+  readonly #options: SearchOptions;
+  readonly #moves: Moves;
+  /** By ascending score. */
+  #alternatives: Alternative[] = [];
+  #visited = new Visited();
+  /** By node, at the root; null while every other run is still among the alternatives. */
+  #possible: readonly PossibleStates[] | null = null;
+  /** The most lines that any run has explained, and the rule calls until then. */
+  #record = 0;
+  #callsAtRecord = 0;
+  #deviations = 0;
+  #failure: Failure | null = null;
+  #isFailing = false;
+
+  constructor(
+    setup: Setup,
+    logs: readonly NodeLog[],
+    invariants: Invariants,
+    options: SearchOptions,
+  ) {
+    const network = new Network(setup);
+    const [stepper, run] = [new Stepper(setup, network), new Run(setup, network, invariants)];
+    this.parts = { setup, logs, network, stepper, run };
+    this.#options = options;
+    this.#moves = new Moves(this.parts, (from, move) =>
+      this.#remember(from, [move].values(), run.tip.position + DEVIATION),
+    );
+  }
+
+  /** Searches for a few milliseconds at most. @throws InvalidModel, UsageError */
+  advance(): void {
+    const { stepper } = this.parts;
+    const end = stepper.calls + SLICE_CALLS;
+    this.needed = [];
+    // Entering for each rule would take longer than the rules do.
+    enterModel();
+    try {
+      for (let count = 0; count < SLICE_MOVES && stepper.calls < end; count++) {
+        stepper.maxCalls = this.#callsAtRecord + this.#options.maxCalls;
+        if (this.#isFailing) this.#backtrack();
+        else this.#proceed();
+        if (this.outcome !== null || this.needed.length > 0) break;
+      }
+    } catch (error) {
+      if (!(error instanceof Interrupted)) throw error;
+      this.outcome = "over-budget";
+    } finally {
+      stepper.maxCalls = Infinity;
+      leaveModel();
+    }
+  }
+
+  /**
+   * Goes to where the best of the failed runs ended, and returns what stopped it, the likeliest
+   * cause first.
+   */
+  goToFailure(): readonly Obstacle[] {
+    const failure = this.#failure;
+    if (failure === null) return [];
+    this.parts.run.goTo(failure.point);
+    const obstacles = this.obstacles();
+    return failure.node === null
+      ? obstacles
+      : obstacles.filter(({ node }) => node === failure.node);
+  }
+
+  obstacles(): readonly Obstacle[] {
+    return obstaclesOf({ ...this.parts, names: this.parts.setup.names }, this.parts.logs);
+  }
+
+  #proceed(): void {
+    const { run, setup } = this.parts;
+    if (run.tip.depth < setup.instance.nodes.length) {
+      const [first, ...rest] = this.#moves.starting();
+      if (rest.length > 0) this.#remember(run.tip, rest.values());
+      this.#isFailing = first === undefined;
+      if (first !== undefined) this.#take(first);
+      return;
+    }
+    const node = this.#moves.independentNode();
+    if (node === null) return this.#proceedWithAny();
+    const direct = this.#moves.direct(node);
+    if (direct.length === 1 && setup.unlogged[node.index]!.length === 0)
+      return this.#take(direct[0]!);
+    if (this.#isRevisited()) return;
+    const choices = concat(direct, this.#moves.indirect(node));
+    const first = choices.next().value;
+    if (first === undefined) return this.#fail(node, run.tip.position);
+    this.#remember(run.tip, choices);
+    this.#take(first);
+  }
+
+  #proceedWithAny(): void {
+    const { run, logs } = this.parts;
+    const obstacles = this.obstacles();
+    const unread = [...logs.keys()].filter((node) => this.#moves.isUnread(node));
+    if (obstacles.length === 0) {
+      this.needed = unread;
+      if (unread.length === 0) this.outcome = run.tip.violation === null ? "explained" : "violated";
+      return;
+    }
+    // A sender's next line is likelier to send the message than an unlogged step is.
+    const isSender = (node: number) => obstacles.some(({ awaited }) => awaited?.from === node);
+    this.needed = unread.filter((node) => logs[node]!.length > 0 && isSender(node));
+    if (this.needed.length > 0) return;
+    const choices = this.#moves.all(obstacles);
+    const first = choices.next().value ?? null;
+    if (first === null) {
+      const awaitsAny = obstacles.some(
+        ({ node, line, awaited }) =>
+          this.#moves.receivesUnlogged(node.index) ||
+          awaited?.from === null ||
+          (awaited === null && line.steps.some(({ handler }) => handler?.kind === "message")),
+      );
+      this.needed = unread.filter((node) => awaitsAny || isSender(node));
+      if (this.needed.length > 0) return;
+    }
+    if (this.#isRevisited()) return;
+    if (first !== null || this.parts.setup.bounds.unlogged.length > 0)
+      this.#remember(run.tip, choices);
+    if (first !== null) return this.#take(first);
+    const { undone } = obstacles[0]!;
+    if (undone === null) return this.#fail(null, run.tip.position);
+    // If the restart had to undo the send, it is the cause. Otherwise this run was a wrong guess.
+    const { unfit, position } = undone.undoing;
+    this.#fail(null, unfit === null ? -1 : Math.max(position, run.tip.position) + 0.5);
+  }
+
+  #take(move: Move): void {
+    const { run, stepper, setup } = this.parts;
+    run.extend(move);
+    const { position, violation } = run.tip;
+    if (position > this.#record)
+      [this.#record, this.#callsAtRecord, this.#deviations] = [position, stepper.calls, 0];
+    if (violation !== null && this.#alternatives.length === 0) this.outcome = "violated";
+    else if (run.points.length > 2 * setup.bounds.window + run.nodes.length) this.#settle();
+  }
+
+  /** What a restart may undo depends on the past, so equal states are not equivalent before one. */
+  #isRevisited(): boolean {
+    const { run, logs } = this.parts;
+    if (this.#deviations === 0) return false;
+    if (logs.some(({ lastRestart }, node) => lastRestart >= run.nodes[node]!.cursor)) return false;
+    this.#isFailing = !this.#visited.add(run);
+    return this.#isFailing;
+  }
+
+  #remember(point: Point, choices: Choices, position = point.position): void {
+    const deviations = this.#deviations + 1;
+    this.#insert({ point, choices, deviations, score: position - DEVIATION * deviations });
+  }
+
+  #insert(alternative: Alternative): void {
+    const at = firstIndex(this.#alternatives, ({ score }) => score > alternative.score);
+    this.#alternatives.splice(at, 0, alternative);
+  }
+
+  #fail(node: Node | null, rank: number): void {
+    this.#isFailing = true;
+    if (rank > (this.#failure?.rank ?? -Infinity))
+      this.#failure = { point: this.parts.run.tip, rank, node, isExamined: false };
+  }
+
+  #backtrack(): void {
+    const { run, stepper } = this.parts;
+    const isSlow = stepper.calls > this.#callsAtRecord + PATIENCE;
+    const isComplete = this.#possible === null && !this.#moves.isPartial;
+    const isExhausted = this.#alternatives.length === 0;
+    if (isExhausted && this.#failure === null)
+      throw new InvalidModel("no combination of initial states satisfies it", {
+        rule: "initially",
+      });
+    if ((isExhausted && isComplete) || ((isSlow || isExhausted) && this.#isRefuted()))
+      this.outcome = "not-explained";
+    else if (isExhausted) this.outcome = "undecided";
+    if (this.outcome !== null) return;
+    const alternative = this.#alternatives.pop()!;
+    run.goTo(alternative.point);
+    this.#deviations = alternative.deviations;
+    const { done, value } = alternative.choices.next();
+    if (done === true) return;
+    this.#insert(alternative);
+    if (value === null) return;
+    this.#isFailing = false;
+    this.#take(value);
+  }
+
+  /** Whether the line of the best failure is refuted by the possible states of its node. */
+  #isRefuted(): boolean {
+    const { logs, run } = this.parts;
+    if (this.#failure?.isExamined !== false) return false;
+    this.#failure.isExamined = true;
+    const possible = this.#possible ?? this.#statesAtRoot();
+    const refuted = this.goToFailure().find(({ node: { index }, line }) => {
+      const { cursor } = run.progressAtRoot(index);
+      return possible[index]!.survival(logs[index]!, cursor, line.index + 1) < Infinity;
+    });
+    if (refuted !== undefined) this.#failure = { ...this.#failure, node: refuted.node };
+    return refuted !== undefined;
+  }
+
+  #statesAtRoot(): readonly PossibleStates[] {
+    const { setup, stepper, run } = this.parts;
+    return setup.instance.nodes.map((node) => {
+      const isStarted = run.points[0]!.depth > node.index;
+      const known = isStarted ? [run.progressAtRoot(node.index)] : this.#moves.starts[node.index]!;
+      return new PossibleStates(
+        setup,
+        stepper,
+        node,
+        known.map(({ state }) => state),
+        true,
+      );
+    });
+  }
+
+  /** Makes the older half of the run final, and drops the alternatives that fork off there. */
+  #settle(): void {
+    const { run, logs, setup, stepper } = this.parts;
+    const states = this.#possible ?? this.#statesAtRoot();
+    for (const point of run.settle(run.points.length - 1 - setup.bounds.window))
+      this.#options.onSettled(point);
+    const kept = this.#alternatives.filter(({ point }) => run.reaches(point));
+    if (kept.length < this.#alternatives.length) this.#possible = states;
+    this.#alternatives = kept;
+    this.#visited = new Visited();
+    if (this.#failure !== null && !run.reaches(this.#failure.point)) this.#failure = null;
+    stepper.maxCalls = Infinity;
+    logs.forEach((log, node) => {
+      const lines = log.dropBefore(run.progressAtRoot(node).cursor);
+      this.#possible?.[node]!.settle(lines);
+    });
+    this.#callsAtRecord = stepper.calls;
+    if (run.points[0]!.violation !== null) this.outcome = "violated";
+  }
+}
+
+function* concat(first: Iterable<Move>, then: Iterable<Move>): Generator<Move, void> {
+  yield* first;
+  yield* then;
+}

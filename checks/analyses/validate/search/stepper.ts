@@ -1,0 +1,223 @@
+/** Finds the ways in which one node can take the steps of a line, or unlogged steps. */
+import { equal, type Outcome } from "../../../../models/language/protocol.ts";
+import { Interrupted, InvalidModel } from "../../../base/errors.ts";
+import { applyRule } from "../../../model/apply.ts";
+import { deepFreeze } from "../../../model/freeze.ts";
+import type { Node } from "../../../model/instance.ts";
+import { toJson } from "../../../model/schema/to-json.ts";
+import type { Handler } from "../lines/handlers.ts";
+import type { ExpectedSend, Step } from "../lines/line.ts";
+import { callMapping, type Setup } from "../lines/setup.ts";
+import { areAmong, hashOf, matches } from "../lines/values.ts";
+import type { Envelope, Network } from "./network.ts";
+
+/** A step that a node has taken. */
+export interface Taken {
+  /** Null for an initial state, and for a step that only compares. */
+  readonly handler: Handler | null;
+  /** Null if it is not logged. */
+  readonly step: Step | null;
+  readonly event: object;
+  readonly received: Envelope | null;
+  /** False for a message that was ignored, since its rule is not enabled. */
+  readonly isEnabled: boolean;
+  readonly before: object;
+  readonly after: object;
+  readonly sends: readonly Envelope[];
+}
+
+/** Consecutive steps of one node, and the state after them. */
+export interface Path {
+  readonly taken: readonly Taken[];
+  readonly state: object;
+}
+
+const NONE: readonly never[] = [];
+
+/** Equal values with fields in the same order have equal texts. */
+export const textOf = (value: unknown): string => JSON.stringify(toJson(value));
+
+export class Stepper {
+  /** The number of rule calls so far, and the number at which to throw `Interrupted`. */
+  calls = 0;
+  maxCalls = Infinity;
+  readonly #setup: Setup;
+  readonly #network: Network;
+
+  constructor(setup: Setup, network: Network) {
+    [this.#setup, this.#network] = [setup, network];
+  }
+
+  /**
+   * All continuations of a path that take the steps and agree with what they log.
+   * @param isLocal takes the steps' own `events`, whether or not they have been sent.
+   */
+  follow(node: Node, path: Path, steps: readonly Step[], isLocal = false): Path[] {
+    const found: Path[] = [];
+    const taken = [...path.taken];
+    const go = (state: object, at: number): void => {
+      const step = steps[at];
+      if (step === undefined) return void found.push({ taken: [...taken], state });
+      const attempts = isLocal
+        ? this.attempts(node, state, step, null)
+        : this.#receiving(taken, step, () => this.attempts(node, state, step, this.#network));
+      for (const one of attempts) {
+        if (!this.agrees(node, step, one)) continue;
+        taken.push(one);
+        go(one.after, at + 1);
+        taken.pop();
+      }
+    };
+    go(path.state, 0);
+    return found.length > 1 ? distinct(found) : found;
+  }
+
+  /** The nonempty paths of at most `count` unlogged steps that have an effect, shortest first. */
+  *unlogged(node: Node, state: object, count: number): Generator<Path> {
+    const handlers = this.#setup.unlogged[node.index]!;
+    let level: readonly Path[] = [{ taken: NONE, state }];
+    const seen = new Set(level.map(keyOf));
+    for (let length = 1; length <= count && level.length > 0; length++) {
+      const next: Path[] = [];
+      for (const path of level)
+        for (const handler of handlers)
+          for (const one of this.#unloggedSteps(node, path, handler)) {
+            const longer = { taken: [...path.taken, one], state: one.after };
+            const hasEffect = one.sends.length > 0 || !equal(one.before, one.after);
+            if (!hasEffect || seen.size === seen.add(keyOf(longer)).size) continue;
+            next.push(longer);
+            yield longer;
+          }
+      level = next;
+    }
+  }
+
+  /** The results of a step for each event that it may stand for, whether or not they agree with it. */
+  attempts(node: Node, state: object, step: Step, network: Network | null): Taken[] {
+    const { handler } = step;
+    if (handler === null) return [{ ...this.initial(node, { state, sends: NONE }), step }];
+    const all: Taken[] = [];
+    if (handler.kind !== "message" || network === null) {
+      for (const event of step.events!) this.#fire(node, state, handler, step, event, null, all);
+      return all;
+    }
+    for (const envelope of network.matching(node.index, step))
+      this.#fire(node, state, handler, step, this.#eventOf(envelope), envelope, all);
+    if (step.events === null && all.length > 0 && network.identifies(node.index, step))
+      step.events = all.map(({ event }) => event);
+    return all;
+  }
+
+  /** Whether a step's result is what the log says. A message may be ignored, but no other event. */
+  agrees(node: Node, step: Step, { handler, isEnabled, after, sends }: Taken): boolean {
+    if (!isEnabled && handler?.kind !== "message") return false;
+    if (step.sends.length > 0 && !areAmong(step.sends, sends, this.isSent)) return false;
+    return (
+      step.state === undefined || matches(step.state, this.view(node, after), this.#setup.names)
+    );
+  }
+
+  readonly isSent = (expected: ExpectedSend, { to, tag, shown }: Envelope): boolean =>
+    expected.to === to &&
+    expected.tag === tag &&
+    matches(expected.fields, shown, this.#setup.names);
+
+  view({ id }: Node, state: object): object {
+    const { mapping } = this.#setup;
+    return mapping.view === undefined ? state : callMapping("view", () => mapping.view!(state, id));
+  }
+
+  initial(node: Node, outcome: Outcome<object>): Taken {
+    const state = deepFreeze(outcome.state);
+    const sends = this.#envelopesOf(node, outcome, "initial");
+    const common = { handler: null, step: null, event: NONE, received: null, isEnabled: true };
+    return { ...common, before: state, after: state, sends };
+  }
+
+  #unloggedSteps(node: Node, { taken, state }: Path, handler: Handler): readonly Taken[] {
+    const all: Taken[] = [];
+    for (const event of handler.payloads) this.#fire(node, state, handler, null, event, null, all);
+    const deliverable = () => this.#network.deliverable(node.index, handler.tag);
+    if (handler.kind === "message")
+      for (const envelope of this.#receiving(taken, { handler }, deliverable))
+        this.#fire(node, state, handler, null, this.#eventOf(envelope), envelope, all);
+    return all;
+  }
+
+  /** Looks at the network as it is once the earlier steps of a path have received their messages. */
+  #receiving<T>(taken: readonly Taken[], { handler }: Pick<Step, "handler">, look: () => T): T {
+    if (handler?.kind !== "message" || taken.every(({ received }) => received === null))
+      return look();
+    const receipts = taken.flatMap(({ received }) =>
+      received === null ? [] : [this.#network.receive(received)],
+    );
+    try {
+      return look();
+    } finally {
+      for (const revert of receipts.reverse()) revert();
+    }
+  }
+
+  #eventOf({ payload, from }: Envelope): object {
+    return Object.freeze({ ...payload, from: this.#setup.instance.nodes[from]!.id });
+  }
+
+  #fire(
+    node: Node,
+    before: object,
+    handler: Handler,
+    step: Step | null,
+    event: object,
+    received: Envelope | null,
+    results: Taken[],
+  ): void {
+    for (const rule of handler.rules) {
+      if (++this.calls > this.maxCalls) throw new Interrupted();
+      const outcome =
+        handler.kind === "start"
+          ? rule(before, event, node.context)
+          : applyRule(rule, before, event, node.context, { rule: handler.name });
+      const isEnabled = outcome !== null;
+      const after = isEnabled ? deepFreeze(outcome.state) : before;
+      const sends = isEnabled ? this.#envelopesOf(node, outcome, handler.name) : NONE;
+      results.push({ handler, step, event, received, isEnabled, before, after, sends });
+    }
+  }
+
+  #envelopesOf(
+    { index: from }: Node,
+    { sends }: Outcome<object>,
+    rule: string,
+  ): readonly Envelope[] {
+    if (sends.length === 0) return NONE;
+    const { instance, mapping } = this.#setup;
+    const envelopes: Envelope[] = [];
+    for (const { to: receivers, tag, payload } of sends) {
+      deepFreeze(payload);
+      const shown =
+        mapping.shown === undefined
+          ? payload
+          : callMapping("shown", () => mapping.shown!(payload as never, tag));
+      const hash = hashOf(tag, shown);
+      for (const id of receivers) {
+        const to = instance.indexOf.get(id);
+        if (to === undefined || !instance.nodes[to]!.tagNumber.has(tag))
+          throw new InvalidModel(`it sends ${tag} to ${id}, who does not receive it`, { rule });
+        envelopes.push({ from, to, tag, payload, shown, hash });
+      }
+    }
+    return envelopes;
+  }
+}
+
+/** Paths with equal keys leave their node and the network in the same state. */
+const keyOf = ({ taken, state }: Path): string => {
+  const named = ({ from, to, tag, payload }: Envelope) => [from, to, tag, payload];
+  const receives = taken.flatMap(({ received }) => (received === null ? [] : [named(received)]));
+  return textOf([state, receives, taken.flatMap(({ sends }) => sends.map(named))]);
+};
+
+const distinct = (paths: readonly Path[]): Path[] => {
+  const seen = new Set<string>();
+  return paths.filter((path) => seen.size < seen.add(keyOf(path)).size);
+};

@@ -1,0 +1,134 @@
+/** Trace validation: whether a run of a model explains the logs of a running system. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
+import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
+import type { LogSource } from "../../results/log.ts";
+import { type Stop, UNSTOPPED } from "../../results/report.ts";
+import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import { identityOf } from "../check/identity.ts";
+import { problemOf } from "../check/problem.ts";
+import { Coverage } from "./coverage.ts";
+import { Feed } from "./lines/feed.ts";
+import { boundsOf, type Setup, setupOf } from "./lines/setup.ts";
+import { rejectionOf } from "./rejection.ts";
+import { Invariants } from "./search/invariants.ts";
+import { Search } from "./search/search.ts";
+
+/** @throws UsageError for an unknown name, or a malformed line */
+export const validateSources = async (
+  model: Model,
+  sources: readonly LogSource[],
+  options: ValidateOptions = {},
+): Promise<ValidateReport> => {
+  const since = host.now();
+  const { scenario = options.mapping?.scenario, bug } = options;
+  const identity = identityOf(model, { ...(scenario && { scenario }), ...(bug && { bug }) });
+  const named = { ...identity, bounds: boundsOf(options) };
+  try {
+    const setup = setupOf(model, identity.scenario, options);
+    const parameters = toJsonRecord(setup.instance.parameters);
+    const result = await new Validation(setup, sources, options).run();
+    return { ...named, parameters, ...result, problem: null, seconds: host.now() - since };
+  } catch (error) {
+    if (!(error instanceof InvalidModel)) throw error;
+    return {
+      ...named,
+      parameters: {},
+      verdict: "invalid-model",
+      lines: { read: 0, explained: 0, undone: 0, skipped: 0 },
+      nodes: [],
+      rules: [],
+      properties: [],
+      violation: null,
+      rejection: null,
+      ...UNSTOPPED,
+      problem: problemOf(model, bug, error),
+      seconds: host.now() - since,
+    };
+  }
+};
+
+class Validation {
+  readonly #options: ValidateOptions;
+  readonly #feed: Feed;
+  readonly #invariants: Invariants;
+  readonly #coverage: Coverage;
+  readonly #search: Search;
+
+  constructor(setup: Setup, sources: readonly LogSource[], options: ValidateOptions) {
+    this.#options = options;
+    this.#invariants = new Invariants(setup.instance, options.properties);
+    this.#coverage = new Coverage(setup);
+    this.#feed = new Feed(setup, sources);
+    this.#search = new Search(setup, this.#feed.logs, this.#invariants, {
+      maxCalls: options.maxStates ?? 1_000_000,
+      onSettled: (point) => this.#coverage.add(point),
+    });
+  }
+
+  async run() {
+    try {
+      return this.#result(await this.#searchUntilStopped());
+    } finally {
+      await this.#feed.close();
+    }
+  }
+
+  async #searchUntilStopped(): Promise<Stop> {
+    const { signal, onLines, maxMemory, timeout } = this.#options;
+    const limits = limitsOf({ ...(maxMemory && { maxMemory }), ...(timeout && { timeout }) }, host);
+    const [search, pacer] = [this.#search, new Pacer(host, limits)];
+    while (search.outcome === null) {
+      await this.#feed.read((node) => search.parts.run.nodes[node]!.cursor, search.needed);
+      search.advance();
+      if (search.outcome !== null || !pacer.shouldYield) continue;
+      onLines?.(this.#lines(), pacer.seconds);
+      await host.pause();
+      pacer.begin();
+      const stopped = signal?.aborted === true ? "interrupt" : pacer.exhausted(true);
+      if (stopped !== null) return { stopped, memoryLimit: memoryLimitOf(limits, stopped) };
+    }
+    if (search.outcome === "undecided") return { ...UNSTOPPED, stopped: "depth" };
+    return search.outcome === "over-budget" ? { ...UNSTOPPED, stopped: "states" } : UNSTOPPED;
+  }
+
+  #lines(): ValidateReport["lines"] {
+    const { logs, skipped } = this.#feed;
+    const read = logs.reduce((sum, { length }) => sum + length, 0);
+    const explained = this.#search.parts.run.tip.position;
+    return { read, explained, undone: this.#coverage.undone, skipped };
+  }
+
+  #result(stop: Stop) {
+    const search = this.#search;
+    const { outcome, parts } = search;
+    const hasFailed = outcome !== null && outcome !== "explained" && outcome !== "violated";
+    const [obstacle] = hasFailed ? search.goToFailure() : [];
+    const { violation } = parts.run.tip;
+    for (const point of parts.run.points.slice(1)) this.#coverage.add(point);
+    const { node, line } = violation?.move ?? {};
+    const at = node && line ? { node: node.id, file: line.file, line: line.number } : null;
+    const verdict = violation === null ? this.#verdict() : "violated";
+    return {
+      verdict,
+      lines: this.#lines(),
+      nodes: parts.logs.flatMap((log) =>
+        log.length > 0 ? [{ node: log.node.id, lines: log.length }] : [],
+      ),
+      rules: this.#coverage.rules,
+      properties: this.#invariants.report(violation?.property ?? null, verdict === "explained"),
+      violation: violation && { property: violation.property, at },
+      rejection: obstacle === undefined || violation !== null ? null : rejectionOf(parts, obstacle),
+      ...(violation === null ? stop : UNSTOPPED),
+    };
+  }
+
+  #verdict(): ValidateReport["verdict"] {
+    const { outcome } = this.#search;
+    if (outcome === "explained") return this.#coverage.isExercised ? "explained" : "vacuous";
+    return outcome === "not-explained" ? outcome : "budget-exceeded";
+  }
+}
