@@ -1,4 +1,5 @@
 /** The log format that `validate` reads, and the mapping that translates other formats to it. */
+import type { Model } from "./protocol-types.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -85,3 +86,12 @@ export interface LineContext<Line, Memory> {
   /** An object for each node, initially empty, that `steps` may write to. */
   readonly memory: Partial<Memory>;
 }
+
+/**
+ * Types a mapping: the states of `view` and `start` are the model's, and the type of a line is that
+ * of any annotated parameter, as in `steps: (line: MyLine) => ...`.
+ */
+export const logMapping = <State, Line = LogLine, Memory = Fields>(
+  _model: Model<State>,
+  mapping: LogMapping<Line, NoInfer<State>, Memory>,
+): LogMapping<Line, State, Memory> => mapping;

@@ -63,8 +63,11 @@ export type KeysOf<T> = T extends unknown ? keyof T : never;
 /**
  * A model as the engine sees it. The compiler has checked its specific types, which are erased
  * here.
+ * @typeParam State the state of a node of any role, kept for the types of log mappings
  */
-export interface Model {
+export interface Model<State = unknown> {
+  /** Never present. */
+  readonly "~state"?: State;
   readonly name: string;
   readonly source: string;
   readonly vocabulary: Vocabulary;
@@ -378,5 +381,5 @@ export interface Language<V extends Vocabulary> {
     J = Empty,
   >(
     definition: Definition<V, P, N, D, O, J> & Recording<V, TagsOf<NoInfer<J>>>,
-  ) => Model;
+  ) => Model<StateOf<V, RoleOf<V>>>;
 }

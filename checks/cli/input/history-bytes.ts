@@ -36,7 +36,7 @@ export const openBytes = async (file: string): Promise<number> => {
 };
 
 /** Small enough that the text of a chunk is allocated in the young generation. */
-const CHUNK = 2 ** 16;
+export const CHUNK = 2 ** 16;
 
 /** @param start the offset to read from; null for a pipe. */
 export function* chunksOf(descriptor: number, start: number | null = 0): Generator<Buffer> {
@@ -113,10 +113,11 @@ const UNSUPPORTED: readonly (readonly [test: (head: string) => boolean, why: str
   [(head) => head.startsWith("\xfd7zXZ"), `xz ${ARCHIVE}`],
   [(head) => /^BZh\d1AY/.test(head), `bzip2 ${ARCHIVE}`],
   [(head) => head.startsWith("\x1f\x8b"), `gzip inside gzip ${ARCHIVE}`],
-  [(head) => head.includes("\0".repeat(8)), "binary data is not supported: a history is text"],
+  [(head) => head.includes("\0".repeat(8)), "binary data is not supported: expected text"],
 ];
 
-const assertText = (head: string): void => {
+/** @param head the first 512 bytes, as Latin-1. @throws UsageError */
+export const assertText = (head: string): void => {
   const [, why] = UNSUPPORTED.find(([test]) => test(head)) ?? [];
   if (why !== undefined) throw new UsageError(why);
 };

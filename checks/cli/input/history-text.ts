@@ -6,7 +6,7 @@ import { encodingOf } from "./text-file.ts";
 /** Thrown if a file without a byte-order mark turns out not to be UTF-8. */
 export class NotUtf8 extends Error {}
 
-type Decode = (bytes: Buffer, isLast: boolean) => string;
+export type Decode = (bytes: Buffer, isLast: boolean) => string;
 
 /**
  * Yields the text without a byte-order mark.
@@ -21,7 +21,7 @@ export function* textOf(chunks: Iterable<Buffer>, encoding?: string): Generator<
   yield decode?.(Buffer.alloc(0), true) ?? "";
 }
 
-const decoderOf = (head: Buffer, named: string | undefined): Decode => {
+export const decoderOf = (head: Buffer, named: string | undefined): Decode => {
   if (named === "bytes") return (bytes) => bytes.toString("latin1");
   if (named === undefined && isUtf32(head)) return utf32(head[0] === 0);
   const encoding = named ?? encodingOf(head);
@@ -42,7 +42,7 @@ const decoderOf = (head: Buffer, named: string | undefined): Decode => {
 };
 
 /** A history starts with ASCII or a byte-order mark, so half of its first four bytes are zero. */
-const isUtf32 = (head: Buffer): boolean =>
+export const isUtf32 = (head: Buffer): boolean =>
   head.length >= 4 && (head.readUInt16LE(0) === 0 || head.readUInt16LE(2) === 0);
 
 /** Decodes UTF-32, which `TextDecoder` lacks. Chunks of a file end between its characters. */

@@ -54,7 +54,7 @@ const noObject = (window: TextWindow, at: number): UsageError => {
 };
 
 /** The offset after the object at `start`; -1 if the text ends first. */
-const endOfObject = (text: string, start: number, line: number): number => {
+export const endOfObject = (text: string, start: number, line: number): number => {
   let [objects, lists] = [0, 0];
   for (let at = start; at < text.length; at++) {
     const character = text[at];
@@ -75,7 +75,8 @@ const endOfString = (text: string, start: number): number => {
   return at;
 };
 
-const parsed = (object: string, mayBeLarge: boolean): Fields | null => {
+/** Parses an object; null if it is not JSON. */
+export const parsed = (object: string, mayBeLarge: boolean): Fields | null => {
   try {
     return JSON.parse(mayBeLarge && LARGE.test(object) ? withLargeQuoted(object) : object);
   } catch {
