@@ -203,7 +203,7 @@ const scenario = record<Scenario>({
   expect: optional(expected),
 });
 
-const model = record<Model>({
+const model = record<Omit<Model, "~state">>({
   name: text,
   source: optional(text),
   vocabulary,

@@ -60,7 +60,7 @@ export interface LogOptions {
  * @typeParam State the state of a node in the model
  * @typeParam Memory what `steps` remembers of a node's earlier lines
  */
-export interface LogMapping<Line = never, State = never, Memory = never> extends LogOptions {
+export interface LogMapping<Line = never, State = object, Memory = never> extends LogOptions {
   /** The node that wrote a line; null or undefined skips the line. Default: its field `node`. */
   node?(line: Line): NodeName | null | undefined;
   /** A line's sequence number, if it has one. Default: its field `seq`. */
@@ -91,7 +91,7 @@ export interface LineContext<Line, Memory> {
  * Types a mapping: the states of `view` and `start` are the model's, and the type of a line is that
  * of any annotated parameter, as in `steps: (line: MyLine) => ...`.
  */
-export const logMapping = <State, Line = LogLine, Memory = Fields>(
+export const logMapping = <const State, Line = LogLine, Memory = Fields>(
   _model: Model<State>,
-  mapping: LogMapping<Line, NoInfer<State>, Memory>,
+  mapping: LogMapping<Line, State, Memory>,
 ): LogMapping<Line, State, Memory> => mapping;
