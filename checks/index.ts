@@ -67,6 +67,17 @@ export {
   type TransactionsOptions,
   type TransactionsReport,
 } from "./histories/transactions/check-transactions.ts";
+export { validate } from "./analyses/validate/validate-logs.ts";
+export type {
+  Log,
+  LogLine,
+  LogMapping,
+  Logs,
+  LogSource,
+  LogStep,
+  ParsedLine,
+} from "./results/log.ts";
+export type { ValidateOptions, ValidateReport } from "./results/validate-report.ts";
 
 // Earlier names, kept as aliases.
 export { checkHistory as judge } from "./histories/linearizability/check-history.ts";

@@ -1,11 +1,12 @@
 /** Other tools' names for our commands and options, used in "did you mean" suggestions. */
 
 const COMMANDS: Readonly<Record<string, string>> = {
-  check: "verify run model-check modelcheck mc explore search validate prove analyze analyse",
+  check: "verify run model-check modelcheck mc explore search prove analyze analyse",
   simulate: "simulation sim fuzz random",
   replay: "trace play reproduce rerun",
   witness: "reach cover find",
   conform: "conformance refine",
+  validate: "validation monitor logs",
   test: "maelstrom chaos",
   init: "new create generate scaffold",
   linearize: "linearise linearizable linearizability history histories jepsen knossos porcupine",

@@ -21,6 +21,7 @@ import { addSimulate } from "./commands/simulate.ts";
 import { addSplitBrain } from "./commands/split-brain.ts";
 import { addTest } from "./commands/test.ts";
 import { addTransactions } from "./commands/transactions.ts";
+import { addValidate } from "./commands/validate.ts";
 import { addWitness } from "./commands/witness.ts";
 import { exampleText } from "./input/options.ts";
 
@@ -28,7 +29,7 @@ import { exampleText } from "./input/options.ts";
 const GROUPS = {
   "Checking a model:": [addCheck, addSimulate, addBounds],
   "Understanding a result:": [addReplay, addWitness, addScenes],
-  "Real code and recorded histories:": [addConform, addTest, addLinearize, addTransactions],
+  "Real code and recorded histories:": [addConform, addValidate, addTest, addLinearize, addTransactions],
   "Running a protocol:": [addCluster, addServe, addNode],
   "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
   "Projects and CI:": [addInit, addMerge],

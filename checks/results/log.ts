@@ -23,3 +23,9 @@ export interface ParsedLine {
   /** The line's JSON value; undefined for a line of another logger, which is skipped and counted. */
   readonly value: unknown;
 }
+
+/** One log: its text, its lines as texts or objects, or a source. */
+export type Log = string | readonly (string | object)[] | LogSource;
+
+/** One log, a list of logs, or logs by the names that messages give them. */
+export type Logs = Log | readonly Log[] | Readonly<Record<string, Log>>;

@@ -1,6 +1,6 @@
 /** Turns the bytes of a log into parsed lines, as they arrive. */
 import { isUtf8 } from "node:buffer";
-import { LogParser } from "../../analyses/validate/log-parser.ts";
+import { LogParser } from "../../analyses/validate/input/log-parser.ts";
 import type { ParsedLine } from "../../results/log.ts";
 import { assertText } from "./history-bytes.ts";
 import { inFile } from "./history-file.ts";

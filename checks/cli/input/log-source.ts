@@ -13,12 +13,15 @@ import { whyUnreadable } from "./text-file.ts";
 type Bytes = Iterable<Buffer> | AsyncIterable<Buffer>;
 type Batches = AsyncGenerator<readonly ParsedLine[], void>;
 
-/** @param file a path, or `-` for standard input. */
-export const logSourceOf = (file: string, reading: Reading): LogSource => {
+/**
+ * @param file a path, or `-` for standard input.
+ * @param ending stops the reading of a pipe, which has no end to wait for.
+ */
+export const logSourceOf = (file: string, reading: Reading, ending?: AbortSignal): LogSource => {
   if (file !== "-" && statOf(file).isFile())
     return { name: file, batches: batchesOf(file, fileBytes(file), reading) };
   const name = file === "-" ? "stdin" : file;
-  return { name, batches: neverBlocking(batchesOf(name, pipeBytes(file), reading)) };
+  return { name, batches: neverBlocking(batchesOf(name, pipeBytes(file), reading), ending) };
 };
 
 function* fileBytes(file: string): Generator<Buffer> {
@@ -92,23 +95,31 @@ async function* uncompressed(chunks: AsyncGenerator<Buffer, void>): AsyncGenerat
 const PATIENCE_MS = 50;
 
 /** Yields an empty batch whenever the next one takes long. */
-async function* neverBlocking(batches: Batches): Batches {
-  for (;;) {
-    let next: PromiseSettledResult<Awaited<ReturnType<Batches["next"]>>> | undefined;
-    let wake = (): void => {};
-    void Promise.allSettled([batches.next()]).then(([settled]) => {
-      next = settled;
+async function* neverBlocking(batches: Batches, ending?: AbortSignal): Batches {
+  let wake = (): void => {};
+  while (ending?.aborted !== true) {
+    const next = batches.next();
+    let isSettled = false;
+    // Not Promise.race, which would leave a callback on `next` for each time that it is late.
+    const settle = (): void => {
+      isSettled = true;
       wake();
-    });
-    while (next === undefined) {
-      await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, PATIENCE_MS);
-        wake = () => resolve(clearTimeout(timer));
+    };
+    next.then(settle, settle);
+    const arrives = (): Promise<boolean> =>
+      new Promise((resolve) => {
+        const timer = setTimeout(() => wake(), isSettled ? 0 : PATIENCE_MS);
+        wake = () => {
+          clearTimeout(timer);
+          resolve(isSettled);
+        };
       });
-      if (next === undefined) yield [];
+    while (!(await arrives())) {
+      if (ending?.aborted) return;
+      yield [];
     }
-    if (next.status === "rejected") throw next.reason;
-    if (next.value.done === true) return;
-    yield next.value.value;
+    const { done, value } = await next;
+    if (done === true) return;
+    yield value;
   }
 }

@@ -1,9 +1,9 @@
 /** Parses the text of a log, chunk by chunk: a JSON object on each line, among other output. */
-import { UsageError } from "../../base/errors.ts";
-import { briefly } from "../../histories/formats/entry.ts";
-import { endOfObject, parsed } from "../../histories/formats/json.ts";
-import { MAX_DEPTH, MAX_RECORD, TOO_LONG } from "../../histories/formats/limits.ts";
-import type { ParsedLine } from "../../results/log.ts";
+import { UsageError } from "../../../base/errors.ts";
+import { briefly } from "../../../histories/formats/entry.ts";
+import { endOfObject, parsed } from "../../../histories/formats/json.ts";
+import { MAX_DEPTH, MAX_RECORD, TOO_LONG } from "../../../histories/formats/limits.ts";
+import type { ParsedLine } from "../../../results/log.ts";
 
 /** Fields of the standard format, by which a piece of one of its lines is recognised. */
 const FIELDS = ["node", "seq", "on", "fields", "sends", "state", "steps"];

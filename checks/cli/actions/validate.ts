@@ -1,0 +1,170 @@
+/** `strategos validate MODEL LOG...`: checks that a model explains the logs of a system. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { sizeParameterOf } from "../../analyses/suite/node-count.ts";
+import { validateSources } from "../../analyses/validate/validate.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { progressLine } from "../../reports/terminal/progress.ts";
+import { assignmentsOf, type Choices } from "../../reports/text/command-lines.ts";
+import { secondsText } from "../../reports/text/numbers.ts";
+import { problemLine } from "../../reports/text/problem-text.ts";
+import { jsonText } from "../../reports/text/terminal.ts";
+import type { LogSource } from "../../results/log.ts";
+import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import type { ExitStatus } from "../exit-status.ts";
+import { onInterrupt } from "../explore.ts";
+import { chosenParameters } from "../input/assignments.ts";
+import { FollowedLogs } from "../input/followed-logs.ts";
+import { type Loaded, loadModel } from "../input/load-model.ts";
+import { logFilesOf } from "../input/log-files.ts";
+import { type ChosenMapping, loadMapping, recognisedIn } from "../input/log-mapping.ts";
+import { logSourceOf } from "../input/log-source.ts";
+import { discardingOnError } from "../output/destination.ts";
+import { assertForceHasOut, destinationOf, type OutFlags } from "../output/page-files.ts";
+import { printError } from "../print-error.ts";
+
+/** The flags of `validate`, as parsed by `commander`. */
+export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traitors"> {
+  readonly mapping?: string;
+  readonly nodes?: number | readonly string[];
+  readonly unlogged?: readonly string[];
+  readonly maxUnlogged?: number;
+  readonly window?: number;
+  readonly follow?: true;
+  readonly encoding?: string;
+  readonly maxStates?: number;
+  readonly maxMemory?: number;
+  readonly timeout?: number;
+  readonly json?: true;
+}
+
+const STATUSES = {
+  explained: 0,
+  "not-explained": 1,
+  violated: 1,
+  vacuous: 1,
+  "invalid-model": 2,
+  "budget-exceeded": 3,
+} as const;
+
+export const runValidate = async (
+  name: string,
+  paths: readonly string[],
+  flags: ValidateFlags,
+): Promise<ExitStatus> => {
+  assertForceHasOut(flags);
+  const loaded = await loadModel(name);
+  const chosen = flags.mapping === undefined ? null : await loadMapping(flags.mapping);
+  const folder = destinationOf("validate", flags);
+  const report = await discardingOnError(folder, () => checkLogs(loaded, chosen, paths, flags));
+  process.stdout.write(jsonText(report));
+  if (report.problem !== null) printError(`${report.model}: ${problemLine(report.problem)}`);
+  return STATUSES[report.verdict];
+};
+
+const checkLogs = async (
+  loaded: Loaded,
+  given: ChosenMapping | null,
+  paths: readonly string[],
+  flags: ValidateFlags,
+): Promise<ValidateReport> => {
+  const progress = progressLine(loaded.model.name);
+  const warnings: string[] = [];
+  const warn = (warning: string): void => {
+    warnings.push(warning);
+    progress.clear();
+    printError(warning);
+  };
+  const reading = { encoding: flags.encoding, warn };
+  const followed = flags.follow ? new FollowedLogs(paths, reading) : null;
+  const sources: LogSource[] =
+    followed?.sources ?? logFilesOf(paths, false, warn).map((file) => logSourceOf(file, reading));
+  const stop = stopOf(flags.timeout, followed);
+  try {
+    const recognised = given ?? (await recognisedIn(sources, followed?.ending ?? stop.signal));
+    const chosen = typeof recognised === "string" ? await loadMapping(recognised) : recognised;
+    const model = await modelFor(loaded, chosen, given === null);
+    const report = await validateSources(model, sources, {
+      ...optionsOf(model, flags, chosen),
+      signal: stop.signal,
+      follow: followed?.ending,
+      onLines: ({ read, explained }, seconds) => {
+        const lines = `${grouped(explained)} of ${counted(read, "line")} explained`;
+        progress.showText?.(`${lines}, ${secondsText(seconds)}`, seconds);
+      },
+    });
+    const stopped = report.stopped === "interrupt" ? stop.reason() : report.stopped;
+    return { ...report, stopped, warnings };
+  } finally {
+    stop.dispose();
+    progress.clear();
+    followed?.close();
+  }
+};
+
+/**
+ * Handles Ctrl-C and `--timeout`, whose time includes the wait for a first line. With `--follow`
+ * they only end the logs, so that the lines written until then get a verdict.
+ */
+const stopOf = (timeout: number | undefined, followed: FollowedLogs | null) => {
+  const [interrupt, controller] = [onInterrupt(), new AbortController()];
+  let reason: "interrupt" | "time" = "interrupt";
+  const stop = (why: typeof reason): void => {
+    reason = why;
+    if (followed === null || followed.ending.aborted || !followed.finish()) controller.abort();
+  };
+  interrupt.signal.addEventListener("abort", () => stop("interrupt"));
+  const delay = (timeout ?? Infinity) * 1000;
+  const timer = delay < 2 ** 31 ? setTimeout(() => stop("time"), delay) : undefined;
+  const dispose = (): void => {
+    clearTimeout(timer);
+    interrupt.stopListening();
+  };
+  return { signal: controller.signal, reason: () => reason, dispose };
+};
+
+/** A built-in mapping is for one model, which replaces its stricter namesake in the catalogue. */
+const modelFor = async (
+  { model, module }: Loaded,
+  chosen: ChosenMapping | undefined,
+  isRecognised: boolean,
+): Promise<Model> => {
+  if (chosen === undefined || chosen.model === null) return model;
+  const isOther = module === null && chosen.model !== model.name;
+  if (isOther && chosen.model !== `${model.name}-open`)
+    throw new UsageError(
+      `${isRecognised ? "these logs are" : `the mapping ${chosen.name} is`} for the model ` +
+        `${chosen.model}, not ${model.name}: ${commandLine("validate", chosen.model)} ...`,
+    );
+  const uses = [
+    ...(isRecognised ? [`the mapping ${chosen.name}, which recognises the logs`] : []),
+    ...(isOther ? [`the model ${chosen.model} in place of ${model.name}`] : []),
+  ];
+  if (uses.length > 0) printError(`using ${uses.join(", and ")}`);
+  return isOther ? (await loadModel(chosen.model)).model : model;
+};
+
+const optionsOf = (model: Model, flags: ValidateFlags, chosen?: ChosenMapping): ValidateOptions => {
+  const { scenario, bug, unlogged, maxUnlogged, window, maxStates, maxMemory } = flags;
+  const { nodes, param = [] } = flags;
+  const names = typeof nodes === "object" ? nodes : undefined;
+  const assignments = assignmentsOf({ param, ...(typeof nodes === "number" && { nodes }) });
+  return {
+    ...{ scenario, bug, unlogged, maxUnlogged, window, maxStates, maxMemory },
+    mapping: chosen?.mapping,
+    properties: flags.property,
+    nodes: names,
+    parameters: { ...sizeFor(model, names), ...chosenParameters(model, assignments) },
+  };
+};
+
+/** A list of names also gives the number of nodes, if one parameter sets that. */
+const sizeFor = (model: Model, names: readonly string[] | undefined): object => {
+  try {
+    return names === undefined ? {} : { [sizeParameterOf(model)]: names.length };
+  } catch (error) {
+    if (error instanceof UsageError) return {};
+    throw error;
+  }
+};
