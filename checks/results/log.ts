@@ -29,3 +29,9 @@ export type Log = string | readonly (string | object)[] | LogSource;
 
 /** One log, a list of logs, or logs by the names that messages give them. */
 export type Logs = Log | readonly Log[] | Readonly<Record<string, Log>>;
+
+/** Fields that logging libraries add to a line. They are ignored if they hold text or a number. */
+export const LOGGER_FIELDS: readonly string[] = `
+  time timestamp @timestamp ts level severity msg message logger name caller thread pid hostname`
+  .trim()
+  .split(" ");

@@ -16,6 +16,7 @@ import {
 import { ListDocument } from "../../checks/reports/documents/list-document.ts";
 import { InitDocument } from "../../checks/reports/documents/init-document.ts";
 import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
+import { LogLineDocument } from "../../checks/reports/documents/log-document.ts";
 import { GalleryDocument } from "../../checks/reports/documents/gallery-document.ts";
 import { ConformDocument } from "../../checks/reports/documents/conform-document.ts";
 import { SimulateDocument } from "../../checks/reports/documents/simulate-document.ts";
@@ -41,6 +42,7 @@ const published: readonly [string, Schema.Schema.AnyNoContext][] = [
   ["simulate", SimulateDocument],
   ["world", WorldDocument],
   ["init", InitDocument],
+  ["log-line", LogLineDocument],
   ["gallery", GalleryDocument],
   ["split-brain", SplitBrainDocument],
   ["transactions", TransactionsDocument],

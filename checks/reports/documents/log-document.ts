@@ -1,0 +1,49 @@
+/** Schema of a line of the logs that `validate` reads, for the programs that write them. */
+import { Schema as S } from "@effect/schema";
+import { LOGGER_FIELDS } from "../../results/log.ts";
+
+/** Null stands for an omitted field, since many serialisers write it. */
+const optional = <T>(schema: S.Schema<T>, description: string) =>
+  S.optional(S.NullOr(schema)).annotations({ description });
+
+const Node = S.Union(S.String, S.Int).annotations({
+  identifier: "Node",
+  description: "A node's name in the model, or one of the names given to --nodes.",
+});
+
+const Fields = S.Record({ key: S.String, value: S.Unknown }).annotations({
+  identifier: "Fields",
+  description: "Values by the model's field names. A set is a list; a map is an object or pairs.",
+});
+
+const Send = S.Struct({
+  to: Node,
+  tag: S.String,
+  fields: optional(Fields, "Some fields of the message."),
+}).annotations({ identifier: "Send" });
+
+const step = {
+  on: optional(S.String, "A message, timer or request of the model; or Crash, or Restart."),
+  from: optional(Node, "The sender of a message. Default: any node that has sent it."),
+  fields: optional(Fields, "The fields of the event. All values are tried for an omitted one."),
+  sends: optional(S.Array(Send), "Some of the messages that the step sends."),
+  state: optional(Fields, "Some fields of the state after the step."),
+  synced: optional(S.Boolean, "This step and all earlier ones are durable."),
+};
+
+const Ignored = S.Union(S.String, S.JsonNumber).annotations({
+  identifier: "Ignored",
+  description: "A field of a logging library, which is not checked.",
+});
+
+export const LogLineDocument = S.Struct({
+  version: optional(S.Literal(1), "The version of the format. Default: 1."),
+  node: Node,
+  seq: optional(S.Int, "Counts the node's lines from 0 or 1. It may start again at a Restart."),
+  steps: optional(
+    S.Array(S.Struct(step).annotations({ identifier: "Step" })),
+    "Steps that precede the line's own. No other node's steps interleave.",
+  ),
+  ...step,
+  ...Object.fromEntries(LOGGER_FIELDS.map((name) => [name, S.optional(Ignored)])),
+}).annotations({ description: "One input of a node, logged before its messages leave." });
