@@ -29,7 +29,13 @@ import { exampleText } from "./input/options.ts";
 const GROUPS = {
   "Checking a model:": [addCheck, addSimulate, addBounds],
   "Understanding a result:": [addReplay, addWitness, addScenes],
-  "Real code and recorded histories:": [addConform, addValidate, addTest, addLinearize, addTransactions],
+  "Real code and recorded histories:": [
+    addConform,
+    addValidate,
+    addTest,
+    addLinearize,
+    addTransactions,
+  ],
   "Running a protocol:": [addCluster, addServe, addNode],
   "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
   "Projects and CI:": [addInit, addMerge],

@@ -22,6 +22,11 @@ export interface ValidateOptions extends LogOptions {
   readonly timeout?: number | undefined;
   /** Interrupts the check when aborted. */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Says that the logs grow until this is aborted. If the sources end after that, a line that a later
+   * one might have explained makes the verdict `budget-exceeded`.
+   */
+  readonly follow?: AbortSignal | undefined;
   /** Called about 30 times a second. */
   readonly onLines?: ((lines: LineCounts, seconds: number) => void) | undefined;
 }
@@ -61,6 +66,8 @@ export interface ValidateReport extends Stop {
   readonly violation: { readonly property: string; readonly at: LogPlace | null } | null;
   /** The first line that no state survives. Over budget, the line at which the best run ended. */
   readonly rejection: Rejection | null;
+  /** What was left out while reading, such as a last line that is cut off. */
+  readonly warnings: readonly string[];
   readonly problem: Problem | null;
   readonly seconds: number;
 }

@@ -47,7 +47,10 @@ describe("a log file", () => {
     ["UTF-8 with a byte-order mark", `\u{feff}${text}`],
     ["UTF-16 with CRLF", utf16],
     ["big-endian UTF-16 without a mark", Buffer.from(text, "utf16le").swap16()],
-    ["gzip of two members", Buffer.concat([text.slice(0, 99), text.slice(99)].map((part) => gzipSync(part)))],
+    [
+      "gzip of two members",
+      Buffer.concat([text.slice(0, 99), text.slice(99)].map((part) => gzipSync(part))),
+    ],
     ["gzip of UTF-16", gzipSync(utf16)],
   ])("may be %s", async (_, content) => {
     expect(JSON.stringify(await read(content))).toBe(JSON.stringify({ values, warnings: [] }));
@@ -133,7 +136,9 @@ describe("a growing log", () => {
     /** The lines that are ready. */
     const poll = (): readonly unknown[] => {
       const { value: batch = [] } = batches.next();
-      return batch.length === 0 ? [] : [...batch.map(({ value }: { value: unknown }) => value), ...poll()];
+      return batch.length === 0
+        ? []
+        : [...batch.map(({ value }: { value: unknown }) => value), ...poll()];
     };
     return { ...files, log, poll };
   };

@@ -17,6 +17,9 @@ import { rejectionOf } from "./rejection.ts";
 import { Invariants } from "./search/invariants.ts";
 import { Search } from "./search/search.ts";
 
+/** The seconds between two looks at growing logs that have nothing new. */
+const POLL = 0.02;
+
 /** @throws UsageError for an unknown name, or a malformed line */
 export const validateSources = async (
   model: Model,
@@ -26,7 +29,7 @@ export const validateSources = async (
   const since = host.now();
   const { scenario = options.mapping?.scenario, bug } = options;
   const identity = identityOf(model, { ...(scenario && { scenario }), ...(bug && { bug }) });
-  const named = { ...identity, bounds: boundsOf(options) };
+  const named = { ...identity, bounds: boundsOf(options), warnings: [] };
   try {
     const setup = setupOf(model, identity.scenario, options);
     const parameters = toJsonRecord(setup.instance.parameters);
@@ -57,12 +60,14 @@ class Validation {
   readonly #invariants: Invariants;
   readonly #coverage: Coverage;
   readonly #search: Search;
+  /** Whether the search has taken growing logs for ended, so that a failure is not certain. */
+  #isCutShort = false;
 
   constructor(setup: Setup, sources: readonly LogSource[], options: ValidateOptions) {
     this.#options = options;
     this.#invariants = new Invariants(setup.instance, options.properties);
     this.#coverage = new Coverage(setup);
-    this.#feed = new Feed(setup, sources);
+    this.#feed = new Feed(setup, sources, options.follow !== undefined);
     this.#search = new Search(setup, this.#feed.logs, this.#invariants, {
       maxCalls: options.maxStates ?? 1_000_000,
       onSettled: (point) => this.#coverage.add(point),
@@ -82,17 +87,36 @@ class Validation {
     const limits = limitsOf({ ...(maxMemory && { maxMemory }), ...(timeout && { timeout }) }, host);
     const [search, pacer] = [this.#search, new Pacer(host, limits)];
     while (search.outcome === null) {
-      await this.#feed.read((node) => search.parts.run.nodes[node]!.cursor, search.needed);
-      search.advance();
-      if (search.outcome !== null || !pacer.shouldYield) continue;
+      const isWaiting = await this.#read();
+      if (isWaiting) search.decideEarly();
+      if (search.outcome === null) search.advance();
+      if (search.outcome !== null || !(isWaiting || pacer.shouldYield)) continue;
       onLines?.(this.#lines(), pacer.seconds);
-      await host.pause();
+      await host.pause(isWaiting ? POLL : undefined);
       pacer.begin();
       const stopped = signal?.aborted === true ? "interrupt" : pacer.exhausted(true);
       if (stopped !== null) return { stopped, memoryLimit: memoryLimitOf(limits, stopped) };
     }
+    if (search.outcome === "not-explained" && this.#isCutShort)
+      return { ...UNSTOPPED, stopped: "interrupt" };
     if (search.outcome === "undecided") return { ...UNSTOPPED, stopped: "depth" };
     return search.outcome === "over-budget" ? { ...UNSTOPPED, stopped: "states" } : UNSTOPPED;
+  }
+
+  /** Returns whether the search needs lines that no source has yet. */
+  async #read(): Promise<boolean> {
+    const [feed, search] = [this.#feed, this.#search];
+    const cursorOf = (node: number) => search.parts.run.nodes[node]!.cursor;
+    const isWaiting = !(await feed.read(cursorOf, search.needed)) && search.needed.length > 0;
+    // Logs that were cut short end only when the search has done all that it can without their end.
+    if (this.#options.follow?.aborted !== true) feed.markEnds();
+    else if (isWaiting && feed.isDone) {
+      search.decideEarly();
+      this.#isCutShort = search.outcome === null;
+      feed.markEnds();
+      return false;
+    }
+    return isWaiting;
   }
 
   #lines(): ValidateReport["lines"] {
@@ -129,6 +153,6 @@ class Validation {
   #verdict(): ValidateReport["verdict"] {
     const { outcome } = this.#search;
     if (outcome === "explained") return this.#coverage.isExercised ? "explained" : "vacuous";
-    return outcome === "not-explained" ? outcome : "budget-exceeded";
+    return outcome === "not-explained" && !this.#isCutShort ? outcome : "budget-exceeded";
   }
 }

@@ -1,7 +1,7 @@
 /** The engine's only access to the platform: clock, memory statistics, event loop and hashing. */
 import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
@@ -14,8 +14,8 @@ export interface Host {
   readonly freeMemory: () => number;
   /** Whether the V8 heap, which holds objects and strings but no typed arrays, is nearly full. */
   readonly isHeapFull: () => boolean;
-  /** Yields to the event loop, so that timers and signals are handled. */
-  readonly pause: () => Promise<void>;
+  /** Yields to the event loop, so that timers and signals are handled; for `seconds`, if given. */
+  readonly pause: (seconds?: number) => Promise<void>;
 }
 
 /**
@@ -70,8 +70,8 @@ export const host: Host = {
   memory: () => process.memoryUsage.rss(),
   freeMemory,
   isHeapFull,
-  pause: async () => {
-    await setImmediate();
+  pause: async (seconds) => {
+    await (seconds === undefined ? setImmediate() : setTimeout(seconds * 1000));
   },
 };
 

@@ -55,7 +55,7 @@ export const runValidate = async (
 ): Promise<ExitStatus> => {
   assertForceHasOut(flags);
   const loaded = await loadModel(name);
-  const chosen = flags.mapping === undefined ? null : await loadMapping(flags.mapping);
+  const chosen = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
   const folder = destinationOf("validate", flags);
   const report = await discardingOnError(folder, () => checkLogs(loaded, chosen, paths, flags));
   process.stdout.write(jsonText(report));
@@ -65,7 +65,7 @@ export const runValidate = async (
 
 const checkLogs = async (
   loaded: Loaded,
-  given: ChosenMapping | null,
+  given: ChosenMapping | undefined,
   paths: readonly string[],
   flags: ValidateFlags,
 ): Promise<ValidateReport> => {
@@ -82,9 +82,9 @@ const checkLogs = async (
     followed?.sources ?? logFilesOf(paths, false, warn).map((file) => logSourceOf(file, reading));
   const stop = stopOf(flags.timeout, followed);
   try {
-    const recognised = given ?? (await recognisedIn(sources, followed?.ending ?? stop.signal));
-    const chosen = typeof recognised === "string" ? await loadMapping(recognised) : recognised;
-    const model = await modelFor(loaded, chosen, given === null);
+    const name = given ? undefined : await recognisedIn(sources, followed?.ending ?? stop.signal);
+    const chosen = name === undefined ? given : await loadMapping(name);
+    const model = await modelFor(loaded, chosen, name !== undefined);
     const report = await validateSources(model, sources, {
       ...optionsOf(model, flags, chosen),
       signal: stop.signal,

@@ -48,7 +48,9 @@ export const logFilesOf = (
     const files = logsIn(path, warn);
     if (files.length > 0 || mayBeEmpty) return files;
     const isCluster = isNodeFolder(path) || isNodeFolder(join(path, "n0"));
-    const remedy = isCluster ? "a cluster writes them with --trace DIR" : "name its logs as arguments";
+    const remedy = isCluster
+      ? "a cluster writes them with --trace DIR"
+      : "name its logs as arguments";
     throw new UsageError(`${path}: a folder without ${NAMES} files; ${remedy}`);
   };
   return paths.flatMap(filesOf).filter((file) => {

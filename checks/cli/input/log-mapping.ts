@@ -2,6 +2,7 @@
 import { setTimeout } from "node:timers/promises";
 import { mappingOf, MAPPINGS } from "../../../impl/logs/index.ts";
 import { validateMapping } from "../../analyses/validate/input/options.ts";
+import { iteratorOf } from "../../analyses/validate/lines/feed.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/records.ts";
@@ -81,12 +82,9 @@ class Head implements LogSource {
   readonly #rest: AsyncIterator<Batch> | Iterator<Batch>;
   readonly #held: Batch[] = [];
 
-  constructor({ name, batches }: LogSource) {
-    this.name = name;
-    const rest = (this.#rest =
-      Symbol.asyncIterator in batches
-        ? batches[Symbol.asyncIterator]()
-        : batches[Symbol.iterator]());
+  constructor(source: LogSource) {
+    this.name = source.name;
+    const rest = (this.#rest = iteratorOf(source));
     const next = async () =>
       this.#held.length > 0 ? { value: this.#held.shift()! } : await rest.next();
     const close = async () => (await rest.return?.()) ?? { done: true as const, value: undefined };

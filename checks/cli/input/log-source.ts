@@ -2,6 +2,7 @@
 import { closeSync, constants, createReadStream, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
+import { setTimeout } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
 import { UsageError } from "../../base/errors.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
@@ -91,34 +92,18 @@ async function* uncompressed(chunks: AsyncGenerator<Buffer, void>): AsyncGenerat
   }
 }
 
-/** How long a silent pipe may keep the check from its other logs and its limits. */
-const PATIENCE_MS = 50;
+/** How long a pipe may keep the check from its other logs and its limits. */
+const PATIENCE_MS = 5;
 
-/** Yields an empty batch whenever the next one takes long. */
+/** Yields empty batches while the next one is late. */
 async function* neverBlocking(batches: Batches, ending?: AbortSignal): Batches {
-  let wake = (): void => {};
-  while (ending?.aborted !== true) {
-    const next = batches.next();
-    let isSettled = false;
-    // Not Promise.race, which would leave a callback on `next` for each time that it is late.
-    const settle = (): void => {
-      isSettled = true;
-      wake();
-    };
-    next.then(settle, settle);
-    const arrives = (): Promise<boolean> =>
-      new Promise((resolve) => {
-        const timer = setTimeout(() => wake(), isSettled ? 0 : PATIENCE_MS);
-        wake = () => {
-          clearTimeout(timer);
-          resolve(isSettled);
-        };
-      });
-    while (!(await arrives())) {
-      if (ending?.aborted) return;
-      yield [];
-    }
-    const { done, value } = await next;
+  const isEnding = (): boolean => ending?.aborted === true;
+  while (!isEnding()) {
+    const state = { next: batches.next(), isSettled: false };
+    const settled = Promise.allSettled([state.next]).then(() => (state.isSettled = true));
+    await Promise.race([settled, setTimeout(PATIENCE_MS)]);
+    for (; !state.isSettled; yield []) if (isEnding()) return;
+    const { done, value } = await state.next;
     if (done === true) return;
     yield value;
   }

@@ -23,7 +23,10 @@ const OBJECT: Rule = ["an object", isRecord];
 const OF_LOGS: Rules<LogOptions> = {
   scenario: NAME,
   parameters: OBJECT,
-  nodes: ["a list of names", (value) => isListOf(value, (one) => isText(one) || Number.isFinite(one))],
+  nodes: [
+    "a list of names",
+    (value) => isListOf(value, (one) => isText(one) || Number.isFinite(one)),
+  ],
   unlogged: NAMES,
   maxUnlogged: whole(1),
 };
@@ -48,6 +51,7 @@ const OF_CHECKS: Rules<ValidateOptions> = {
   maxMemory: ["a positive number of MiB", isPositive],
   timeout: SECONDS,
   signal: SIGNAL,
+  follow: SIGNAL,
   onLines: FUNCTION,
 };
 

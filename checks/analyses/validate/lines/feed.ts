@@ -14,41 +14,52 @@ interface Reader {
   readonly name: string;
   readonly batches: AsyncIterator<Batch> | Iterator<Batch>;
   isDone: boolean;
+  /** Whether it had no new line in this round of reading. */
+  isIdle: boolean;
   /** Lines that continue a node's log, while an earlier source still has lines of that node. */
   held: Batch | null;
 }
+
+export const iteratorOf = ({ batches }: LogSource): Reader["batches"] =>
+  Symbol.asyncIterator in batches ? batches[Symbol.asyncIterator]() : batches[Symbol.iterator]();
 
 export class Feed {
   readonly logs: readonly NodeLog[];
   /** The number of lines of other loggers. */
   skipped = 0;
   readonly #setup: Setup;
-  readonly #readers: readonly Reader[];
+  readonly #sources: readonly LogSource[];
+  readonly #isFollowing: boolean;
+  readonly #readers: Reader[] = [];
   readonly #translators: readonly Translator[];
   /** By node: the source of its latest line. */
   readonly #owners: (Reader | undefined)[] = [];
 
-  constructor(setup: Setup, sources: readonly LogSource[]) {
-    this.#setup = setup;
+  /** @param sources may gain more while it is read. */
+  constructor(setup: Setup, sources: readonly LogSource[], isFollowing: boolean) {
+    [this.#setup, this.#sources, this.#isFollowing] = [setup, sources, isFollowing];
     this.logs = setup.instance.nodes.map((node) => new NodeLog(node));
     this.#translators = this.logs.map((log) => new Translator(setup, log));
-    this.#readers = sources.map(({ name, batches }) => ({
-      name,
-      batches:
-        Symbol.asyncIterator in batches
-          ? batches[Symbol.asyncIterator]()
-          : batches[Symbol.iterator](),
-      isDone: false,
-      held: null,
-    }));
+  }
+
+  /** Whether all sources have ended. */
+  get isDone(): boolean {
+    const readers = this.#readers;
+    return readers.length === this.#sources.length && readers.every(({ isDone }) => isDone);
   }
 
   /**
    * Restocks the sources, and reads at least one more batch for each of the nodes in `needed`.
    * @param cursorOf the number of a node's lines that the search has explained
+   * @returns whether a source had new lines, or has ended
    * @throws UsageError with file and line, for a malformed line
    */
-  async read(cursorOf: (node: number) => number, needed: readonly number[]): Promise<void> {
+  async read(cursorOf: (node: number) => number, needed: readonly number[]): Promise<boolean> {
+    for (const source of this.#sources.slice(this.#readers.length)) {
+      const [{ name }, batches] = [source, iteratorOf(source)];
+      this.#readers.push({ name, batches, isDone: false, isIdle: false, held: null });
+    }
+    let hasNews = false;
     const owners = needed.map((node) => this.#owners[node]);
     const needsAll = owners.some((owner) => owner === undefined || owner.isDone);
     for (const reader of this.#readers) {
@@ -58,18 +69,28 @@ export class Feed {
             sum + (this.#owners[node] === reader ? log.length - cursorOf(node) : 0),
           0,
         );
+      reader.isIdle = false;
       let isNeeded = needsAll || owners.includes(reader);
       // A source of other loggers' lines alone never fills its stock.
       for (let read = 0; !reader.isDone && read < STOCK && (isNeeded || stock() < STOCK);) {
         const count = await this.#readBatch(reader);
+        hasNews ||= count > 0 || reader.isDone;
         if (count === 0) break;
         [read, isNeeded] = [read + count, false];
       }
     }
-    const isHeld = this.#readers.some(({ held }) => held !== null);
-    const areDone = this.#readers.every(({ isDone }) => isDone);
+    return hasNews;
+  }
+
+  /** Marks the logs to which no line will be added. */
+  markEnds(): void {
+    const { isDone } = this;
+    // Any node's log may continue in a source whose own nodes are not known yet.
+    const mayContinue =
+      this.#isFollowing ||
+      this.#readers.some((one) => one.held !== null || !(one.isDone || this.#owners.includes(one)));
     this.logs.forEach((log, node) => {
-      log.isEnded = areDone || (this.#owners[node]?.isDone === true && !isHeld);
+      log.isEnded = isDone || (this.#owners[node]?.isDone === true && !mayContinue);
     });
   }
 
@@ -84,6 +105,7 @@ export class Feed {
       const next = await reader.batches.next();
       reader.isDone = next.done === true;
       batch = next.done === true ? [] : next.value;
+      reader.isIdle = batch.length === 0;
     }
     const count = batch.findIndex((line) => !this.#add(reader, line));
     reader.held = count === -1 ? null : batch.slice(count);
@@ -102,7 +124,9 @@ export class Feed {
       if (owner !== reader) {
         if (this.#readers.indexOf(owner) > this.#readers.indexOf(reader))
           throw new UsageError(`${node.id} also has lines in ${owner.name}: join the two files`);
-        if (!owner.isDone) return false;
+        // A followed file never ends. It is left if it has nothing new after this line was read.
+        const isLeft = this.#isFollowing && owner.isIdle && reader.held !== null;
+        if (!owner.isDone && !isLeft) return false;
       }
       this.#owners[node.index] = reader;
       this.#translators[node.index]!.add(reader.name, line);

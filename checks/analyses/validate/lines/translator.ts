@@ -9,7 +9,13 @@ import { fieldNamesOf } from "../../../model/restarts.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";
 import { described } from "../../../model/schema/print.ts";
 import type { StructShape } from "../../../model/schema/shape.ts";
-import type { LogLine, LogSend, LogStep, ParsedLine } from "../../../results/log.ts";
+import {
+  LOGGER_FIELDS,
+  type LogLine,
+  type LogSend,
+  type LogStep,
+  type ParsedLine,
+} from "../../../results/log.ts";
 import { type Handler, withoutFields } from "./handlers.ts";
 import { type ExpectedSend, isRestart, type Line, type NodeLog, type Step } from "./line.ts";
 import { callMapping, type Setup } from "./setup.ts";
@@ -57,10 +63,15 @@ const listAt = <T>(path: string, value: readonly T[] | null | undefined): readon
   return value;
 };
 
+const isOfLogger = (key: string, value: unknown): boolean =>
+  LOGGER_FIELDS.includes(key) && (typeof value === "string" || typeof value === "number");
+
 /** A misspelt key would silently check nothing. */
 const expectKeys = (path: string, value: unknown, known: readonly string[]): void => {
-  for (const key in objectAt(path, value))
-    if (!known.includes(key)) throw new UsageError(unknownName("field", key, known, { of: path }));
+  const fields = objectAt(path, value);
+  for (const key in fields)
+    if (!known.includes(key) && !(known === LINE_KEYS && isOfLogger(key, fields[key])))
+      throw new UsageError(unknownName("field", key, known, { of: path }));
 };
 
 /** Translates the lines of one node, in order. */

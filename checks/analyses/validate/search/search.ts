@@ -121,6 +121,16 @@ export class Search {
       : obstacles.filter(({ node }) => node === failure.node);
   }
 
+  /** Decides what need not wait for more lines, which a growing log may be slow to give. */
+  decideEarly(): void {
+    const { run, logs } = this.parts;
+    const { tip } = run;
+    const isCaughtUp = logs.every((log, node) => run.nodes[node]!.cursor === log.length);
+    if (isCaughtUp && tip.violation !== null) this.outcome = "violated";
+    else if (this.#isRefuted()) this.outcome = "not-explained";
+    else if (run.tip !== tip) run.goTo(tip);
+  }
+
   obstacles(): readonly Obstacle[] {
     return obstaclesOf({ ...this.parts, names: this.parts.setup.names }, this.parts.logs);
   }
