@@ -35,6 +35,7 @@ const OPTIONS: Readonly<Record<string, string>> = {
   "--output-file": "--output --out -o",
   "--coverage": "--verbose -v",
   "--impl": "--implementation --adapter",
+  "--follow": "--tail --watch -f -F",
 };
 
 const isAmong = (words: string, word: string): boolean => words.split(" ").includes(word);

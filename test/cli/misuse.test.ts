@@ -27,6 +27,15 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["list", "-v"], 'unknown option "-v" of list; did you mean "strategos --version"?'],
     [["check", "--hlp"], 'unknown option "--hlp" of check; did you mean "--help"?'],
     [["check", "x", "--symmetry"], 'unknown option "--symmetry" of check'],
+    [["validate", twoPhase], "missing required argument 'LOG'"],
+    [["validate", twoPhase, "nowhere.jsonl"], "nowhere.jsonl: no such file"],
+    [["validate", twoPhase, "templates"], "templates: a folder without *.jsonl"],
+    [["validate", twoPhase, "x", "--mapping", "nothing"], 'unknown mapping "nothing"'],
+    [["validate", twoPhase, "x", "--mapping", twoPhase], "two-phase.ts exports no mapping"],
+    [["validate", twoPhase, "x", "--nodes", "a,,b"], "--nodes: expected names separated by commas"],
+    [["validate", twoPhase, "x", "--window", "0"], "--window: expected a whole number of at least"],
+    [["validate", twoPhase, "x", "--watch"], '"--watch" of validate; did you mean "--follow"?'],
+    [["validate", twoPhase, "x", "--force"], "--force is for --out only"],
     [["check"], "name a MODEL, or give --all"],
     [["check", "--all", "--bug", "x"], "--all cannot be combined with --bug"],
     [["check", "--all", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
@@ -161,7 +170,14 @@ describe("help", () => {
     expect(groups).toEqual([
       ["Checking a model:", "check", "simulate", "bounds"],
       ["Understanding a result:", "replay", "witness", "scenes"],
-      ["Real code and recorded histories:", "conform", "test", "linearize", "transactions"],
+      [
+        "Real code and recorded histories:",
+        "conform",
+        "validate",
+        "test",
+        "linearize",
+        "transactions",
+      ],
       ["Running a protocol:", "cluster", "serve", "node"],
       ["The catalogue:", "list", "gallery", "compare", "split-brain"],
       ["Projects and CI:", "init", "merge"],
@@ -169,15 +185,20 @@ describe("help", () => {
     ]);
   });
 
-  it.each([[[]], [["list"]], [["check"]], [["bounds"]], [["replay"]], [["conform"]]])(
-    "for %j has an example",
-    async (command) => {
-      const { status, out, err } = await strategos([...command, "--help"]);
-      expect({ status, err }).toEqual({ status: 0, err: "" });
-      expect(out).toContain(["Usage: strategos", ...command].join(" "));
-      expect(out).toMatch(/Example:\n {2}\$ strategos \w/);
-    },
-  );
+  it.each([
+    [[]],
+    [["list"]],
+    [["check"]],
+    [["bounds"]],
+    [["replay"]],
+    [["conform"]],
+    [["validate"]],
+  ])("for %j has an example", async (command) => {
+    const { status, out, err } = await strategos([...command, "--help"]);
+    expect({ status, err }).toEqual({ status: 0, err: "" });
+    expect(out).toContain(["Usage: strategos", ...command].join(" "));
+    expect(out).toMatch(/Example:\n {2}\$ strategos \w/);
+  });
 });
 
 describe("a module that cannot be loaded as a model", () => {
