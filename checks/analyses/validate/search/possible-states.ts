@@ -1,5 +1,5 @@
 /**
- * The states that one node may be in after each of its lines, judged by its own log alone. The set
+ * The states that one node may be in after each of its lines, given its own log alone. The set
  * may be too large, never too small: once it is empty, no run explains the line, whatever the other
  * nodes do. The search uses that to prune, and to reject a line without trying every run.
  */
