@@ -1,5 +1,6 @@
 /** The built-in mappings of `strategos validate`, by the name that `--mapping` takes. */
 import type { LogMapping } from "../../models/language/protocol.ts";
+import { startsTraceOf } from "../trace.ts";
 
 export interface BuiltInMapping {
   /** The name of the catalogue's model to which it translates. */
@@ -9,7 +10,13 @@ export interface BuiltInMapping {
   readonly load: () => Promise<{ readonly default: LogMapping }>;
 }
 
-export const MAPPINGS: Readonly<Record<string, BuiltInMapping>> = {};
+export const MAPPINGS: Readonly<Record<string, BuiltInMapping>> = {
+  raft: {
+    model: "raft-open",
+    recognises: (first) => startsTraceOf("raft", first),
+    load: () => import("./raft.ts"),
+  },
+};
 
 /** Returns the name of the mapping that recognises a first line, if there is one. */
 export const mappingOf = (first: unknown): string | undefined =>

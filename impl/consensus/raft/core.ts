@@ -24,6 +24,9 @@ export interface RaftTypes extends LogTypes {
 }
 
 export interface RaftView extends LogView {
+  readonly votedFor: number | null;
+  /** The term of the last entry. */
+  readonly lastTerm: number;
   readonly outgoing: readonly number[];
   readonly learners: readonly number[];
   /** On the leader: the index up to which each peer has its log. */
@@ -67,16 +70,18 @@ export class RaftCore implements LogCore<RaftTypes> {
   }
 
   view(): RaftView {
-    const { term, log, leadership } = this.raft;
+    const { term, votedFor, log, leadership } = this.raft;
     const { voters, outgoing, learners } = log.membership;
     const matches = leadership?.peers.map((peer) => [peer, leadership.progressOf(peer)?.match]);
     return {
       role: this.#role,
       leader: this.leader,
       term,
+      votedFor,
       snapshot: log.snapshot.index,
       commit: log.commit,
       last: log.lastIndex,
+      lastTerm: log.last.term,
       voters,
       outgoing,
       learners,
