@@ -37,6 +37,8 @@ export interface ExpectedSend {
   readonly fields: Fields;
 }
 
+export const isReceive = (step: Step): boolean => step.handler?.kind === "message";
+
 export const isRestart = (line: Line): boolean => line.steps[0]?.handler?.kind === "restart";
 
 /** The lines of one node that have been read, and that the search may still need. */

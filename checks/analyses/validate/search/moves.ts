@@ -5,7 +5,7 @@
  */
 import { initialOutcomes, mayStart } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
-import { isRestart, type Line, type NodeLog } from "../lines/line.ts";
+import { isReceive, isRestart, type Line, type NodeLog } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
 import { matches } from "../lines/values.ts";
 import type { Network } from "./network.ts";
@@ -131,7 +131,9 @@ export class Moves {
   /** The moves of all nodes. Lines are tried in the order of their numbers, which one file may keep. */
   *all(obstacles: readonly Obstacle[]): Generator<Move | null> {
     const { nodes } = this.#parts.setup.instance;
+    // A later receive of a line may only be waiting because of the message that an earlier one took.
     const pending = obstacles
+      .filter(({ line, awaited }) => awaited === null || awaited !== line.steps.find(isReceive))
       .toSorted((a, b) => a.line.number - b.line.number)
       .map(({ node }) => node);
     const unread = nodes.filter(({ index }) => this.isUnread(index));
@@ -176,8 +178,7 @@ export class Moves {
 
   #identifiesInputs(node: number, { steps }: Line): boolean {
     for (const step of steps)
-      if (step.handler?.kind === "message" && !this.#parts.network.identifies(node, step))
-        return false;
+      if (isReceive(step) && !this.#parts.network.identifies(node, step)) return false;
     return !this.receivesUnlogged(node);
   }
 

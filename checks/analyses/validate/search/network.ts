@@ -46,6 +46,8 @@ class Channel {
   /** The position after the latest send that was received, in all and for each queue. */
   next = 0;
   readonly nextOf = new Map<string, number>();
+  /** No send before this position is deliverable. */
+  spent = 0;
 
   get length(): number {
     return this.dropped + this.sends.length;
@@ -104,48 +106,52 @@ export class Network {
     const channel = this.#channels[envelope.to]![envelope.from]!;
     const message = this.#find(envelope)!;
     const { queue } = message.kind;
-    const [ofMessage, ofChannel] = [message.next, channel.next];
+    const [ofMessage, ofChannel, spent] = [message.next, channel.next, channel.spent];
     const ofQueue = queue === null ? 0 : (channel.nextOf.get(queue) ?? 0);
     message.next = positionOf(channel, message)! + 1;
     channel.next = Math.max(channel.next, message.next);
     if (queue !== null) channel.nextOf.set(queue, message.next);
     return () => {
-      [message.next, channel.next] = [ofMessage, ofChannel];
+      [message.next, channel.next, channel.spent] = [ofMessage, ofChannel, spent];
       if (queue !== null) channel.nextOf.set(queue, ofQueue);
     };
   }
 
   /** Whether a step's sender and fields identify its message, so that no later send can differ. */
-  identifies(to: number, { handler, from, fields }: Step): boolean {
-    return from !== null && countOf(fields) >= this.#kinds[to]!.get(handler!.tag)!.fields;
+  identifies(to: number, step: Step): boolean {
+    return step.from !== null && this.#showsAll(to, step);
   }
 
-  /** The distinct messages that a logged step may receive now, oldest first. */
+  /** The distinct messages that a logged step may receive now. */
   matching(to: number, step: Step): readonly Envelope[] {
     const { tag } = step.handler!;
     const fits = ({ shown }: Envelope) => matches(step.fields, shown, this.#setup.names);
-    if (!this.identifies(to, step)) return this.deliverable(to, tag, step.from).filter(fits);
-    const channel = this.#channels[to]![step.from!]!;
+    if (!this.#showsAll(to, step)) return this.deliverable(to, tag, step.from).filter(fits);
     const found: Envelope[] = [];
-    for (const message of channel.byHash.get(step.hash) ?? []) {
-      const { envelope } = message;
-      if (envelope.tag === tag && positionOf(channel, message) !== undefined && fits(envelope))
-        found.push(envelope);
-    }
+    for (const channel of this.#channelsTo(to, step.from))
+      for (const message of channel.byHash.get(step.hash) ?? []) {
+        const { envelope } = message;
+        if (envelope.tag === tag && positionOf(channel, message) !== undefined && fits(envelope))
+          found.push(envelope);
+      }
     return found;
   }
 
   /** The distinct messages with a tag that a node may receive now: new ones first, oldest first. */
   deliverable(to: number, tag: string, from: number | null = null): readonly Envelope[] {
-    const channels = this.#channels[to]!.filter((_, sender) => (from ?? sender) === sender);
-    const messages = channels.flatMap((channel) =>
-      channel.sends.filter(
-        (message, at) =>
-          message.envelope.tag === tag && positionOf(channel, message) === channel.dropped + at,
-      ),
-    );
-    const isRepeated = ({ next, sends }: Message) => Number(next > sends.at(-1)!);
-    return messages.sort((a, b) => isRepeated(a) - isRepeated(b)).map(({ envelope }) => envelope);
+    const [fresh, repeated]: [Envelope[], Envelope[]] = [[], []];
+    for (const channel of this.#channelsTo(to, from)) {
+      const { sends, dropped, length } = channel;
+      for (let position = Math.max(channel.spent, dropped); position < length; position++) {
+        const message = sends[position - dropped]!;
+        const first = positionOf(channel, message) ?? Infinity;
+        const isSpent = first > position && !message.kind.mayRepeat;
+        if (isSpent && position <= Math.max(channel.spent, dropped)) channel.spent = position + 1;
+        if (first === position && message.envelope.tag === tag)
+          (message.next > position ? repeated : fresh).push(message.envelope);
+      }
+    }
+    return [...fresh, ...repeated];
   }
 
   /** The sends from one node to another that are still kept, in order, and the number of others. */
@@ -174,6 +180,15 @@ export class Network {
           forgetIfUnsent(channel, message);
         }
       }
+  }
+
+  #showsAll(to: number, { handler, fields }: Step): boolean {
+    return countOf(fields) >= this.#kinds[to]!.get(handler!.tag)!.fields;
+  }
+
+  #channelsTo(to: number, from: number | null): readonly Channel[] {
+    const channels = this.#channels[to]!;
+    return from === null ? channels : [channels[from]!];
   }
 
   #find(envelope: Envelope): Message | undefined {

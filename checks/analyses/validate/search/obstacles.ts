@@ -1,6 +1,6 @@
 /** What keeps the nodes of a run from taking their next lines. */
 import type { Node } from "../../../model/instance.ts";
-import type { Line, NodeLog, Step } from "../lines/line.ts";
+import { isReceive, type Line, type NodeLog, type Step } from "../lines/line.ts";
 import { matches, type Names } from "../lines/values.ts";
 import type { Network, Receipt } from "./network.ts";
 import type { Run, Undoing } from "./run.ts";
@@ -21,9 +21,9 @@ export interface Obstacle {
 export const awaitedStep = (network: Network, node: number, { steps }: Line): Step | null => {
   let awaited: Step | null = null;
   const receipts: Receipt[] = [];
-  const last = steps.findLast(({ handler }) => handler?.kind === "message");
+  const last = steps.findLast(isReceive);
   for (const step of steps) {
-    if (awaited !== null || step.handler?.kind !== "message") continue;
+    if (awaited !== null || !isReceive(step)) continue;
     const [envelope] = network.matching(node, step);
     if (envelope === undefined) awaited = step;
     else if (step !== last) receipts.push(network.receive(envelope));
@@ -32,7 +32,7 @@ export const awaitedStep = (network: Network, node: number, { steps }: Line): St
   return awaited;
 };
 
-/** The obstacle of each node that has a line left, the likeliest cause of the others first. */
+/** The obstacle of each node that has a line left. */
 export const obstaclesOf = (
   { run, network, names }: { readonly run: Run; readonly network: Network; readonly names: Names },
   logs: readonly NodeLog[],
@@ -50,13 +50,17 @@ export const obstaclesOf = (
     }
     return null;
   };
-  const obstacles = logs.flatMap((log): Obstacle[] => {
+  return logs.flatMap((log): Obstacle[] => {
     const { node } = log;
     const line = log.at(run.nodes[node.index]!.cursor);
     if (line === undefined) return [];
     const awaited = awaitedStep(network, node.index, line);
     return [{ node, line, awaited, undone: awaited && undoneSend(node.index, awaited) }];
   });
+};
+
+/** Sorts the obstacles of a run that cannot go on: the likeliest cause of the others first. */
+export const byCause = (network: Network, obstacles: readonly Obstacle[]): readonly Obstacle[] => {
   const obstacleOf = (node: number | null) => obstacles.find((one) => one.node.index === node);
   const isInCycle = (first: Obstacle): boolean => {
     let next: Obstacle | undefined = first;

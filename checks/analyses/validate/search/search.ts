@@ -7,12 +7,12 @@ import { Interrupted, InvalidModel } from "../../../base/errors.ts";
 import { firstIndex } from "../../../base/sorted.ts";
 import { enterModel, leaveModel } from "../../../model/determinism.ts";
 import type { Node } from "../../../model/instance.ts";
-import type { NodeLog } from "../lines/line.ts";
+import { isReceive, type NodeLog } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
 import type { Invariants } from "./invariants.ts";
 import { type Choices, Moves, type Parts } from "./moves.ts";
 import { Network } from "./network.ts";
-import { type Obstacle, obstaclesOf } from "./obstacles.ts";
+import { byCause, type Obstacle, obstaclesOf } from "./obstacles.ts";
 import { PossibleStates } from "./possible-states.ts";
 import { type Move, type Point, Run } from "./run.ts";
 import { Stepper } from "./stepper.ts";
@@ -115,7 +115,7 @@ export class Search {
     const failure = this.#failure;
     if (failure === null) return [];
     this.parts.run.goTo(failure.point);
-    const obstacles = this.obstacles();
+    const obstacles = byCause(this.parts.network, this.obstacles());
     return failure.node === null
       ? obstacles
       : obstacles.filter(({ node }) => node === failure.node);
@@ -177,7 +177,7 @@ export class Search {
         ({ node, line, awaited }) =>
           this.#moves.receivesUnlogged(node.index) ||
           awaited?.from === null ||
-          (awaited === null && line.steps.some(({ handler }) => handler?.kind === "message")),
+          (awaited === null && line.steps.some(isReceive)),
       );
       this.needed = unread.filter((node) => awaitsAny || isSender(node));
       if (this.needed.length > 0) return;
@@ -186,7 +186,7 @@ export class Search {
     if (first !== null || this.parts.setup.bounds.unlogged.length > 0)
       this.#remember(run.tip, choices);
     if (first !== null) return this.#take(first);
-    const { undone } = obstacles[0]!;
+    const undone = obstacles.find((one) => one.undone !== null)?.undone ?? null;
     if (undone === null) return this.#fail(null, run.tip.position);
     // If the restart had to undo the send, it is the cause. Otherwise this run was a wrong guess.
     const { unfit, position } = undone.undoing;
