@@ -1,6 +1,7 @@
 /** The built-in mappings of `strategos validate`, by the name that `--mapping` takes. */
 import type { LogMapping } from "../../models/language/protocol.ts";
 import { startsTraceOf } from "../trace.ts";
+import { eventOf } from "./etcd/event.ts";
 
 export interface BuiltInMapping {
   /** The name of the catalogue's model to which it translates. */
@@ -11,6 +12,11 @@ export interface BuiltInMapping {
 }
 
 export const MAPPINGS: Readonly<Record<string, BuiltInMapping>> = {
+  etcd: {
+    model: "raft-open",
+    recognises: (first) => eventOf(first)?.conf !== undefined,
+    load: () => import("./etcd.ts"),
+  },
   raft: {
     model: "raft-open",
     recognises: (first) => startsTraceOf("raft", first),

@@ -82,9 +82,9 @@ const Chosen = int(0, "entries");
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    servers: int(1, 10),
+    servers: int(1, 16),
     /** How many of the servers are the founding voters. */
-    voters: int(1, 10),
+    voters: int(1, 16),
     /** When a configuration takes effect on a server. */
     effective: S.Literal("appended", "applied"),
     /** The highest index that a search chooses. */

@@ -20,6 +20,10 @@ export interface LogStep {
   readonly state?: Fields | undefined;
   /** Says that this step and all earlier ones are durable, so that no restart undoes them. */
   readonly synced?: boolean | undefined;
+  /** Says that the program discards the message: it must have been sent, but no rule runs. */
+  readonly discarded?: boolean | undefined;
+  /** Sets fields of the state, on trust. Only a step before the node's first event may have it. */
+  readonly initial?: Fields | undefined;
 }
 
 export interface LogSend {
@@ -61,8 +65,15 @@ export interface LogOptions {
  * @typeParam Memory what `steps` remembers of a node's earlier lines
  */
 export interface LogMapping<Line = never, State = object, Memory = never> extends LogOptions {
+  /** Says that the log is one file, whose lines happened in that order even across nodes. */
+  readonly ordered?: boolean | undefined;
   /** The node that wrote a line; null or undefined skips the line. Default: its field `node`. */
   node?(line: Line): NodeName | null | undefined;
+  /**
+   * The names of nodes in a line, if `nodes` cannot list them in advance. A new name gets the first
+   * node of the model that has none; a number n prefers the nth.
+   */
+  names?(line: Line): readonly NodeName[];
   /** A line's sequence number, if it has one. Default: its field `seq`. */
   seq?(line: Line): number | undefined;
   /** The model's steps for a line, perhaps none. Default: the line is a `LogLine`. */

@@ -29,6 +29,8 @@ const step = {
   sends: optional(S.Array(Send), "Some of the messages that the step sends."),
   state: optional(Fields, "Some fields of the state after the step."),
   synced: optional(S.Boolean, "This step and all earlier ones are durable."),
+  discarded: optional(S.Boolean, "The message must have been sent, but no rule runs."),
+  initial: optional(Fields, "Sets fields of the state, on trust, before the node's first event."),
 };
 
 const Ignored = S.Union(S.String, S.JsonNumber).annotations({

@@ -33,7 +33,9 @@ const OF_LOGS: Rules<LogOptions> = {
 
 const OF_MAPPINGS: Rules<LogMapping> = {
   ...OF_LOGS,
+  ordered: ["true or false", (value) => typeof value === "boolean"],
   node: FUNCTION,
+  names: FUNCTION,
   seq: FUNCTION,
   steps: FUNCTION,
   view: FUNCTION,

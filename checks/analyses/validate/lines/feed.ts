@@ -37,6 +37,8 @@ export class Feed {
 
   /** @param sources may gain more while it is read. */
   constructor(setup: Setup, sources: readonly LogSource[], isFollowing: boolean) {
+    if (setup.mapping.ordered === true && sources.length > 1)
+      throw new UsageError(`the mapping is ordered: expected one log, actual ${sources.length}`);
     [this.#setup, this.#sources, this.#isFollowing] = [setup, sources, isFollowing];
     this.logs = setup.instance.nodes.map((node) => new NodeLog(node));
     this.#translators = this.logs.map((log) => new Translator(setup, log));

@@ -6,12 +6,12 @@ import type { LogMapping } from "../../../results/log.ts";
 import { REDUCTIONS } from "../../../results/trace.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
 import { type Handler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
-import type { Names } from "./values.ts";
 
 export interface Setup {
   readonly instance: Instance;
   readonly mapping: LogMapping<unknown, object, object>;
-  readonly names: Names;
+  /** It grows if the mapping has `names`. */
+  readonly names: Map<string, string>;
   /** By node. */
   readonly handlers: readonly Handlers[];
   /** By node: the events that may happen without a line. */
@@ -46,7 +46,7 @@ export const setupOf = (model: Model, scenario: string, options: ValidateOptions
   return { instance, mapping, names, handlers, unlogged, bounds };
 };
 
-const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]): Names => {
+const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]) => {
   if (given.length > everyone.length)
     throw new UsageError(`nodes: ${given.length} names, but the model has ${everyone.join(", ")}`);
   const names = new Map<string, string>(everyone.map((id) => [id, id]));
@@ -57,6 +57,17 @@ const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]):
     names.set(name, everyone[index]!);
   });
   return names;
+};
+
+/** Gives a name that is new to a node that has none yet. @throws UsageError if none is left */
+export const addName = ({ instance, names }: Setup, name: string): void => {
+  if (names.has(name)) return;
+  const { everyone } = instance.setting;
+  const named = [...names].flatMap(([other, id]) => (other === id ? [] : [id]));
+  const id = [everyone[Number(name) - 1], ...everyone].find((one) => one && !named.includes(one));
+  if (id === undefined)
+    throw new UsageError(`node ${name} is one too many: the model has ${everyone.length} nodes`);
+  names.set(name, id);
 };
 
 /** Calls a function of the mapping. @throws UsageError if it throws */

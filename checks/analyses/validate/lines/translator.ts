@@ -18,10 +18,10 @@ import {
 } from "../../../results/log.ts";
 import { type Handler, withoutFields } from "./handlers.ts";
 import { type ExpectedSend, isRestart, type Line, type NodeLog, type Step } from "./line.ts";
-import { callMapping, type Setup } from "./setup.ts";
+import { addName, callMapping, type Setup } from "./setup.ts";
 import { countOf, type Fields, fieldsOf, hashOf, nodeOf } from "./values.ts";
 
-const STEP_KEYS = ["on", "from", "fields", "sends", "state", "synced"];
+const STEP_KEYS = ["on", "from", "fields", "sends", "state", "synced", "discarded", "initial"];
 const LINE_KEYS = [...STEP_KEYS, "version", "node", "seq", "steps"];
 const NONE: readonly never[] = [];
 const NO_FIELDS: Fields = Object.freeze({});
@@ -32,7 +32,10 @@ export const writerOf = (setup: Setup, value: unknown): Node | null => {
   if (value === undefined) return null;
   if (mapping.node !== undefined) {
     const name = callMapping("node", () => mapping.node!(value));
-    return name === null || name === undefined ? null : nodeNamed(setup, name, "node");
+    if (name === null || name === undefined) return null;
+    for (const one of callMapping("names", () => mapping.names?.(value) ?? NONE))
+      addName(setup, String(one));
+    return nodeNamed(setup, name, "node");
   }
   if (!isPlainObject(value)) return null;
   const isStep = mapping.steps === undefined && ("on" in value || "steps" in value);
@@ -85,6 +88,7 @@ export class Translator {
   #before: unknown;
   #seq: number | undefined;
   #isDown = false;
+  #hasEvents = false;
 
   constructor(setup: Setup, log: NodeLog) {
     [this.#setup, this.#log, this.#node] = [setup, log, log.node];
@@ -173,11 +177,20 @@ export class Translator {
       events: handler === null ? NONE : this.#eventsOf(handler, fields, from),
       sends: listAt("sends", step.sends).map((send) => this.#sendOf(send)),
       state,
-      isSynced: step.synced === true,
+      isSynced: step.synced === true || handler?.kind === "start",
     };
   }
 
-  #handlerOf({ on }: LogStep, at: number): Handler | null {
+  #initial(given: Fields): Handler {
+    if (this.#hasEvents) throw new UsageError("initial must precede the first event of its node");
+    const fields = fieldsOf(this.#node.shape, given, this.#setup.names, "initial");
+    const rule = (state: object) => ({ state: { ...state, ...fields }, sends: NONE });
+    return withoutFields("start", this.#node, "start", [rule]);
+  }
+
+  #handlerOf({ on, initial, discarded }: LogStep, at: number): Handler | null {
+    this.#hasEvents ||= on !== undefined && on !== null;
+    if (initial !== undefined) return this.#initial(objectAt("initial", initial));
     if (on === undefined || on === null) return null;
     if (typeof on !== "string") throw wrong("on", "text", on);
     const { index, id, role } = this.#node;
@@ -193,7 +206,11 @@ export class Translator {
     if (this.#isDown && handler.kind !== "restart")
       throw new UsageError(`${id} has crashed: expected Restart, actual ${on}`);
     this.#isDown = handler.kind === "crash";
-    return handler;
+    if (typeof (discarded ?? false) !== "boolean")
+      throw wrong("discarded", "true or false", discarded);
+    if (discarded !== true) return handler;
+    if (handler.kind !== "message") throw new UsageError(`discarded: ${on} is not a message`);
+    return { ...handler, rules: [() => null] };
   }
 
   #fieldsOf({ kind, tag, shape }: Handler, given: Fields): Fields {

@@ -79,6 +79,15 @@ export class Moves {
     return this.nextLine(node) === undefined && !this.#parts.logs[node]!.isEnded;
   }
 
+  /** Whether a line must wait for an earlier one of another node, since the log is ordered. */
+  isEarly({ number }: Line): boolean {
+    const { setup, logs } = this.#parts;
+    return (
+      setup.mapping.ordered === true &&
+      logs.some((_, node) => (this.nextLine(node)?.number ?? Infinity) < number)
+    );
+  }
+
   /** A node whose next line depends on no future send; null if there is none. */
   independentNode(): Node | null {
     const { setup, network } = this.#parts;
@@ -88,7 +97,8 @@ export class Moves {
     for (let count = 0; count < nodes.length; count++) {
       const node = nodes[(this.#turn = (this.#turn + 1) % nodes.length)]!;
       const line = this.nextLine(node.index);
-      if (line === undefined || !this.#identifiesInputs(node.index, line)) continue;
+      if (line === undefined || this.isEarly(line)) continue;
+      if (!this.#identifiesInputs(node.index, line)) continue;
       const step = awaitedStep(network, node.index, line);
       if (step !== null) awaited.push(step.from);
       else if (this.#isAhead(node.index)) ahead.push(node);
@@ -160,7 +170,8 @@ export class Moves {
     yield* others;
     for (const node of unread) {
       if (this.isUnread(node.index)) this.isPartial = true;
-      if (this.nextLine(node.index) === undefined) continue;
+      const line = this.nextLine(node.index);
+      if (line === undefined || this.isEarly(line)) continue;
       yield* this.direct(node);
       yield* this.indirect(node);
     }

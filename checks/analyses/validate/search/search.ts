@@ -132,7 +132,8 @@ export class Search {
   }
 
   obstacles(): readonly Obstacle[] {
-    return obstaclesOf({ ...this.parts, names: this.parts.setup.names }, this.parts.logs);
+    const all = obstaclesOf({ ...this.parts, names: this.parts.setup.names }, this.parts.logs);
+    return all.filter(({ line }) => !this.#moves.isEarly(line));
   }
 
   #proceed(): void {
