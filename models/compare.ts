@@ -207,6 +207,10 @@ export const leftOut: readonly {
     because: "they model one aspect of a protocol that is in the table.",
   },
   {
+    names: ["raft-open"],
+    because: "it is the Raft of the table, with its policy left open to explain logs.",
+  },
+  {
     names: [
       "raft-atomic",
       "raft-membership",

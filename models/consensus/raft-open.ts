@@ -19,15 +19,21 @@ import {
   always,
   become,
   cite,
+  each,
   empty,
+  equal,
   int,
   list,
   NodeId,
+  type Outcome,
   Peer,
   put,
   sometimes,
   vocabulary,
+  within,
 } from "../language/protocol.ts";
+import { holds } from "./shared/expected.ts";
+import { isObsoleteVote } from "./shared/leader-election.ts";
 import { isDistinct } from "./shared/promises.ts";
 import {
   between,
@@ -67,6 +73,18 @@ const Server = S.Struct({
 });
 export type Server = typeof Server.Type;
 
+/** What a restart may find on disk. `Recover` says how much of the log and commit index it does. */
+const DURABLE = [
+  "term",
+  "votedFor",
+  "snapshot",
+  "runs",
+  "last",
+  "configs",
+  "synced",
+  "commit",
+] as const;
+
 const History = S.Struct({
   /** The term of each election that was won, in ascending order. */
   elected: list(Term, 9),
@@ -74,11 +92,13 @@ const History = S.Struct({
   committed: Terms,
   /** For each term in which that log grew, the first index that was committed in it. */
   committedIn: list(Position, 9),
+  hasInstalled: S.Boolean,
 });
 type History = typeof History.Type;
 
-/** An index that a server chooses. A search tries all of them; a log may have any. */
+/** The indexes that a server may choose in a search. In a log, any index may occur. */
 const Chosen = int(0, "entries");
+const Entry = int(1, "entries");
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
@@ -88,13 +108,13 @@ const { model, observe, rules, to } = vocabulary({
     /** When a configuration takes effect on a server. */
     effective: S.Literal("appended", "applied"),
     /** The highest index that a search chooses. */
-    entries: int(0, 9),
+    entries: int(1, 9),
   }),
   history: History,
   roles: {
     server: {
       state: Server,
-      durable: ["term", "votedFor", "snapshot", "runs", "last", "configs", "synced", "commit"],
+      durable: DURABLE,
       receives: {
         /** `next` is the term that the election would have, which no server may adopt. */
         RequestPreVote: { next: Term },
@@ -122,15 +142,15 @@ const { model, observe, rules, to } = vocabulary({
         Campaign: {},
         Lead: {},
         StepDown: { term: int(0, 3) },
-        Sync: { index: Chosen },
+        Sync: { index: Entry },
         Replicate: { peer: Peer, prevIndex: Chosen, count: Chosen, commit: Chosen },
         Beat: { peer: Peer, commit: Chosen },
-        SendSnapshot: { peer: Peer, index: Chosen },
-        Acknowledge: { peer: Peer, index: Chosen },
+        SendSnapshot: { peer: Peer, index: Entry },
+        Acknowledge: { peer: Peer, index: Entry },
         Notify: { peer: Peer },
-        Commit: { index: Chosen },
+        Commit: { index: Entry },
         Apply: {},
-        Compact: { index: Chosen },
+        Compact: { index: Entry },
         Recover: { last: Chosen, commit: Chosen },
       },
       requests: {
@@ -165,9 +185,11 @@ export const configOf = (node: Server): Config => node.configs[inEffect(node)]!;
 
 type Voters = ReadonlySet<NodeId>;
 
+const isJoint = ({ outgoing }: Config): boolean => outgoing.size > 0;
+
 /** The sets of voters of which a quorum needs a majority each. */
-const halvesOf = ({ voters, outgoing }: Config): readonly Voters[] =>
-  outgoing.size === 0 ? [voters] : [voters, outgoing];
+const halvesOf = (config: Config): readonly Voters[] =>
+  isJoint(config) ? [config.voters, config.outgoing] : [config.voters];
 
 const majorityOf = (voters: Voters): number => (voters.size >> 1) + 1;
 
@@ -376,7 +398,7 @@ const withCommit = (history: History, node: Server): History => {
   const known = last < node.snapshot.index ? node : committed;
   const isNewTerm = node.term > (committedIn.at(-1)?.term ?? 0);
   return {
-    elected: history.elected,
+    ...history,
     committed: copyTerms(known, last, node, node.commit),
     committedIn: isNewTerm ? [...committedIn, { index: last + 1, term: node.term }] : committedIn,
   };
@@ -415,9 +437,111 @@ const commits = observe({
   history: ({ committed }) => committed,
 });
 
+const installs = observe({ history: ({ hasInstalled }) => hasInstalled });
+/** How a server left its previous configuration, once the change is committed and in effect. */
+const changes = observe({
+  server: (node) => {
+    const [previous, config] = [node.configs[inEffect(node) - 1], configOf(node)];
+    if (previous === undefined || config.index > node.commit || isJoint(config)) return null;
+    if (halvesOf(previous).every((voters) => equal(voters, config.voters))) return null;
+    return isJoint(previous) ? "jointly" : "directly";
+  },
+});
+
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
 const isStale = (node: Server, { term }: { readonly term: number }): boolean => term < node.term;
+
+const WITNESSES = [
+  "commits",
+  "elects-again",
+  "installs-a-snapshot",
+  "changes-members",
+  "leaves-joint-consensus",
+] as const;
+
+const reaching = (...reached: readonly (typeof WITNESSES)[number][]) => ({
+  outOfReach: WITNESSES.filter((witness) => !reached.includes(witness)),
+});
+
+/** A state constraint: logs of at most this length, and each election is won before the next. */
+const uncontested = (entries: number) =>
+  within(
+    observe({
+      server: ({ phase, term, last }) => ({
+        candidateIn: phase === "candidate" ? term : null,
+        fits: last <= entries,
+      }),
+      history: ({ elected }) => elected.length,
+    }),
+    ({ server, history }) => {
+      const terms = server.flatMap(({ candidateIn }) => candidateIn ?? []);
+      const isNext = terms.length <= 1 && terms.every((term) => term === history + 1);
+      return isNext && server.every(({ fits }) => fits);
+    },
+  );
+
+/** A state constraint: no crash or second term until the founding quorum has been replaced. */
+const afterReplacement = within(
+  observe({
+    server: (node, { up }) => ({
+      isCalm: up && node.term <= 1,
+      hasMovedOn: !overlap(node.configs[0]!, configOf(node)),
+    }),
+  }),
+  ({ server }) =>
+    server.every(({ isCalm }) => isCalm) || server.some(({ hasMovedOn }) => hasMovedOn),
+);
+
+const three = { parameters: { servers: 3 }, network: "set", symmetric: true } as const;
+const oneEntry = { ...three, within: uncontested(1) } as const;
+const twoEntries = {
+  ...three,
+  parameters: { servers: 3, entries: 2 },
+  within: uncontested(2),
+} as const;
+/** One founding voter, and a spare server. */
+const growing = { servers: 2, voters: 1, entries: 2, effective: "applied" } as const;
+const restarting = { faults: { crash: 1, restart: 1 } } as const;
+
+const quiet = { PreCampaign: 0, StepDown: 0, Notify: 0 };
+/** Only elections and replication. */
+const plain = { ...quiet, Beat: 0, SendSnapshot: 0, Compact: 0, Reconfigure: 0 };
+/** One message with entries and one acknowledgement: enough to commit once. */
+const once = { ...plain, Replicate: 1, Acknowledge: 1 };
+
+type Rules = typeof server;
+
+/** Runs a rule on a state in which some fields are false, so that a guard passes. */
+const pretending =
+  <Event, Context>(
+    rule: (node: Server, event: Event, context: Context) => Outcome<Server> | null,
+    falsify: (node: Server, event: Event) => Partial<Server>,
+  ) =>
+  (node: Server, event: Event, context: Context): Outcome<Server> | null => {
+    const lies = falsify(node, event);
+    const outcome = rule({ ...node, ...lies }, event, context);
+    const truths = Object.keys(lies).map((name) => [name, node[name as keyof Server]]);
+    return outcome && become({ ...outcome.state, ...Object.fromEntries(truths) }, ...outcome.sends);
+  };
+
+const allSynced = ({ last }: Server) => ({ synced: last });
+
+const commitsOlderTerms = pretending(server.Commit, (node, { index }) => ({
+  term: termAt(node, index),
+}));
+const ignoresMatch = pretending(server.Beat, ({ last }, { peer }) => ({
+  match: each([peer], last),
+}));
+const ignoresLaterConfigs = pretending(server.Lead, (node) => ({ configs: [configOf(node)] }));
+const discardsLog: Rules["InstallSnapshot"] = (node, event, context) =>
+  server.InstallSnapshot({ ...node, ...NO_ENTRIES }, event, context);
+const skipsJointConsensus: Rules["Reconfigure"] = (node, { voters }, context) => {
+  const outcome = server.Reconfigure(node, { voters, joint: true }, context);
+  if (outcome === null) return null;
+  const config = { index: outcome.state.last, voters, outgoing: empty };
+  return become({ ...outcome.state, configs: [...node.configs, config] });
+};
 
 export default model({
   name: "raft-open",
@@ -443,19 +567,25 @@ export default model({
   obsolete: {
     server: {
       RequestVote: isStale,
-      Vote: (node, { term }) =>
-        term < node.term || (term === node.term && node.phase !== "candidate"),
+      Vote: isObsoleteVote,
       AppendEntries: isStale,
       Heartbeat: isStale,
       InstallSnapshot: isStale,
-      Appended: isStale,
+      Appended: (node, { from, term, index }) =>
+        term < node.term ||
+        (term === node.term &&
+          node.phase !== "candidate" &&
+          (node.phase !== "leader" || index <= (node.match.get(from) ?? 0))),
     },
   },
   history: {
-    initial: { elected: [], committed: NO_ENTRIES, committedIn: [] },
+    initial: { elected: [], committed: NO_ENTRIES, committedIn: [], hasInstalled: false },
     record: {
-      server: (history, _, { tag, after }) =>
-        withCommit(tag === "Lead" ? withElection(history, after.term) : history, after),
+      server: (history, _, { tag, before, after }) => {
+        if (tag === "Lead") return withElection(history, after.term);
+        const installs = tag === "InstallSnapshot" && after.snapshot.index > before.snapshot.index;
+        return withCommit(installs ? { ...history, hasInstalled: true } : history, after);
+      },
     },
   },
   properties: {
@@ -476,17 +606,170 @@ export default model({
       server.every((log) => hasCommitted(log, history, Math.min(log.commit, history.last))),
     ),
     commits: sometimes(commits, ({ history }) => history.last > 0),
+    "elects-again": sometimes(elections, ({ history }) => history.length > 1),
+    /** A server replaces its log with a leader's snapshot. */
+    "installs-a-snapshot": sometimes(installs, ({ history }) => history),
+    /** A change of voters without joint consensus is committed and in effect. */
+    "changes-members": sometimes(changes, ({ server }) => server.includes("directly")),
+    "leaves-joint-consensus": sometimes(changes, ({ server }) => server.includes("jointly")),
   },
   scenarios: {
-    "one-term": {
-      parameters: { servers: 3 },
-      network: "set",
-      symmetric: true,
+    /** Leaders send whatever the guards allow, any number of times. */
+    "two-terms": {
+      ...three,
+      ...reaching("commits", "elects-again"),
+      reduce: true,
+      limits: { ...plain, Campaign: 2, Append: 1 },
+      expect: holds(2_800),
+    },
+    "pre-votes": {
+      ...three,
+      ...reaching(),
+      parameters: { servers: 2 },
       limits: {
-        ...{ PreCampaign: 0, StepDown: 0, Notify: 0, Beat: 0, SendSnapshot: 0, Compact: 0 },
-        ...{ Reconfigure: 0, Campaign: 1, Append: 1, Replicate: 1, Acknowledge: 1 },
+        ...plain,
+        PreCampaign: 1,
+        StepDown: 1,
+        Notify: 1,
+        Campaign: 1,
+        Append: 0,
+        Replicate: 0,
       },
+      expect: holds(2_515),
+    },
+    restarts: {
+      ...three,
+      ...restarting,
+      ...reaching("elects-again"),
+      limits: { ...plain, Campaign: 2, Append: 0, Replicate: 0 },
+      expect: holds(626),
+    },
+    /** A leader replicates an entry before its own fsync, and a server may then lose it. */
+    "lost-writes": {
+      ...oneEntry,
+      ...restarting,
+      ...reaching("commits", "elects-again"),
+      limits: { ...once, Campaign: 2, Append: 1 },
+      expect: holds(8_694),
+    },
+    heartbeats: {
+      ...oneEntry,
+      ...reaching("commits", "elects-again"),
+      limits: { ...once, Campaign: 2, Append: 2, Sync: 2, Beat: 1 },
+      expect: holds(5_871),
+    },
+    snapshots: {
+      ...oneEntry,
+      ...reaching("commits", "elects-again", "installs-a-snapshot"),
+      limits: { ...once, Campaign: 2, Append: 1, SendSnapshot: 1, Compact: 1 },
+      expect: holds(1_522),
+    },
+    /** A leader commits an entry, and then proposes any set of voters. */
+    membership: {
+      ...twoEntries,
+      ...reaching("commits", "elects-again"),
+      limits: { ...once, Campaign: 2, Append: 1, Reconfigure: 1 },
+      expect: holds(1_912),
+    },
+    /** Two changes that take effect when applied, directly or through joint consensus. */
+    "joint-consensus": {
+      ...reaching("commits", "changes-members", "leaves-joint-consensus"),
+      parameters: growing,
+      network: "set",
+      limits: { ...once, Campaign: 1, Append: 0, Reconfigure: 2 },
+      expect: holds(18_080),
+    },
+    "four-terms": {
+      ...oneEntry,
+      ...reaching("commits", "elects-again"),
+      nightly: true,
+      limits: { ...once, Campaign: 4, Append: 2, Sync: 2 },
+      expect: holds(37_631),
+    },
+    /** A snapshot may arrive after later entries. */
+    "late-snapshots": {
+      ...twoEntries,
+      ...reaching("commits", "elects-again", "installs-a-snapshot"),
+      nightly: true,
+      limits: { ...once, Campaign: 2, Append: 2, SendSnapshot: 1, Compact: 1 },
+      expect: holds(10_925),
+    },
+    /** A server restarts with an earlier configuration in effect. */
+    "lost-configurations": {
+      ...restarting,
+      ...reaching("commits", "elects-again", "changes-members", "leaves-joint-consensus"),
+      parameters: growing,
+      network: "set",
+      nightly: true,
+      within: afterReplacement,
+      limits: { ...once, Campaign: 3, Append: 0, Reconfigure: 2, Beat: 1 },
+      expect: holds(89_742),
+    },
+    /** Like `membership`, with enough messages to commit the change. */
+    "completed-change": {
+      ...twoEntries,
+      ...reaching("commits", "elects-again", "changes-members"),
+      nightly: true,
+      limits: { ...plain, Campaign: 2, Append: 1, Reconfigure: 1, Replicate: 2, Acknowledge: 2 },
+      expect: holds(148_904),
     },
   },
-  bugs: {},
+  bugs: {
+    "forgets-its-vote": {
+      breaks: "election-safety",
+      in: "restarts",
+      length: 10,
+      durable: { server: DURABLE.filter((field) => field !== "votedFor") },
+    },
+    "counts-itself-before-fsync": {
+      breaks: "leader-completeness",
+      in: "lost-writes",
+      length: 18,
+      rules: { server: { Commit: pretending(server.Commit, allSynced) } },
+    },
+    "acknowledges-before-fsync": {
+      breaks: "leader-completeness",
+      in: "lost-writes",
+      length: 18,
+      rules: { server: { Acknowledge: pretending(server.Acknowledge, allSynced) } },
+    },
+    /** A heartbeat tells a follower to commit an index at which it has another leader's entry. */
+    "commits-by-heartbeat": {
+      breaks: "state-machine-safety",
+      in: "heartbeats",
+      length: 14,
+      rules: { server: { Beat: ignoresMatch } },
+    },
+    /** Removes two of three voters in one step, so the old and new majorities are disjoint. */
+    "changes-two-at-once": {
+      breaks: "leader-completeness",
+      in: "membership",
+      length: 19,
+      rules: { server: { Reconfigure: skipsJointConsensus } },
+    },
+    /** Figure 8 of the Raft paper: commits an entry of an earlier term by counting replicas. */
+    "figure-8": {
+      nightly: true,
+      breaks: "leader-completeness",
+      in: "four-terms",
+      length: 27,
+      rules: { server: { Commit: commitsOlderTerms } },
+    },
+    /** A snapshot replaces the whole log, with the acknowledged entries that follow it. */
+    "discards-its-log": {
+      nightly: true,
+      breaks: "leader-completeness",
+      in: "late-snapshots",
+      length: 19,
+      rules: { server: { InstallSnapshot: discardsLog } },
+    },
+    /** Is elected with a configuration that is two changes behind its log. */
+    "leads-two-changes-behind": {
+      nightly: true,
+      breaks: "election-safety",
+      in: "lost-configurations",
+      length: 24,
+      rules: { server: { Lead: ignoresLaterConfigs } },
+    },
+  },
 });

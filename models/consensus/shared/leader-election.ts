@@ -98,5 +98,5 @@ export const countVote = <S extends Server>(
     : null;
 
 /** Whether a vote can never be counted, because its election is over for this server. */
-export const isObsoleteVote = (node: Server, { term }: Vote): boolean =>
+export const isObsoleteVote = (node: Pick<Server, "phase" | "term">, { term }: Vote): boolean =>
   term < node.term || (term === node.term && node.phase !== "candidate");
