@@ -1,6 +1,18 @@
 /** `strategos/adapter`: connects an implementation to its model, for conformance checking. */
 export { adapt } from "./adapters/adapt.ts";
+export {
+  type Conversion,
+  digits,
+  field,
+  list,
+  map,
+  nodeId,
+  type Pattern,
+  set,
+  struct,
+  words,
+} from "./adapters/conversions.ts";
 export type { Hosted } from "./adapters/hosted.ts";
-export type { ModelNode } from "./adapters/model-node.ts";
+export { type ModelNode, shared } from "./adapters/model-node.ts";
 export type { Adaptation, Translation } from "./adapters/translation.ts";
 export type { Adapter, Loss, NodeEvent, RunningNode, StartNode } from "./adapters/types.ts";

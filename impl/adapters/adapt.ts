@@ -4,8 +4,9 @@
  */
 import type { Send } from "../../models/language/protocol.ts";
 import type { Core, Protocol } from "../core.ts";
+import { type Conversion, type Fields, messageOf } from "./conversions.ts";
 import { type HostInput, TurnHost, viaJson } from "./hosted.ts";
-import { type ModelNode, modelNodeOf } from "./model-node.ts";
+import { memoised, type ModelNode, modelNodeOf } from "./model-node.ts";
 import type { Adaptation, KindedTypes, Role } from "./translation.ts";
 import type { Adapter, NodeEvent, RunningNode, StartNode } from "./types.ts";
 
@@ -15,7 +16,8 @@ export const adapt = <T extends KindedTypes, C extends Core<T>, P = unknown>(
   adaptation: NoInfer<Adaptation<T, C, P>>,
 ): Adapter => {
   const { roles, numbering = Object.keys(roles) } = adaptation;
-  const starterOf = (role: Role<T, C, P>): StartNode => {
+  const starterOf = (own: Role<T, C, P> | Role<T, C, P>["state"]): StartNode => {
+    const role = { ...adaptation, ...(typeof own === "function" ? { state: own } : own) };
     // A check starts each node thousands of times, from the same context and initial state.
     const known = new WeakMap<object, WeakMap<object, Translator<T, C, P>>>();
     return (context, initial) =>
@@ -24,7 +26,7 @@ export const adapt = <T extends KindedTypes, C extends Core<T>, P = unknown>(
         initial,
         () => {
           const node = modelNodeOf(context, initial, numbering) as ModelNode<P>;
-          return new Translator({ ...adaptation, ...role }, node, protocolOf(node));
+          return new Translator(role, node, protocolOf(node));
         },
       ).start();
   };
@@ -44,6 +46,7 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
   readonly #inputs = new WeakMap<NodeEvent, readonly HostInput<T>[]>();
   /** The model's tag for each kind of message. */
   readonly #tags: Map<string, string>;
+  readonly #conversions = new Map<string, Conversion<Fields, object, P>>();
 
   constructor(role: Role<T, C, P>, node: ModelNode<P>, protocol: Protocol<T, C>) {
     [this.#role, this.#node, this.#protocol] = [role, node, protocol];
@@ -80,16 +83,22 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
 
   #inputsOf(event: NodeEvent): readonly HostInput<T>[] {
     const { kind, tag, from, fields } = event;
-    const [{ names, receives }, node, { codecs }] = [this.#role, this.#node, this.#protocol];
+    const { names, receives, requests } = this.#role;
+    const [node, { codecs }] = [this.#node, this.#protocol];
     const name = names?.[tag] ?? tag.replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
-    const named = { ...fields, kind: name };
-    if (kind === "request") return [{ kind, request: viaJson(codecs.request, named, kind) }];
+    if (kind === "request") {
+      const request = messageOf(requests?.[tag] ?? {}, { kind: name }).toCore(fields, node, event);
+      return [{ kind, request: viaJson(codecs.request, request, kind) }];
+    }
     if (kind !== "message") {
       const numbered = (value: unknown) =>
         node.numberOf(value) < 0 ? value : node.numberOf(value);
       return [{ kind: "timer", name: [name, ...Object.values(fields).map(numbered)].join(":") }];
     }
-    const message = receives?.[tag] === undefined ? named : receives[tag](fields, node, event);
+    const message =
+      receives?.[tag] === undefined
+        ? { ...this.#conversionOf(name).toCore(fields, node, event), kind: name }
+        : receives[tag](fields, node, event);
     if (message === null) return [];
     return [{ kind, from: node.numberOf(from), message: viaJson(codecs.message, message, kind) }];
   }
@@ -101,12 +110,20 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
       const { kind, ...fields } = message;
       const translate = this.#role.sends?.[kind as T["message"]["kind"]];
       const translated =
-        translate === undefined ? fields : translate(message as never, this.#node, host);
+        translate === undefined
+          ? this.#conversionOf(kind).toModel(fields, this.#node)
+          : translate(message as never, this.#node, host);
       if (translated === null) continue;
       const { tag = this.#tagOf(kind), ...payload } = translated as { readonly tag?: string };
       sends.push({ to: this.#node.idsOf(sent.to), tag, payload });
     }
     return sends;
+  }
+
+  #conversionOf(kind: string): Conversion<Fields, object, P> {
+    return memoised(this.#conversions, kind, () =>
+      messageOf(this.#role.messages?.[kind as T["message"]["kind"]] ?? {}, this.#role.everyMessage),
+    );
   }
 
   #tagOf(kind: string): string {
@@ -115,13 +132,3 @@ class Translator<T extends KindedTypes, C extends Core<T>, P> {
     );
   }
 }
-
-const memoised = <Key, Value>(
-  known: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
-  key: Key,
-  make: () => Value,
-): Value => {
-  let value = known.get(key);
-  if (value === undefined) known.set(key, (value = make()));
-  return value;
-};

@@ -17,6 +17,16 @@ export interface ModelNode<P = unknown> {
   readonly idOf: (number: number | null) => NodeId | null;
   readonly idsOf: (numbers: Iterable<number>) => readonly NodeId[];
   readonly setOf: (numbers: Iterable<number>) => ReadonlySet<NodeId>;
+  /** Keys a map by ids instead of numbers. */
+  readonly mapOf: <Value>(
+    entries: Iterable<readonly [number, Value]>,
+    valueOf?: (value: Value) => unknown,
+  ) => ReadonlyMap<NodeId, unknown>;
+  /** Lists the votes of a poll, which is keyed by number, each with the voter's id as `by`. */
+  readonly votesIn: <Vote>(
+    poll: Iterable<readonly [number, Vote]>,
+    fieldsOf: (vote: Vote) => object,
+  ) => readonly object[];
 }
 
 /** Numbers the nodes from 0, in the given order of roles. */
@@ -40,5 +50,25 @@ export const modelNodeOf = <P>(
     idOf: (number) => (number === null ? null : ids[number]!),
     idsOf,
     setOf: (numbers) => new Set(idsOf(numbers)),
+    mapOf: (entries, valueOf = (value) => value) =>
+      new Map([...entries].map(([number, value]) => [ids[number]!, valueOf(value)])),
+    votesIn: (poll, fieldsOf) =>
+      [...poll].map(([by, vote]) => ({ by: ids[by], ...fieldsOf(vote) })),
   };
+};
+
+/** Memoises a value that is slow to make, such as keys, for all nodes of one check. */
+export const shared = <P, Value>(make: (node: ModelNode<P>) => Value): typeof make => {
+  const known = new WeakMap<object, Value>();
+  return (node) => memoised(known, node.parameters as object, () => make(node));
+};
+
+export const memoised = <Key, Value>(
+  known: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  make: () => Value,
+): Value => {
+  let value = known.get(key);
+  if (value === undefined) known.set(key, (value = make()));
+  return value;
 };

@@ -11,6 +11,7 @@
  * | end of a round | timer `round` |
  */
 import type { Core, Types } from "../core.ts";
+import type { Conversion, Fields, Pattern } from "./conversions.ts";
 import type { Hosted, HostInput } from "./hosted.ts";
 import type { ModelNode } from "./model-node.ts";
 import type { NodeEvent } from "./types.ts";
@@ -25,8 +26,8 @@ export interface Adaptation<T extends KindedTypes, C extends Core<T>, P> extends
   C,
   P
 > {
-  /** For each of the model's roles, its state and what else is its own; or `"model"`. */
-  readonly roles: Readonly<Record<string, Role<T, C, P> | "model">>;
+  /** For each of the model's roles, its state, alone or with options of its own; or `"model"`. */
+  readonly roles: Readonly<Record<string, Role<T, C, P> | Role<T, C, P>["state"] | "model">>;
   /** The order of roles in which nodes are numbered from 0. Default: that of `roles`. */
   readonly numbering?: readonly string[];
 }
@@ -42,11 +43,24 @@ export interface Translation<T extends KindedTypes, C extends Core<T>, P> {
   peers?(node: ModelNode<P>): readonly number[];
   /** The kind of a message or request, or the name of a timer, for each tag that differs. */
   readonly names?: Readonly<Record<string, string>>;
-  /** By tag: the core's message for the model's, or null for none. Results are memoised. */
+  /** By kind: how the fields of a message differ, in both directions. */
+  readonly messages?: {
+    readonly [Kind in T["message"]["kind"]]?:
+      | Pattern<OfKind<T["message"], Kind>, P>
+      | Conversion<Fields, Omit<OfKind<T["message"], Kind>, "kind">, P>;
+  };
+  /** The part that all patterns of `messages` share, also those that are left out there. */
+  readonly everyMessage?: Pattern<T["message"], P>;
+  /** By tag: how a request differs, in its fields or its `kind`. */
+  readonly requests?: Readonly<Record<string, Pattern<T["request"], P>>>;
+  /**
+   * By tag, instead of `messages`: the core's message for the model's, or null for none. Results
+   * are memoised.
+   */
   readonly receives?: Readonly<Record<string, Handlers<T, C, P>["receives"]>>;
   /**
-   * By kind: the model's fields for the core's message, with `tag` if that differs too; or null if
-   * the model omits the message.
+   * By kind, instead of `messages`: the model's fields for the core's message, with `tag` if that
+   * differs too; or null if the model omits the message.
    */
   readonly sends?: {
     readonly [Kind in T["message"]["kind"]]?: (
@@ -83,7 +97,3 @@ interface Handlers<T extends KindedTypes, C extends Core<T>, P> {
     event: NodeEvent,
   ): readonly HostInput<T>[] | null;
 }
-
-/** The fields of an event. Only the model knows their types, and the codecs check the results. */
-// oxlint-disable-next-line typescript/no-explicit-any
-type Fields = any;

@@ -3,13 +3,10 @@
  * receiver.
  */
 import type { NodeId, Send } from "../../../models/language/protocol.ts";
+import { adapt, type Adapter, type StartNode } from "../../adapter.ts";
 import threePhaseCommit from "../../commit/three-phase-commit.ts";
-import { adapt } from "../adapt.ts";
-import type { Adapter, StartNode } from "../types.ts";
 
-const protocol = threePhaseCommit();
-
-const { roles } = adapt(() => protocol, {
+const { roles } = adapt(() => threePhaseCommit(), {
   names: { ParticipantTimeout: "peer-timeout", CanCommit: "canCommit", PreCommit: "preCommit" },
   receives: {
     Move: ({ phase }) => ({ kind: phase === "prepared" ? "moveToPrepared" : "moveToWaiting" }),
@@ -19,14 +16,13 @@ const { roles } = adapt(() => protocol, {
     moveToPrepared: () => ({ tag: "Move", phase: "prepared" }),
   },
   roles: {
-    coordinator: {
-      state: (core, { setOf }) => ({ phase: core.view().phase, heard: setOf(core.view().heard) }),
-    },
-    participant: {
-      state: (core, { idOf, setOf }) => {
-        const { phase, leader, heard } = core.view();
-        return { phase, leader: idOf(leader), heard: setOf(heard) };
-      },
+    coordinator: (core, { setOf }) => ({
+      phase: core.view().phase,
+      heard: setOf(core.view().heard),
+    }),
+    participant: (core, { idOf, setOf }) => {
+      const { phase, leader, heard } = core.view();
+      return { phase, leader: idOf(leader), heard: setOf(heard) };
     },
   },
 });

@@ -1,6 +1,7 @@
 /** Conformance adapter for Raft. The model represents a log entry by its term alone. */
+import { adapt, type Conversion, field } from "../../adapter.ts";
 import raft, { type RaftCore, type RaftTypes } from "../../consensus/raft.ts";
-import { adapt } from "../adapt.ts";
+import type { Entry } from "../../consensus/raft/values.ts";
 
 /**
  * Raft as in its paper, without extensions. It lingers, so that the model's timers decide when
@@ -16,72 +17,43 @@ const plain = raft({
   linger: 1,
 });
 
+const entries: Conversion<readonly number[], readonly Entry[]> = {
+  toCore: (terms, _, { prevIndex }) =>
+    terms.map((term, at) => ({ kind: "command", index: prevIndex + at + 1, term, command: "" })),
+  toModel: (all) => all.map(({ term }) => term),
+};
+
 export default adapt<RaftTypes, RaftCore, { readonly told: boolean }>(() => plain, {
   names: { ElectionTimeout: "election", RequestVote: "vote-request", AppendEntries: "append" },
-  inputs: { Command: () => [{ kind: "request", request: { kind: "propose", command: "" } }] },
-  sends: {
-    "vote-request": ({ term, last }) => ({ term, lastIndex: last.index, lastTerm: last.term }),
-    vote: ({ term }) => ({ term }),
-    append: ({ term, after, entries, commit }, { parameters }) => ({
-      term,
-      prevIndex: after.index,
-      prevTerm: after.term,
-      entries: entries.map((entry) => entry.term),
-      commit: parameters.told ? commit : 0,
-    }),
-    appended: ({ term, index }) => ({ term, index }),
-    refused: ({ term, index }) => ({ term, index }),
-    "newer-term": () => null,
-  },
-  receives: {
-    RequestVote: ({ term, lastIndex, lastTerm }) => ({
-      kind: "vote-request",
-      term,
-      campaignType: "vote",
-      last: { index: lastIndex, term: lastTerm },
-    }),
-    Vote: ({ term }) => ({ kind: "vote", term, campaignType: "vote" }),
-    AppendEntries: ({ term, prevIndex, prevTerm, entries, commit }) => ({
-      kind: "append",
-      term,
-      after: { index: prevIndex, term: prevTerm },
-      entries: entries.map((termOfEntry: number, at: number) => ({
-        kind: "command",
-        index: prevIndex + at + 1,
-        term: termOfEntry,
-        command: "",
-      })),
-      commit,
-      round: 0,
-    }),
-    Appended: ({ term, index }) => ({ kind: "appended", term, index, round: 0 }),
-    // The model's rejection has no hint: this one makes the leader decrement its nextIndex by one.
-    Refused: ({ term, index }) => ({
-      kind: "refused",
-      term,
-      index,
-      hint: { index: index - 1, term },
-      round: 0,
-    }),
-  },
-  roles: {
-    server: {
-      state: ({ raft: { phase, term, votedFor, log, votes, leadership } }, node) => {
-        const ofPeers = (field: "match" | "next") =>
-          new Map(
-            leadership?.peers.map((peer) => [node.ids[peer], leadership.progressOf(peer)?.[field]]),
-          );
-        return {
-          phase,
-          term,
-          votedFor: node.idOf(votedFor),
-          log: log.entries.all.map((entry) => entry.term),
-          commit: log.commit,
-          votes: node.setOf(votes),
-          next: ofPeers("next"),
-          match: ofPeers("match"),
-        };
+  requests: { Command: { kind: "propose", command: "" } },
+  everyMessage: { campaignType: "vote", round: 0 },
+  messages: {
+    "vote-request": { last: { index: field("lastIndex"), term: field("lastTerm") } },
+    append: {
+      after: { index: field("prevIndex"), term: field("prevTerm") },
+      entries,
+      commit: {
+        toCore: Number,
+        toModel: (commit, { parameters }) => (parameters.told ? commit : 0),
       },
+    },
+    // The model's rejection has no hint: this one makes the leader decrement its nextIndex by one.
+    refused: { hint: ({ index, term }) => ({ index: index - 1, term }) },
+  },
+  sends: { "newer-term": () => null },
+  roles: {
+    server: ({ raft: { phase, term, votedFor, log, votes, leadership } }, node) => {
+      const peers = leadership?.peers.map((peer) => [peer, leadership.progressOf(peer)] as const);
+      return {
+        phase,
+        term,
+        votedFor: node.idOf(votedFor),
+        log: entries.toModel(log.entries.all, node),
+        commit: log.commit,
+        votes: node.setOf(votes),
+        next: node.mapOf(peers ?? [], (progress) => progress?.next),
+        match: node.mapOf(peers ?? [], (progress) => progress?.match),
+      };
     },
   },
 });

@@ -1,11 +1,10 @@
 /** Conformance adapter for the Chang-Roberts election. */
+import { adapt, type ModelNode } from "../../adapter.ts";
 import changRoberts from "../../elections/chang-roberts.ts";
-import { adapt } from "../adapt.ts";
-import type { ModelNode } from "../model-node.ts";
 
 const protocolOf = ({ initial }: ModelNode) =>
   changRoberts({ startsAtOnce: false, initiates: initial["initiates"] === true });
 
 export default adapt(protocolOf, {
-  roles: { node: { state: ({ station: { initiates, phase } }) => ({ initiates, phase }) } },
+  roles: { node: ({ station: { initiates, phase } }) => ({ initiates, phase }) },
 });

@@ -1,12 +1,11 @@
 /** Conformance adapter for ZooKeeper's Fast Leader Election, whose failure detector is external. */
+import { adapt, type Conversion, field, type ModelNode, nodeId, struct } from "../../adapter.ts";
 import fastLeaderElection, {
   type ElectionNode,
   type LogEnd,
   type Vote,
 } from "../../elections/fast-leader-election.ts";
 import { NO_VOTE } from "../../elections/fast-leader-election/values.ts";
-import { adapt } from "../adapt.ts";
-import type { ModelNode } from "../model-node.ts";
 
 type Node = ModelNode<{
   readonly running: number;
@@ -42,45 +41,27 @@ const mayEnd = (node: Node, { leader }: Vote): boolean => {
   return !node.parameters.timely || leader === best;
 };
 
-const voteOf = ({ leader, epoch, zxid }: Vote, { idOf }: Node) =>
-  leader === NO_VOTE.leader ? null : { leader: idOf(leader), epoch, zxid: Number(zxid) };
+const cast = struct<Vote>({ leader: nodeId, zxid: { toCore: BigInt, toModel: Number } });
+const vote: Conversion<object | null, Vote> = {
+  toCore: (one, node) => (one === null ? NO_VOTE : cast.toCore(one, node)),
+  toModel: (one, node) => (one.leader === NO_VOTE.leader ? null : cast.toModel(one, node)),
+};
 
 const LOOK = [{ kind: "request", request: { kind: "look" } }] as const;
 const ELAPSE = [{ kind: "timer", name: "election" }] as const;
 
-const state = ({ elector }: ElectionNode, node: Node) => {
-  const leadersOf = (votes: readonly (readonly [number, Vote])[]) =>
-    new Map(votes.map(([sid, { leader }]) => [node.idOf(sid), node.idOf(leader)]));
-  return {
-    phase: elector.state === "stopped" ? "asleep" : elector.state,
-    clock: elector.round,
-    vote: voteOf(elector.vote, node),
-    received: leadersOf([...elector.receivedVotes]),
-    settled: leadersOf([...elector.settled].map(([sid, { vote }]) => [sid, vote])),
-    isDeciding: elector.isFinal,
-  };
-};
+const state = ({ elector }: ElectionNode, node: Node) => ({
+  phase: elector.state === "stopped" ? "asleep" : elector.state,
+  clock: elector.round,
+  vote: vote.toModel(elector.vote, node),
+  received: node.mapOf(elector.receivedVotes, ({ leader }) => node.idOf(leader)),
+  settled: node.mapOf(elector.settled, (one) => node.idOf(one.vote.leader)),
+  isDeciding: elector.isFinal,
+});
 
 export default adapt(protocolOf, {
   peers: ({ numbersIn }) => numbersIn("server"),
-  receives: {
-    Notification: ({ phase, clock, vote }, { numberOf }) => ({
-      kind: "notification",
-      state: phase,
-      round: clock,
-      vote:
-        vote === null
-          ? NO_VOTE
-          : { leader: numberOf(vote.leader), epoch: vote.epoch, zxid: BigInt(vote.zxid) },
-    }),
-  },
-  sends: {
-    notification: ({ state, round, vote }, node) => ({
-      phase: state,
-      clock: round,
-      vote: voteOf(vote, node),
-    }),
-  },
+  messages: { notification: { state: field("phase"), round: field("clock"), vote } },
   inputs: {
     Start: (_, node, { core }) => (core.elector.state === "stopped" && mayStart(node) ? LOOK : []),
     LeaderLost: ({ leader }, { numberOf }, { core }) =>
@@ -89,5 +70,5 @@ export default adapt(protocolOf, {
       elector.isFinal && mayEnd(node, elector.vote) ? ELAPSE : [],
     NotificationTimeout: (_, __, { core }) => (core.elector.isFinal ? [] : ELAPSE),
   },
-  roles: { server: { state }, observer: { state } },
+  roles: { server: state, observer: state },
 });

@@ -1,7 +1,7 @@
 /** Conformance adapter for Le Lann's ring election. */
+import { adapt } from "../../adapter.ts";
 import leLann from "../../elections/le-lann.ts";
-import { adapt } from "../adapt.ts";
 
 export default adapt(() => leLann({ startsAtOnce: false }), {
-  roles: { node: { state: ({ station }) => ({ phase: station.phase, mailbox: station.backlog }) } },
+  roles: { node: ({ station }) => ({ phase: station.phase, mailbox: station.backlog }) },
 });

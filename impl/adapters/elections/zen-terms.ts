@@ -2,8 +2,8 @@
  * Conformance adapter for Elasticsearch 7's election. In the model, a cluster state is a list of
  * changes, and a node joins a candidate without being asked.
  */
+import { adapt, field } from "../../adapter.ts";
 import zenTerms, { type ClusterState } from "../../elections/zen-terms.ts";
-import { adapt } from "../adapt.ts";
 
 type Changes = readonly { readonly term: number; readonly value: number }[];
 
@@ -16,13 +16,9 @@ const stateOf = (changes: Changes): ClusterState => ({
 
 export default adapt(() => zenTerms({ initial: "[]" }), {
   names: { Ack: "accepted" },
-  receives: {
-    Join: ({ term, accepted }) => ({ kind: "join", term, last: accepted }),
-    Publish: ({ state }) => ({ kind: "publish", state: stateOf(state) }),
-  },
-  sends: {
-    join: ({ term, last }) => ({ term, accepted: last }),
-    publish: ({ state }) => ({ state: changesOf(state) }),
+  messages: {
+    join: { last: field("accepted") },
+    publish: { state: { toCore: stateOf, toModel: changesOf } },
   },
   inputs: {
     StartJoin: ({ candidate, term }, { numberOf }) => [
@@ -35,15 +31,13 @@ export default adapt(() => zenTerms({ initial: "[]" }), {
     },
   },
   roles: {
-    node: {
-      state: ({ coordinator: { saved, joins, published, holders } }, { setOf }) => ({
-        phase: published !== null ? "master" : joins === null ? "started" : "joined",
-        term: saved.term,
-        accepted: changesOf(saved.state),
-        joins: setOf(joins ?? []),
-        published: published === null ? [] : changesOf(published),
-        acks: setOf(holders),
-      }),
-    },
+    node: ({ coordinator: { saved, joins, published, holders } }, { setOf }) => ({
+      phase: published !== null ? "master" : joins === null ? "started" : "joined",
+      term: saved.term,
+      accepted: changesOf(saved.state),
+      joins: setOf(joins ?? []),
+      published: published === null ? [] : changesOf(published),
+      acks: setOf(holders),
+    }),
   },
 });

@@ -4,26 +4,14 @@
  * and a stable checkpoint its state, so the adapter supplies those at once.
  */
 import { Schema as S } from "@effect/schema";
+import { adapt, field } from "../../adapter.ts";
 import { codecOf, NO_VALUES } from "../../codec.ts";
 import { type Core, type Input, output, type Protocol } from "../../core.ts";
 import { Client } from "../../traitors/pbft/client.ts";
 import { type Content, type Message, PbftMessage } from "../../traitors/pbft/messages.ts";
 import { Replica } from "../../traitors/pbft/replica.ts";
-import { adapt } from "../adapt.ts";
-import type { ModelNode } from "../model-node.ts";
-import {
-  type Change,
-  type Letter,
-  letterService,
-  type Order,
-  type Parameters,
-  type Stable,
-  type Translator,
-  translatorOf,
-} from "./pbft/translator.ts";
-
-type Node = ModelNode<Parameters>;
-type Voted<Vote> = { readonly vote: Vote & { readonly by: unknown } };
+import * as values from "./pbft/values.ts";
+import { batchOf, type Letter, letterIn, listIn, type Node } from "./pbft/values.ts";
 
 interface Types {
   readonly message: PbftMessage;
@@ -38,15 +26,16 @@ class ModelCore implements Core<Types> {
   readonly replica: Replica;
   readonly clients: readonly Client[];
   readonly #node: Node;
-  readonly #translator: Translator;
 
   constructor(node: Node) {
-    [this.#node, this.#translator] = [node, translatorOf(node)];
-    const { group, keys } = this.#translator;
-    const isClient = node.self >= group.replicas;
-    this.replica = new Replica(node.self, group, keys[node.self]!, letterService(this.letters));
-    this.clients = Array.from({ length: isClient ? node.parameters.slots : 0 }, () => {
-      const client = new Client(node.self, group, keys[node.self]!, 1);
+    this.#node = node;
+    const { nodes, traitors, window, interval, slots } = node.parameters;
+    const limits = { window, interval, batchLengthMax: 1, snapshotAfter: Infinity };
+    const group = { replicas: nodes, faulty: traitors, ...limits };
+    const keys = values.keysIn(node)[node.self]!;
+    this.replica = new Replica(node.self, group, keys, values.letterService(this.letters));
+    this.clients = Array.from({ length: node.self >= nodes ? slots : 0 }, () => {
+      const client = new Client(node.self, group, keys, 1);
       client.invoke("a");
       return client;
     });
@@ -68,7 +57,7 @@ class ModelCore implements Core<Types> {
     if (input.kind === "request") {
       const [{ request }, slot] = [input.request, replica.nextSlot];
       if ((request !== "a" && requests < 2) || slot === null || slot > slots) return [];
-      return replica.propose(this.#translator.batchOf({ slot, request })).messages;
+      return replica.propose(batchOf(request, this.#node, { slot })).messages;
     }
     if (input.kind !== "message") return [];
     const { from, message } = input;
@@ -78,14 +67,13 @@ class ModelCore implements Core<Types> {
   }
 
   #supply(): readonly Message[] {
-    const [{ replica }, translator] = [this, this.#translator];
-    const batchOf = (slot: number, request: Letter) => translator.batchOf({ slot, request });
+    const [{ replica }, node] = [this, this.#node];
     for (const { slot, digest } of replica.wanted) {
-      const batch = batchOf(slot, translator.letterIn(digest));
-      replica.receive(this.#node.self === 0 ? 1 : 0, { kind: "batch", slot, batch });
+      const batch = batchOf(letterIn(digest, node), node, { slot });
+      replica.receive(node.self === 0 ? 1 : 0, { kind: "batch", slot, batch });
     }
     if (replica.missing === null) return [];
-    const all = translator.stableIn(replica.missing).state.map((one, at) => batchOf(at + 1, one));
+    const all = values.batchesOf(listIn(replica.missing.digest, node), node);
     return replica.install({ chunks: null, batches: all.slice(replica.state.slot) }).messages;
   }
 }
@@ -104,105 +92,61 @@ const protocolOf = (node: Node): Protocol<Types, ModelCore> => ({
 });
 
 const replicaState = ({ replica, letters }: ModelCore, node: Node) => {
-  const [{ view, checkpoints, agreements }, the] = [replica, translatorOf(node)];
+  const { view, checkpoints, agreements } = replica;
+  const requestOf = ({ digest }: { digest: string }) => letterIn(digest, node);
   const votesIn = (poll: "prepares" | "commits") =>
     [...agreements].flatMap(([slot, agreement]) =>
-      Array.from(agreement[poll].votes, ([by, { digest }]) => ({
-        ...the.orderIn({ view, slot, digest }),
-        by: node.idOf(by),
-      })),
+      node.votesIn(agreement[poll].votes, (vote) => ({ view, slot, request: requestOf(vote) })),
     );
   const checkpointVotes = [...checkpoints.polls].flatMap(([slot, { votes }]) =>
-    Array.from(votes, ([by, { digest }]) => ({
-      ...the.stableIn({ slot, digest }),
-      by: node.idOf(by),
-    })),
+    node.votesIn(votes, ({ digest }) => ({ slot, state: listIn(digest, node) })),
   );
   return {
     view,
     phase: replica.isChanging ? "changing" : "normal",
     executed: [...letters],
-    stable: checkpoints.stable && the.stableIn(checkpoints.stable),
-    accepted: new Map(replica.accepted.map(({ slot, digest }) => [slot, the.letterIn(digest)])),
+    stable: values.checkpoint.certificate.toModel(checkpoints.stable, node),
+    accepted: new Map(replica.accepted.map((one) => [one.slot, requestOf(one)])),
     committed: new Set([...agreements.keys()].filter((slot) => agreements.get(slot)!.isPrepared)),
-    prepared: the.ordersIn(replica.certificates.values()),
+    prepared: values.prepared.toModel([...replica.certificates.values()], node),
     prepares: new Set(votesIn("prepares")),
     commits: new Set(votesIn("commits")),
     checkpoints: new Set(checkpointVotes),
     changes: new Set(
-      Array.from(replica.changes, ([by, one]) => ({ ...the.changeIn(one), by: node.idOf(by) })),
+      node.votesIn(replica.changes, (one) => values.unsignedChange.toModel(one, node)),
     ),
   };
 };
 
-const clientState = ({ clients }: ModelCore, { idOf }: Node) => ({
+const clientState = ({ clients }: ModelCore, { votesIn }: Node) => ({
   told: new Map(clients.flatMap(({ result }, at) => (result === null ? [] : [[at + 1, result]]))),
   replies: new Set(
     clients.flatMap(({ results }, at) =>
-      Array.from(results, ([by, request]) => ({ by: idOf(by), slot: at + 1, request })),
+      votesIn(results, (request) => ({ slot: at + 1, request })),
     ),
   ),
 });
 
-/**
- * A traitor of the model can file a certificate under another slot, which no message can express.
- */
-const isExpressible = ({ prepared }: Change): boolean =>
+/** The model's traitors can file a certificate under another slot, which no message can express. */
+const isExpressible = ({ prepared }: { prepared: ReadonlyMap<number, { slot: number }> }) =>
   [...prepared].every(([slot, one]) => one.slot === slot);
 
 export default adapt(protocolOf, {
-  roles: { replica: { state: replicaState }, client: { state: clientState } },
-  receives: {
-    PrePrepare: (order: Order, node) => ({
-      kind: "pre-prepare",
-      ...order,
-      batch: translatorOf(node).batchOf(order),
-    }),
-    Prepare: ({ vote }: Voted<Order>, node) =>
-      translatorOf(node).prepareOf(node.numberOf(vote.by), vote),
-    Commit: (order: Order, node) => ({
-      kind: "commit",
-      ...order,
-      digest: translatorOf(node).digestOf(order),
-    }),
-    Checkpoint: ({ vote }: Voted<Stable>, node) =>
-      translatorOf(node).checkpointVoteOf(node.numberOf(vote.by), vote),
-    Stable: ({ stable }: { stable: Stable }, node) => ({
-      kind: "stable",
-      stable: translatorOf(node).checkpointOf(stable),
-    }),
-    ViewChange: ({ vote }: Voted<Change>, node) =>
-      isExpressible(vote)
-        ? { kind: "view-change", change: translatorOf(node).changeOf(node.numberOf(vote.by), vote) }
-        : null,
-    NewView: ({ view, changes }: { view: number; changes: ReadonlySet<Change> }, node) =>
-      [...changes].every(isExpressible)
-        ? { kind: "new-view", view, changes: translatorOf(node).changesOf([...changes]) }
-        : null,
-    Reply: ({ slot, request }: Order) => ({
-      kind: "reply",
-      incarnation: 1,
-      number: slot,
-      result: request,
-    }),
+  inputs: {
+    ViewChange: ({ vote }) => (isExpressible(vote) ? null : []),
+    NewView: ({ changes }) => ([...changes].every(isExpressible) ? null : []),
   },
-  sends: {
-    "pre-prepare": ({ view, slot, batch }) => ({ view, slot, request: batch[0]!.operation }),
-    prepare: (vote, node) => ({
-      vote: { ...translatorOf(node).orderIn(vote), by: node.idOf(vote.by) },
-    }),
-    commit: (vote, node) => translatorOf(node).orderIn(vote),
-    checkpoint: (vote, node) => ({
-      vote: { ...translatorOf(node).stableIn(vote), by: node.idOf(vote.by) },
-    }),
-    stable: ({ stable }, node) => ({ stable: translatorOf(node).stableIn(stable) }),
-    "view-change": ({ change }, node) => ({
-      vote: { ...translatorOf(node).changeIn(change), by: node.idOf(change.by) },
-    }),
-    "new-view": ({ view, changes }, node) => ({
-      view,
-      changes: new Set(changes.map((change) => translatorOf(node).changeIn(change))),
-    }),
-    reply: ({ number, result }) => ({ slot: number, request: result }),
+  messages: {
+    "pre-prepare": {
+      batch: field("request", { toCore: batchOf, toModel: ([one]) => one!.operation }),
+    },
+    prepare: field("vote", values.prepare.vote),
+    commit: { digest: values.request },
+    checkpoint: field("vote", values.checkpoint.vote),
+    stable: { stable: values.checkpoint.certificate },
+    "view-change": { change: field("vote", values.change) },
+    "new-view": { changes: values.changes },
+    reply: { incarnation: 1, number: field("slot"), result: field("request") },
   },
+  roles: { replica: replicaState, client: clientState },
 });

@@ -2,6 +2,7 @@
  * Conformance adapter for a proof-of-work miner. The model identifies a block by the list of miners
  * along its chain, not by a hash. The attacker follows the model's rules.
  */
+import { adapt, type ModelNode } from "../../adapter.ts";
 import proofOfWork, {
   type Block,
   hashOf,
@@ -9,8 +10,6 @@ import proofOfWork, {
   solved,
   START,
 } from "../../traitors/proof-of-work.ts";
-import { adapt } from "../adapt.ts";
-import type { ModelNode } from "../model-node.ts";
 
 /** Mining difficulty: one leading hex zero takes 16 hashes on average. */
 const zeros = 1;
@@ -36,12 +35,10 @@ export default adapt(protocolOf, {
     block: ({ block }, node, { core }) => ({ chain: chainTo(hashOf(block), core.miner, node) }),
   },
   roles: {
-    miner: {
-      state: ({ miner }, node) => ({
-        chain: chainTo(miner.last, miner, node),
-        blocks: new Set(miner.known.map((hash) => chainTo(hash, miner, node))),
-      }),
-    },
+    miner: ({ miner }, node) => ({
+      chain: chainTo(miner.last, miner, node),
+      blocks: new Set(miner.known.map((hash) => chainTo(hash, miner, node))),
+    }),
     attacker: "model",
   },
 });

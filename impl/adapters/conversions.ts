@@ -1,0 +1,151 @@
+/** Two-way conversions between the values of a model and those of a core. */
+import type { NodeId } from "../../models/language/protocol.ts";
+import type { ModelNode } from "./model-node.ts";
+import type { NodeEvent } from "./types.ts";
+
+/** Values of the model. Only it knows their types, and codecs and schemas check the results. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export type Fields = any;
+
+export interface Conversion<Model, Core, P = Fields> {
+  /** @param parent the model's struct that has the value; for a message's fields, the event */
+  toCore(value: Model, node: ModelNode<P>, parent?: Fields): Core;
+  toModel(value: Core, node: ModelNode<P>): Model;
+  /** The name of the model's field, if it is not that of the core's. */
+  readonly name?: string;
+}
+
+/**
+ * The fields of a core's struct that differ from the model's. A conversion stands for one of the
+ * model's fields. The model lacks a field that is a constant, a function of the fields before it, or
+ * `undefined`. A nested object has more of these. All other fields are the same in both.
+ */
+export type Pattern<Core, P = Fields> = {
+  readonly [Name in keyof Core]?: Part<Core[Name], Core, P> | undefined;
+};
+
+type Part<Value, Whole, P> =
+  | Value
+  | Conversion<Fields, Value, P>
+  | ((fields: Whole, node: ModelNode<P>, event: NodeEvent) => Value)
+  | { readonly [Name in keyof Value]: Part<Value[Name], Whole, P> };
+
+const same = <Value>(value: Value): Value => value;
+
+/** The model's field `name`, by default as it is. */
+export const field = <Core = Fields, P = Fields>(
+  name: string,
+  conversion: Conversion<Fields, Core, P> = { toCore: same, toModel: same },
+): Conversion<Fields, Core, P> => ({ ...conversion, name });
+
+/** A node's id in the model, and its number in the core. Null stays null. */
+export const nodeId: Conversion<NodeId, number> = {
+  toCore: (id, { numberOf }) => id && numberOf(id),
+  toModel: (number, { idOf }) => idOf(number)!,
+};
+
+/** A number in the model, and its digits in the core. */
+export const digits: Conversion<number, string> = { toCore: String, toModel: Number };
+
+/** @param table the core's word for each of the model's */
+export const words = <const Core>(table: Record<string, Core>): Conversion<string, Core> => ({
+  toCore: (word) => table[word]!,
+  toModel: (word) => Object.keys(table).find((key) => table[key] === word)!,
+});
+
+export const list = <Model, Core, P>(
+  item: Conversion<Model, Core, P>,
+): Conversion<readonly Model[], readonly Core[], P> => ({
+  toCore: (items, node) => items.map((one) => item.toCore(one, node)),
+  toModel: (items, node) => items.map((one) => item.toModel(one, node)),
+});
+
+/** A set in the model, and an array in the core. @param compare orders the array */
+export const set = <Model, Core, P>(
+  item: Conversion<Model, Core, P>,
+  compare = (_one: Core, _other: Core): number => 0,
+): Conversion<ReadonlySet<Model>, readonly Core[], P> => ({
+  toCore: (items, node) => [...items].map((one) => item.toCore(one, node)).toSorted(compare),
+  toModel: (items, node) => new Set(items.map((one) => item.toModel(one, node))),
+});
+
+/** A map in the model, and in the core an array of structs, whose field `key` is their key. */
+export const map = <Core, P>(
+  key: NoInfer<keyof Core>,
+  item: Conversion<Fields, Core, P>,
+): Conversion<ReadonlyMap<unknown, Fields>, readonly Core[], P> => ({
+  toCore: (items, node) =>
+    [...items].map(([at, one]) => ({ [key]: at, ...item.toCore(one, node) })),
+  toModel: (items, node) => new Map(items.map((one) => [one[key], item.toModel(one, node)])),
+});
+
+/** Converts a struct by a pattern, which may have fields that it lacks. Null stays null. */
+export const struct = <Core = Fields, P = Fields>(
+  pattern: NoInfer<Pattern<Core, P>>,
+): Conversion<Fields, Core, P> => {
+  const parts = Object.entries(pattern);
+  const holes = parts.flatMap(([key, part]) => holesIn(part, [key]));
+  const [inCore, inModel] = [Object.keys(pattern), holes.map(({ name }) => name)];
+  return {
+    toCore: (model, node, event) => {
+      if (model === null) return null;
+      const core = without(model, inModel);
+      const build = ([key, part]: [string, Fields]): [string, unknown] => {
+        if (typeof part === "function") return [key, part(core, node, event)];
+        if (!isNested(part)) return [key, part];
+        if (!isConversion(part)) return [key, Object.fromEntries(Object.entries(part).map(build))];
+        const value = model[part.name ?? key];
+        return [key, value === undefined ? value : part.toCore(value, node, model)];
+      };
+      for (const entry of parts) {
+        const [key, value] = build(entry);
+        if (value !== undefined) core[key] = value;
+      }
+      return core;
+    },
+    toModel: (core: Fields, node) => {
+      if (core === null) return null;
+      const model = without(core, inCore);
+      for (const { path, name, conversion } of holes) {
+        const value = path.reduce((outer, key) => outer?.[key], core);
+        if (value !== undefined) model[name] = conversion.toModel(value, node);
+      }
+      return model;
+    },
+  };
+};
+
+/** Converts a message. A conversion with a name stands for the only field of the model's. */
+export const messageOf = (own: object, common?: object): Conversion<Fields, Fields> => {
+  if (!isConversion(own)) return struct<object>({ ...common, ...own });
+  const { name } = own;
+  if (name === undefined) return own;
+  return {
+    toCore: (model, node) => own.toCore(model[name], node, model),
+    toModel: (core, node) => ({ [name]: own.toModel(core, node) }),
+  };
+};
+
+/** Where in a pattern the model's field `name` is. */
+interface Hole {
+  readonly path: readonly string[];
+  readonly name: string;
+  readonly conversion: Conversion<unknown, unknown>;
+}
+
+const holesIn = (part: unknown, path: readonly string[]): readonly Hole[] => {
+  if (!isNested(part)) return [];
+  if (isConversion(part)) return [{ path, name: part.name ?? path.at(-1)!, conversion: part }];
+  return Object.entries(part).flatMap(([key, inner]) => holesIn(inner, [...path, key]));
+};
+
+const isConversion = (part: object): part is Conversion<Fields, Fields> => "toCore" in part;
+
+const isNested = (part: unknown): part is object =>
+  Object.prototype.toString.call(part) === "[object Object]";
+
+const without = (whole: Fields, names: readonly string[]): Fields => {
+  const rest: Fields = {};
+  for (const name in whole) if (!names.includes(name)) rest[name] = whole[name];
+  return rest;
+};
