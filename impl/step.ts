@@ -1,8 +1,6 @@
 /** What a method of a protocol's class returns: the part of an `Output` that most inputs need. */
 import type { Addressed } from "./core.ts";
 
-export type { Addressed };
-
 export interface Step<Message extends Addressed, Record = never> {
   readonly records: readonly Record[];
   readonly messages: readonly Message[];

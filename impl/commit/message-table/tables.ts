@@ -11,7 +11,8 @@
  */
 import { Schema as S } from "@effect/schema";
 import { variant } from "../../codec.ts";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 /**
  * An application message. Its id must be unique forever, since the inbox drops duplicates. Do not

@@ -10,7 +10,8 @@
  * Sites are numbered: 0 is the coordinator, 1 to n are the participants.
  */
 import { Schema as S } from "@effect/schema";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 export const Kind = S.Literal("prepare", "yes", "no", "commit", "abort", "ack", "inquiry");
 export type Kind = typeof Kind.Type;

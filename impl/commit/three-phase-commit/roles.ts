@@ -12,7 +12,8 @@
  * take over as backup coordinator.
  */
 import { Schema as S } from "@effect/schema";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 export const Kind = S.Literal(
   "canCommit",

@@ -11,7 +11,8 @@
  */
 import { Schema as S } from "@effect/schema";
 import { Natural, variant } from "../../codec.ts";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 export const CallContent = S.Union(
   variant("try", { transaction: S.String, amount: Natural }),

@@ -8,7 +8,8 @@
  */
 import { Schema as S } from "@effect/schema";
 import { Natural, TextOrBytes, variant } from "../../codec.ts";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 export type Value = typeof TextOrBytes.Type;
 

@@ -1,8 +1,9 @@
 /** The messages, disk records and effects of Raft, with their schemas. */
 import { Schema as S } from "@effect/schema";
 import { Natural, TextOrBytes, variant } from "../../codec.ts";
+import type { Addressed } from "../../core.ts";
 import { Founding } from "../../parts/founding.ts";
-import type { Addressed, Step } from "../../step.ts";
+import type { Step } from "../../step.ts";
 import { ReadIndex, ReadRequest } from "../reads.ts";
 import { Piece } from "../snapshot-transfer.ts";
 

@@ -3,7 +3,8 @@
  * `election`, and on a node that has taken over the election.
  */
 import { Schema as S } from "@effect/schema";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 export const Content = S.Struct({ kind: S.Literal("election", "alive", "victory") });
 

@@ -5,7 +5,8 @@
  */
 import { Schema as S } from "@effect/schema";
 import { Natural, Text, variant } from "../../codec.ts";
-import { type Addressed, NOTHING, type Step } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step } from "../../step.ts";
 
 /** Orders Elasticsearch's cluster states: by election term, then by version. */
 const Stamp = S.Struct({ term: Natural, version: Natural });

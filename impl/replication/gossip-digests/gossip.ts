@@ -2,7 +2,8 @@
  * One site's knowledge of all states, and the exchange of digests. If a site crashes before sending
  * its last change of a key, the others may keep different older values of that key.
  */
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 import type { Change, Content, Digest } from "./values.ts";
 
 type Message = Addressed & Content;

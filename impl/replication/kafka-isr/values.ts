@@ -1,7 +1,8 @@
 /** Messages, disk records and requests of a Kafka partition's replicas and controller. */
 import { Schema as S } from "@effect/schema";
 import { Natural, Positive, Text, variant } from "../../codec.ts";
-import type { Addressed, Step } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import type { Step } from "../../step.ts";
 
 /** A record of a Kafka log, with the epoch of the leader that appended it. Its index is its offset. */
 const Entry = S.Struct({ epoch: Natural, data: Text });

@@ -1,7 +1,8 @@
 /** The two roles of a quorum register: a coordinator runs operations, and replicas keep copies. */
 import { Schema as S } from "@effect/schema";
 import { Natural, Text, variant } from "../../codec.ts";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 /**
  * A register value with its version: a sequence number, then the writer and its incarnation as

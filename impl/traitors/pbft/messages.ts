@@ -1,8 +1,8 @@
 /** The messages of PBFT's replicas and clients, and the records of a replica's log. */
 import { Schema as S } from "@effect/schema";
 import { Bytes, Natural, variant } from "../../codec.ts";
+import type { Addressed } from "../../core.ts";
 import { Founding } from "../../parts/founding.ts";
-import type { Addressed } from "../../step.ts";
 
 /** SHA-256 in hex. The fixed length bounds the memory that votes take. */
 const Digest = S.String.pipe(S.length(64));

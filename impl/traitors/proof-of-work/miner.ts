@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { Schema as S } from "@effect/schema";
 import { Natural } from "../../codec.ts";
-import { type Addressed, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { type Step, send } from "../../step.ts";
 
 export const Hash = S.String.pipe(S.pattern(/^[\da-f]{64}$/));
 

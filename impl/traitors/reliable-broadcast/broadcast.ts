@@ -1,7 +1,8 @@
 /** One site in Bracha's broadcast. Only a site's first message of each kind counts. */
 import { Schema as S } from "@effect/schema";
 import { Text } from "../../codec.ts";
-import { type Addressed, NOTHING, type Step, send } from "../../step.ts";
+import type { Addressed } from "../../core.ts";
+import { NOTHING, type Step, send } from "../../step.ts";
 
 export type Value = string;
 
