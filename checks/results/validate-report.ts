@@ -1,5 +1,6 @@
 /** The public option and report types of trace validation (`validate`). Scripts rely on them. */
 import type { LogMapping, LogOptions } from "./log.ts";
+import type { LogExcerpt } from "./log-excerpt.ts";
 import type { Json, Problem, Stop } from "./report.ts";
 
 export interface ValidateOptions extends LogOptions {
@@ -57,6 +58,8 @@ export interface ValidateReport extends Stop {
     readonly unlogged: readonly string[];
     readonly maxUnlogged: number;
   };
+  /** What the verdict takes for granted, such as `any message may be lost`. */
+  readonly assumptions: readonly string[];
   readonly lines: LineCounts;
   /** The nodes that have a log, with their numbers of lines. */
   readonly nodes: readonly { readonly node: string; readonly lines: number }[];
@@ -68,6 +71,8 @@ export interface ValidateReport extends Stop {
   readonly rejection: Rejection | null;
   /** What was left out while reading, such as a last line that is cut off. */
   readonly warnings: readonly string[];
+  /** The steps that matter to the violation or the rejection, which is at the last of them. */
+  readonly excerpt: LogExcerpt | null;
   readonly problem: Problem | null;
   readonly seconds: number;
 }
@@ -107,8 +112,12 @@ export interface LogPlace {
 }
 
 export interface Rejection extends LogPlace {
-  /** Why the line fails, for the possible states that explain most of it. */
+  /** The line's value as JSON; a long one is cut. */
+  readonly logged: string;
+  /** Why the line fails, for the possible state that explains most of it. */
   readonly reasons: readonly Reason[];
+  /** The rules of which one unlogged step would explain the line, such as `server.Tick`. */
+  readonly unlogged: readonly string[];
 }
 
 export interface Reason {
@@ -117,7 +126,12 @@ export interface Reason {
    * no node has sent the message. `undone`: the restart loses a step whose message was received.
    */
   readonly kind: "guard" | "state" | "sends" | "unsent" | "undone";
-  /** The rule of the step that fails, such as `server.Vote`; null if it only compares the state. */
+  /** The rule of the step that fails, such as `server.Vote`; null if the line has none. */
   readonly rule: string | null;
+  /** The rule's source location, and the section of the paper that it cites. */
+  readonly source: string | null;
+  readonly section: string | null;
+  /** For a rule that is not enabled, the source location of its last read. */
+  readonly guard: string | null;
   readonly text: string;
 }

@@ -9,6 +9,7 @@ export const host: node.Host = {
   pause: () => new Promise((resolve) => setTimeout(resolve)),
 };
 
+export const captureCallee: typeof node.captureCallee = () => () => null;
 export const collectGarbage: typeof node.collectGarbage = () => {};
 export const digestOf: typeof node.digestOf = () => "";
 export const fileOf: typeof node.fileOf = () => null;

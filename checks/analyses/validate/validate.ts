@@ -11,9 +11,11 @@ import type { ValidateOptions, ValidateReport } from "../../results/validate-rep
 import { identityOf } from "../check/identity.ts";
 import { problemOf } from "../check/problem.ts";
 import { Coverage } from "./coverage.ts";
+import { assumptionsOf } from "./explanation/assumptions.ts";
+import { rejectionOf } from "./explanation/rejection.ts";
+import { violationExcerpt } from "./explanation/violation.ts";
 import { Feed } from "./lines/feed.ts";
 import { boundsOf, type Setup, setupOf } from "./lines/setup.ts";
-import { rejectionOf } from "./rejection.ts";
 import { Invariants } from "./search/invariants.ts";
 import { Search } from "./search/search.ts";
 
@@ -41,12 +43,14 @@ export const validateSources = async (
       ...named,
       parameters: {},
       verdict: "invalid-model",
+      assumptions: [],
       lines: { read: 0, explained: 0, undone: 0, skipped: 0 },
       nodes: [],
       rules: [],
       properties: [],
       violation: null,
       rejection: null,
+      excerpt: null,
       ...UNSTOPPED,
       problem: problemOf(model, bug, error),
       seconds: host.now() - since,
@@ -138,6 +142,7 @@ class Validation {
     const verdict = violation === null ? this.#verdict() : "violated";
     return {
       verdict,
+      assumptions: assumptionsOf(parts.setup),
       lines: this.#lines(),
       nodes: parts.logs.flatMap((log) =>
         log.length > 0 ? [{ node: log.node.id, lines: log.length }] : [],
@@ -145,7 +150,9 @@ class Validation {
       rules: this.#coverage.rules,
       properties: this.#invariants.report(violation?.property ?? null, verdict === "explained"),
       violation: violation && { property: violation.property, at },
-      rejection: obstacle === undefined || violation !== null ? null : rejectionOf(parts, obstacle),
+      rejection: null,
+      excerpt: violation && violationExcerpt(parts, violation),
+      ...(obstacle !== undefined && violation === null && rejectionOf(parts, obstacle)),
       ...(violation === null ? stop : UNSTOPPED),
     };
   }

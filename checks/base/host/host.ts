@@ -2,6 +2,7 @@
  * The only module through which the checker reaches Node. A page that replaces it can run `check`;
  * `test/browser/browser-host.ts` is such a replacement.
  */
+export { captureCallee } from "./callee.ts";
 export { locateRules } from "./locate.ts";
 export { collectGarbage, digestOf, host, type Host } from "./machine.ts";
 export { fileOf } from "./model-file.ts";

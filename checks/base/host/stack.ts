@@ -29,17 +29,20 @@ export const framesIn = ({ name, message, stack }: Error): readonly Frame[] => {
  * The script names of the innermost frames below a function, without source maps; `node:` for a
  * frame that has none. Null while V8 is formatting another stack trace.
  */
-export const callersOf = (count: number, callee?: Function): readonly string[] | null => {
+export const callersOf = (count: number, callee?: Function): readonly string[] | null =>
+  sitesBelow(callee ?? callersOf, count)?.map((site) => site.getFileName() ?? "node:") ?? null;
+
+export const sitesBelow = (callee: Function, count: number): readonly NodeJS.CallSite[] | null => {
   // oxlint-disable-next-line unbound-method
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder: { stack?: string | readonly NodeJS.CallSite[] } = {};
   Error.stackTraceLimit = count;
   Error.prepareStackTrace = (_, sites) => sites;
-  Error.captureStackTrace(holder, callee ?? callersOf);
+  Error.captureStackTrace(holder, callee);
   const { stack = [] } = holder;
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   // V8 does not call `prepareStackTrace` recursively.
-  return typeof stack === "string" ? null : stack.map((site) => site.getFileName() ?? "node:");
+  return typeof stack === "string" ? null : stack;
 };
 
 /** The path of a script that V8 names by its path or its URL. */

@@ -6,9 +6,9 @@
 import type { Node } from "../../../model/instance.ts";
 import type { Line } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
-import type { Invariants } from "./invariants.ts";
+import type { Invariants, Observable } from "./invariants.ts";
 import type { Envelope, Network, Receipt } from "./network.ts";
-import type { Path } from "./stepper.ts";
+import type { Path, Taken } from "./stepper.ts";
 
 /** What one node does without interleaving: it starts, takes a line, or takes unlogged steps. */
 export interface Move extends Path {
@@ -26,6 +26,17 @@ export interface Undoing {
   readonly position: number;
   /** The messages that the undone steps sent. */
   readonly sends: readonly { readonly envelope: Envelope; readonly line: Line | null }[];
+  /** The undone steps, in order. */
+  readonly steps: readonly { readonly taken: Taken; readonly line: Line | null }[];
+}
+
+export interface Violation {
+  readonly property: string;
+  readonly move: Move;
+  /** The step that violates it, and the states around that step; null before an initial state. */
+  readonly taken: Taken;
+  readonly before: Observable | null;
+  readonly after: Observable;
 }
 
 /** How far a node has come. */
@@ -52,7 +63,7 @@ export interface Point {
   readonly after: Progress;
   readonly history: object;
   /** The first violation of an invariant up to this point. */
-  readonly violation: { readonly property: string; readonly move: Move } | null;
+  readonly violation: Violation | null;
   receipts: readonly Receipt[];
 }
 
@@ -92,13 +103,20 @@ export class Run {
     for (const one of taken) {
       const kind = one.handler?.kind;
       if (kind === undefined && !isStart) continue;
+      const [wasUp, earlier] = [isUp, history];
       isUp = isStart ? !node.startsDown : kind !== "crash";
       history = this.#invariants.record(history, node, one);
       if (violation !== null || depth < this.nodes.length) continue;
       this.nodes[node.index] = { ...before, state: one.after, isUp };
       const isInitial = isStart || kind === "start";
       const property = this.#invariants.check({ nodes: this.nodes, history }, isInitial);
-      if (property !== null) violation = { property, move };
+      if (property === null) continue;
+      const nodes = this.nodes.with(node.index, { ...before, state: one.before, isUp: wasUp });
+      const around = {
+        before: isInitial ? null : { nodes, history: earlier },
+        after: { nodes: [...this.nodes], history },
+      };
+      violation = { property, move, taken: one, ...around };
     }
     const cursor = line === null ? before.cursor : line.index + 1;
     const unlogged = line === null && !isStart ? before.unlogged + taken.length : 0;

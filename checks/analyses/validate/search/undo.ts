@@ -27,6 +27,7 @@ export const undoingMoves = (
   };
   const known = new Set(direct.map((path) => textOf(path.state)));
   const lost: Undoing["sends"][number][] = [];
+  const undone: Undoing["steps"][number][] = [];
   const found = [];
   for (const { parent, move } of run.points.toReversed()) {
     if (parent === null) break;
@@ -35,17 +36,21 @@ export const undoingMoves = (
       const { handler, step, before, after, sends } = move.taken[at]!;
       const isInitial = handler === null && step === null;
       if (isInitial || step?.isSynced === true || handler?.kind === "restart") return found;
+      undone.push({ taken: move.taken[at]!, line: move.line });
       for (const envelope of sends) lost.push({ envelope, line: move.line });
       if (node.durable.every((name) => (before as Fields)[name] === (after as Fields)[name]))
         continue;
       const kept = { taken: move.taken.slice(0, at), state: before };
       for (const path of stepper.follow(node, kept, line.steps)) {
         if (known.size === known.add(textOf(path.state)).size) continue;
-        const count = lost.length;
+        const [count, depth] = [lost.length, undone.length];
         const undoes = {
           ...common,
           get sends() {
             return lost.slice(0, count);
+          },
+          get steps() {
+            return undone.slice(0, depth).reverse();
           },
         };
         found.push({ from: parent, move: { ...path, node, line, undoes } });

@@ -1,0 +1,26 @@
+/** What a verdict on a log takes for granted about the network and the start of each node. */
+import type { Message } from "../../../model/instance.ts";
+import { groupedBy } from "../../../base/grouped.ts";
+import type { Setup } from "../lines/setup.ts";
+
+const deliveryOf = ({ network, duplicate }: Message): string => {
+  const isRepeated = network === "set" || duplicate >= 0;
+  if (network === "bag" || network === "set")
+    return isRepeated ? "lost, reordered or duplicated" : "lost or reordered";
+  return isRepeated ? "lost or duplicated" : "lost";
+};
+
+export const assumptionsOf = ({ instance, mapping }: Setup): readonly string[] => {
+  const messages = instance.nodes.flatMap(({ receives }) => receives);
+  const kinds = groupedBy(messages, deliveryOf);
+  const tagsOf = (some: readonly Message[]) => [...new Set(some.map(({ tag }) => tag))].join(", ");
+  return [
+    ...[...kinds].map(
+      ([faults, some]) => `${kinds.size === 1 ? "any message" : tagsOf(some)} may be ${faults}`,
+    ),
+    "fault budgets, limits and the bounds of schemas do not apply",
+    ...(mapping.start === undefined
+      ? []
+      : ["each node starts in the state that the mapping gives, which is taken on trust"]),
+  ];
+};

@@ -1,0 +1,85 @@
+/** Makes a trace of the few steps that matter to a rejection or a violation. */
+import { arraysOf } from "../../../semantics/traces/counterexample.ts";
+import type { Instance } from "../../../model/instance.ts";
+import { toJson } from "../../../model/schema/to-json.ts";
+import type { ExcerptStep, LogExcerpt } from "../../../results/log-excerpt.ts";
+import type { ActionKind } from "../../../results/trace.ts";
+import type { Reason } from "../../../results/validate-report.ts";
+import { jsonOf } from "./differences.ts";
+import { ruleOf } from "./guard.ts";
+import { causeOf, type Entry } from "./past.ts";
+
+const MAX_STEPS = 8;
+
+interface Story {
+  /** In the order of the run. The verdict is about the last one. */
+  readonly past: readonly Entry[];
+  /** The steps that lead to the verdict, the most telling first. Missing ones are skipped. */
+  readonly clues: readonly (Entry | undefined)[];
+  /** The steps that the model does not take, and those that a restart undoes. */
+  readonly marks?: ReadonlyMap<Entry, ExcerptStep["status"]>;
+}
+
+export interface Explanation extends Story {
+  readonly reasons: readonly Reason[];
+}
+
+/** The clues, the sends of the messages that they receive, and the last node's previous step. */
+export const excerptOf = (instance: Instance, { past, clues, marks }: Story): LogExcerpt => {
+  const last = past.at(-1)!;
+  const known = clues.filter((entry) => entry !== undefined);
+  const previous = past.findLast(
+    (entry) => entry !== last && entry.node === last.node && entry.taken.handler !== null,
+  );
+  const causes = known.slice(0, MAX_STEPS).map((entry) => causeOf(past, entry));
+  const wanted = new Set([last, causeOf(past, last), ...known, ...causes, previous]);
+  wanted.delete(undefined);
+  const chosen = new Set([...wanted].slice(0, MAX_STEPS));
+  const entries = past.filter((entry) => chosen.has(entry));
+  const steps = entries.map((entry) => ({
+    ...stepOf(instance, entry, marks?.get(entry) ?? "taken"),
+    cause: entries.indexOf(causeOf(past, entry)!) + 1 || null,
+  }));
+  const initial = instance.nodes.flatMap((node) => {
+    const first = steps.find((step) => step.node === node.id);
+    if (first !== undefined) return [[node.id, first.before] as const];
+    if (!steps.some(({ from }) => from === node.id)) return [];
+    return [[node.id, toJson(past.findLast((one) => one.node === node)?.taken.after)] as const];
+  });
+  const faults = steps.filter(({ action }) => action === "crash" || action === "restart").length;
+  return {
+    ...{ length: steps.length, lies: 0, faults, traitors: [], minimal: false },
+    initial: Object.fromEntries(initial),
+    arrays: arraysOf(instance),
+    ...{ sent: [], steps, pending: [], path: null, why: null },
+  };
+};
+
+const stepOf = (
+  instance: Instance,
+  { node, line, taken }: Entry,
+  status: ExcerptStep["status"],
+): Omit<ExcerptStep, "cause"> => {
+  const { handler, step, event, received, before, after, sends } = taken;
+  const idOf = (index: number | null) => (index === null ? null : instance.nodes[index]!.id);
+  const payload = jsonOf(received?.payload ?? event);
+  return {
+    action: actionOf(taken, status),
+    node: node.id,
+    from: idOf(received?.from ?? step?.from ?? null),
+    message: handler && { tag: handler.tag, payload },
+    ...ruleOf(instance, node, handler),
+    ...{ lie: false, round: null, reads: [], unsent: null, side: [], partners: [] },
+    state: toJson(after),
+    sends: sends.map(({ to, tag, payload }) => ({ to: idOf(to)!, tag, payload: toJson(payload) })),
+    at: line && { file: line.file, line: line.number },
+    status,
+    before: toJson(before),
+  };
+};
+
+const actionOf = ({ handler, isEnabled }: Entry["taken"], status: string): ActionKind => {
+  if (handler === null || handler.kind === "start") return "turn";
+  if (handler.kind !== "message") return handler.kind;
+  return isEnabled || status === "rejected" ? "deliver" : "discard";
+};

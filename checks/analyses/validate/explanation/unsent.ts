@@ -1,0 +1,185 @@
+/** Says why the message that a line receives cannot be delivered. */
+import type { Scenario } from "../../../../models/language/protocol.ts";
+import { counted } from "../../../base/counted.ts";
+import { UsageError } from "../../../base/errors.ts";
+import { budgetsOf } from "../../../model/budgets.ts";
+import type { Instance } from "../../../model/instance.ts";
+import { kindOfNetwork } from "../../../model/network-kinds.ts";
+import type { Step } from "../lines/line.ts";
+import { matches } from "../lines/values.ts";
+import type { Parts } from "../search/moves.ts";
+import type { Envelope } from "../search/network.ts";
+import { type Obstacle, obstaclesOf } from "../search/obstacles.ts";
+import { cheapest, differencesOf, differencesText, eventText } from "./differences.ts";
+import type { Explanation } from "./excerpt.ts";
+import { ruleOf } from "./guard.ts";
+import { claimed, type Entry, isSameMessage, placeText, senderIn } from "./past.ts";
+
+/** A node's line, and its step whose message is missing. */
+export type Wait = Obstacle & { readonly awaited: Step };
+
+interface Finding {
+  readonly texts: readonly string[];
+  readonly clues: Explanation["clues"];
+}
+
+export const unsentOf = (parts: Parts, wait: Wait, past: readonly Entry[]): Explanation => {
+  const { setup, network, run } = parts;
+  const { node, line, awaited } = wait;
+  const { from, fields, handler } = awaited;
+  const senders = from === null ? [...run.nodes.keys()] : [from];
+  const similar = senders.flatMap((sender) =>
+    network.sentOn(sender, node.index).kept.filter(({ tag }) => tag === handler!.tag),
+  );
+  const sent = similar.findLast(({ shown }) => matches(fields, shown, setup.names));
+  const { texts, clues } =
+    sent === undefined ? neverSent(parts, wait, similar, past) : consumed(parts, wait, sent, past);
+  const entry = claimed(node, line, awaited, run.nodes[node.index]!.state, sent);
+  const rule = ruleOf(setup.instance, node, handler);
+  return {
+    reasons: [{ kind: "unsent", ...rule, guard: null, text: texts.join("; ") }],
+    past: [...past, entry],
+    clues,
+    marks: new Map([[entry, "rejected"]]),
+  };
+};
+
+const messageText = ({ handler, fields }: Step): string => eventText(handler!.tag, fields);
+
+const atText = (entry: Entry | undefined): string =>
+  entry === undefined ? "" : ` at ${placeText(entry.line)}`;
+
+/** The message was sent, but the network has delivered it already, or a later one. */
+const consumed = ({ setup }: Parts, wait: Wait, sent: Envelope, past: readonly Entry[]): Finding => {
+  const { instance } = setup;
+  const { node, line, awaited } = wait;
+  const { tag, from } = sent;
+  const { network } = node.receives.find((one) => one.tag === tag)!;
+  const receipts = past.filter(
+    ({ taken: { received } }) => received?.from === from && received.to === node.index,
+  );
+  const sender = senderIn(past, sent);
+  const copy = receipts.findLast(({ taken }) => isSameMessage(taken.received!, sent));
+  const isInLine = line.steps
+    .slice(0, line.steps.indexOf(awaited))
+    .some((step) => step.handler?.tag === tag && matches(step.fields, sent.shown, setup.names));
+  const start = `${instance.nodes[from]!.id} sent ${messageText(awaited)}${atText(sender)}`;
+  const scenario = `scenario ${instance.scenarioName}`;
+  const isLastCopy = copy !== undefined && past.indexOf(copy) > past.indexOf(sender!);
+  if (isLastCopy || isInLine || network === "bag") {
+    const when = isInLine ? " earlier in this line" : atText(copy);
+    const texts = [
+      `${start}, but ${node.id} has already received it${when}`,
+      `${scenario} does not duplicate ${tag}`,
+      otherScenarios(instance, (one) => duplicates(instance, one, tag), "duplicates it"),
+    ];
+    return { texts, clues: [sender, copy] };
+  }
+  const later = receipts.findLast(({ taken }) => network !== "latest" || taken.handler!.tag === tag);
+  const reorders = (one: Scenario) => ["bag", "set"].includes(kindOfNetwork(one, tag));
+  const texts = [
+    `${start}, but a later message has overtaken it${atText(later)}`,
+    `the network of ${scenario} (${network}) keeps the order`,
+    otherScenarios(instance, reorders, "reorders messages"),
+  ];
+  return { texts, clues: [sender, later] };
+};
+
+const duplicates = ({ model }: Instance, scenario: Scenario, tag: string): boolean => {
+  if (kindOfNetwork(scenario, tag) === "set") return true;
+  try {
+    return budgetsOf(model, scenario).ofFault("duplicate", tag) >= 0;
+  } catch (error) {
+    // A mistake in a scenario that was not chosen must not hide the verdict.
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
+};
+
+const otherScenarios = (
+  { model, scenarioName }: Instance,
+  allows: (scenario: Scenario) => boolean,
+  does: string,
+): string => {
+  const [name] =
+    Object.entries(model.scenarios).find(([name, one]) => name !== scenarioName && allows(one)) ??
+    [];
+  return name === undefined ? `no scenario of the model ${does}` : `--scenario ${name} ${does}`;
+};
+
+const neverSent = (
+  parts: Parts,
+  { node, awaited }: Wait,
+  similar: readonly Envelope[],
+  past: readonly Entry[],
+): Finding => {
+  const { setup, network } = parts;
+  const { nodes } = setup.instance;
+  const { from, fields, handler } = awaited;
+  const differences = ({ shown }: Envelope) => differencesOf(fields, shown, setup.names);
+  // Among equally near sends, the likeliest is the next after the last one that was received.
+  const backlog = new Set(
+    [...nodes.keys()].flatMap((sender) => {
+      const { kept } = network.sentOn(sender, node.index);
+      return kept.slice(Math.max(0, kept.length - network.backlog(sender, node.index)));
+    }),
+  );
+  const nearest = cheapest(
+    [...similar.filter((sent) => backlog.has(sent)), ...similar.toReversed()],
+    (sent) => differences(sent).length,
+  );
+  const sender = nearest && senderIn(past, nearest);
+  const other = past.findLast(({ node: { index }, taken }) =>
+    taken.sends.some(
+      ({ to, tag, shown }) =>
+        (to === node.index) !== (index === from) &&
+        tag === handler!.tag &&
+        matches(fields, shown, setup.names),
+    ),
+  );
+  const dropped = [...nodes.keys()].reduce(
+    (sum, one) => sum + ((from ?? one) === one ? network.sentOn(one, node.index).dropped : 0),
+    0,
+  );
+  const who = from === null ? "no node has" : `${nodes[from]!.id} has not`;
+  const waits = from === null ? [] : waitsOf(parts, from, node.index);
+  const texts = [
+    `${who} sent ${messageText(awaited)} to ${node.id}`,
+    nearest &&
+      `the nearest send is that of ${nodes[nearest.from]!.id}${atText(sender)}: ` +
+        differencesText(differences(nearest), "in that send"),
+    other &&
+      `${other.node.id} sent such a message${other.node.index === from ? " to another node" : ""}` +
+        atText(other),
+    ...waits,
+    dropped > 0 && `${counted(dropped, "older send")} had left the window (--window)`,
+  ];
+  const senderLast = past.findLast(({ node: { index }, line }) => index === from && line !== null);
+  return { texts: texts.filter((text) => typeof text === "string"), clues: [sender, other, senderLast] };
+};
+
+/** Follows the chain of nodes that wait for each other, from the sender of the missing message. */
+const waitsOf = (parts: Parts, sender: number, receiver: number): readonly string[] => {
+  const { logs, setup } = parts;
+  const obstacles = obstaclesOf({ ...parts, names: setup.names }, logs);
+  const seen = new Set([receiver]);
+  const texts: string[] = [];
+  for (let next: number | null = sender; next !== null && !seen.has(next); ) {
+    seen.add(next);
+    const log = logs[next]!;
+    const obstacle = obstacles.find(({ node }) => node === log.node);
+    const { id } = log.node;
+    if (obstacle === undefined) {
+      const last = log.at(log.length - 1);
+      const end = `the log of ${id} ends${last === undefined ? "" : ` at ${placeText(last)}`}`;
+      return [...texts, log.length === 0 ? `${id} has no log` : end];
+    }
+    const { line, awaited } = obstacle;
+    if (awaited === null) return [...texts, `the run stops ${id} at ${placeText(line)}`];
+    next = awaited.from;
+    const from = next === null ? "any node" : setup.instance.nodes[next]!.id;
+    texts.push(`${id} waits at ${placeText(line)} for ${messageText(awaited)} from ${from}`);
+    if (next === receiver) texts.push("so these nodes wait for each other in a cycle");
+  }
+  return texts;
+};

@@ -1,0 +1,62 @@
+/** Shows the steps that lead to a violated invariant, and the values that it observes. */
+import { locateProperty } from "../../../base/host/host.ts";
+import type { Snapshot } from "../../../model/properties/evaluate.ts";
+import { toJson } from "../../../model/schema/to-json.ts";
+import type { LogExcerpt } from "../../../results/log-excerpt.ts";
+import { culpritsOf } from "../../../semantics/explanation/culprits.ts";
+import type { Observable } from "../search/invariants.ts";
+import type { Parts } from "../search/moves.ts";
+import type { Violation } from "../search/run.ts";
+import { excerptOf } from "./excerpt.ts";
+import { entriesOf, pastOf, writerIn } from "./past.ts";
+import { fieldsRead, readsOf } from "./reads.ts";
+
+export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt => {
+  const { instance } = parts.setup;
+  const { property, move, taken, before, after } = violation;
+  const definition = instance.model.properties[property]!;
+  const snapshotOf = ({ nodes, history }: Observable): Snapshot => ({
+    instance,
+    states: nodes.map(({ state }) => state),
+    history,
+    isUp: (node) => nodes[node]!.isUp,
+    ...{ isLoyal: () => true, isInboxEmpty: () => true },
+    ...{ isQuiescent: () => false, isDeadlocked: () => false },
+  });
+  const snapshots = [...(before === null ? [] : [before]), after].map(snapshotOf);
+  const checked = { name: property, definition, outOfReach: false, decides: true };
+  const { nodes: seen } = culpritsOf(checked, snapshots);
+
+  // The steps before the move may have left the window.
+  const { points } = parts.run;
+  const end = points.findIndex((point) => point.move === move);
+  const earlier = points.slice(0, Math.max(0, end));
+  const steps = move.taken.slice(0, move.taken.indexOf(taken) + 1);
+  const past = [...pastOf(parts, earlier), ...entriesOf(move.node, move.line, steps)];
+  const recorded = earlier.findLast((point, at) => point.history !== earlier[at - 1]?.history);
+  const isRecorded = (one: (typeof past)[number]) => recorded?.move?.taken.includes(one.taken);
+  const clues = seen.map(({ node, name }) => {
+    if (node === null) return [past.findLast((one) => isRecorded(one) && one.taken.handler)];
+    const look = definition.observation[name] as (...given: never[]) => unknown;
+    const { state, isUp } = after.nodes[node.index]!;
+    const reads = readsOf(look, { state }, { ...node.context, up: isUp, inboxEmpty: true });
+    const writers = fieldsRead(reads, "state").map((field) => writerIn(past.slice(0, -1), node, field));
+    return past.filter((entry) => writers.includes(entry)).reverse();
+  });
+  // Each value's latest writer comes before anyone's second.
+  const ranked = [0, 1, 2].flatMap((rank) => clues.map((writers) => writers[rank]));
+  const excerpt = excerptOf(instance, { past, clues: ranked });
+  const numbers = excerpt.steps.map((_, at) => at + 1);
+  const { kind } = definition;
+  const why = {
+    property,
+    kind,
+    source: locateProperty(instance.model, property),
+    nodes: seen.flatMap(({ node }) => (node === null ? [] : [node.id])),
+    seen: seen.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
+    truths: [{ property, kind, holds: [...numbers.map(() => true), false] }],
+    past: numbers,
+    heard: {},
+  };
+  return { ...excerpt, why };
+};
