@@ -9,6 +9,7 @@ import { HistoriesPage } from "./histories/histories-page.tsx";
 import { ScenesPage } from "./scenes/scenes-page.tsx";
 import { TracePage } from "./trace/trace-page.tsx";
 import { TransactionsPage } from "./transactions/transactions-page.tsx";
+import { ValidatePage } from "./validate/validate-page.tsx";
 import "./style.css";
 
 /** Parses the embedded report data. Large reports are deflated and base64-encoded. */
@@ -34,6 +35,8 @@ const Page = ({ shown }: { readonly shown: PageDocument }) => {
       return <TransactionsPage page={shown} />;
     case "test":
       return <RunPage page={shown} />;
+    case "validate":
+      return <ValidatePage page={shown} />;
     case "cluster":
       return <ClusterPage page={shown} />;
     case "scenes":

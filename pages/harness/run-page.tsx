@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import type { LogView, RunPage as Page } from "../../checks/reports/page/document.ts";
 import { Head } from "../parts/head.tsx";
+import { Rows } from "../parts/rows.tsx";
 import { Conflict } from "./conflict.tsx";
 import { Messages } from "./messages.tsx";
 import { Plot } from "./plot.tsx";
@@ -67,17 +68,6 @@ const Verdict = ({
       </>
     )}
   </section>
-);
-
-const Rows = ({ rows }: { readonly rows: Page["figures"] }) => (
-  <dl>
-    {rows.map(([label, text]) => (
-      <>
-        {label !== "" && <dt class="faint">{label}</dt>}
-        <dd>{text}</dd>
-      </>
-    ))}
-  </dl>
 );
 
 const Logs = ({ logs }: Pick<Page, "logs">) => {

@@ -6,13 +6,13 @@ import type { Situation } from "./situations.ts";
 
 interface Props {
   readonly now: Situation;
-  readonly before: Situation | undefined;
+  readonly before: Situation["states"];
   readonly arrays: Counterexample["arrays"];
 }
 
 export const Changes = ({ now, before, arrays }: Props) => {
   const changes = [...now.changed].flatMap((node) =>
-    differencesOf(before?.states[node] ?? null, now.states[node] ?? null, arrays?.[node]).map(
+    differencesOf(before[node] ?? null, now.states[node] ?? null, arrays?.[node]).map(
       (difference) => ({ node, difference }),
     ),
   );

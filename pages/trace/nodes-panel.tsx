@@ -9,6 +9,7 @@ import { isWorldTrace } from "../../checks/results/world-trace.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 import type { Situation } from "./situations.ts";
+import { printIn } from "./values.ts";
 
 interface Props {
   readonly view: TraceView;
@@ -44,7 +45,7 @@ export const NodesPanel = ({ view, situation }: Props) => {
             {traitors.includes(node) ? (
               <em class="lie"> traitor</em>
             ) : isWorld ? null : (
-              <code class="state">{print(state)}</code>
+              <code class="state">{printIn(view.trace, state)}</code>
             )}
           </li>
         ))}

@@ -10,7 +10,7 @@ import { Stage } from "./stage.tsx";
 import { IDLE, StepPanel } from "./step-panel.tsx";
 import { NodesPanel } from "./nodes-panel.tsx";
 import { SourcePanel } from "./source-panel.tsx";
-import { situationsOf } from "./situations.ts";
+import { situationsOf, statesBefore } from "./situations.ts";
 import "./trace.css";
 
 interface Props {
@@ -36,7 +36,7 @@ export const Player = ({ view, excerpts }: Props) => {
           <StepPanel view={view} step={step}>
             <Changes
               now={situations[step]!}
-              before={situations[step - 1]}
+              before={statesBefore(view, step, situations[step - 1])}
               arrays={view.trace.arrays}
             />
           </StepPanel>

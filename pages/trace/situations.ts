@@ -2,6 +2,7 @@
 import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
 import { changedBy, downBy } from "../../checks/semantics/explanation/step-effects.ts";
+import { isExcerptStep } from "../../checks/results/log-excerpt.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
 
@@ -14,6 +15,16 @@ export interface Situation {
   /** In a world, the variables of the violated property; otherwise null. */
   readonly observed: Json;
 }
+
+/** The states that a step changes. In an excerpt of logs, omitted steps have led to them. */
+export const statesBefore = (
+  { trace }: TraceView,
+  number: number,
+  previous: Situation | undefined,
+): Situation["states"] => {
+  const step = trace.steps[number - 1];
+  return step && isExcerptStep(step) ? { [step.node!]: step.before } : (previous?.states ?? {});
+};
 
 export const situationsOf = ({ trace, flights }: TraceView): readonly Situation[] => {
   let states = trace.initial;

@@ -1,7 +1,7 @@
 /** The summary of a trace: its outcome, the reason, and details on demand. */
 import type { TraceView } from "../../checks/reports/page/document.ts";
-import { print } from "../../checks/model/schema/print.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
+import { printIn } from "./values.ts";
 
 export const Story = ({ view }: { readonly view: TraceView }) => {
   const { propertyDoc, end, isBad, why, trace, faults, lies, heard, commands } = view;
@@ -37,7 +37,7 @@ export const Story = ({ view }: { readonly view: TraceView }) => {
   );
 };
 
-const Seen = ({ view: { trace, heading } }: { readonly view: TraceView }) => {
+export const Seen = ({ view: { trace, heading } }: { readonly view: TraceView }) => {
   const { property, seen } = trace.why ?? { property: "", seen: [] };
   return (
     <p class="seen">
@@ -47,7 +47,7 @@ const Seen = ({ view: { trace, heading } }: { readonly view: TraceView }) => {
       )}
       {seen.map(({ node, value }) => (
         <span key={node}>
-          <b>{node ?? "history variable"}</b> <code>{print(value)}</code>
+          <b>{node ?? "history variable"}</b> <code>{printIn(trace, value)}</code>
         </span>
       ))}
     </p>

@@ -24,6 +24,7 @@ import { CompareDocument } from "../../checks/reports/documents/compare-document
 import { SplitBrainDocument } from "../../checks/reports/documents/split-brain-document.ts";
 import { TestDocument } from "../../checks/reports/documents/test-document.ts";
 import { TransactionsDocument } from "../../checks/reports/documents/transactions-document.ts";
+import { ValidateDocument } from "../../checks/reports/documents/validate-document.ts";
 import { WorldDocument } from "../../checks/reports/documents/world-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { sized } from "../support/tiers.ts";
@@ -49,6 +50,7 @@ const published: readonly [string, Schema.Schema.AnyNoContext][] = [
   ["linearize", LinearizeDocument],
   ["compare", CompareDocument],
   ["test", TestDocument],
+  ["validate", ValidateDocument],
 ];
 
 describe("the published JSON Schemas", () => {

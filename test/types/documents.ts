@@ -14,6 +14,8 @@ import type { SimulateDocument } from "../../checks/reports/documents/simulate-d
 import type { CompareDocument } from "../../checks/reports/documents/compare-document.ts";
 import type { SplitBrainDocument } from "../../checks/reports/documents/split-brain-document.ts";
 import type { TransactionsDocument } from "../../checks/reports/documents/transactions-document.ts";
+import type { ValidateDocument } from "../../checks/reports/documents/validate-document.ts";
+import type { ValidateReport } from "../../checks/results/validate-report.ts";
 import type { BoundsReport } from "../../checks/results/bounds-report.ts";
 import type { CheckAllReport } from "../../checks/results/check-all-report.ts";
 import type { ConformResult } from "../../checks/results/conform-report.ts";
@@ -57,6 +59,7 @@ export const compared: {
     Omit<(typeof TransactionsDocument.Type)["histories"][number], "file">
   >;
   readonly compare: Same<ComparedProtocol, (typeof CompareDocument.Type)["protocols"][number]>;
+  readonly validate: Same<ValidateReport, Omit<typeof ValidateDocument.Type, OfFiles>>;
   /** Negative control: even one extra optional field counts as a difference. */
   readonly control: Same<CheckReport, CheckReport & { readonly more?: string }>;
 } = {
@@ -70,5 +73,6 @@ export const compared: {
   splitBrain: true,
   transactions: true,
   compare: true,
+  validate: true,
   control: false,
 };

@@ -5,9 +5,11 @@ import { validateSources } from "../../analyses/validate/validate.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { pageOfValidation } from "../../reports/page/validate-page.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { validateText } from "../../reports/terminal/validate-text.ts";
-import { assignmentsOf, type Choices } from "../../reports/text/command-lines.ts";
+import { assignmentsOf, type Choices, choiceWords } from "../../reports/text/command-lines.ts";
+import { limitWords } from "../../reports/text/limits.ts";
 import { secondsText } from "../../reports/text/numbers.ts";
 import { problemLine } from "../../reports/text/problem-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
@@ -23,7 +25,13 @@ import { logFilesOf } from "../input/log-files.ts";
 import { type ChosenMapping, loadMapping, recognisedIn } from "../input/log-mapping.ts";
 import { logSourceOf } from "../input/log-source.ts";
 import { discardingOnError } from "../output/destination.ts";
-import { assertForceHasOut, destinationOf, type OutFlags } from "../output/page-files.ts";
+import {
+  assertForceHasOut,
+  destinationOf,
+  type OutFlags,
+  writePage,
+} from "../output/page-files.ts";
+import { writtenText } from "../output/trace-folder.ts";
 import { printError } from "../print-error.ts";
 
 /** The flags of `validate`, as parsed by `commander`. */
@@ -60,9 +68,25 @@ export const runValidate = async (
   const chosen = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
   const folder = destinationOf("validate", flags);
   const report = await discardingOnError(folder, () => checkLogs(loaded, chosen, paths, flags));
-  process.stdout.write(flags.json ? jsonText(report) : validateText(report, limitsGiven(flags)));
+  const limits = limitsGiven(flags);
+  if (folder !== null)
+    writePage(folder, report, pageOfValidation(report, limits, commandOf(name, paths, flags)));
+  const text = () => validateText(report, limits) + (folder === null ? "" : writtenText(folder));
+  process.stdout.write(flags.json ? jsonText(report) : text());
   if (report.problem !== null) printError(`${report.model}: ${problemLine(report.problem)}`);
   return STATUSES[report.verdict];
+};
+
+/** The command that checks the same logs again, once they have ended. */
+const commandOf = (name: string, paths: readonly string[], flags: ValidateFlags): string => {
+  const { nodes, ...choices } = flags;
+  const { mapping, unlogged, window, encoding } = flags;
+  const given = { mapping, nodes, unlogged, "max-unlogged": flags.maxUnlogged, window, encoding };
+  const options = Object.entries(given).flatMap(([option, value]) =>
+    value === undefined ? [] : [`--${option}`, String(value)],
+  );
+  const limits = flags.follow ? [] : limitWords(limitsGiven(flags));
+  return commandLine("validate", name, ...paths, ...choiceWords(choices, options), ...limits);
 };
 
 const checkLogs = async (

@@ -13,6 +13,7 @@ import type { LatencyPlot } from "../harness/latency-plot.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
 import type { RunSummary } from "../harness/run-summary.ts";
+import type { ValidateSummary } from "../logs/validate-summary.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 
 export type PageDocument =
@@ -23,6 +24,7 @@ export type PageDocument =
   | HistoriesPage
   | TransactionsPage
   | RunPage
+  | ValidatePage
   | ClusterPage;
 
 interface Page {
@@ -257,6 +259,17 @@ export interface RunPage extends RunSummary {
   readonly command: string;
 }
 
+/** Data of the HTML report of `validate`: the verdict on logs. */
+export interface ValidatePage extends ValidateSummary {
+  readonly kind: "validate";
+  /** The steps that matter to a rejection or a violation. */
+  readonly view: TraceView | null;
+  readonly excerpts: Excerpts;
+  /** The lines around the last read of each guard that refuses. */
+  readonly guards: Excerpts;
+  readonly command: string;
+}
+
 /** The status page of a running cluster. It fetches a `ClusterState` from the node that serves it. */
 export interface ClusterPage extends Page {
   readonly kind: "cluster";
@@ -323,7 +336,7 @@ export interface TraceView {
 }
 
 export interface StepView {
-  /** In a world, the virtual time: `12 ms`. */
+  /** In a world, the virtual time: `12 ms`. In an excerpt of logs, the file and line. */
   readonly time?: string;
   /** Description of the step; null if the node does nothing in this synchronous round. */
   readonly sentence: string | null;

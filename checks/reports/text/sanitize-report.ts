@@ -5,7 +5,7 @@ import { sanitize } from "./terminal.ts";
  * Report fields that hold model values. They are skipped here, since `print` escapes them and
  * double escaping would change them.
  */
-const VALUES: ReadonlySet<string> = new Set(["payload", "state", "value", "observed"]);
+const VALUES: ReadonlySet<string> = new Set(["payload", "state", "before", "value", "observed"]);
 /** Report fields that map names to model values. Only the keys are escaped here. */
 const NAMED_VALUES: ReadonlySet<string> = new Set(["parameters", "initial", "chosen", "arrays"]);
 

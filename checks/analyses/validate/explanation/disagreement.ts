@@ -7,7 +7,14 @@ import { type ExpectedSend, isRestart, type Line } from "../lines/line.ts";
 import { areAmong, type Fields } from "../lines/values.ts";
 import type { Parts } from "../search/moves.ts";
 import type { Path, Taken } from "../search/stepper.ts";
-import { cheapest, differencesOf, differencesText, eventText, fieldOf, short } from "./differences.ts";
+import {
+  cheapest,
+  differencesOf,
+  differencesText,
+  eventText,
+  fieldOf,
+  short,
+} from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { guardOf, ruleOf } from "./guard.ts";
 import { claimed, entriesOf, type Entry, placeText, writerIn } from "./past.ts";
@@ -57,7 +64,12 @@ export const disagreementOf = (
   return {
     reasons: [{ ...reason, text: [reason.text, ...remarks].join("; ") }],
     past: [...past, ...steps],
-    clues: [...clues, miss.undone, isRestart(line) ? steps[0] : undefined, mayUndo ? logged(barrier) : undefined],
+    clues: [
+      ...clues,
+      miss.undone,
+      isRestart(line) ? steps[0] : undefined,
+      mayUndo ? logged(barrier) : undefined,
+    ],
     marks: new Map([
       ...[...lost].map((entry) => [entry, "undone"] as const),
       [steps.at(-1)!, "rejected"],
@@ -149,7 +161,9 @@ const reasonOf = (parts: Parts, past: readonly Entry[]) => {
     return { reason, clues };
   }
   const isIgnored = taken.handler!.kind === "message";
-  const effect = isIgnored ? [`so the model ignores the message, and ${mismatches.join("; ")}`] : [];
+  const effect = isIgnored
+    ? [`so the model ignores the message, and ${mismatches.join("; ")}`]
+    : [];
   const text = [refusal.text, ...effect].join("; ");
   const reason: Reason = { kind: "guard", ...rule, guard: refusal.source, text };
   return { reason, clues: [...read, ...clues] };
@@ -187,10 +201,14 @@ const sendsText = (parts: Parts, taken: Taken): string | undefined => {
   const said = `the log sends ${eventText(tag, fields)} to ${receiver}`;
   const { sends } = taken;
   const copies = sends.filter((sent) => parts.stepper.isSent(expected, sent)).length;
-  if (copies > 0) return `${said} more often than the model, which sends it ${counted(copies, "time")}`;
+  if (copies > 0)
+    return `${said} more often than the model, which sends it ${counted(copies, "time")}`;
   const differences = ({ shown }: (typeof sends)[number]) => differencesOf(fields, shown, names);
   const similar = sends.filter((sent) => sent.tag === tag);
-  const nearest = cheapest(similar, (sent) => differences(sent).length + (sent.to === to ? 0 : 1.5));
+  const nearest = cheapest(
+    similar,
+    (sent) => differences(sent).length + (sent.to === to ? 0 : 1.5),
+  );
   if (nearest === undefined) {
     const tags = [...new Set(sends.map((sent) => sent.tag))];
     return `${said}, but the model sends ${tags.length === 0 ? "nothing" : `only ${tags.join(", ")}`}`;

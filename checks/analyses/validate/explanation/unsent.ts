@@ -5,7 +5,7 @@ import { UsageError } from "../../../base/errors.ts";
 import { budgetsOf } from "../../../model/budgets.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { kindOfNetwork } from "../../../model/network-kinds.ts";
-import type { Step } from "../lines/line.ts";
+import type { NodeLog, Step } from "../lines/line.ts";
 import { matches } from "../lines/values.ts";
 import type { Parts } from "../search/moves.ts";
 import type { Envelope } from "../search/network.ts";
@@ -50,7 +50,12 @@ const atText = (entry: Entry | undefined): string =>
   entry === undefined ? "" : ` at ${placeText(entry.line)}`;
 
 /** The message was sent, but the network has delivered it already, or a later one. */
-const consumed = ({ setup }: Parts, wait: Wait, sent: Envelope, past: readonly Entry[]): Finding => {
+const consumed = (
+  { setup }: Parts,
+  wait: Wait,
+  sent: Envelope,
+  past: readonly Entry[],
+): Finding => {
   const { instance } = setup;
   const { node, line, awaited } = wait;
   const { tag, from } = sent;
@@ -75,7 +80,9 @@ const consumed = ({ setup }: Parts, wait: Wait, sent: Envelope, past: readonly E
     ];
     return { texts, clues: [sender, copy] };
   }
-  const later = receipts.findLast(({ taken }) => network !== "latest" || taken.handler!.tag === tag);
+  const later = receipts.findLast(
+    ({ taken }) => network !== "latest" || taken.handler!.tag === tag,
+  );
   const reorders = (one: Scenario) => ["bag", "set"].includes(kindOfNetwork(one, tag));
   const texts = [
     `${start}, but a later message has overtaken it${atText(later)}`,
@@ -155,7 +162,10 @@ const neverSent = (
     dropped > 0 && `${counted(dropped, "older send")} had left the window (--window)`,
   ];
   const senderLast = past.findLast(({ node: { index }, line }) => index === from && line !== null);
-  return { texts: texts.filter((text) => typeof text === "string"), clues: [sender, other, senderLast] };
+  return {
+    texts: texts.filter((text) => typeof text === "string"),
+    clues: [sender, other, senderLast],
+  };
 };
 
 /** Follows the chain of nodes that wait for each other, from the sender of the missing message. */
@@ -164,9 +174,9 @@ const waitsOf = (parts: Parts, sender: number, receiver: number): readonly strin
   const obstacles = obstaclesOf({ ...parts, names: setup.names }, logs);
   const seen = new Set([receiver]);
   const texts: string[] = [];
-  for (let next: number | null = sender; next !== null && !seen.has(next); ) {
+  for (let next: number | null = sender; next !== null && !seen.has(next);) {
     seen.add(next);
-    const log = logs[next]!;
+    const log: NodeLog = logs[next]!;
     const obstacle = obstacles.find(({ node }) => node === log.node);
     const { id } = log.node;
     if (obstacle === undefined) {

@@ -1,0 +1,51 @@
+/** Shows the verdict on logs: why a line fails, the steps that matter, and what was checked. */
+import type { ValidatePage as Page } from "../../checks/reports/page/document.ts";
+import { Again } from "../parts/again.tsx";
+import { Head } from "../parts/head.tsx";
+import { Rows } from "../parts/rows.tsx";
+import { Source } from "../parts/source.tsx";
+import { Player } from "../trace/player.tsx";
+import { Seen } from "../trace/story.tsx";
+import "./validate.css";
+
+export const ValidatePage = ({ page }: { readonly page: Page }) => (
+  <>
+    <Head title={page.title} bounds={page.bounds} />
+    <main class="validate">
+      <Verdict page={page} />
+      {page.view && (
+        <>
+          <Seen view={page.view} />
+          <Player view={page.view} excerpts={page.excerpts} />
+        </>
+      )}
+      <section aria-label="what was checked">
+        <Rows rows={page.rows} />
+      </section>
+      <Again command={page.command} />
+    </main>
+  </>
+);
+
+const Verdict = ({ page }: { readonly page: Page }) => (
+  <section class="answer" aria-label="verdict">
+    <p>
+      <strong class={`tone ${page.tone}`}>{page.headline}</strong> {page.sentences.join(" ")}
+    </p>
+    {page.logged === null ? null : <pre class="logged">{page.logged}</pre>}
+    {page.reasons.map(({ rule, text, guard }) => (
+      <div class="reason">
+        <div>
+          {rule === null ? null : <p class="faint">{rule}</p>}
+          <p>{text}</p>
+        </div>
+        {guard === null ? null : (
+          <Source place={guard} section={null} excerpt={page.guards[guard]} />
+        )}
+      </div>
+    ))}
+    {page.advice.map((text) => (
+      <p>{text}</p>
+    ))}
+  </section>
+);
