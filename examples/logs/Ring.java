@@ -1,4 +1,4 @@
-// A ring election, a thread a node: java Ring.java | npx strategos validate chang-roberts --nodes 3 -
+// A ring election, a thread a node: java Ring.java | npx strategos validate chang-roberts -
 import java.util.concurrent.*;
 import java.util.stream.*;
 

@@ -18,6 +18,7 @@ const pages = [
   "docs/CI.md",
   "docs/PROPERTIES-OF-SCHEDULES.md",
   "docs/TRANSACTIONS.md",
+  "docs/VALIDATION.md",
 ].map((path) => ({ path, page: pageAt(path), project: new Project() }));
 
 describe("a page with commands", () => {

@@ -17,7 +17,15 @@ declare module "vitest" {
   }
 }
 
-const PARTS = ["dist", "models", "impl", "templates", "docs/schemas", "package.json"];
+const PARTS = [
+  "dist",
+  "models",
+  "impl",
+  "templates",
+  "examples/logs",
+  "docs/schemas",
+  "package.json",
+];
 
 export default ({ provide }: TestProject): (() => Promise<void>) => {
   const folders = mkdtempSync(join(tmpdir(), "strategos-"));

@@ -91,7 +91,14 @@ export class LogParser {
   }
 }
 
-const whyDamaged = (text: string): string =>
-  text.includes("\0")
-    ? "zero bytes: the file is binary, or has lost lines here"
-    : `a damaged line: expected one JSON object, actual ${briefly(text)}`;
+const whyDamaged = (text: string): string => {
+  if (text.includes("\0")) return "zero bytes: the file is binary, or has lost lines here";
+  if (/\}\r\s*\{/.test(text)) return "lines end in CR alone: convert them to LF or CRLF";
+  const damaged = `a damaged line: expected one whole JSON object, actual ${briefly(text)}`;
+  try {
+    if (OBJECT.test(text)) JSON.parse(text.slice(text.search(OBJECT)));
+    return damaged;
+  } catch (error) {
+    return `${damaged} (${(error as Error).message.replace(/ is not valid JSON| \(line.*/, "")})`;
+  }
+};

@@ -39,8 +39,9 @@ export const writerOf = (setup: Setup, value: unknown): Node | null => {
   }
   if (!isPlainObject(value)) return null;
   const isStep = mapping.steps === undefined && ("on" in value || "steps" in value);
-  if (value["node"] === undefined && !(isStep && "seq" in value)) return null;
-  const isOurs = isStep || mapping.steps !== undefined || "seq" in value || "state" in value;
+  const hasDetails = "seq" in value || "state" in value || "sends" in value;
+  if (value["node"] === undefined && !(isStep && (hasDetails || "from" in value))) return null;
+  const isOurs = isStep || hasDetails || mapping.steps !== undefined;
   return isOurs ? nodeNamed(setup, value["node"], "node") : null;
 };
 
@@ -72,9 +73,12 @@ const isOfLogger = (key: string, value: unknown): boolean =>
 /** A misspelt key would silently check nothing. */
 const expectKeys = (path: string, value: unknown, known: readonly string[]): void => {
   const fields = objectAt(path, value);
-  for (const key in fields)
-    if (!known.includes(key) && !(known === LINE_KEYS && isOfLogger(key, fields[key])))
-      throw new UsageError(unknownName("field", key, known, { of: path }));
+  const isLine = known === LINE_KEYS;
+  for (const key in fields) {
+    if (known.includes(key) || (isLine && isOfLogger(key, fields[key]))) continue;
+    const remedy = isLine ? "; a log in another format needs a mapping" : "";
+    throw new UsageError(unknownName("field", key, known, { of: path }) + remedy);
+  }
 };
 
 /** Translates the lines of one node, in order. */
