@@ -1,5 +1,6 @@
 /** Validates the options of `validate` and a mapping, for callers that no compiler checks. */
 import {
+  BOOLEAN,
   FUNCTION,
   isListOf,
   isPositive,
@@ -33,7 +34,7 @@ const OF_LOGS: Rules<LogOptions> = {
 
 const OF_MAPPINGS: Rules<LogMapping> = {
   ...OF_LOGS,
-  ordered: ["true or false", (value) => typeof value === "boolean"],
+  ordered: BOOLEAN,
   node: FUNCTION,
   names: FUNCTION,
   seq: FUNCTION,
