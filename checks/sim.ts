@@ -6,6 +6,7 @@ export {
   type NodeHost,
   type StartAsyncNode,
 } from "./analyses/conform/async/async-adapter.ts";
+export { explainedBy, type ExplainedByOptions } from "./analyses/validate/explained-by.ts";
 export type {
   WorldBounds,
   WorldFaults,

@@ -1,6 +1,7 @@
-/** Vitest matchers for models and worlds. `import "strategos/vitest"` in a test registers them. */
+/** Vitest matchers for models, worlds and logs. `import "strategos/vitest"` in a test registers them. */
 import { expect } from "vitest";
 import type { Model } from "../models/language/protocol.ts";
+import type { LogsOptions, LogsOrPaths } from "./cli/validate-any.ts";
 import type { WorldOptions } from "./results/world-report.ts";
 import { matchers, type Asked, type AskedWithin } from "./vitest/matchers.ts";
 
@@ -20,6 +21,13 @@ declare module "vitest" {
     toViolate: OfSubject<T, PropertyWords<AskedWithin>, PropertyWords<WorldOptions>>;
     /** Passes if this `sometimes` property is met; with `within`, in at most that many actions. */
     toReach: OfModel<T, [witness: string, options?: AskedWithin]>;
+    /**
+     * Passes if a run of the model explains every line of the logs and satisfies the invariants,
+     * and some line made a rule fire.
+     */
+    toBeExplainedBy: Awaited<T> extends LogsOrPaths
+      ? (model: Model, options?: LogsOptions) => Promise<void>
+      : never;
   }
 }
 

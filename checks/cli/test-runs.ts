@@ -9,6 +9,7 @@ import { runText } from "../reports/harness/run-text.ts";
 import { htmlOf } from "../reports/page/html.ts";
 import { pageOfRun } from "../reports/page/run-page.ts";
 import { progressLine } from "../reports/terminal/progress.ts";
+import { assignmentWords } from "../reports/text/command-lines.ts";
 import { jsonText, sanitize } from "../reports/text/terminal.ts";
 import type { ExitStatus } from "./exit-status.ts";
 import { onInterrupt } from "./explore.ts";
@@ -139,6 +140,7 @@ const OF_OUTPUT = /^(?:out|force|reporter|json|testCount|log.*)$/;
 
 /** Turns parsed flags back into the words of a command line. */
 export const flagWords = (flags: object): readonly string[] =>
-  Object.entries(flags).flatMap(([name, value]) =>
-    OF_OUTPUT.test(name) ? [] : [flagOf(name), String(value)],
-  );
+  Object.entries(flags).flatMap(([name, value]) => {
+    if (OF_OUTPUT.test(name) || value === undefined) return [];
+    return name === "param" ? assignmentWords(value) : [flagOf(name), String(value)];
+  });

@@ -22,6 +22,8 @@ export interface ParsedLine {
   readonly number: number;
   /** The line's JSON value; undefined for a line of another logger, which is skipped and counted. */
   readonly value: unknown;
+  /** In place of a value: what has happened to the log's process, as told by whoever runs it. */
+  readonly fault?: "Crash" | "Restart";
 }
 
 /** One log: its text, its lines as texts or objects, or a source. */

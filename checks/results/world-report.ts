@@ -151,11 +151,13 @@ export interface WorldReport {
     readonly faults: readonly { readonly fault: string; readonly times: number }[];
     /** For each `sometimes` property, the number of runs that met it. */
     readonly witnesses: readonly { readonly property: string; readonly runs: number }[];
+    /** Present if the logs of hosts are checked. */
+    readonly logs?: LogCoverage;
   };
   /** Elapsed wall-clock time, in seconds. */
   readonly seconds: number;
-  /** `history`: a recorded history was too hard to check. */
-  readonly stopped: "time" | "interrupt" | "history" | null;
+  /** `history`, `logs`: a recorded history, or the logs of a run, were too hard to check. */
+  readonly stopped: "time" | "interrupt" | "history" | "logs" | null;
   /** Reasons why a result without violations is vacuous, one line each. */
   readonly vacuity: readonly string[];
   /** Probable mistakes in the world, such as a host that never finished. */
@@ -176,6 +178,13 @@ export interface WorldReport {
   readonly counterexample: WorldTrace | null;
   /** Why the world cannot be simulated, if the verdict is `invalid-model`. */
   readonly problem: WorldProblem | null;
+}
+
+export interface LogCoverage {
+  /** The lines that the model explains. */
+  readonly lines: number;
+  /** How often each rule of the model fired. */
+  readonly rules: readonly { readonly rule: string; readonly times: number }[];
 }
 
 /** Something that the simulator cannot control, or a mistake in the world's definition. */

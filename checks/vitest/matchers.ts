@@ -1,6 +1,7 @@
-/** The Vitest matchers `toHold`, `toViolate` and `toReach`. Each runs one check. */
+/** The Vitest matchers `toHold`, `toViolate`, `toReach` and `toBeExplainedBy`. Each runs one check. */
 import { onTestFinished } from "vitest";
 import { UsageError } from "../base/errors.ts";
+import type { LogsOptions, LogsOrPaths } from "../cli/validate-any.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions } from "../results/report.ts";
@@ -20,27 +21,36 @@ export interface AskedWithin extends Asked {
 }
 
 /**
- * Runs a matcher for worlds, which is loaded only now, since it loads the simulator. It fails a test
- * that ends first: without `await`, Vitest would exit before the search has found anything.
+ * Fails a test that ends before its matcher: without `await`, Vitest would exit before the search
+ * has found anything.
  */
-const ofWorld = async (
+const awaited = async (
   { task }: Matching,
-  run: (loaded: typeof import("./world-matchers.ts")) => Promise<Result>,
+  what: string,
+  run: () => Promise<Result>,
 ): Promise<Result> => {
   let isRunning = true;
   try {
     (task?.context.onTestFinished ?? onTestFinished)((context) => {
-      if (isRunning && context.task.result?.state === "pass") throw new UsageError(NO_AWAIT);
+      if (isRunning && context.task.result?.state === "pass")
+        throw new UsageError(`the test ended before ${what}: put \`await\` before \`expect\``);
     });
   } catch {
     // Outside of a test, as in `beforeAll`, Vitest has no such hook.
   }
   try {
-    return await run(await import("./world-matchers.ts"));
+    return await run();
   } finally {
     isRunning = false;
   }
 };
+
+/** Runs a matcher for worlds, which is loaded only now, since it loads the simulator. */
+const ofWorld = (
+  matching: Matching,
+  run: (loaded: typeof import("./world-matchers.ts")) => Promise<Result>,
+): Promise<Result> =>
+  awaited(matching, "the search of its world", () => import("./world-matchers.ts").then(run));
 
 /** The matchers for `expect.extend`. Vitest sets `this.isNot` when one is negated with `.not`. */
 export const matchers = {
@@ -76,9 +86,24 @@ export const matchers = {
     const model = modelFor("toReach", received);
     return resultOf(await checkReaches(model, witness, maxLengthOf(within), options), this.isNot);
   },
+
+  async toBeExplainedBy(
+    this: Matching,
+    received: unknown,
+    model: unknown,
+    options: LogsOptions = {},
+  ): Promise<Result> {
+    if (isWorld(received)) throw new UsageError(NO_LOGS);
+    const checked = modelFor("toBeExplainedBy", model);
+    return awaited(this, "its logs were checked", async () => {
+      const { logsExplained } = await import("./log-matcher.ts");
+      return logsExplained(this, received as LogsOrPaths, checked, options);
+    });
+  },
 };
 
-const NO_AWAIT = "the test ended before the search of its world: put `await` before `expect`";
+const NO_LOGS =
+  'toBeExplainedBy expects logs: in a world declare w.logs("name", explainedBy(model)), and use toHold';
 const NO_WITHIN =
   "within: a world's trace is not a shortest one; bound its search with `deviations` or `duration`";
 const NO_REACH =

@@ -23,6 +23,13 @@ export const RunPage = ({ page }: { readonly page: Page }) => (
           <Messages diagram={page.diagram} />
         </Part>
       )}
+      {page.validation !== null && (
+        <Part title="The logs against the model">
+          <div class="printed log" tabIndex={0} role="region" aria-label="validation">
+            <pre>{page.validation}</pre>
+          </div>
+        </Part>
+      )}
       {page.figures.length > 0 && (
         <Part title="The whole run">
           <Rows rows={page.figures} />

@@ -26,6 +26,8 @@ describe("test", () => {
     ["-w txn-list-append --consistency-models causal", 'the level "causal" is not supported'],
     ["--seed 4294967296", "--seed: expected a whole number up to"],
     ["--json --reporter junit", "--json is --reporter json"],
+    ["--unlogged Tick", "--unlogged needs --model"],
+    ["--model two-phase-commit --unlogged Tick", 'unlogged: unknown event "Tick"'],
     ["--force", "--force is for --out only"],
   ])("refuses %s, and writes nothing", async ([flags, message]) => {
     const cwd = temporaryFolder();

@@ -16,8 +16,10 @@ import {
   runWorkload,
   saveRun,
   uniqueIds,
+  validateRun,
   type Workload,
 } from "../../checks/harness.ts";
+import { register as model } from "../analyses/validate/logs.ts";
 import { strategos, temporaryFolder } from "../cli/strategos.ts";
 import { inVirtualTime, memory, register } from "./run/systems.ts";
 
@@ -145,5 +147,25 @@ describe("a run of the library", () => {
       }),
     );
     await expect(running).rejects.toThrow("invoke must return the steps");
+  });
+});
+
+describe("validateRun", () => {
+  const [written, resent] = ["Write", "Resend"].map((on) => [{ node: "writer", on }]);
+
+  it("passes a run only if the model explains its logs", async () => {
+    const run = await inVirtualTime(() =>
+      runWorkload({ ...short, workload: register(), invoke: memory() }),
+    );
+    assertPassed(await validateRun(run, model, written!));
+    const rejected = await validateRun(run, model, resent!);
+    expect(() => assertPassed(rejected)).toThrow(/does not explain the logs.*writer\.Resend/s);
+    expect((await validateRun(run, model, "")).report.verdict).toBe("vacuous");
+  });
+
+  it("keeps the violation of a history, whatever the logs are", async () => {
+    const run = await forgetful();
+    for (const logs of [written!, "", "absent.log"])
+      expect((await validateRun(run, model, logs)).report.verdict).toBe("violated");
   });
 });

@@ -36,3 +36,14 @@ void expect(model).toHold({ seek: "binds-one" });
 
 // @ts-expect-error a number is not a model
 void expect(3).toHold();
+
+void [
+  expect("logs").toBeExplainedBy(model, { mapping: "raft" }),
+  expect([{ node: "a", on: "Tick" }]).not.toBeExplainedBy(model, { unlogged: ["Tick"] }),
+];
+
+// @ts-expect-error a number is not a log
+void expect(3).toBeExplainedBy(model);
+
+// @ts-expect-error 'unloged' does not exist
+void expect("logs").toBeExplainedBy(model, { unloged: [] });

@@ -1,7 +1,9 @@
 /** `strategos node`: a node of the replicated store that speaks Maelstrom's protocol. */
+import { writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { keyValueStore } from "../../../impl/services/key-value.ts";
 import { replicated } from "../../../impl/services/replicated.ts";
+import { traced } from "../../../impl/trace.ts";
 import { UsageError } from "../../base/errors.ts";
 import { excerptOf, type Message, parseMessage } from "../../harness/maelstrom/message.ts";
 import { loadService } from "../cluster/load-service.ts";
@@ -16,8 +18,9 @@ import { reportError } from "../report-error.ts";
 const TIMEOUT_MS = 900;
 
 /** Runs until standard input ends and all requests are answered. */
-export const runNode = async (argument: string): Promise<ExitStatus> => {
-  const protocol = replicated(await logOf(argument), keyValueStore, { timeout: TIMEOUT_MS });
+export const runNode = async (argument: string, isTraced: boolean): Promise<ExitStatus> => {
+  const service = replicated(await logOf(argument), keyValueStore, { timeout: TIMEOUT_MS });
+  const protocol = isTraced ? traced(service, printTrace) : service;
   const replies = new Set<Promise<unknown>>();
   let [node, name, names]: [PipeNode | null, string, readonly string[]] = [null, "", []];
 
@@ -87,3 +90,14 @@ const idsOf = ({ node_id: own, node_ids: all }: Body): [string, readonly string[
 
 const print = (src: string, dest: string, body: Body): void =>
   void process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
+
+/** Blocks while the pipe is full: a line queued in memory could be lost after its messages left. */
+const printTrace = (line: string): void => {
+  for (let rest = Buffer.from(line); rest.length > 0;)
+    try {
+      rest = rest.subarray(writeSync(2, rest));
+    } catch (failure) {
+      if ((failure as NodeJS.ErrnoException).code !== "EAGAIN") throw failure;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+    }
+};

@@ -1,6 +1,5 @@
 /** `strategos validate MODEL LOG...`: checks that a model explains the logs of a system. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { sizeParameterOf } from "../../analyses/suite/node-count.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { counted, grouped } from "../../base/counted.ts";
@@ -16,13 +15,14 @@ import { jsonText } from "../../reports/text/terminal.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../explore.ts";
+import { type Interrupt, onInterrupt } from "../explore.ts";
 import { chosenParameters } from "../input/assignments.ts";
 import { FollowedLogs } from "../input/followed-logs.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { type Loaded, loadModel } from "../input/load-model.ts";
 import { logFilesOf } from "../input/log-files.ts";
 import { type ChosenMapping, loadMapping, recognisedIn } from "../input/log-mapping.ts";
+import { namesFor, nodesOfRun, sizeFor } from "../input/log-nodes.ts";
 import { logSourceOf } from "../input/log-source.ts";
 import { discardingOnError } from "../output/destination.ts";
 import {
@@ -89,11 +89,13 @@ const commandOf = (name: string, paths: readonly string[], flags: ValidateFlags)
   return commandLine("validate", name, ...paths, ...choiceWords(choices, options), ...limits);
 };
 
-const checkLogs = async (
+/** @param run the run of `test` whose logs these are, before its report is saved. */
+export const checkLogs = async (
   loaded: Loaded,
   given: ChosenMapping | undefined,
   paths: readonly string[],
   flags: ValidateFlags,
+  run?: { readonly nodes: readonly string[]; readonly interrupt: Interrupt },
 ): Promise<ValidateReport> => {
   const progress = progressLine(loaded.model.name);
   const warnings: string[] = [];
@@ -106,13 +108,13 @@ const checkLogs = async (
   const followed = flags.follow ? new FollowedLogs(paths, reading) : null;
   const sources: LogSource[] =
     followed?.sources ?? logFilesOf(paths, false, warn).map((file) => logSourceOf(file, reading));
-  const stop = stopOf(flags.timeout, followed);
+  const stop = stopOf(flags.timeout, followed, run?.interrupt);
   try {
     const name = given ? undefined : await recognisedIn(sources, followed?.ending ?? stop.signal);
     const chosen = name === undefined ? given : await loadMapping(name);
     const model = await modelFor(loaded, chosen, name !== undefined);
     const report = await validateSources(model, sources, {
-      ...optionsOf(model, flags, chosen),
+      ...optionsOf(model, flags, chosen, run?.nodes ?? nodesOfRun(paths)),
       signal: stop.signal,
       follow: followed?.ending,
       onLines: ({ read, explained }, seconds) => {
@@ -133,8 +135,12 @@ const checkLogs = async (
  * Handles Ctrl-C and `--timeout`, whose time includes the wait for a first line. With `--follow`
  * they only end the logs, so that the lines written until then get a verdict.
  */
-const stopOf = (timeout: number | undefined, followed: FollowedLogs | null) => {
-  const [interrupt, controller] = [onInterrupt(), new AbortController()];
+const stopOf = (
+  timeout: number | undefined,
+  followed: FollowedLogs | null,
+  interrupt = onInterrupt(),
+) => {
+  const controller = new AbortController();
   let reason: "interrupt" | "time" = "interrupt";
   const stop = (why: typeof reason): void => {
     reason = why;
@@ -171,10 +177,15 @@ const modelFor = async (
   return isOther ? (await loadModel(chosen.model)).model : model;
 };
 
-const optionsOf = (model: Model, flags: ValidateFlags, chosen?: ChosenMapping): ValidateOptions => {
+const optionsOf = (
+  model: Model,
+  flags: ValidateFlags,
+  chosen: ChosenMapping | undefined,
+  ofRun: readonly string[] | undefined,
+): ValidateOptions => {
   const { scenario, bug, unlogged, maxUnlogged, window, maxStates, maxMemory } = flags;
   const { nodes, param = [] } = flags;
-  const names = typeof nodes === "object" ? nodes : undefined;
+  const names = typeof nodes === "object" ? nodes : namesFor(chosen?.mapping, ofRun);
   const assignments = assignmentsOf({ param, ...(typeof nodes === "number" && { nodes }) });
   return {
     ...{ scenario, bug, unlogged, maxUnlogged, window, maxStates, maxMemory },
@@ -183,14 +194,4 @@ const optionsOf = (model: Model, flags: ValidateFlags, chosen?: ChosenMapping): 
     nodes: names,
     parameters: { ...sizeFor(model, names), ...chosenParameters(model, assignments) },
   };
-};
-
-/** A list of names also gives the number of nodes, if one parameter sets that. */
-const sizeFor = (model: Model, names: readonly string[] | undefined): object => {
-  try {
-    return names === undefined ? {} : { [sizeParameterOf(model)]: names.length };
-  } catch (error) {
-    if (error instanceof UsageError) return {};
-    throw error;
-  }
 };

@@ -12,12 +12,13 @@ export const addNode = (program: Command, done: (status: number) => void): void 
     .command("node")
     .description("run one node of a replicated key-value store that speaks Maelstrom's protocol")
     .argument("<PROTOCOL>", "raft, multi-paxos, or the path of a module with a replicated log")
+    .option("--trace", "print a trace to standard error, for strategos test --model")
     .addHelpText(
       "after",
       exampleText("strategos test --bin strategos node raft --nemesis partition,crash", note),
     )
-    .action(async (name: string) => {
+    .action(async (name: string, { trace = false }: { readonly trace?: boolean }) => {
       const { runNode } = await import("../actions/node.ts");
-      done(await runNode(name));
+      done(await runNode(name, trace));
     });
 };

@@ -3,9 +3,10 @@ import type { Command } from "commander";
 import { FAULT_NAMES, LATENCY_DISTS } from "../../harness/maelstrom/fault-names.ts";
 import { TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
 import type { TestFlags } from "../actions/test.ts";
-import { exampleText, wholeOnce } from "../input/options.ts";
+import { exampleText, paramOption, scenarioOption, wholeOnce } from "../input/options.ts";
 import { choice, listed, RUN, text } from "../input/run-options.ts";
 import { atLeastZero, once } from "../input/values.ts";
+import { mappingOption, unloggedOption } from "./validate.ts";
 
 const note = `
 The program is a node: it reads and prints Maelstrom's messages as JSON lines, and logs to standard
@@ -69,6 +70,16 @@ export const addTest = (program: Command, done: (status: number) => void): void 
     .option(...RUN.availability)
     .option(...RUN.checkTimeout)
     .option(...RUN.testCount)
+    .optionsGroup("The logs:")
+    .option(
+      "--model <MODEL>",
+      "a model that must explain what the nodes print to standard error, as in validate",
+      text("--model"),
+    )
+    .option(...mappingOption)
+    .option(...scenarioOption)
+    .option(...paramOption)
+    .option(...unloggedOption)
     .optionsGroup("Output:")
     .option(
       "--out <DIR>",

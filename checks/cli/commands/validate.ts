@@ -4,10 +4,10 @@ import { UsageError } from "../../base/errors.ts";
 import type { ValidateFlags } from "../actions/validate.ts";
 import {
   addPage,
-  assigned,
   exampleText,
   maxMemory,
   modelHelp,
+  paramOption,
   scenarioOption,
   wholeOnce,
 } from "../input/options.ts";
@@ -34,24 +34,28 @@ const names =
 const countOrNames = (typed: string): number | readonly string[] =>
   /^-?[\d.]*$/.test(typed) ? size("--nodes")(typed) : names("--nodes")(typed);
 
+export const mappingOption = [
+  "--mapping <FILE|NAME>",
+  "a module that translates the logs to the model's terms, or the name of a built-in one " +
+    "(default: the built-in one that recognises them, if any)",
+  once("--mapping", asTyped),
+] as const;
+
+export const unloggedOption = [
+  "--unlogged <EVENTS>",
+  "events that may happen without a line, such as Tick or server.Tick; may be repeated",
+  names("--unlogged"),
+] as const;
+
 export const addValidate = (program: Command, done: (status: number) => void): void => {
   const command = program
     .command("validate")
     .description("check that a model explains the logs of a running system")
     .argument("<MODEL>", modelHelp)
     .argument("<LOG...>", "files or folders with the logs of the nodes")
-    .option(
-      "--mapping <FILE|NAME>",
-      "a module that translates the logs to the model's terms, or the name of a built-in one " +
-        "(default: the built-in one that recognises them, if any)",
-      once("--mapping", asTyped),
-    )
+    .option(...mappingOption)
     .option(...scenarioOption)
-    .option(
-      "--param <NAME=VALUE>",
-      "override a parameter of the scenario; may be repeated",
-      assigned,
-    )
+    .option(...paramOption)
     .option(
       "--nodes <N|NAMES>",
       "the number of nodes, or their names in the logs in the model's order, such as db1,db2,db3",
@@ -59,11 +63,7 @@ export const addValidate = (program: Command, done: (status: number) => void): v
     )
     .option("--bug <B>", "enable this bug of the model", once("--bug", asTyped))
     .option("--property <P>", "check only this invariant; may be repeated", collected)
-    .option(
-      "--unlogged <EVENTS>",
-      "events that may happen without a line, such as Tick or server.Tick; may be repeated",
-      names("--unlogged"),
-    )
+    .option(...unloggedOption)
     .option(
       "--max-unlogged <N>",
       "maximum unlogged steps of a node between two of its lines (default: 3)",

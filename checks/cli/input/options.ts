@@ -23,14 +23,16 @@ export const assigned = (text: string, before: CheckFlags["param"]): CheckFlags[
   assignment(text),
 ];
 
+export const paramOption = [
+  "--param <NAME=VALUE>",
+  "override a parameter of the scenario; may be repeated",
+  assigned,
+] as const;
+
 /** Adds the options that set model parameters, for commands that check a single configuration. */
 export const addParameters = (command: Command): Command =>
   command
-    .option(
-      "--param <NAME=VALUE>",
-      "override a parameter of the scenario; may be repeated",
-      assigned,
-    )
+    .option(...paramOption)
     .option("--nodes <N>", "set the model's node-count parameter", once("--nodes", size("--nodes")))
     .option(
       "--traitors <T>",

@@ -50,7 +50,10 @@ const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 8
 export const programOptions = (
   args: readonly string[],
   flags: ProgramFlags,
-): Omit<ProgramOptions, "folder"> & { readonly seed: number } => {
+): Omit<ProgramOptions, "folder"> & {
+  readonly seed: number;
+  readonly names: readonly string[];
+} => {
   const { bin, workload = "lin-kv", seed = randomSeed() } = flags;
   if (bin === undefined || bin === "")
     throw new UsageError("name the program to test, as in --bin ./my-node");

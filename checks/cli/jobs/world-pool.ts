@@ -48,5 +48,7 @@ export const worldRunnerFor = (
 
 const statusOf = ({ found }: Tally): TaskStatus => {
   if (found === null) return "complete";
-  return found.kind === "stop" && found.stopped !== "history" ? "partial" : "final";
+  return found.kind === "stop" && ["time", "interrupt"].includes(found.stopped)
+    ? "partial"
+    : "final";
 };

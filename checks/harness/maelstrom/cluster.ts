@@ -17,24 +17,21 @@ import {
   type Message,
 } from "./message.ts";
 import { isClient, Network } from "./network.ts";
+import type { NodeLogOptions } from "./node-log.ts";
 import { ProgramNode } from "./node.ts";
 import type { JournalEntry, ProgramProblem } from "./report.ts";
 import { createServices } from "./services.ts";
 import { StormDetector } from "./storm.ts";
 import { MalformedReply, type Body, type WireWorkload } from "./workloads.ts";
 
-export interface ClusterOptions {
+export interface ClusterOptions extends NodeLogOptions {
   /** The program and its arguments. */
   readonly program: readonly string[];
-  /** Where the run's files go. It must exist. */
-  readonly folder: string;
   /** The mean latency between nodes, and to services, in ms. Default: 0. */
   readonly latency?: number | undefined;
   readonly latencyDist?: LatencyDist | undefined;
   /** Seconds after which a node that does not respond or read counts as hung. Default: 10. */
   readonly patience?: number | undefined;
-  /** Gets each line of a node's standard error. */
-  readonly onLog?: ((node: string, line: string) => void) | undefined;
   /** Gets each message when it is delivered or lost. */
   readonly onMessage?: ((entry: JournalEntry) => void) | undefined;
 }

@@ -14,6 +14,8 @@ export const MAX_STORM = 64 * MB;
 export const MAX_STRAYS = 100_000;
 /** Of a longer log, only this much and the end are kept. */
 export const MAX_LOG = 32 * MB;
+/** The same if the log is to be validated, which needs all of it. */
+export const MAX_VALIDATED_LOG = 1024 * MB;
 /** More on standard error is a flood: a first allowance, and one for each second. */
 export const LOG_FLOOD = { burst: 256 * MB, perSecond: 10 * MB };
 /** Later messages are routed and counted, but not written down. */

@@ -8,6 +8,16 @@ import type { ProgramRun } from "./report.ts";
 
 /** The bytes at the end of a log that reports show. */
 const TAIL = 32_768;
+const NEWLINE = Buffer.from("\n");
+
+export interface NodeLogOptions {
+  /** Where the run's files go. It must exist. */
+  readonly folder: string;
+  /** Gets each line of a node's standard error. */
+  readonly onLog?: ((node: string, line: string) => void) | undefined;
+  /** The bytes of a log that are kept. */
+  readonly maxLog?: number | undefined;
+}
 
 export class NodeLog {
   /** The bytes that the node has printed. */
@@ -19,16 +29,21 @@ export class NodeLog {
   readonly #since = performance.now();
   #tail: Buffer = Buffer.alloc(0);
 
-  constructor(folder: string, node: string, onLog?: (node: string, line: string) => void) {
+  constructor(node: string, { folder, onLog, maxLog = MAX_LOG }: NodeLogOptions) {
     this.#node = node;
     this.#name = `node-logs/${node}.log`;
-    this.#file = new CappedFile(join(folder, this.#name), MAX_LOG);
+    this.#file = new CappedFile(join(folder, this.#name), maxLog);
     this.#lines = onLog && new Lines(TAIL, (line) => onLog(node, line.trimEnd()));
   }
 
   get isFlooded(): boolean {
     const seconds = (performance.now() - this.#since) / 1000;
     return this.size > LOG_FLOOD.burst + LOG_FLOOD.perSecond * seconds;
+  }
+
+  /** Whether the file has all that the node has printed. */
+  get isComplete(): boolean {
+    return this.#file.whyCut === null;
   }
 
   get warnings(): readonly string[] {
@@ -52,6 +67,11 @@ export class NodeLog {
     this.#tail = Buffer.concat([this.#tail, chunk.subarray(-TAIL)]).subarray(-TAIL);
     this.#file.write(chunk);
     if (this.#file.whyCut === null) this.#lines?.push(chunk);
+  }
+
+  /** Keeps the first line of a new process apart from an unfinished one of the last. */
+  endLine(): void {
+    if (this.size > 0 && this.#tail.at(-1) !== NEWLINE[0]) this.write(NEWLINE);
   }
 
   close(): void {

@@ -4,18 +4,16 @@ import { join } from "node:path";
 import { MAX_LINE, megabytes } from "./limits.ts";
 import { Lines } from "./lines.ts";
 import { excerptOf } from "./message.ts";
-import { NodeLog } from "./node-log.ts";
+import { NodeLog, type NodeLogOptions } from "./node-log.ts";
 import { startGroup, type ProcessGroup } from "./process-group.ts";
 
-export interface NodeOptions {
+export interface NodeOptions extends NodeLogOptions {
   readonly command: readonly string[];
-  readonly folder: string;
   /** Seconds after which a node counts as hung. */
   readonly patience: number;
   readonly now: () => number;
   /** A fault excuses the silence of every node, since one may wait for another. */
   readonly isFaulty: () => boolean;
-  readonly onLog?: ((node: string, line: string) => void) | undefined;
   readonly onLine: (node: ProgramNode, line: string, at: number) => void;
   /** Called when the node's input can take more. */
   readonly onDrain: () => void;
@@ -49,7 +47,7 @@ export class ProgramNode {
     this.#folder = join(options.folder, "nodes", name);
     for (const folder of [this.#folder, join(options.folder, "node-logs")])
       mkdirSync(folder, { recursive: true });
-    this.log = new NodeLog(options.folder, name, options.onLog);
+    this.log = new NodeLog(name, options);
   }
 
   /** Whether the process runs, and its pipe has taken all earlier writes. */
@@ -132,6 +130,7 @@ export class ProgramNode {
       at = now();
       if (this.#group === group) output.push(chunk);
     });
+    this.log.endLine();
     group.stderr.on("data", (chunk: Buffer) => {
       this.log.write(chunk);
       if (this.log.isFlooded)

@@ -5,15 +5,18 @@ import { pipeline } from "node:stream/promises";
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
 import { stableLatencies } from "../../histories/invariants/stable-latencies.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
 import { historyLines, Recorder } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
 import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
+import { withValidation, worsened } from "../run/validation.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { suspicionsOf } from "./command.ts";
 import { messagesBehind } from "./evidence.ts";
 import type { FaultName } from "./fault-names.ts";
 import { faultOf, isLinkFault } from "./faults.ts";
+import { MAX_VALIDATED_LOG } from "./limits.ts";
 import type { WorkloadName } from "./names.ts";
 import type { ProgramReport, ProgramRun } from "./report.ts";
 import { MAELSTROM_WORKLOADS, type WorkloadOptions } from "./workloads.ts";
@@ -28,6 +31,8 @@ export interface ProgramOptions
   /** One name for each node. Default: `n0`, `n1`, ... */
   readonly names?: readonly string[];
   readonly faults?: readonly FaultName[] | undefined;
+  /** Validates the logs of the stopped nodes against a model. @throws UsageError */
+  readonly validate?: (() => Promise<ValidateReport>) | undefined;
 }
 
 /** Writes `history.jsonl`, `messages.jsonl`, `node-logs/n0.log` and `nodes/n0/` in the folder. */
@@ -42,6 +47,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 
   const [recorder, ending] = [new Recorder(), new AbortController()];
   const cluster = new Cluster({
+    maxLog: options.validate && MAX_VALIDATED_LOG,
     ...options,
     names,
     wire,
@@ -76,6 +82,10 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 
   const { calls } = recorder;
   const { problem, network } = cluster;
+  if (options.validate !== undefined && problem === null)
+    run = cluster.nodes.every(({ log }) => log.isComplete)
+      ? await withValidation(run, options.validate)
+      : worsened(run, "budget-exceeded", "a log is incomplete, so no log was validated");
   const { all, servers, lost } = network.counts;
   const idle = network.hasUsedLinks ? [] : wanted.filter(isLinkFault);
   const why = nodeCount > 1 ? "no node sent a message to another" : "there is only one node";

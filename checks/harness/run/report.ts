@@ -5,6 +5,7 @@ import type {
 } from "../../histories/linearizability/history.ts";
 import type { TransactionsReport } from "../../histories/transactions/check-transactions.ts";
 import type { Verdict } from "../../results/report.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
 import type { FaultPeriod } from "./nemesis.ts";
 
 export interface CallCounts {
@@ -30,7 +31,7 @@ export interface RunReport {
    * `invalid-model`: the program or the client broke its protocol.
    */
   readonly verdict: Exclude<Verdict, "holds-within-bounds"> | "nothing-found";
-  /** Why the verdict is no pass, where `history` and `transactions` do not say it. */
+  /** Why the verdict is no pass, where `history`, `transactions` and `validation` do not say it. */
   readonly reasons: readonly string[];
   /** What a reader should know about a pass, such as a fault that was never injected. */
   readonly warnings: readonly string[];
@@ -61,4 +62,6 @@ export interface RunReport {
   readonly transactions: readonly TransactionsReport[];
   /** The calls that violate the guarantee together, by the position of their invocations. */
   readonly conflict: readonly number[];
+  /** Present if the logs of the nodes were validated against a model. */
+  readonly validation?: ValidateReport;
 }

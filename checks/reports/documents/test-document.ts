@@ -4,6 +4,7 @@ import { schemaField } from "./documents.ts";
 import { LinearizeDocument } from "./linearize-document.ts";
 import { count } from "./trace-document.ts";
 import { TransactionsDocument } from "./transactions-document.ts";
+import { ValidateDocument } from "./validate-document.ts";
 
 const Texts = S.Array(S.String);
 
@@ -81,7 +82,8 @@ export const TestDocument = S.Struct({
       "budget-exceeded: the run or its check is incomplete. invalid-model: see `problem`.",
   }),
   reasons: Texts.annotations({
-    description: "Why the verdict is no pass, where `history` and `transactions` do not say it.",
+    description:
+      "Why the verdict is no pass, where `history`, `transactions` and `validation` do not say it.",
   }),
   warnings: Texts,
   problem: S.NullOr(Problem).annotations({ description: "How the program broke the protocol." }),
@@ -115,5 +117,8 @@ export const TestDocument = S.Struct({
   conflict: S.Array(count).annotations({
     description:
       "The calls that violate the guarantee together, by the position of their invocations, from 0.",
+  }),
+  validation: S.optionalWith(ValidateDocument, { exact: true }).annotations({
+    description: "With --model: the result as `validate` gives it for the logs of the nodes.",
   }),
 });

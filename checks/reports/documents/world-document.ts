@@ -84,9 +84,16 @@ export const WorldDocument = S.Struct({
     simulatedSeconds: S.NonNegative,
     faults: S.Array(S.Struct({ fault: S.String, times: count })),
     witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
+    logs: S.optionalWith(
+      S.Struct({ lines: count, rules: S.Array(S.Struct({ rule: S.String, times: count })) }),
+      { exact: true },
+    ).annotations({
+      description:
+        "With `w.logs`: the lines that the model explains, and how often each rule fired.",
+    }),
   }),
   seconds: S.NonNegative,
-  stopped: S.NullOr(S.Literal("time", "interrupt", "history")),
+  stopped: S.NullOr(S.Literal("time", "interrupt", "history", "logs")),
   vacuity: Texts,
   warnings: Texts,
   assumptions: described(Texts, 'What was not explored; each completes "assuming that".'),
@@ -94,7 +101,10 @@ export const WorldDocument = S.Struct({
     S.NullOr(S.Struct({ token: S.String, deviations: Texts, before: count })),
     "The replay token of the violation, its deviations, and their number before shrinking.",
   ),
-  reason: described(Text, "What violates the property: an error, or a conflict of calls."),
+  reason: described(
+    Text,
+    "What violates the property: an error, a conflict of calls, or a line of a log.",
+  ),
   counterexample: S.NullOr(WorldTrace),
   problem: S.NullOr(S.Struct({ message: S.String, source: Text, host: Text, token: Text })),
 });

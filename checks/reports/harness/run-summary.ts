@@ -94,7 +94,7 @@ const boundsOf = ({ bounds, availability: { required } }: AnyReport): readonly s
 };
 
 const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...string[]] => {
-  const { verdict, problem, transactions } = report;
+  const { verdict, problem, transactions, validation } = report;
   const history = historyOf(report);
   const levels = (isExcluded: boolean, joint?: string): string =>
     listed(
@@ -107,16 +107,22 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
         "good",
         "nothing found",
         `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}.`,
+        ...(validation ? [`The model ${validation.model} explains its logs.`] : []),
         "This is a test, not a proof: another run may fail.",
       ];
     case "violated": {
       const broken = history?.verdict === "no" ? verdictText(history) : levels(true);
       const [anomaly] =
         (history ?? transactions.find(({ isExcluded }) => isExcluded))?.anomalies ?? [];
-      return ["bad", `violated: ${broken || "availability"}${anomaly ? ` (${anomaly.name})` : ""}`];
+      const all = [broken && broken + (anomaly ? ` (${anomaly.name})` : ""), logsText(validation)];
+      return ["bad", `violated: ${all.filter(Boolean).join("; ") || "availability"}`];
     }
     case "vacuous":
-      return ["doubtful", "vacuous: this run shows too little to pass"];
+      return [
+        "doubtful",
+        "vacuous: this run shows too little to pass",
+        ...(validation?.verdict === "vacuous" ? ["No line of a log made a rule fire."] : []),
+      ];
     case "budget-exceeded":
       return [
         "doubtful",
@@ -132,6 +138,13 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
       return ["bad", "cannot be tested", `${place}: ${message}`];
     }
   }
+};
+
+/** What the logs violate, if anything. */
+const logsText = (validation: RunReport["validation"]): string | null => {
+  if (validation?.violation) return `${validation.violation.property} of ${validation.model}`;
+  if (validation?.verdict !== "not-explained") return null;
+  return `${validation.model} does not explain the logs`;
 };
 
 const claimOf = (history: HistoryReport): string =>

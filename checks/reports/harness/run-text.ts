@@ -1,6 +1,7 @@
 /** Renders a run against a real system for a terminal. */
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { anomalyText } from "../transactions/transactions-text.ts";
+import { validateText } from "../terminal/validate-text.ts";
 import { paragraphs } from "../terminal/world-text.ts";
 import { aligned, folded, paint, widthMax } from "../text/terminal.ts";
 import { diagramOf } from "./message-diagram.ts";
@@ -16,6 +17,7 @@ export const runText = (run: AnyRun): string => {
   const { title, bounds, tone, headline, sentences, stderr, figures, remarks } = summaryOf(
     run.report,
   );
+  const { validation } = run.report;
   const conflict = conflictOf(run);
   const diagram = diagramOf(run, conflict?.calls ?? [], TERMINAL_LIMITS);
   const parts = [
@@ -31,6 +33,7 @@ export const runText = (run: AnyRun): string => {
     ...(conflict === null ? [] : conflictParts(conflict)),
     remarks.flatMap(rowLines),
     ...(diagram === null ? [] : [hanging("", `${diagram.caption}:`), diagramLines(diagram)]),
+    validation === undefined ? [] : [validateText(validation).trimEnd()],
   ];
   return `${paragraphs(parts)}\n`;
 };

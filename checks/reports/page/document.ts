@@ -256,6 +256,8 @@ export interface RunPage extends RunSummary {
   readonly diagram: MessageDiagram | null;
   readonly plot: LatencyPlot | null;
   readonly logs: readonly LogView[];
+  /** The text of `validate` for the logs; null without a model. */
+  readonly validation: string | null;
   readonly command: string;
 }
 

@@ -5,7 +5,8 @@ import { plotOf } from "../harness/latency-plot.ts";
 import { diagramOf, type DiagramLimits } from "../harness/message-diagram.ts";
 import { conflictOf } from "../harness/run-conflict.ts";
 import { lineText, summaryOf, type AnyRun } from "../harness/run-summary.ts";
-import { sanitize } from "../text/terminal.ts";
+import { validateText } from "../terminal/validate-text.ts";
+import { plain, sanitize } from "../text/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import type { LogView, RunPage } from "./document.ts";
 
@@ -29,6 +30,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
     diagram: diagramOf(run, calls, LIMITS),
     plot: plotOf(run, calls),
     logs: logs.map((log) => logViewOf(log, Math.min(MAX_LOG, Math.ceil(MAX_LOGS / logs.length)))),
+    validation: report.validation ? plain(validateText(report.validation)) : null,
     command: sanitize(command),
   };
 };

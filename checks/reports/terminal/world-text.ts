@@ -56,13 +56,16 @@ const searchText = ({ search }: WorldReport): string => {
 };
 
 const coverageRows = ({ search, coverage, seconds, warnings }: WorldReport): readonly Row[] => {
-  const { steps, simulatedSeconds, faults, witnesses } = coverage;
+  const { steps, simulatedSeconds, faults, witnesses, logs } = coverage;
+  const unused = (logs?.rules ?? []).filter(({ times }) => times === 0).map(({ rule }) => rule);
   const counts = [counted(search.runs, "run"), counted(steps, "step")];
   const times = `${secondsText(simulatedSeconds)} of virtual time in ${secondsText(seconds)}`;
   const lists: readonly (readonly [string, readonly string[]])[] = [
     ["ran", [...counts, times]],
     ["faults", faults.map(({ fault, times }) => `${fault} ${counted(times, "time")}`)],
     ["met", witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`)],
+    ["logs", logs === undefined ? [] : [`${counted(logs.lines, "line")} explained`]],
+    ["unused", unused],
     ...warnings.map((warning) => ["warning", [warning]] as const),
   ];
   return lists.flatMap(([label, items]) => (items.length === 0 ? [] : [[label, items.join(", ")]]));
@@ -121,10 +124,14 @@ const gapsOf = ({ properties }: WorldReport): readonly string[] => {
     : ["No sometimes property (witness) was checked: hosts that achieve nothing would also pass."];
 };
 
-export const worldStopText = ({ stopped, search }: WorldReport): string =>
-  stopped === "history"
-    ? `the history of run ${grouped(search.runs)} is too hard to check: record fewer concurrent calls`
-    : `${stopped === "time" ? "the timeout" : "an interrupt"} ended the search after ${counted(search.runs, "run")}`;
+export const worldStopText = ({ stopped, search }: WorldReport): string => {
+  const run = `run ${grouped(search.runs)}`;
+  if (stopped === "history")
+    return `the history of ${run} is too hard to check: record fewer concurrent calls`;
+  if (stopped === "logs")
+    return `the logs of ${run} are too hard to check: log more, or raise maxStates or window`;
+  return `${stopped === "time" ? "the timeout" : "an interrupt"} ended the search after ${counted(search.runs, "run")}`;
+};
 
 /** The problem in one line: its place, its message and its host. */
 export const worldProblemText = ({ problem }: WorldReport): string => {

@@ -1,4 +1,4 @@
-/** What a host prints becomes notes of the trace. Runs without a trace do not even format it. */
+/** What a host prints becomes notes of the trace. Runs that do not read it do not even format it. */
 import realConsole, { Console } from "node:console";
 import process from "node:process";
 import { Writable } from "node:stream";
@@ -7,13 +7,9 @@ import type { Life } from "../kernel/run.ts";
 
 const METHODS = Object.keys(Console.prototype);
 
-const print = (life: Life, chunk: string | Uint8Array): void => {
-  if (life.run.log !== null) life.note(Buffer.from(chunk).toString().trimEnd());
-};
-
 /** Each life has its own counters, timers and groups. */
 const consoleOf = (life: Life): Console => {
-  const stdout = new Writable({ write: (chunk, _, done) => (print(life, chunk), done()) });
+  const stdout = new Writable({ write: (chunk, _, done) => (life.print(chunk), done()) });
   return new Console({ stdout, colorMode: false, ignoreErrors: false });
 };
 
@@ -22,16 +18,16 @@ export const patchConsole = (patches: Patches): void => {
   for (const target of new Set<object>([realConsole, console]))
     for (const name of METHODS.filter((method) => method in target))
       patches.method(target, name, (life, ...args: unknown[]) => {
-        if (life.run.log !== null) Reflect.get(life.extension(consoleOf), name)(...args);
+        if (life.isHeard) Reflect.get(life.extension(consoleOf), name)(...args);
       });
   for (const stream of [process.stdout, process.stderr])
     patches.method(stream, "write", (life, chunk: string | Uint8Array, ...rest: unknown[]) => {
-      print(life, chunk);
+      life.print(chunk);
       const done = rest.at(-1);
       if (typeof done === "function") process.nextTick(done);
       return true;
     });
   patches.method(process, "emitWarning", (life, warning: string | Error) =>
-    print(life, typeof warning === "string" ? `Warning: ${warning}` : String(warning)),
+    life.print(`${typeof warning === "string" ? "Warning: " : ""}${String(warning)}\n`),
   );
 };

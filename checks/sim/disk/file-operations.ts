@@ -96,7 +96,7 @@ export function* readv(
 /** As in Node, the bytes are not copied before the call takes effect. */
 function* writeBytes(system: System, fd: number, bytes: Buffer, at: number | null): Steps<number> {
   if (fd === 1 || fd === 2) {
-    system.life.note(bytes.toString().trimEnd());
+    system.life.print(bytes);
     return bytes.length;
   }
   return yield* call({

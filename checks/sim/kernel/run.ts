@@ -100,6 +100,8 @@ export class Run {
   readonly onEnd: (() => void)[] = [];
   /** Called when a host has crashed within a step, before the exception that stops it. */
   onMidStepCrash: (host: string) => void = () => {};
+  /** Takes what hosts print; null unless their logs are checked. */
+  onPrint: ((machine: Machine, text: string) => void) | null = null;
   /** By lower-case name. */
   readonly machines = new Map<string, Machine>();
   readonly queue = new EventQueue<SimEvent>();
@@ -292,6 +294,19 @@ export class Life {
   /** Adds a line to the trace. Use `run.log?.note` for text that takes time to build. */
   note(text: string): void {
     if (this.isAlive) this.run.log?.note(text);
+  }
+
+  /** Whether a trace or a check of logs reads what this life prints. */
+  get isHeard(): boolean {
+    return this.isAlive && (this.run.log !== null || this.run.onPrint !== null);
+  }
+
+  /** Writes to standard output or standard error. */
+  print(chunk: string | Uint8Array): void {
+    if (!this.isHeard) return;
+    const text = Buffer.from(chunk).toString();
+    this.note(text.trimEnd());
+    this.run.onPrint?.(this.machine, text);
   }
 
   /** Ends the search with a problem at the caller's place, and throws. */

@@ -172,7 +172,7 @@ class HostProcess extends EventEmitter {
 
 const output = (life: Life, fd: number): Writable => {
   const write = (chunk: Buffer, _: unknown, done: () => void): void => {
-    if (life.run.log !== null) life.note(chunk.toString().trimEnd());
+    life.print(chunk);
     done();
   };
   return Object.assign(new Writable({ write }), { fd });

@@ -69,7 +69,8 @@ export const play = async (
   }
   const isSound = run.problem === null && stage.properties.violated === null;
   const history = isSound ? await checked(stage, run) : null;
-  const violated = history?.verdict === "no" ? stage.history.property!.name : null;
+  let violated = history?.verdict === "no" ? stage.history.property!.name : null;
+  if (isSound) violated ??= await stage.logs.check();
   const property = run.problem === null ? (stage.properties.violated ?? violated) : null;
   return { run, stage, property, history, recording };
 };

@@ -58,6 +58,12 @@ export const reportOf = (searched: Searched, seconds: number): WorldReport => {
         times: tally.faults.get(fault) ?? 0,
       })),
       witnesses: witnesses.map(({ name }) => ({ property: name, runs: tally.met.get(name) ?? 0 })),
+      ...(calm.stage.logs.property !== null && {
+        logs: {
+          lines: tally.lines,
+          rules: [...tally.rules].map(([rule, times]) => ({ rule, times })),
+        },
+      }),
     },
     seconds,
     stopped: found?.kind === "stop" ? found.stopped : null,

@@ -1,5 +1,5 @@
 /** What some runs have shown. Tallies are plain data, so that workers can send them. */
-import type { WorldProblem } from "../../results/world-report.ts";
+import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import type { Schedule } from "../kernel/choices.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/run.ts";
@@ -11,7 +11,7 @@ import { tokenOf } from "./token.ts";
 export type Finding =
   | { readonly kind: "violation"; readonly schedule: Schedule; readonly property: string }
   | { readonly kind: "problem"; readonly schedule: Schedule; readonly problem: WorldProblem }
-  | { readonly kind: "stop"; readonly stopped: "time" | "interrupt" | "history" };
+  | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
 
 export interface Tally {
   runs: number;
@@ -23,9 +23,13 @@ export interface Tally {
   busy: number;
   /** The responses of the history that could have been wrong. */
   responses: number;
-  /** Runs by witness, and occurrences by fault. */
+  /** The runs whose logs made a rule of the model fire, and the explained lines of all logs. */
+  exercising: number;
+  lines: number;
+  /** Runs by witness, occurrences by fault, and steps by rule of the model. */
   readonly met: Map<string, number>;
   readonly faults: Map<string, number>;
+  readonly rules: Map<string, number>;
   /** The hosts whose main function was called, and those in which it returned. */
   readonly started: Set<string>;
   readonly finished: Set<string>;
@@ -42,8 +46,11 @@ export const emptyTally = (): Tally => ({
   time: 0,
   busy: 0,
   responses: 0,
+  exercising: 0,
+  lines: 0,
   met: new Map(),
   faults: new Map(),
+  rules: new Map(),
   started: new Set(),
   finished: new Set(),
   warnings: new Map(),
@@ -68,6 +75,10 @@ export const addRun = (tally: Tally, played: Played): void => {
   tally.time += run.now;
   if (isBusy(played)) tally.busy++;
   tally.responses += stage.history.telling;
+  const { verdict, lines = 0, rules = [] } = stage.logs.result ?? {};
+  if (verdict === "yes") tally.exercising++;
+  tally.lines += lines;
+  for (const { rule, times } of rules) increase(tally.rules, rule, times);
   for (const name of stage.properties.met) increase(tally.met, name, 1);
   for (const [fault, times] of faultsOf(run).budgets.used) increase(tally.faults, fault, times);
   for (const { name, hasStarted, hasFinished } of stage.hosts) {
@@ -81,9 +92,18 @@ export const addRun = (tally: Tally, played: Played): void => {
 };
 
 export const addTally = (tally: Tally, more: Tally): void => {
-  for (const key of ["runs", "random", "steps", "time", "busy", "responses"] as const)
+  for (const key of [
+    "runs",
+    "random",
+    "steps",
+    "time",
+    "busy",
+    "responses",
+    "exercising",
+    "lines",
+  ] as const)
     tally[key] += more[key];
-  for (const key of ["met", "faults"] as const)
+  for (const key of ["met", "faults", "rules"] as const)
     for (const [name, count] of more[key]) increase(tally[key], name, count);
   for (const key of ["started", "finished", "assumptions"] as const)
     for (const name of more[key]) tally[key].add(name);
@@ -98,9 +118,10 @@ export const scheduleIn = ({ run }: Played): Schedule => ({
 });
 
 export const findingOf = (played: Played): Finding | null => {
-  const { run, property, history } = played;
+  const { run, stage, property, history } = played;
   if (run.problem !== null) return problemIn(scheduleIn(played), run.problem);
   if (property !== null) return { kind: "violation", schedule: scheduleIn(played), property };
+  if (stage.logs.result?.verdict === "unknown") return { kind: "stop", stopped: "logs" };
   return history?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };
 

@@ -17,7 +17,7 @@ export const budgetedFaults = ({ faults }: Settings, { stage }: Played): readonl
 };
 
 export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): readonly string[] => {
-  const { hosts, properties, history } = calm.stage;
+  const { hosts, properties, history, logs } = calm.stage;
   if (hosts.length === 0) return ["the world has no host"];
   const witnesses = properties.selected.filter(({ kind }) => kind === "sometimes");
   const isStuck = tally.finished.size === 0 && calm.run.choices.isOpen && witnesses.length === 0;
@@ -37,6 +37,9 @@ export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): reado
       ? [
           `no recorded call returned a value or a lock, so "${history.property.name}" had nothing to check`,
         ]
+      : []),
+    ...(logs.property !== null && tally.exercising === 0
+      ? [`no printed line made a rule fire, so "${logs.property.name}" had nothing to check`]
       : []),
     ...budgetedFaults(settings, calm)
       .filter((fault) => fault !== "restart" && !tally.faults.has(fault))

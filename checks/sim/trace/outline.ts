@@ -18,7 +18,7 @@ export interface Outline {
   /** The step of each entry that is kept, counted from 1. */
   readonly numbers: ReadonlyMap<number, number>;
   readonly marks: ReadonlyMap<number, readonly string[]>;
-  /** The entries in which the conflicting calls of a history begin and end. */
+  /** The entries in which the conflicting calls of a history begin and end, or a log fails. */
   readonly conflicting: readonly number[];
 }
 
@@ -34,7 +34,9 @@ export const outlineOf = (recording: Recording, history: CheckHistoryResult | nu
   const conflicting = (history?.conflict ?? []).flatMap(({ start, end }) =>
     [start, end ?? start].map((position) => positions[position] ?? log.entries.length - 1),
   );
-  // A history is checked after the run, whose rest has nothing to do with the conflict.
+  const { failingEntry } = recording.stage.logs;
+  if (failingEntry !== undefined) conflicting.push(failingEntry);
+  // Histories and logs are checked after the run, whose rest has nothing to do with the conflict.
   const deviating = log.entries.findLastIndex(({ kind }, at) => marks.has(at) || isFault(kind));
   const end = conflicting.length === 0 ? Infinity : Math.max(deviating, ...conflicting);
   const entries = log.entries.slice(0, end + 1);

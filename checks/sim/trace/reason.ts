@@ -23,6 +23,7 @@ export const reasonOf = (
     return `${run.uncaught.host} throws ${errorText(run.uncaught.error)}${where}`;
   }
   if (history?.conflict) return conflictText(history.conflict);
+  if (property === stage.logs.property?.name) return stage.logs.result?.reason ?? null;
   const { kind } = stage.properties.selected.find(({ name }) => name === property) ?? {};
   if (kind !== "eventually") return null;
   const waiting = stage.hosts.filter(({ life, hasFinished }) => life !== null && !hasFinished);

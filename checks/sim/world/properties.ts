@@ -7,8 +7,8 @@ import type { Monitor } from "../kernel/scheduler.ts";
 
 export interface Property {
   readonly name: string;
-  readonly kind: "always" | "sometimes" | "eventually" | "linearizable";
-  /** Null for `linearizable`, which is checked after the run. */
+  readonly kind: "always" | "sometimes" | "eventually" | "linearizable" | "logs";
+  /** Null for `linearizable` and `logs`, which are checked after the run. */
   readonly holds: (() => unknown) | null;
 }
 
@@ -49,7 +49,7 @@ export class Properties implements Monitor {
       this.#observer.refuse(`w.${kind}: the first argument must be a name`);
     if (this.declared.includes(name) || name === NO_UNCAUGHT_ERROR)
       this.#observer.refuse(`two properties are named "${name}"`);
-    if (kind !== "linearizable" && typeof holds !== "function")
+    if (kind !== "linearizable" && kind !== "logs" && typeof holds !== "function")
       this.#observer.refuse(`w.${kind}("${name}"): the second argument must be a function`);
     this.declared.push(name);
     const isSelected = kind === "sometimes" || (this.#only?.includes(name) ?? true);

@@ -7,6 +7,7 @@ import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Life, Machine, type Run } from "../kernel/run.ts";
 import { History } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
+import { HostLogs } from "./logs.ts";
 import { Properties, type Property } from "./properties.ts";
 import type { Host, HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 
@@ -19,6 +20,7 @@ export class Stage {
   readonly observer: Life;
   readonly properties: Properties;
   readonly history = new History();
+  readonly logs: HostLogs;
   /** The hosts, without remote objects. */
   readonly hosts: Machine[] = [];
   readonly #world: World;
@@ -28,6 +30,7 @@ export class Stage {
   constructor(world: World, run: Run, only: readonly string[] | null) {
     this.#world = world;
     this.#run = run;
+    this.logs = new HostLogs(run);
     this.observer = new Life(new Machine(run, { name: OBSERVER, main: null }));
     this.properties = new Properties(this.observer, only);
   }
@@ -67,6 +70,13 @@ export class Stage {
         if (this.#declare({ name, kind: "linearizable", holds: null }))
           this.history.property = { name, options };
       },
+      logs: (name, check) => {
+        if (typeof check?.run !== "function")
+          this.observer.refuse('w.logs: expected arguments like "name", explainedBy(model)');
+        if (this.logs.isDeclared) this.observer.refuse("a world has only one check of its logs");
+        this.logs.isDeclared = true;
+        if (this.#declare({ name, kind: "logs", holds: null })) this.logs.select(name, check);
+      },
       record: (client, call, perform) =>
         this.history.record(currentLife() ?? this.observer, client, call, perform),
     };
@@ -101,7 +111,7 @@ export class Stage {
       name,
       disk,
       env,
-      main: (life) => main(this.#hostOf(life)),
+      main: (life) => (this.logs.watch(life), main(this.#hostOf(life))),
     });
     this.hosts.push(machine);
     const jitter = this.#run.latency(this.#run.jitterSite(`start ${name}`)) - LATENCY;

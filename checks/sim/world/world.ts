@@ -6,7 +6,7 @@ import type {
   CheckHistoryOptions,
   SearchedKind,
 } from "../../histories/linearizability/history.ts";
-import type { WorldBounds } from "../../results/world-report.ts";
+import type { LogCoverage, WorldBounds } from "../../results/world-report.ts";
 import type { Disk, DiskContents } from "../disk/disk.ts";
 import { callerFile } from "./caller.ts";
 
@@ -39,6 +39,8 @@ export interface WorldBuilder {
   readonly eventually: (name: string, holds: () => boolean) => void;
   /** Requires the calls of `record` to be linearizable, or to meet another `guarantee`. */
   readonly linearizable: (name: string, options: HistoryOptions) => void;
+  /** Requires what hosts print in each run to pass a check, such as `explainedBy(model)`. */
+  readonly logs: (name: string, check: LogCheck) => void;
   /**
    * Performs a client's call and records it in the history. If it rejects, or its host crashes, it
    * may or may not have taken effect.
@@ -52,6 +54,28 @@ export type HistoryOptions = Pick<CheckHistoryOptions, "guarantee" | "initial"> 
 
 /** A call such as `{ do: "put", key: "x", value: 1 }`. */
 export type RecordedCall = Call & { readonly key?: string };
+
+/** Checks the logs of a finished run. */
+export interface LogCheck {
+  /** @throws UsageError if they cannot be checked. */
+  readonly run: (logs: readonly PrintedLog[]) => Promise<CheckedLogs>;
+}
+
+/** The standard output and standard error of a host, through all its lives. */
+export interface PrintedLog {
+  readonly host: string;
+  readonly lines: readonly LoggedLine[];
+}
+
+/** A printed line, or one that the simulator adds. */
+export type LoggedLine = string | { readonly fault: "Crash" | "Restart" };
+
+export interface CheckedLogs extends LogCoverage {
+  readonly verdict: "yes" | "no" | "vacuous" | "unknown";
+  readonly reason: string | null;
+  /** The failing line, from 1, if the rest of the run does not matter. */
+  readonly at: { readonly host: string; readonly line: number } | null;
+}
 
 export interface HostOptions {
   /** Default: an empty disk of its own. */

@@ -68,8 +68,9 @@ describe.concurrent("node", () => {
 
   it.for(["raft", "multi-paxos"])("passes strategos test: %s", async (name, { expect }) => {
     const flags = `--node-count 3 --time-limit ${sized(8, 120)} --nemesis partition,crash,duplicate`;
-    const program = ["--bin", process.execPath, main, "node", name];
-    const args = ["test", ...program, ...flags.split(" "), "--recovery", "120"];
+    const [model, trace] = name === "raft" ? [["--model", "raft-open"], ["--trace"]] : [[], []];
+    const program = ["--bin", process.execPath, "--", main, "node", name, ...trace];
+    const args = ["test", ...flags.split(" "), "--recovery", "120", ...model, ...program];
     const { status, out } = await strategos(args, { cwd: temporaryFolder() });
     expect(status, out).toBe(0);
   });

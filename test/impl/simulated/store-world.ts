@@ -1,12 +1,13 @@
 /** The key-value store in the simulator: the runtime as it ships, on TCP, HTTP and disks. */
 import { join } from "node:path";
-import { type Host, world, type WorldBuilder } from "../../../checks/sim.ts";
+import { explainedBy, type Host, world, type WorldBuilder } from "../../../checks/sim.ts";
 import type { LogView } from "../../../impl/consensus/replicated-log.ts";
 import type { Event, Protocol } from "../../../impl/core.ts";
 import * as Runtime from "../../../impl/runtime.ts";
 import { keyValueApi } from "../../../impl/services/key-value-api.ts";
 import { keyValueStore } from "../../../impl/services/key-value.ts";
 import type { ServiceTypes, StateMachine } from "../../../impl/services/state-machine.ts";
+import { traced } from "../../../impl/trace.ts";
 import { root } from "../../cli/strategos.ts";
 
 interface Keys {
@@ -24,6 +25,8 @@ export interface Store {
   readonly spares?: number;
   /** Puts all nodes on one power supply. */
   readonly sharesPower?: boolean;
+  /** The model that must explain the traces of the nodes, and its options. */
+  readonly model?: Parameters<typeof explainedBy>;
   /** The folder of the runtime's `runtime.ts`. */
   readonly impl?: string;
 }
@@ -54,10 +57,11 @@ export const storeWorld = (store: Store) => {
     const options = { config, self, folder: `/data/${self}` };
     if (!runtime.isDataFolder(options.folder))
       await runtime.createDataFolder({ ...options, ...keys });
+    const protocol = store.protocol(() => seen.machine(), keys);
     const node: Runtime.RunningNode<ServiceTypes> = await runtime.startNode({
       ...options,
       disk,
-      protocol: store.protocol(() => seen.machine(), keys),
+      protocol: store.model ? traced(protocol, (line) => process.stderr.write(line)) : protocol,
       sync: "pool",
       segmentBytes: 1_000,
       linkTimeout: 800,
@@ -86,6 +90,7 @@ export const storeWorld = (store: Store) => {
         });
       if (spares > 0) w.host("operator", { start: 500 }, (host) => operate(host, hosts, founders));
       w.linearizable("the store is linearizable", { object: "store", initial: null });
+      if (store.model) w.logs("the model explains the traces", explainedBy(...store.model));
       w.eventually("every key is read at the end", () => isRead);
     },
     {

@@ -22,8 +22,8 @@ describe.each(Object.entries(STORES))("the store on %s", (name, store) => {
     "loses no write on %s",
     async (_, sharesPower, nightly) => {
       const report = await search({ ...store, sharesPower }, sized(12, nightly));
-      const { verdict, property, schedule, problem, vacuity } = report;
-      expect(verdict, JSON.stringify([property, schedule?.token, problem, vacuity])).toBe(
+      const { verdict, property, reason, schedule, problem, vacuity } = report;
+      expect(verdict, JSON.stringify([property, reason, schedule?.token, problem, vacuity])).toBe(
         "nothing-found",
       );
     },

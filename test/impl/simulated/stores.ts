@@ -3,8 +3,10 @@ import multiPaxos from "../../../impl/consensus/multi-paxos.ts";
 import raft from "../../../impl/consensus/raft.ts";
 import type { LogTypes, ReplicatedLog } from "../../../impl/consensus/replicated-log.ts";
 import zab from "../../../impl/consensus/zab.ts";
+import mapping from "../../../impl/logs/raft.ts";
 import { replicated } from "../../../impl/services/replicated.ts";
 import pbft from "../../../impl/traitors/pbft.ts";
+import raftOpen from "../../../models/consensus/raft-open.ts";
 import type { Store } from "./store-world.ts";
 
 const TIMING = { heartbeat: 60, electionTimeout: 200 };
@@ -22,7 +24,7 @@ export const storeOn = <L extends LogTypes>(
 export const RAFT = raft({ ...TIMING, tailLength: 200 });
 
 export const STORES: Readonly<Record<string, Store>> = {
-  raft: { ...storeOn(RAFT), spares: 1 },
+  raft: { ...storeOn(RAFT), spares: 1, model: [raftOpen, { mapping }] },
   "multi-paxos": storeOn(multiPaxos({ ...TIMING, tailLength: 200 })),
   zab: storeOn(zab({ ...TIMING, tailLength: 200 })),
   pbft: {

@@ -18,6 +18,8 @@ interface Reader {
   isIdle: boolean;
   /** Lines that continue a node's log, while an earlier source still has lines of that node. */
   held: Batch | null;
+  /** The crashes and restarts of its process so far. They concern every node that it logs. */
+  readonly faults: ParsedLine[];
 }
 
 export const iteratorOf = ({ batches }: LogSource): Reader["batches"] =>
@@ -59,7 +61,7 @@ export class Feed {
   async read(cursorOf: (node: number) => number, needed: readonly number[]): Promise<boolean> {
     for (const source of this.#sources.slice(this.#readers.length)) {
       const [{ name }, batches] = [source, iteratorOf(source)];
-      this.#readers.push({ name, batches, isDone: false, isIdle: false, held: null });
+      this.#readers.push({ name, batches, isDone: false, isIdle: false, held: null, faults: [] });
     }
     let hasNews = false;
     const owners = needed.map((node) => this.#owners[node]);
@@ -108,14 +110,25 @@ export class Feed {
       reader.isDone = next.done === true;
       batch = next.done === true ? [] : next.value;
       reader.isIdle = batch.length === 0;
+      if (reader.isDone) this.#addLastFaults(reader);
     }
     const count = batch.findIndex((line) => !this.#add(reader, line));
     reader.held = count === -1 ? null : batch.slice(count);
     return count === -1 ? batch.length : count;
   }
 
+  /** A node that logs nothing after a restart has still restarted, which may send messages. */
+  #addLastFaults(reader: Reader): void {
+    for (const [node, translator] of this.#translators.entries())
+      if (this.#owners[node] === reader) translator.addFaults(reader.name, reader.faults);
+  }
+
   /** Returns false if the line has to wait for the end of an earlier source. */
   #add(reader: Reader, line: ParsedLine): boolean {
+    if (line.fault !== undefined) {
+      reader.faults.push(line);
+      return true;
+    }
     try {
       const node = writerOf(this.#setup, line.value);
       if (node === null) {
@@ -131,7 +144,7 @@ export class Feed {
         if (!owner.isDone && !isLeft) return false;
       }
       this.#owners[node.index] = reader;
-      this.#translators[node.index]!.add(reader.name, line);
+      this.#translators[node.index]!.add(reader.name, line, reader.faults);
       return true;
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;

@@ -1,7 +1,7 @@
 /** What stays fixed while a log is validated: the model's instance, the mapping and the bounds. */
-import type { Model } from "../../../../models/language/protocol.ts";
+import { equal, type Model } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
-import { type Instance, instanceOf } from "../../../model/instance.ts";
+import { type Choice, type Instance, instanceOf } from "../../../model/instance.ts";
 import type { LogMapping } from "../../../results/log.ts";
 import { REDUCTIONS } from "../../../results/trace.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
@@ -31,7 +31,7 @@ export const boundsOf = (options: ValidateOptions): Setup["bounds"] => {
 /** @throws UsageError for an unknown name, or a model that logs cannot follow */
 export const setupOf = (model: Model, scenario: string, options: ValidateOptions): Setup => {
   const mapping = (options.mapping ?? {}) as Setup["mapping"];
-  const instance = instanceOf(model, {
+  const instance = recentInstanceOf(model, {
     scenario,
     ...(options.bug !== undefined && { bug: options.bug }),
     parameters: { ...mapping.parameters, ...options.parameters },
@@ -44,6 +44,15 @@ export const setupOf = (model: Model, scenario: string, options: ValidateOptions
   const names = namesOf(instance, (options.nodes ?? mapping.nodes ?? []).map(String));
   const unlogged = selectHandlers(handlers, bounds.unlogged);
   return { instance, mapping, names, handlers, unlogged, bounds };
+};
+
+const recent = new WeakMap<Model, { readonly choice: Choice; readonly instance: Instance }>();
+
+/** The simulator validates thousands of short logs, each in less time than an instance takes. */
+const recentInstanceOf = (model: Model, choice: Choice): Instance => {
+  if (!equal(recent.get(model)?.choice, choice))
+    recent.set(model, { choice, instance: instanceOf(model, choice) });
+  return recent.get(model)!.instance;
 };
 
 const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]) => {

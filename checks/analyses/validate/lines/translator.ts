@@ -93,23 +93,46 @@ export class Translator {
   #seq: number | undefined;
   #isDown = false;
   #hasEvents = false;
+  /** The number of its source's faults that the log has, and if a restart follows its last seq. */
+  #faults = 0;
+  #hasRestarted = false;
 
   constructor(setup: Setup, log: NodeLog) {
     [this.#setup, this.#log, this.#node] = [setup, log, log.node];
     this.#stateFields = setup.mapping.view === undefined ? fieldNamesOf(log.node.shape) : null;
   }
 
-  /** Adds a line to the node's log. @throws UsageError */
-  add(file: string, { number, value }: ParsedLine): void {
+  /**
+   * Adds a line to the node's log.
+   * @param faults the crashes and restarts that its source has reported so far.
+   * @throws UsageError
+   */
+  add(file: string, { number, value }: ParsedLine, faults: readonly ParsedLine[]): void {
+    const logged = this.#stepsOf(value);
+    // A line that says how the node restarts, or in which state it starts, stands for the faults.
+    const hasStart = this.#log.length === 0 && this.#setup.mapping.start !== undefined;
+    if (hasStart || logged[0]?.on === "Restart") this.#faults = faults.length;
+    this.addFaults(file, faults);
     const index = this.#log.length;
-    const steps = this.#stepsOf(value).map((step, at) => this.#stepOf(step, at));
+    const steps = logged.map((step, at) => this.#stepOf(step, at));
     const line = { index, file, number, value, steps };
     if (isRestart(line) && steps.some(({ handler }) => handler?.kind === "message"))
       throw new UsageError("a line that restarts its node cannot receive a message");
     this.#follow(line);
-    if (index === 0 && this.#setup.mapping.start !== undefined) steps.unshift(this.#start(value));
+    if (hasStart) steps.unshift(this.#start(value));
     this.#before = value;
     this.#log.add(line);
+  }
+
+  /** Adds a line for each fault that the log lacks. */
+  addFaults(file: string, faults: readonly ParsedLine[]): void {
+    while (this.#faults < faults.length) {
+      const { number, fault: on } = faults[this.#faults++]!;
+      if (on === "Crash" && this.#isDown) continue;
+      const [index, value] = [this.#log.length, { on }];
+      this.#log.add({ index, file, number, value, steps: [this.#stepOf(value, 0)] });
+      this.#hasRestarted = on === "Restart";
+    }
   }
 
   #stepsOf(value: unknown): readonly LogStep[] {
@@ -141,7 +164,8 @@ export class Translator {
     if (typeof seq !== "number" || !Number.isSafeInteger(seq))
       throw wrong("seq", "a whole number", seq);
     this.#seq = seq;
-    const mayBegin = last === undefined || isRestart(line);
+    const mayBegin = last === undefined || isRestart(line) || this.#hasRestarted;
+    this.#hasRestarted = false;
     if (seq - 1 === last || (mayBegin && (seq === 0 || seq === 1))) return;
     if (last === undefined && mapping.start !== undefined) return;
     const fault = seq > (last ?? 0) ? "lines are missing" : "a line is repeated or out of order";

@@ -46,7 +46,7 @@ export class ChaosCluster {
     [this.#options, this.config, this.signal] = [options, config, ending.signal];
     this.nodes = [...config.nodes.keys()];
     for (const name of ["node-logs", "traces"]) mkdirSync(join(folder, name), { recursive: true });
-    this.logs = this.nodes.map((node) => new NodeLog(folder, nameOf(node), onLog));
+    this.logs = this.nodes.map((node) => new NodeLog(nameOf(node), { folder, onLog }));
   }
 
   get problem(): ProgramProblem | null {

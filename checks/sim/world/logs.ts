@@ -1,0 +1,82 @@
+/** Records what the hosts of a run print, and when they crash, for a check of their logs. */
+import { UsageError } from "../../base/errors.ts";
+import type { Life, Machine, Run } from "../kernel/run.ts";
+import type { CheckedLogs, LogCheck, LoggedLine } from "./world.ts";
+
+interface HostLog {
+  readonly lines: LoggedLine[];
+  /** For each line, the index of the trace's entry in which it ends; -1 without a trace. */
+  readonly entries: number[];
+  /** The start of a line whose end has not been printed. */
+  partial: string;
+}
+
+export class HostLogs {
+  isDeclared = false;
+  /** The property that checks the logs; null if it is not declared, or not selected. */
+  property: { readonly name: string; readonly check: LogCheck } | null = null;
+  /** Null until the logs are checked, which a run with another finding skips. */
+  result: CheckedLogs | null = null;
+  readonly #run: Run;
+  readonly #logs = new Map<string, HostLog>();
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** The entry of the trace in which the failing line was printed, if a single line fails. */
+  get failingEntry(): number | undefined {
+    const at = this.result?.at;
+    return at ? this.#logs.get(at.host)?.entries[at.line - 1] : undefined;
+  }
+
+  select(name: string, check: LogCheck): void {
+    this.property = { name, check };
+    this.#run.onPrint = (machine, text) => {
+      const log = this.#logOf(machine);
+      const lines = (log.partial + text).split("\n");
+      log.partial = lines.pop()!;
+      for (const line of lines) this.#add(log, line);
+    };
+  }
+
+  /** Called when a life starts. */
+  watch(life: Life): void {
+    if (this.property === null) return;
+    const log = this.#logOf(life.machine);
+    if (life.number > 0) this.#add(log, { fault: "Restart" });
+    life.onDeath.add(() => {
+      this.#endLine(log);
+      this.#add(log, { fault: "Crash" });
+    });
+  }
+
+  /** Checks the logs of the finished run. Returns the property if they violate it. */
+  async check(): Promise<string | null> {
+    if (this.property === null) return null;
+    const { name, check } = this.property;
+    for (const log of this.#logs.values()) this.#endLine(log);
+    try {
+      this.result = await check.run([...this.#logs].map(([host, { lines }]) => ({ host, lines })));
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      this.#run.report(`the logs of "${name}": ${error.message}`, null, null);
+    }
+    return this.result?.verdict === "no" ? name : null;
+  }
+
+  #logOf({ name }: Machine): HostLog {
+    if (!this.#logs.has(name)) this.#logs.set(name, { lines: [], entries: [], partial: "" });
+    return this.#logs.get(name)!;
+  }
+
+  #endLine(log: HostLog): void {
+    if (log.partial !== "") this.#add(log, log.partial);
+    log.partial = "";
+  }
+
+  #add({ lines, entries }: HostLog, line: LoggedLine): void {
+    lines.push(line);
+    entries.push((this.#run.log?.entries.length ?? 0) - 1);
+  }
+}
