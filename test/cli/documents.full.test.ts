@@ -95,6 +95,17 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("witness", await document(["witness", ...args]))).toBeNull();
   });
 
+  it.each([
+    ["explained", { on: "Campaign" }],
+    ["not-explained", { on: "Campaign", state: { term: 2 } }],
+    ["vacuous", { state: { term: 0 } }],
+  ])("validate, for a log that is %s", async (verdict, line) => {
+    const log = write(folder, "log.jsonl", `${JSON.stringify({ node: "server1", ...line })}\n`);
+    const report = await document(["validate", "raft-open", log]);
+    expect(report).toMatchObject({ verdict });
+    expect(faultsOf("validate", report)).toBeNull();
+  });
+
   it("check --all --update of one model", async () => {
     const all = await document(["check", "--all", "two-phase-commit", "--update"]);
     expect(all).toMatchObject({ updated: [] });

@@ -1,10 +1,13 @@
 /** Describes the steps of an excerpt of logs, briefly however large their messages are. */
 import { counted } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
 import { truncated } from "../../base/truncated.ts";
 import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
-import { changesText, sendsOf } from "../trace/phrases.ts";
+import { messageText } from "../trace/message-text.ts";
+import { changesText } from "../trace/phrases.ts";
 import { sentenceOf } from "../trace/steps-text.ts";
+import { rangesOf } from "../trace/swimlane/lanes.ts";
 
 const [MAX_TEXT, MAX_VALUE] = [200, 60];
 
@@ -18,7 +21,9 @@ export const excerptSentence = (step: ExcerptStep): string => {
     action !== "turn"
       ? sentenceOf({ ...step, from: from ?? "any node" })
       : `${node} ${message === null && at !== null ? "logs its state" : "starts"}`;
-  const sent = sendsOf(sends).join(", ");
+  const sent = [...groupedBy(sends, messageText)]
+    .map(([text, some]) => `sends ${text} to ${rangesOf(some.map(({ to }) => to))}`)
+    .join(", ");
   return [doing, ...(sent === "" ? [] : [sent])]
     .map((text) => truncated(text, MAX_TEXT))
     .join(", ");

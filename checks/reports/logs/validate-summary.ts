@@ -156,13 +156,12 @@ const OPTIONS: Readonly<Record<string, string>> = {
 const unloggedAdvice = ({ rejection, rules, bounds }: ValidateReport): readonly string[] => {
   const missing = rules.filter(({ name }) => rejection?.unlogged.includes(name));
   if (missing.length === 0) return [];
-  const start = `One unlogged step of ${listed(missing.map(shortIn(rules)), "or")} would explain the line.`;
+  const start = `One unlogged step of ${listed(missing.map(shortIn(rules)), "or")} would explain the line`;
   const unused = missing.find(({ logged }) => logged === 0);
   // To allow a step that is logged elsewhere would hide the defect of a program that skips it.
-  if (unused === undefined)
-    return [`${start} Other lines log such steps, so the program may have skipped it here.`];
+  if (unused === undefined) return [`${start}, but other lines log such steps.`];
   const option = `--unlogged ${[...bounds.unlogged, shortIn(rules)(unused)].join(",")}`;
-  return [`${start} If the program takes it without logging it, give ${option}`];
+  return [`${start}. If the program takes it without logging it, give ${option}`];
 };
 
 /** Omits the role of a rule if the model has only one. */

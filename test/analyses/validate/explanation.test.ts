@@ -106,15 +106,24 @@ describe("a result that differs", () => {
 
   it("is given by its path, however large the value", async () => {
     const items = (wrong: number) =>
-      Array.from({ length: 5000 }, (_, at) => ({ term: at === wrong ? 2 : 1 }));
+      Array.from({ length: 500 }, (_, at) => ({ term: at === wrong ? 2 : 1 }));
     const mapping = { view: () => ({ disk: { log: items(-1) } }) };
-    const store = [{ state: { disk: { log: items(4321) } } }];
+    const store = [{ state: { disk: { log: items(432) } } }];
     expect(await textOf({ store }, { mapping })).toBe(
-      "disk.log[4321].term is 2 in the log, 1 in the model",
+      "disk.log[432].term is 2 in the log, 1 in the model",
     );
     expect(await textOf({ store: [{ state: { dsik: 1 } }] }, { mapping })).toContain(
       "has no field dsik, which is probably a typo for disk",
     );
+  });
+
+  it("is reported although the view throws on states that no line compares", async () => {
+    const view = ({ value, reads }: { value: number; reads: number }) => {
+      if (reads !== 2) throw new Error("unexpected");
+      return { value };
+    };
+    const store = [...reads(2), { state: { value: 1 } }];
+    expect(await textOf({ store }, { mapping: { view } })).toMatch(/^value is 1 in the log, 0/);
   });
 
   it("names the rule of its line, if a later step compares the state", async () => {
@@ -200,7 +209,6 @@ describe("a violated invariant", () => {
       "writer:1 Write",
       "writer:2 Write",
       "store:1 Put 2",
-      "store:4 Read",
       "store:5 Put 1",
     ]);
     const options = { bug: "takes-old-values", window: 2, unlogged: ["Read"] };

@@ -17,6 +17,7 @@ import {
 } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { guardOf, ruleOf } from "./guard.ts";
+import { optional } from "./optional.ts";
 import { claimed, entriesOf, type Entry, placeText, writerIn } from "./past.ts";
 
 /** The most ways through a line, and depths of a restart, that are compared. */
@@ -161,9 +162,7 @@ const reasonOf = (parts: Parts, past: readonly Entry[]) => {
     return { reason, clues };
   }
   const isIgnored = taken.handler!.kind === "message";
-  const effect = isIgnored
-    ? [`so the model ignores the message, and ${mismatches.join("; ")}`]
-    : [];
+  const effect = isIgnored ? [`so the message is ignored: ${mismatches.join("; ")}`] : [];
   const text = [refusal.text, ...effect].join("; ");
   const reason: Reason = { kind: "guard", ...rule, guard: refusal.source, text };
   return { reason, clues: [...read, ...clues] };
@@ -174,7 +173,7 @@ const stateMiss = (parts: Parts, past: readonly Entry[]) => {
   const { names } = parts.setup;
   const differences = stateDifferences(parts, node, taken);
   if (differences.length === 0) return undefined;
-  const view = (state: object) => parts.stepper.view(node, state) as Fields;
+  const view = (state: object) => (optional(() => parts.stepper.view(node, state)) ?? {}) as Fields;
   const shown = view(taken.after);
   const wrong = Object.entries(taken.step!.state!).flatMap(([name, value]) =>
     differencesOf(value, fieldOf(shown, name, names), names).length > 0 ? [name] : [],

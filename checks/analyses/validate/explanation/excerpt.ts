@@ -9,7 +9,7 @@ import { jsonOf } from "./differences.ts";
 import { ruleOf } from "./guard.ts";
 import { causeOf, type Entry } from "./past.ts";
 
-const MAX_STEPS = 8;
+const [MIN_STEPS, MAX_STEPS] = [3, 8];
 
 interface Story {
   /** In the order of the run. The verdict is about the last one. */
@@ -24,7 +24,7 @@ export interface Explanation extends Story {
   readonly reasons: readonly Reason[];
 }
 
-/** The clues, the sends of the messages that they receive, and the last node's previous step. */
+/** The clues and the sends that they receive; if those are few, also the node's previous step. */
 export const excerptOf = (instance: Instance, { past, clues, marks }: Story): LogExcerpt => {
   const last = past.at(-1)!;
   const known = clues.filter((entry) => entry !== undefined);
@@ -32,8 +32,9 @@ export const excerptOf = (instance: Instance, { past, clues, marks }: Story): Lo
     (entry) => entry !== last && entry.node === last.node && entry.taken.handler !== null,
   );
   const causes = known.slice(0, MAX_STEPS).map((entry) => causeOf(past, entry));
-  const wanted = new Set([last, causeOf(past, last), ...known, ...causes, previous]);
+  const wanted = new Set([last, causeOf(past, last), ...known, ...causes]);
   wanted.delete(undefined);
+  if (previous !== undefined && wanted.size < MIN_STEPS) wanted.add(previous);
   const chosen = new Set([...wanted].slice(0, MAX_STEPS));
   const entries = past.filter((entry) => chosen.has(entry));
   const steps = entries.map((entry) => ({

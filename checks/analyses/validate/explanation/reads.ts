@@ -1,10 +1,10 @@
 /** Finds out what a function of the model reads, by calling it again with watched arguments. */
-import { InvalidModel } from "../../../base/errors.ts";
 import { captureCallee } from "../../../base/host/host.ts";
 import { callModel } from "../../../model/apply.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";
 import { print } from "../../../model/schema/print.ts";
 import { fieldPath } from "./differences.ts";
+import { optional } from "./optional.ts";
 
 /** Values that print longer than this are watched inside, since only a part of them can be shown. */
 const SMALL = 80;
@@ -57,12 +57,8 @@ export const readsOf = (
     });
   };
   const watched = Object.entries(given).map(([of, value]) => watch(value, of, null));
-  let result: unknown;
-  try {
-    result = callModel(() => call(...([...watched, context] as never[])), { rule: "" });
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-  }
+  const ask = () => call(...([...watched, context] as never[]));
+  const result = optional(() => callModel(ask, { rule: "" }));
   return { result, reads: [...reads.values()], locate };
 };
 

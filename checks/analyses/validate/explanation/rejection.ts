@@ -1,5 +1,4 @@
 /** Says why the run that explains most of a log cannot take one more line. */
-import { InvalidModel } from "../../../base/errors.ts";
 import { truncated } from "../../../base/truncated.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";
@@ -12,6 +11,7 @@ import { eventText, jsonOf } from "./differences.ts";
 import { disagreementOf } from "./disagreement.ts";
 import { type Explanation, excerptOf } from "./excerpt.ts";
 import { ruleOf } from "./guard.ts";
+import { optional } from "./optional.ts";
 import { claimed, entriesOf, pastOf, placeText } from "./past.ts";
 import { unsentOf, type Wait } from "./unsent.ts";
 
@@ -106,11 +106,6 @@ const hasStep = (
 ): boolean => {
   const { state, isUp } = run.nodes[node.index]!;
   const stepper = new Stepper({ ...setup, unlogged: run.nodes.map(() => [handler]) }, network);
-  try {
-    for (const path of stepper.unlogged(node, state, isUp ? 1 : 0)) if (helps(path)) return true;
-  } catch (error) {
-    // A rule that the log has not used may throw on states beyond the bounds of the model.
-    if (!(error instanceof InvalidModel)) throw error;
-  }
-  return false;
+  const paths = optional(() => [...stepper.unlogged(node, state, isUp ? 1 : 0)]) ?? [];
+  return paths.some((path) => optional(() => helps(path)));
 };

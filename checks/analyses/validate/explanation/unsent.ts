@@ -1,7 +1,6 @@
 /** Says why the message that a line receives cannot be delivered. */
 import type { Scenario } from "../../../../models/language/protocol.ts";
 import { counted } from "../../../base/counted.ts";
-import { UsageError } from "../../../base/errors.ts";
 import { budgetsOf } from "../../../model/budgets.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { kindOfNetwork } from "../../../model/network-kinds.ts";
@@ -13,6 +12,7 @@ import { type Obstacle, obstaclesOf } from "../search/obstacles.ts";
 import { cheapest, differencesOf, differencesText, eventText } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { ruleOf } from "./guard.ts";
+import { optional } from "./optional.ts";
 import { claimed, type Entry, isSameMessage, placeText, senderIn } from "./past.ts";
 
 /** A node's line, and its step whose message is missing. */
@@ -92,16 +92,9 @@ const consumed = (
   return { texts, clues: [sender, later] };
 };
 
-const duplicates = ({ model }: Instance, scenario: Scenario, tag: string): boolean => {
-  if (kindOfNetwork(scenario, tag) === "set") return true;
-  try {
-    return budgetsOf(model, scenario).ofFault("duplicate", tag) >= 0;
-  } catch (error) {
-    // A mistake in a scenario that was not chosen must not hide the verdict.
-    if (error instanceof UsageError) return false;
-    throw error;
-  }
-};
+const duplicates = ({ model }: Instance, scenario: Scenario, tag: string): boolean =>
+  kindOfNetwork(scenario, tag) === "set" ||
+  (optional(() => budgetsOf(model, scenario).ofFault("duplicate", tag)) ?? -1) >= 0;
 
 const otherScenarios = (
   { model, scenarioName }: Instance,
