@@ -66,9 +66,10 @@ const canonical = (codec: Codec, state: Fields): Fields =>
 
 /** Combines an initial state with the durable fields of a crashed node's state. */
 export const withDurable = (start: Fields, state: Fields, durable: readonly string[]): Fields => {
-  const others = Object.entries(start).filter(([field]) => !durable.includes(field));
-  const own = Object.entries(state).filter(([field]) => durable.includes(field));
-  return Object.fromEntries([...others, ...own]);
+  const fields: Record<string, unknown> = {};
+  for (const field in start) if (!durable.includes(field)) fields[field] = start[field];
+  for (const field in state) if (durable.includes(field)) fields[field] = state[field];
+  return fields;
 };
 
 /** The field names in a state's schema; null if it is not a struct or a union of structs. */

@@ -31,6 +31,8 @@ export type Outcome = "explained" | "violated" | "not-explained" | "undecided" |
 interface Alternative {
   readonly point: Point;
   readonly choices: Choices;
+  /** Whether it has only one move, so that nothing remains once that is taken. */
+  readonly isSingle: boolean;
   readonly deviations: number;
   readonly score: number;
 }
@@ -80,7 +82,7 @@ export class Search {
     this.parts = { setup, logs, network, stepper, run };
     this.#options = options;
     this.#moves = new Moves(this.parts, (from, move) =>
-      this.#remember(from, [move].values(), run.tip.position + DEVIATION),
+      this.#remember(from, [move].values(), run.tip.position + DEVIATION, true),
     );
   }
 
@@ -213,9 +215,10 @@ export class Search {
     return this.#isFailing;
   }
 
-  #remember(point: Point, choices: Choices, position = point.position): void {
+  #remember(point: Point, choices: Choices, position = point.position, isSingle = false): void {
     const deviations = this.#deviations + 1;
-    this.#insert({ point, choices, deviations, score: position - DEVIATION * deviations });
+    const score = position - DEVIATION * deviations;
+    this.#insert({ point, choices, isSingle, deviations, score });
   }
 
   #insert(alternative: Alternative): void {
@@ -247,7 +250,7 @@ export class Search {
     this.#deviations = alternative.deviations;
     const { done, value } = alternative.choices.next();
     if (done === true) return;
-    this.#insert(alternative);
+    if (!alternative.isSingle) this.#insert(alternative);
     if (value === null) return;
     this.#isFailing = false;
     this.#take(value);
