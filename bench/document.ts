@@ -11,6 +11,7 @@ import type { Result } from "./result.ts";
 import type { SimulationTimings } from "./simulate.ts";
 import type { Start } from "./start.ts";
 import type { TransactionsTiming } from "./transactions.ts";
+import type { ValidateTiming } from "./validate.ts";
 import type { WorldTiming } from "./worlds.ts";
 
 /** A measurement, with the name of the benchmark on which it was taken. */
@@ -37,6 +38,8 @@ export interface Document {
   readonly histories: readonly HistoryTiming[];
   /** Timings of isolation checks on long histories of transactions; empty if skipped. */
   readonly transactions: readonly TransactionsTiming[];
+  /** Timings of trace validation on long traces of our Raft; empty if skipped. */
+  readonly validate: readonly ValidateTiming[];
   /** Start-up times of whole programs; empty if they were skipped. */
   readonly starts: readonly Start[];
   /** The bugs that guided simulation finds, and its speed; null if skipped. */
@@ -56,6 +59,7 @@ export const documentOf = (
   measured: Pick<
     Document,
     | ("baseline" | "read" | "results" | "phases" | "edges" | "promises" | "transactions")
+    | "validate"
     | ("histories" | "starts" | "simulation" | "worlds" | "harness" | "clusters" | "notMeasured")
   >,
   node: string,
@@ -148,6 +152,16 @@ export const transactionsText = (timing: TransactionsTiming): string => {
   return (
     `${writes === "w" ? "registers" : "lists"}: ${transactions.toLocaleString("en")} transactions ` +
     `of a ${store} store are checked in ${seconds.toFixed(2)} seconds, with ${(bytes / 2 ** 20).toFixed(0)} MiB`
+  );
+};
+
+export const validateText = (timing: ValidateTiming): string => {
+  const { lines, restarts, snapshots, cpuSeconds, parseSeconds, bytes } = timing;
+  const [all, rate] = [lines, Math.round(lines / cpuSeconds)].map((n) => n.toLocaleString("en"));
+  return (
+    `validate: ${all} lines with ${restarts} restarts and ${snapshots} installed snapshots: ` +
+    `${rate} in a CPU second, ${(cpuSeconds / parseSeconds).toFixed(1)} times as long as parsing ` +
+    `them, with ${(bytes / 2 ** 20).toFixed(0)} MiB`
   );
 };
 

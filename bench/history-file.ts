@@ -7,6 +7,7 @@ import { run, succeeded } from "./command.ts";
 
 export interface ProcessTiming {
   readonly seconds: number;
+  readonly cpuSeconds: number;
   /** Peak resident memory. */
   readonly bytes: number;
 }
@@ -24,15 +25,18 @@ export const withHistoryFile = async <T>(
   try {
     writeFileSync(
       probe,
-      `import { peakMemory } from "${pathToFileURL(join(compiled, "usage.js")).href}";\n` +
-        'process.on("exit", () => process.stderr.write(String(peakMemory())));\n',
+      `import { cpuSeconds, peakMemory } from "${pathToFileURL(join(compiled, "usage.js")).href}";\n` +
+        'process.on("exit", () => process.stderr.write(JSON.stringify([cpuSeconds(), peakMemory()])));\n',
     );
     return await work(join(folder, "history.jsonl"), async (built, args) => {
       const program = ["--import", probe, join(built, "checks/cli/main.js")];
       const since = performance.now();
       const result = await run(process.execPath, [...program, ...args]);
       succeeded(args.join(" "), result);
-      return { seconds: (performance.now() - since) / 1_000, bytes: Number(result.stderr) };
+      const seconds = (performance.now() - since) / 1_000;
+      // Lines of progress may precede the probe's.
+      const [cpuSeconds, bytes] = JSON.parse(result.stderr.split("\n").at(-1)!) as [number, number];
+      return { seconds, cpuSeconds, bytes };
     });
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -14,6 +14,7 @@
  *     npm run bench -- --only liveness  time to check liveness properties after a search
  *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only transactions  time and memory for a million transactions
+ *     npm run bench -- --only validate  time and memory for a million lines of Raft's traces
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
  *     npm run bench -- --only harness  messages a second that `strategos test` routes
@@ -41,6 +42,7 @@ import {
   readText,
   rowOf,
   transactionsText,
+  validateText,
   worldText,
   type Document,
 } from "./document.ts";
@@ -55,6 +57,7 @@ import { measureSimulation, simulationTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
 import { measureTransactions, type TransactionsTiming } from "./transactions.ts";
+import { measureValidation, type ValidateTiming } from "./validate.ts";
 import type { WorldTiming } from "./worlds.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
@@ -130,6 +133,7 @@ const measureOthers = async (options: Options, commit: string | null) => ({
   promises: await livenessOf(options),
   histories: await historiesOf(options, commit),
   transactions: await transactionsOf(options),
+  validate: await validateOf(options),
   simulation: await measureSimulation(options, COMPILED),
   worlds: await worldsOf(options),
   harness: await harnessOf(options),
@@ -142,6 +146,7 @@ const NO_OTHERS = {
   promises: [],
   histories: [],
   transactions: [],
+  validate: [],
   simulation: null,
   worlds: [],
   harness: null,
@@ -202,6 +207,11 @@ const transactionsOf = async ({
     ? []
     : measureTransactions(ROOT, COMPILED, smoke ? 100 : 1_000_000);
 
+const validateOf = async ({ quick, smoke, only }: Options): Promise<readonly ValidateTiming[]> =>
+  quick || !"validate".includes(only.toLowerCase())
+    ? []
+    : measureValidation(ROOT, COMPILED, smoke ? [1_000] : [100_000, 1_000_000]);
+
 const textOf = ({
   baseline,
   read,
@@ -211,6 +221,7 @@ const textOf = ({
   promises,
   histories,
   transactions,
+  validate,
   starts,
   simulation,
   worlds,
@@ -230,6 +241,7 @@ const textOf = ({
     ...promises.map(livenessText),
     ...histories.map(historyText),
     ...transactions.map(transactionsText),
+    ...validate.map(validateText),
     ...worlds.map(worldText),
     ...(harness === null ? [] : [harnessText(harness)]),
     ...(clusters === null ? [] : clusterTexts(clusters)),
