@@ -99,7 +99,7 @@ export class TestNode<T extends Types, C extends Core<T>> {
     this.timers.clear();
     const stored = (records: readonly T["record"][]) => records.map((one) => viaJson(record, one));
     const boot = { self: this.self, peers: cluster.peers, incarnation: ++this.incarnation };
-    this.#host = new Host(
+    this.#host = new cluster.Host(
       protocol,
       { ...boot, records: [...this.disk] },
       {
@@ -139,6 +139,8 @@ export interface ClusterOptions {
   readonly peers?: readonly number[];
   /** Draws timeouts, from 0 up to 1. Default: a fixed sequence. */
   readonly random?: () => number;
+  /** Replaces the runtime's, such as with one that has a defect. */
+  readonly host?: typeof Host | undefined;
 }
 
 /** More deliveries than this without a pause are an infinite exchange of messages. */
@@ -148,6 +150,7 @@ export class Cluster<T extends Types, C extends Core<T>> {
   readonly protocolOf: (self: number) => Protocol<T, C>;
   readonly peers: readonly number[];
   readonly random: () => number;
+  readonly Host: typeof Host;
   readonly nodes: readonly TestNode<T, C>[];
   now = 0;
   inFlight: Packet<T>[] = [];
@@ -159,11 +162,11 @@ export class Cluster<T extends Types, C extends Core<T>> {
 
   constructor(
     protocol: Protocol<T, C> | ((self: number) => Protocol<T, C>),
-    { size = 3, peers, random = goldenSequence() }: ClusterOptions = {},
+    { size = 3, peers, random = goldenSequence(), host = Host }: ClusterOptions = {},
   ) {
     const all = [...Array(size).keys()];
     this.protocolOf = typeof protocol === "function" ? protocol : () => protocol;
-    [this.peers, this.random] = [peers ?? all, random];
+    [this.peers, this.random, this.Host] = [peers ?? all, random, host];
     this.nodes = all.map((self) => new TestNode(this, self));
     this.heal();
   }

@@ -2,18 +2,9 @@ import { describe, expect, it } from "vitest";
 import raft, { type RaftOptions } from "../../impl/consensus/raft.ts";
 import { prngOf } from "../fuzz/prng.ts";
 import { sized } from "../support/tiers.ts";
-import { PARTITIONS_ONLY, runRandomSchedule } from "./random-schedule.ts";
+import { PARTITIONS_ONLY, runRandomSchedule, SMALL } from "./random-schedule.ts";
 
 const RUNS = sized(5, 300);
-
-/** Limits that a few short commands reach, so that flow control and snapshots come into play. */
-const SMALL: Partial<RaftOptions> = {
-  batchLengthMax: 150,
-  windowLengthMax: 400,
-  backlogLengthMax: 2_000,
-  tailLength: 0,
-  tailLengthMax: 200,
-};
 
 /** Every combination of Raft's optional extensions. */
 const choices: readonly Partial<RaftOptions>[] = [true, false].flatMap((preVote) =>

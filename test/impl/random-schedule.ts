@@ -3,6 +3,7 @@
  * injects faults and makes requests at random, then stops the faults and waits for convergence.
  * `LogChecker` checks every event. Options are named as in TigerBeetle's simulator.
  */
+import type { LogOptions } from "../../impl/consensus/log-options.ts";
 import {
   DEFAULT_TIMING,
   type LogCore,
@@ -11,7 +12,7 @@ import {
   type ReplicatedLog,
 } from "../../impl/consensus/replicated-log.ts";
 import type { Prng } from "../fuzz/prng.ts";
-import { Cluster, type Packet, type TestNode } from "./cluster.ts";
+import { Cluster, type ClusterOptions, type Packet, type TestNode } from "./cluster.ts";
 import { InvariantViolation } from "./invariant-violation.ts";
 import { LogChecker } from "./log-checker.ts";
 
@@ -60,7 +61,19 @@ export const PARTITIONS_ONLY: Probabilities = {
   writeProbability: 0.05,
 };
 
-export interface ScheduleOptions<T extends LogTypes, C extends LogCore<T>> {
+/** Limits that a few short commands reach, so that flow control and snapshots come into play. */
+export const SMALL: Partial<LogOptions> = {
+  batchLengthMax: 150,
+  windowLengthMax: 400,
+  backlogLengthMax: 2_000,
+  tailLength: 0,
+  tailLengthMax: 200,
+};
+
+export interface ScheduleOptions<T extends LogTypes, C extends LogCore<T>> extends Pick<
+  ClusterOptions,
+  "host"
+> {
   /** The number of nodes. Default: 5. */
   readonly size?: number;
   /** The founding nodes, if the others can join later. Default: all. */
@@ -119,8 +132,13 @@ class Schedule<T extends LogTypes, C extends LogCore<T>> {
     [this.#prng, this.#options, this.#isOrdered] = [prng, options, log.links === "ordered"];
     this.#probabilities = { ...drawProbabilities((all) => prng.pick(all)), ...probabilities };
     this.#all = [...Array(size).keys()];
-    const { peers = this.#all } = options;
-    this.#cluster = new Cluster(log, { size, peers, random: () => prng.below(1_000) / 1_000 });
+    const { peers = this.#all, host } = options;
+    this.#cluster = new Cluster(log, {
+      size,
+      peers,
+      host,
+      random: () => prng.below(1_000) / 1_000,
+    });
     this.#cluster.onEvent = ({ self }, event) => this.#checker.take(self, event);
     for (const node of this.#cluster.nodes) node.clockRate = 1 + clockDrift * prng.pick([-1, 0, 1]);
   }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { CHAOS_FAULTS } from "../../../checks/cli/cluster/chaos/names.ts";
 import type { ProgramReport } from "../../../checks/harness/maelstrom/report.ts";
+import type { ValidateReport } from "../../../checks/results/validate-report.ts";
 import { mutate } from "../../impl/defects/defect.ts";
 import { SEEDED_DEFECTS } from "../../impl/defects/seeded.ts";
 import { runNode } from "../../support/processes.ts";
@@ -40,6 +41,10 @@ describe("cluster --chaos", () => {
     expect(report.finalReads.ok).toBeGreaterThanOrEqual(report.bounds.nodes.length);
     expect(readdirSync(out)).toContain("test.html");
     expect((await strategos(["linearize", out])).status).toBe(0);
+    if (protocol !== "raft") return;
+    expect(text).toContain(`strategos validate raft-open ${join(out, "traces")}`);
+    const validated = await runNode([main, "validate", "raft-open", out]);
+    expect(validated.status, validated.out + validated.err).toBe(0);
   });
 
   it.concurrent.for([
@@ -69,6 +74,27 @@ const raftWith = (start: string): string =>
     'import raft from "strategos/impl/raft";',
     `export default { ...raft(), start: (boot) => ${start} };`,
   );
+
+describe("the traces of cluster --chaos", () => {
+  it("show where a follower first acknowledges entries without a sync", async () => {
+    const hasty = raftWith(`{
+      const started = raft().start(boot);
+      const take = started.core.take.bind(started.core);
+      started.core.take = (input, now) => {
+        const output = take(input, now);
+        const isAppend = input.message?.kind === "append";
+        return isAppend ? { ...output, records: [], later: output.records } : output;
+      };
+      return started;
+    }`);
+    const { out } = await chaos(hasty, `--nemesis pause --time-limit 1 --rate 30 ${PATIENT}`);
+    const validated = await runNode([main, "validate", "raft-open", out, "--json"]);
+    const { file, line, reasons } = (JSON.parse(validated.out) as ValidateReport).rejection!;
+    const lines = readFileSync(file, "utf8").split("\n");
+    const first = lines.findIndex((text) => /"later":.*"entries".*"appended"/.test(text)) + 1;
+    expect([validated.status, line, reasons[0]!.rule]).toEqual([1, first, "server.Acknowledge"]);
+  });
+});
 
 describe.concurrent("after the last restart, cluster --chaos", () => {
   const short = "--nodes 1 --nemesis pause --nemesis-interval 99 --time-limit 2 --rate 30";
