@@ -50,7 +50,7 @@ export const implFiles = (): Readonly<Record<string, string>> => {
       (file) => [file.slice(0, -".ts".length).replaceAll(sep, "/"), join(folder, file)] as const,
     );
   const short = files
-    .filter(([path]) => /^(?!adapters\/|runtime\/)[^/]+\/[^/]+$/.test(path))
+    .filter(([path]) => /^(?!adapters\/|logs\/|runtime\/)[^/]+\/[^/]+$/.test(path))
     .map(([path, file]) => [basename(path), file] as const);
   const all = [...files, ...short].map(([path, file]) => [`strategos/impl/${path}`, file]);
   return Object.fromEntries(all);
