@@ -30,6 +30,8 @@ export class Starts {
       if (!this.#hasStarted) throw new Error(INCOMPLETE);
       return this.#bootstrap(event);
     }
+    if (event.log !== init.log)
+      throw new Error(`the last index changes from ${init.log} to ${event.log} during a start`);
     // The node has not loaded its term, vote and commit index yet.
     if (event.name === "ApplyConfChange") return [];
     if (event.name !== "BecomeFollower")

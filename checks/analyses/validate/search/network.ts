@@ -122,19 +122,20 @@ export class Network {
     return step.from !== null && this.#showsAll(to, step);
   }
 
-  /** The distinct messages that a logged step may receive now. */
+  /** The distinct messages that a logged step may receive now, new ones first. */
   matching(to: number, step: Step): readonly Envelope[] {
     const { tag } = step.handler!;
     const fits = ({ shown }: Envelope) => matches(step.fields, shown, this.#setup.names);
     if (!this.#showsAll(to, step)) return this.deliverable(to, tag, step.from).filter(fits);
-    const found: Envelope[] = [];
+    const [fresh, repeated]: [Envelope[], Envelope[]] = [[], []];
     for (const channel of this.#channelsTo(to, step.from))
       for (const message of channel.byHash.get(step.hash) ?? []) {
-        const { envelope } = message;
-        if (envelope.tag === tag && positionOf(channel, message) !== undefined && fits(envelope))
-          found.push(envelope);
+        const { envelope, next } = message;
+        const position = positionOf(channel, message);
+        if (envelope.tag === tag && position !== undefined && fits(envelope))
+          (next > position ? repeated : fresh).push(envelope);
       }
-    return found;
+    return repeated.length === 0 ? fresh : [...fresh, ...repeated];
   }
 
   /** The distinct messages with a tag that a node may receive now: new ones first, oldest first. */
