@@ -53,7 +53,12 @@ const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceVie
   timelines: Object.fromEntries(
     (trace.why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
   ),
-  ...{ why: null, propertyDoc: null, faults: [], lies: [], heard: [], commands: [] },
+  why: null,
+  propertyDoc: null,
+  faults: [],
+  lies: [],
+  heard: [],
+  commands: [],
 });
 
 /** Omits the folders that all files of the excerpt share. */

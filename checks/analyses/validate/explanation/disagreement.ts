@@ -46,7 +46,7 @@ export const disagreementOf = (
 ): Explanation => {
   const own = past.filter((entry) => entry.node === node);
   const barrier = mayUndo ? own.findLast(isIrrevocable) : own.at(-1);
-  const revocable = own.slice(own.indexOf(barrier!) + 1).reverse();
+  const revocable = own.slice(own.indexOf(barrier!) + 1).toReversed();
   const depths = [undefined, ...revocable.filter(changesDurable).slice(0, MAX_TRIED)];
   const misses = depths.flatMap((undone) => {
     const miss = missOf(parts, node, undone?.taken.before ?? state, line);

@@ -49,10 +49,18 @@ export const excerptOf = (instance: Instance, { past, clues, marks }: Story): Lo
   });
   const faults = steps.filter(({ action }) => action === "crash" || action === "restart").length;
   return {
-    ...{ length: steps.length, lies: 0, faults, traitors: [], minimal: false },
+    length: steps.length,
+    lies: 0,
+    faults,
+    traitors: [],
+    minimal: false,
     initial: Object.fromEntries(initial),
     arrays: arraysOf(instance),
-    ...{ sent: [], steps, pending: [], path: null, why: null },
+    sent: [],
+    steps,
+    pending: [],
+    path: null,
+    why: null,
   };
 };
 
@@ -70,7 +78,12 @@ const stepOf = (
     from: idOf(received?.from ?? step?.from ?? null),
     message: handler && { tag: handler.tag, payload },
     ...ruleOf(instance, node, handler),
-    ...{ lie: false, round: null, reads: [], unsent: null, side: [], partners: [] },
+    lie: false,
+    round: null,
+    reads: [],
+    unsent: null,
+    side: [],
+    partners: [],
     state: toJson(after),
     sends: sends.map(({ to, tag, payload }) => ({ to: idOf(to)!, tag, payload: toJson(payload) })),
     at: line && { file: line.file, line: line.number },

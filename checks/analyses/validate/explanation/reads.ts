@@ -68,5 +68,5 @@ const isLarge = (value: unknown): value is object =>
 
 /** The fields of one argument that were read, the latest first. */
 export const fieldsRead = ({ reads }: Reads, name: string): readonly string[] => [
-  ...new Set(reads.flatMap(({ of, field }) => (of === name ? [field] : [])).reverse()),
+  ...new Set(reads.flatMap(({ of, field }) => (of === name ? [field] : [])).toReversed()),
 ];

@@ -34,7 +34,9 @@ export const rejectionOf = (
   const { file, number, value } = last.line!;
   return {
     rejection: {
-      ...{ node: last.node.id, file, line: number },
+      node: last.node.id,
+      file,
+      line: number,
       logged: truncated(JSON.stringify(jsonOf(value)), MAX_LOGGED),
       reasons: explanation.reasons,
       unlogged: undone === null ? missingSteps(parts, obstacle) : [],

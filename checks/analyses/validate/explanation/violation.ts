@@ -20,8 +20,10 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
     states: nodes.map(({ state }) => state),
     history,
     isUp: (node) => nodes[node]!.isUp,
-    ...{ isLoyal: () => true, isInboxEmpty: () => true },
-    ...{ isQuiescent: () => false, isDeadlocked: () => false },
+    isLoyal: () => true,
+    isInboxEmpty: () => true,
+    isQuiescent: () => false,
+    isDeadlocked: () => false,
   });
   const snapshots = [...(before === null ? [] : [before]), after].map(snapshotOf);
   const checked = { name: property, definition, outOfReach: false, decides: true };
@@ -43,7 +45,7 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
     const writers = fieldsRead(reads, "state").map((field) =>
       writerIn(past.slice(0, -1), node, field),
     );
-    return past.filter((entry) => writers.includes(entry)).reverse();
+    return past.filter((entry) => writers.includes(entry)).toReversed();
   });
   // Each value's latest writer comes before anyone's second.
   const ranked = [0, 1, 2].flatMap((rank) => clues.map((writers) => writers[rank]));
