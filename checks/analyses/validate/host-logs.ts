@@ -49,7 +49,7 @@ const sourceOf = ({ host, lines }: PrintedLog, isStandard: boolean): LogSource =
   // Every line is given with its line break, so none is cut off and there is no warning.
   const parser = new LogParser(host, () => {});
   const named = ({ number, value }: ParsedLine): ParsedLine =>
-    isStandard && isRecord(value) && ["on", "steps", "state"].some((key) => key in value)
+    isStandard && isRecord(value) && isStep(value)
       ? { number, value: { node: host, ...value } }
       : { number, value };
   const batch = lines.flatMap((line) =>
@@ -59,6 +59,9 @@ const sourceOf = ({ host, lines }: PrintedLog, isStandard: boolean): LogSource =
   );
   return { name: host, batches: batch.length > 0 ? [batch] : [] };
 };
+
+const isStep = ({ on, steps, state, initial }: Readonly<Record<string, unknown>>): boolean =>
+  on !== undefined || steps !== undefined || isRecord(state ?? initial);
 
 const reasonOf = ({ model, rejection, violation }: ValidateReport): string | null => {
   const place = rejection ?? violation?.at;

@@ -112,6 +112,13 @@ describe("the logs of hosts", () => {
     expect(reason).toMatch(/line 1 of store's log: .*reads/);
   });
 
+  it("may give the initial state only after a crash", async () => {
+    const late = alone(() => log({ steps: [{ initial: { value: 2 } }, { on: "Read" }] }));
+    const options = { faults: { crash: 1 }, replay: "1; after store #1=crash 5" };
+    const { verdict, problem, vacuity } = await simulate(late, options);
+    expect([verdict, problem, vacuity]).toEqual(["nothing-found", null, []]);
+  });
+
   it("end the trace at the failing line", async () => {
     const { counterexample } = await simulate(
       alone(() => console.log(WRONG)),
@@ -122,7 +129,7 @@ describe("the logs of hosts", () => {
 
   it("are vacuous if no line makes a rule fire", async () => {
     const { verdict, vacuity } = await simulate(
-      alone(() => console.log("listening")),
+      alone(() => log({ state: "listening" })),
       CALM,
     );
     expect([verdict, vacuity]).toEqual([

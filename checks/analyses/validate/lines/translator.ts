@@ -111,7 +111,8 @@ export class Translator {
     const logged = this.#stepsOf(value);
     // A line that says how the node restarts, or in which state it starts, stands for the faults.
     const hasStart = this.#log.length === 0 && this.#setup.mapping.start !== undefined;
-    if (hasStart || logged[0]?.on === "Restart") this.#faults = faults.length;
+    const hasInitial = !this.#hasEvents && logged[0]?.initial !== undefined;
+    if (hasStart || hasInitial || logged[0]?.on === "Restart") this.#faults = faults.length;
     this.addFaults(file, faults);
     const index = this.#log.length;
     const steps = logged.map((step, at) => this.#stepOf(step, at));
