@@ -10,6 +10,33 @@ const BEGIN = '{"node":"coordinator","on":"Begin"}';
 const PREPARE = '{"node":"participant1","on":"Prepare","from":"coordinator"}';
 const COMMIT = '{"node":"participant1","on":"Commit","from":"coordinator"}';
 const WRONG = '{"node":"participant1","on":"VoteYes","state":{"phase":"committed"}}';
+const RAFT_START = JSON.stringify({
+  node: 0,
+  seq: 1,
+  input: {
+    kind: "start",
+    version: 1,
+    protocol: "raft",
+    cluster: "c",
+    incarnation: 1,
+    peers: [0, 1, 2],
+  },
+  view: {
+    role: "follower",
+    leader: null,
+    term: 0,
+    votedFor: null,
+    snapshot: 0,
+    commit: 0,
+    last: 0,
+    lastTerm: 0,
+    voters: [0, 1, 2],
+    outgoing: [],
+    learners: [],
+    match: {},
+    applied: 0,
+  },
+});
 const COMMAND = ["validate", "two-phase-commit", "--json"];
 
 const resultOf = ({ status, out }: { readonly status: number | null; readonly out: string }) => ({
@@ -49,6 +76,18 @@ describe("validate", () => {
       status: 0,
       parameters: { nodes: 4 },
     });
+  });
+
+  it("recognises a trace of our Raft, and says which model it is for", async () => {
+    const log = join(temporaryFolder(), "n0.jsonl");
+    writeFileSync(log, `{"level":"info"}\n${RAFT_START}\n`);
+    const [right, wrong] = [
+      await strategosHere(["validate", "raft", log, "--json"]),
+      await strategosHere(["validate", "paxos", log]),
+    ];
+    expect(resultOf(right)).toMatchObject({ model: "raft-open", lines: { explained: 1 } });
+    expect(right.err).toContain("using the mapping raft, which recognises the logs, and the model");
+    expect(wrong).toMatchObject({ status: 2, err: expect.stringContaining("validate raft-open") });
   });
 
   it("loads a mapping in a folder where nothing is installed", async () => {

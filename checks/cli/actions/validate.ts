@@ -188,7 +188,13 @@ const optionsOf = (
   const names = typeof nodes === "object" ? nodes : namesFor(chosen?.mapping, ofRun);
   const assignments = assignmentsOf({ param, ...(typeof nodes === "number" && { nodes }) });
   return {
-    ...{ scenario, bug, unlogged, maxUnlogged, window, maxStates, maxMemory },
+    scenario,
+    bug,
+    unlogged,
+    maxUnlogged,
+    window,
+    maxStates,
+    maxMemory,
     mapping: chosen?.mapping,
     properties: flags.property,
     nodes: names,

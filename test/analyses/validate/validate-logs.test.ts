@@ -84,7 +84,9 @@ describe("the logs given to validate", () => {
     [writer, 'unknown option "unloged"; did you mean "unlogged"?', { unloged: [] }],
     [writer, 'unknown option "veiw"; did you mean "view"?', { mapping: { veiw: () => ({}) } }],
   ])("are refused with the place of the fault: %#", async (logs, message, options = {}) => {
-    await expect(validate(register, logs as Logs, options)).rejects.toThrow(message);
+    await expect(validate(register, logs as Logs, options as ValidateOptions)).rejects.toThrow(
+      message,
+    );
   });
 });
 

@@ -6,7 +6,7 @@ import { MAX_DEPTH, MAX_RECORD, TOO_LONG } from "../../../histories/formats/limi
 import type { ParsedLine } from "../../../results/log.ts";
 
 /** Fields of the standard format, by which a piece of one of its lines is recognised. */
-const FIELDS = ["node", "seq", "on", "fields", "sends", "state", "steps"];
+const FIELDS = new Set(["node", "seq", "on", "fields", "sends", "state", "steps"]);
 
 const OBJECT = /\{\s*"/;
 /** A field's name in JSON, or in an object as Python or JavaScript prints it. */
@@ -76,7 +76,7 @@ export class LogParser {
   /** Whether a text starts an object, has a field of the log's lines, or has a gap of zeros. */
   #isPiece(text: string): boolean {
     const isKnown = (name = ""): boolean =>
-      FIELDS.includes(name) || Object.hasOwn(this.#lastObject ?? {}, name);
+      FIELDS.has(name) || Object.hasOwn(this.#lastObject ?? {}, name);
     if (text.startsWith('{"') || text.includes("\0")) return true;
     for (const [, quoted, bare] of text.matchAll(FIELD)) if (isKnown(quoted ?? bare)) return true;
     return false;

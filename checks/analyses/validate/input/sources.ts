@@ -23,8 +23,8 @@ export const sourcesOf = (logs: Logs, warn: Warn): readonly LogSource[] => {
   if (Array.isArray(logs) && logs.some(isWholeLog))
     return logs.map((log: Log, at) => sourceOf(`log ${at + 1}`, log, warn));
   const isNamed = isRecord(logs) && !isSource(logs) && !(Symbol.iterator in logs);
-  if (!isNamed) return [sourceOf("log", logs as Log, warn)];
-  return Object.entries(logs).map(([name, log]) => sourceOf(name, log as Log, warn));
+  if (!isNamed) return [sourceOf("log", logs, warn)];
+  return Object.entries(logs).map(([name, log]) => sourceOf(name, log, warn));
 };
 
 const sourceOf = (name: string, log: Log, warn: Warn): LogSource => {

@@ -72,8 +72,8 @@ const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]) 
 export const addName = ({ instance, names }: Setup, name: string): void => {
   if (names.has(name)) return;
   const { everyone } = instance.setting;
-  const named = [...names].flatMap(([other, id]) => (other === id ? [] : [id]));
-  const id = [everyone[Number(name) - 1], ...everyone].find((one) => one && !named.includes(one));
+  const named = new Set([...names].flatMap(([other, id]) => (other === id ? [] : [id])));
+  const id = [everyone[Number(name) - 1], ...everyone].find((one) => one && !named.has(one));
   if (id === undefined)
     throw new UsageError(`node ${name} is one too many: the model has ${everyone.length} nodes`);
   names.set(name, id);

@@ -268,10 +268,11 @@ export class Translator {
     expectKeys("a send", send, ["to", "tag", "fields"]);
     const { index, role, receives } = nodeNamed(this.#setup, send.to, "to");
     const { tag } = send;
+    if (typeof tag !== "string") throw wrong("tag", "text", tag);
     const handler = this.#setup.handlers[index]!.get(tag);
     if (handler?.kind !== "message") {
       const tags = receives.map((message) => message.tag);
-      throw new UsageError(`sends: ${unknownName("message", `${tag}`, tags, { of: role })}`);
+      throw new UsageError(`sends: ${unknownName("message", tag, tags, { of: role })}`);
     }
     const fields = this.#fieldsOf(handler, objectAt("fields", send.fields ?? NO_FIELDS));
     return { to: index, tag, fields };
