@@ -1,4 +1,4 @@
-/** Words the report of `validate`, for the terminal and the page alike. */
+/** Words the report of `validate`, for both the terminal and the page. */
 import { match } from "ts-pattern";
 import { counted, grouped } from "../../base/counted.ts";
 import type { LimitOptions } from "../../results/report.ts";

@@ -30,7 +30,7 @@ export const ruleOf = (
   };
 };
 
-export interface Guard {
+interface Guard {
   /** The fields of the state that the rule read, the latest first. */
   readonly fields: readonly string[];
   /** Null if the rule was enabled. */

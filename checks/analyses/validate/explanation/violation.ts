@@ -42,10 +42,10 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
     const look = definition.observation[name] as (...given: never[]) => unknown;
     const { state, isUp } = after.nodes[node.index]!;
     const reads = readsOf(look, { state }, { ...node.context, up: isUp, inboxEmpty: true });
-    const writers = fieldsRead(reads, "state").map((field) =>
-      writerIn(past.slice(0, -1), node, field),
+    const writers = new Set(
+      fieldsRead(reads, "state").map((field) => writerIn(past.slice(0, -1), node, field)),
     );
-    return past.filter((entry) => writers.includes(entry)).toReversed();
+    return past.filter((entry) => writers.has(entry)).toReversed();
   });
   // Each value's latest writer comes before anyone's second.
   const ranked = [0, 1, 2].flatMap((rank) => clues.map((writers) => writers[rank]));
