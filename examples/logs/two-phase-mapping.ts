@@ -31,10 +31,11 @@ const ACTIONS: Readonly<Record<string, string>> = {
 };
 
 /** A line without an action is known by its update. The lines that reset variables have neither. */
-const actionOf = ({ event, rmState, tmPrepared, msgs }: Line): string | undefined =>
+const actionOf = ({ event, rmState, tmPrepared, msgs }: Line): string =>
   event ??
   (tmPrepared?.[0]?.args.length === 1 ? "TMRcvPrepared" : undefined) ??
-  ACTIONS[rmState?.[0]?.args[0] ?? msgs?.[0]?.args[0]?.type ?? ""];
+  ACTIONS[rmState?.[0]?.args[0] ?? msgs?.[0]?.args[0]?.type ?? ""] ??
+  "";
 
 /** `rm-0` is the model's `participant1`. */
 const participant = (name: string | undefined) => name && `participant${Number(name.slice(3)) + 1}`;
@@ -49,7 +50,7 @@ export default logMapping(twoPhaseCommit, {
   ordered: true,
   node: (line: Line) => {
     const action = actionOf(line);
-    if (action === undefined) return null;
+    if (action === "") return null;
     if (action.startsWith("TM")) return "coordinator";
     const name = participant(line.event_args?.[0] ?? line.rmState?.[0]?.path[0]);
     if (name === undefined) throw new Error(`${action} does not name its participant`);

@@ -3,7 +3,7 @@
  * role, the term, the vote, the last index, the commit index and the voters. It takes on trust only
  * what a node has at its first start: the founders, or a snapshot.
  */
-import { configOf, type Server } from "../../models/consensus/raft-open.ts";
+import type { Server } from "../../models/consensus/raft-open.ts";
 import type { LogMapping } from "../../models/language/protocol.ts";
 import { eventOf, idsOf, type Line } from "./etcd/event.ts";
 import { Steps } from "./etcd/steps.ts";
@@ -15,9 +15,9 @@ const mapping: LogMapping<Line, Server, { steps: Steps }> = {
   names: (line) => idsOf(eventOf(line)!).filter((id) => id !== "0"),
   seq: () => undefined,
   steps: (line, { memory }) => (memory.steps ??= new Steps()).of(eventOf(line)!),
-  view: (server) => {
-    const { phase, term, votedFor, snapshot, runs, last, commit } = server;
-    const [lastTerm, { voters, outgoing }] = [(runs.at(-1) ?? snapshot).term, configOf(server)];
+  view: ({ phase, term, votedFor, snapshot, runs, last, commit, configs, applied }) => {
+    const lastTerm = (runs.at(-1) ?? snapshot).term;
+    const { voters, outgoing } = configs.findLast(({ index }) => index <= applied!) ?? configs[0]!;
     return { phase, term, votedFor, last, lastTerm, commit, voters, outgoing };
   },
   // The trace has neither entries nor the contents of a snapshot.
