@@ -181,7 +181,7 @@ const enter = (node: Server, term: number): Server => ({
 const inEffect = (node: Server): number => configAt(node, node.applied ?? node.last);
 
 /** The configuration whose quorums a server uses. */
-export const configOf = (node: Server): Config => node.configs[inEffect(node)]!;
+const configOf = (node: Server): Config => node.configs[inEffect(node)]!;
 
 type Voters = ReadonlySet<NodeId>;
 
