@@ -69,7 +69,7 @@ export const disagreementOf = (
       ...clues,
       miss.undone,
       isRestart(line) ? steps[0] : undefined,
-      mayUndo ? logged(barrier) : undefined,
+      mayUndo ? notable(barrier) : undefined,
     ],
     marks: new Map([
       ...[...lost].map((entry) => [entry, "undone"] as const),
@@ -78,7 +78,9 @@ export const disagreementOf = (
   };
 };
 
-const logged = (entry: Entry | undefined) => (entry?.line === null ? undefined : entry);
+/** That a restart cannot undo the start of its node goes without saying. */
+const notable = (barrier: Entry | undefined) =>
+  barrier?.line === null || barrier?.taken.handler?.kind === "start" ? undefined : barrier;
 
 const isIrrevocable = ({ taken: { handler, step } }: Entry): boolean =>
   (handler === null && step === null) || step?.isSynced === true || handler?.kind === "restart";
@@ -97,7 +99,7 @@ const restartRemarks = (
       ? ["undoing earlier steps does not help"].slice(0, depths - 1)
       : [`it comes nearest by undoing ${counted(count, "step")}, from ${placeText(undone.line)}`];
   if (barrier === undefined) return [...remarks, "older steps have left the window (--window)"];
-  if (barrier.line === null) return remarks;
+  if (notable(barrier) === undefined) return remarks;
   const why = barrier.taken.handler?.kind === "restart" ? "restarts too" : "is durable";
   return [...remarks, `it cannot undo ${placeText(barrier.line)}, which ${why}`];
 };
