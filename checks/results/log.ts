@@ -22,6 +22,8 @@ export interface ParsedLine {
   readonly number: number;
   /** The line's JSON value; undefined for a line of another logger, which is skipped and counted. */
   readonly value: unknown;
+  /** The text that was parsed. Reports quote it, so that the larger value need not be kept. */
+  readonly text?: string;
   /** In place of a value: what has happened to the log's process, as told by whoever runs it. */
   readonly fault?: "Crash" | "Restart";
 }

@@ -31,13 +31,16 @@ export const rejectionOf = (
         ? unsentOf(parts, { ...obstacle, awaited }, pastOf(parts))
         : lossOf(parts, { ...obstacle, awaited }, undone);
   const last = explanation.past.at(-1)!;
-  const { file, number, value } = last.line!;
+  const { file, number, logged } = last.line!;
   return {
     rejection: {
       node: last.node.id,
       file,
       line: number,
-      logged: truncated(JSON.stringify(jsonOf(value)), MAX_LOGGED),
+      logged: truncated(
+        typeof logged === "string" ? logged : JSON.stringify(jsonOf(logged)),
+        MAX_LOGGED,
+      ),
       reasons: explanation.reasons,
       unlogged: undone === null ? missingSteps(parts, obstacle) : [],
     },

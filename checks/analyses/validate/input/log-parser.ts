@@ -51,7 +51,8 @@ export class LogParser {
     if (text === "") return;
     const value = this.#objectIn(text);
     if (value !== null) this.#lastObject = value;
-    if (value !== null || !this.#isDamaged(text)) batch.push({ number, value: value ?? undefined });
+    if (value !== null || !this.#isDamaged(text))
+      batch.push({ number, value: value ?? undefined, text });
     else if (isLast && this.#endOfObject(text, Math.max(0, text.indexOf("{"))) === -1)
       this.#warn(`${this.#name}:${number}: the last line is cut off, and is ignored`);
     else throw new UsageError(`${this.#name}:${number}: ${whyDamaged(text)}`);

@@ -2,7 +2,6 @@
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
 import type { AnyRule } from "../../../model/apply.ts";
-import { deepFreeze } from "../../../model/freeze.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { outcomesOf } from "../../../model/outcomes.ts";
 import { withDurable } from "../../../model/restarts.ts";
@@ -58,9 +57,7 @@ const restartRules = ({ model, bug }: Instance, node: Node): readonly AnyRule[] 
   return outcomesOf(model, role, context).flatMap((initial) =>
     losses.map((lose): AnyRule => (state, event) => {
       const kept = withDurable(initial.state as Fields, lose(state) as Fields, durable);
-      return written === undefined
-        ? { state: kept, sends: [] }
-        : written(deepFreeze(kept), event, context);
+      return written === undefined ? { state: kept, sends: [] } : written(kept, event, context);
     }),
   );
 };

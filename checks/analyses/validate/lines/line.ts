@@ -8,8 +8,8 @@ export interface Line {
   readonly index: number;
   readonly file: string;
   readonly number: number;
-  /** The line as it was parsed. */
-  readonly value: unknown;
+  /** The line's text, or its value if it was given as an object. */
+  readonly logged: unknown;
   readonly steps: readonly Step[];
 }
 

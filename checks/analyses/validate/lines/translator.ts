@@ -3,7 +3,6 @@ import { equal } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
 import { truncated } from "../../../base/truncated.ts";
-import { deepFreeze } from "../../../model/freeze.ts";
 import type { Node } from "../../../model/instance.ts";
 import { fieldNamesOf } from "../../../model/restarts.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";
@@ -107,7 +106,7 @@ export class Translator {
    * @param faults the crashes and restarts that its source has reported so far.
    * @throws UsageError
    */
-  add(file: string, { number, value }: ParsedLine, faults: readonly ParsedLine[]): void {
+  add(file: string, { number, value, text }: ParsedLine, faults: readonly ParsedLine[]): void {
     const logged = this.#stepsOf(value);
     // A line that says how the node restarts, or in which state it starts, stands for the faults.
     const hasStart = this.#log.length === 0 && this.#setup.mapping.start !== undefined;
@@ -116,10 +115,10 @@ export class Translator {
     this.addFaults(file, faults);
     const index = this.#log.length;
     const steps = logged.map((step, at) => this.#stepOf(step, at));
-    const line = { index, file, number, value, steps };
+    const line = { index, file, number, logged: text ?? value, steps };
     if (isRestart(line) && steps.some(({ handler }) => handler?.kind === "message"))
       throw new UsageError("a line that restarts its node cannot receive a message");
-    this.#follow(line);
+    this.#follow(line, value);
     if (hasStart) steps.unshift(this.#start(value));
     this.#before = value;
     this.#log.add(line);
@@ -131,7 +130,7 @@ export class Translator {
       const { number, fault: on } = faults[this.#faults++]!;
       if (on === "Crash" && this.#isDown) continue;
       const [index, value] = [this.#log.length, { on }];
-      this.#log.add({ index, file, number, value, steps: [this.#stepOf(value, 0)] });
+      this.#log.add({ index, file, number, logged: value, steps: [this.#stepOf(value, 0)] });
       this.#hasRestarted = on === "Restart";
     }
   }
@@ -154,12 +153,12 @@ export class Translator {
   }
 
   /** Checks that no line is missing before this one. */
-  #follow(line: Line): void {
+  #follow(line: Line, value: unknown): void {
     const { mapping } = this.#setup;
     const given =
       mapping.seq === undefined
-        ? (line.value as Fields)["seq"]
-        : callMapping("seq", () => mapping.seq!(line.value));
+        ? (value as Fields)["seq"]
+        : callMapping("seq", () => mapping.seq!(value));
     const [seq, last] = [given ?? undefined, this.#seq];
     if (seq === undefined) return;
     if (typeof seq !== "number" || !Number.isSafeInteger(seq))
@@ -253,13 +252,13 @@ export class Translator {
     const isComplete = countOf(fields) === declared.length;
     if (handler.kind === "message")
       return isComplete && from !== null && this.#setup.mapping.shown === undefined
-        ? [deepFreeze({ ...fields, from: from.id })]
+        ? [{ from: from.id, ...fields }]
         : null;
-    if (isComplete) return [deepFreeze(fields)];
+    if (isComplete) return [fields];
     const events: object[] = [];
     for (const payload of handler.payloads) {
       const event = { ...payload, ...fields };
-      if (!events.some((other) => equal(other, event))) events.push(deepFreeze(event));
+      if (!events.some((other) => equal(other, event))) events.push(event);
     }
     return events;
   }

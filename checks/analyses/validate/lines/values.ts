@@ -150,13 +150,15 @@ export const matches = (logged: unknown, actual: unknown, names: Names): boolean
       logged.every((item, index) => matches(item, actual[index], names))
     );
   if (actual instanceof Set || actual instanceof Map) {
-    const items = actual instanceof Map ? entriesOf(logged) : logged;
-    if (!Array.isArray(items) && !(items instanceof Set)) return false;
-    const [some, others] = [[...items], [...actual]];
-    return (
-      some.length === others.length &&
-      areAmong(some, others, (one, other) => matches(one, other, names))
-    );
+    const items =
+      actual instanceof Map ? entriesOf(logged) : logged instanceof Set ? [...logged] : logged;
+    if (!Array.isArray(items) || items.length !== actual.size) return false;
+    // Most logs list the members in the order in which they were added.
+    let at = 0;
+    for (const member of actual)
+      if (!matches(items[at++], member, names))
+        return areAmong(items, [...actual], (one, other) => matches(one, other, names));
+    return true;
   }
   return isPlainObject(logged) && differingField(logged, actual as Fields, names) === null;
 };

@@ -6,7 +6,7 @@ import type { Instance, Node } from "../../../model/instance.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
 import { named } from "../../../model/named.ts";
 import { evaluateOnce, type ObserveFunction } from "../../../model/predicate.ts";
-import { recorderOf, recording } from "../../../model/recorders.ts";
+import { recorderOf } from "../../../model/recorders.ts";
 import type { InvariantReport } from "../../../results/validate-report.ts";
 import type { Taken } from "./stepper.ts";
 
@@ -51,8 +51,10 @@ export class Invariants {
     const { kind, tag, name } = handler;
     const recorder = recorderOf(this.#instance.model, node.role, tag);
     if (recorder === undefined || kind === "crash" || kind === "start") return history;
-    const update = recording(recorder, { node, tag, event, before, after });
-    return callModel(() => update(history), { rule: `history.${name}` });
+    // A literal, since copying the context would take longer than most recorders do.
+    const { nodes, everyone, quorum, parameters, self, peers } = node.context;
+    const step = { nodes, everyone, quorum, parameters, self, peers, before, after, tag };
+    return callModel(() => recorder(history, event, step), { rule: `history.${name}` });
   }
 
   /** Moves to a state that has been checked before. */
@@ -138,11 +140,15 @@ class Observer {
         rule: `observation of ${name}`,
       });
       const isSame = part.state !== undefined && equal(value, part.value);
-      [part.state, part.isUp, part.value] = [state, isUp, value];
+      part.state = state;
+      part.isUp = isUp;
+      part.value = value;
       if (isSame) continue;
       const all = node === null ? null : [...(this.seen[name] as unknown[])];
       if (all !== null) all[part.at] = value;
-      this.seen = { ...this.seen, [name]: all ?? value };
+      const seen = Object.assign({}, this.seen) as Record<string, unknown>;
+      seen[name] = all ?? value;
+      this.seen = seen;
     }
   }
 }

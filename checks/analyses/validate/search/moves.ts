@@ -197,7 +197,7 @@ export class Moves {
   #isAhead(node: number): boolean {
     const { logs, network, setup } = this.#parts;
     for (let to = 0; to < logs.length; to++)
-      if (2 * network.backlog(node, to) > setup.bounds.window && this.nextLine(to) !== undefined)
+      if (this.nextLine(to) !== undefined && 2 * network.backlog(node, to) > setup.bounds.window)
         return true;
     return false;
   }

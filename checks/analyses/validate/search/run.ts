@@ -107,8 +107,10 @@ export class Run {
       isUp = isStart ? !node.startsDown : kind !== "crash";
       history = this.#invariants.record(history, node, one);
       if (violation !== null || depth < this.nodes.length) continue;
-      this.nodes[node.index] = { ...before, state: one.after, isUp };
       const isInitial = isStart || kind === "start";
+      if (!isInitial && one.after === one.before && history === earlier && isUp === wasUp) continue;
+      const { cursor, unlogged, undoings } = before;
+      this.nodes[node.index] = { state: one.after, isUp, cursor, unlogged, undoings };
       const property = this.#invariants.check({ nodes: this.nodes, history }, isInitial);
       if (property === null) continue;
       const nodes = this.nodes.with(node.index, { ...before, state: one.before, isUp: wasUp });
@@ -183,7 +185,8 @@ export class Run {
     const { node, taken } = point.move!;
     point.receipts = NONE;
     for (const { received, sends } of taken) {
-      if (received !== null) point.receipts = [...point.receipts, this.#network.receive(received)];
+      if (received !== null)
+        point.receipts = point.receipts.concat(this.#network.receive(received));
       for (const envelope of sends) this.#network.send(envelope);
     }
     this.nodes[node.index] = point.after;

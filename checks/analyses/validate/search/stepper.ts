@@ -33,6 +33,8 @@ export interface Path {
 }
 
 const NONE: readonly never[] = [];
+/** A rule's first calls get frozen input, to detect mutation. Frozen objects are slow to copy. */
+const FROZEN_CALLS = 100;
 
 /** Equal values with fields in the same order have equal texts. */
 export const textOf = (value: unknown): string => JSON.stringify(toJson(value));
@@ -43,6 +45,7 @@ export class Stepper {
   maxCalls = Infinity;
   readonly #setup: Setup;
   readonly #network: Network;
+  readonly #frozenCalls = new Map<string, number>();
 
   constructor(setup: Setup, network: Network) {
     [this.#setup, this.#network] = [setup, network];
@@ -53,23 +56,20 @@ export class Stepper {
    * @param isLocal takes the steps' own `events`, whether or not they have been sent.
    */
   follow(node: Node, path: Path, steps: readonly Step[], isLocal = false): Path[] {
-    const found: Path[] = [];
-    const taken = [...path.taken];
-    const go = (state: object, at: number): void => {
-      const step = steps[at];
-      if (step === undefined) return void found.push({ taken: [...taken], state });
-      const attempts = isLocal
-        ? this.attempts(node, state, step, null)
-        : this.#receiving(taken, step, () => this.attempts(node, state, step, this.#network));
-      for (const one of attempts) {
-        if (!this.agrees(node, step, one)) continue;
-        taken.push(one);
-        go(one.after, at + 1);
-        taken.pop();
+    let paths = [path];
+    for (const step of steps) {
+      const next: Path[] = [];
+      for (const { taken, state } of paths) {
+        const attempts = isLocal
+          ? this.attempts(node, state, step, null)
+          : this.#receiving(taken, step, () => this.attempts(node, state, step, this.#network));
+        for (const one of attempts)
+          if (this.agrees(node, step, one))
+            next.push({ taken: taken.length === 0 ? [one] : taken.concat(one), state: one.after });
       }
-    };
-    go(path.state, 0);
-    return found.length > 1 ? distinct(found) : found;
+      paths = next.length > 1 ? distinct(next) : next;
+    }
+    return paths;
   }
 
   /** The nonempty paths of at most `count` unlogged steps that have an effect, shortest first. */
@@ -95,7 +95,7 @@ export class Stepper {
   /** The results of a step for each event that it may stand for, whether or not they agree with it. */
   attempts(node: Node, state: object, step: Step, network: Network | null): Taken[] {
     const { handler } = step;
-    if (handler === null) return [{ ...this.initial(node, { state, sends: NONE }), step }];
+    if (handler === null) return [withoutRule(step, state, NONE)];
     const all: Taken[] = [];
     if (handler.kind !== "message" || network === null) {
       for (const event of step.events!) this.#fire(node, state, handler, step, event, null, all);
@@ -128,10 +128,7 @@ export class Stepper {
   }
 
   initial(node: Node, outcome: Outcome<object>): Taken {
-    const state = deepFreeze(outcome.state);
-    const sends = this.#envelopesOf(node, outcome, "initial");
-    const common = { handler: null, step: null, event: NONE, received: null, isEnabled: true };
-    return { ...common, before: state, after: state, sends };
+    return withoutRule(null, outcome.state, this.#envelopesOf(node, outcome, "initial"));
   }
 
   #unloggedSteps(node: Node, { taken, state }: Path, handler: Handler): readonly Taken[] {
@@ -159,7 +156,7 @@ export class Stepper {
   }
 
   #eventOf({ payload, from }: Envelope): object {
-    return Object.freeze({ ...payload, from: this.#setup.instance.nodes[from]!.id });
+    return { from: this.#setup.instance.nodes[from]!.id, ...payload };
   }
 
   #fire(
@@ -171,15 +168,21 @@ export class Stepper {
     received: Envelope | null,
     results: Taken[],
   ): void {
+    const { name } = handler;
+    const frozen = this.#frozenCalls.get(name) ?? 0;
+    if (frozen < FROZEN_CALLS) {
+      deepFreeze([before, event]);
+      this.#frozenCalls.set(name, frozen + 1);
+    }
     for (const rule of handler.rules) {
       if (++this.calls > this.maxCalls) throw new Interrupted();
       const outcome =
         handler.kind === "start"
           ? rule(before, event, node.context)
-          : applyRule(rule, before, event, node.context, { rule: handler.name });
+          : applyRule(rule, before, event, node.context, { rule: name });
       const isEnabled = outcome !== null;
-      const after = isEnabled ? deepFreeze(outcome.state) : before;
-      const sends = isEnabled ? this.#envelopesOf(node, outcome, handler.name) : NONE;
+      const after = isEnabled ? outcome.state : before;
+      const sends = isEnabled ? this.#envelopesOf(node, outcome, name) : NONE;
       results.push({ handler, step, event, received, isEnabled, before, after, sends });
     }
   }
@@ -193,7 +196,6 @@ export class Stepper {
     const { instance, mapping } = this.#setup;
     const envelopes: Envelope[] = [];
     for (const { to: receivers, tag, payload } of sends) {
-      deepFreeze(payload);
       const shown =
         mapping.shown === undefined
           ? payload
@@ -209,6 +211,17 @@ export class Stepper {
     return envelopes;
   }
 }
+
+const withoutRule = (step: Step | null, state: object, sends: readonly Envelope[]): Taken => ({
+  handler: null,
+  step,
+  event: NONE,
+  received: null,
+  isEnabled: true,
+  before: state,
+  after: state,
+  sends,
+});
 
 /** Paths with equal keys leave their node and the network in the same state. */
 const keyOf = ({ taken, state }: Path): string => {
