@@ -53,7 +53,7 @@ export const countWhile = <T>(items: readonly T[], passes: (item: T) => boolean)
 
 type Indexed = Pick<Position, "index">;
 
-export const countUpTo = (items: readonly Indexed[], last: number): number =>
+const countUpTo = (items: readonly Indexed[], last: number): number =>
   countWhile(items, ({ index }) => index <= last);
 
 /** The items whose index follows `after`, up to and including `last`. */

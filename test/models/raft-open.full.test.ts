@@ -19,11 +19,9 @@ const PAIRS = LOGS.flatMap((one) => LOGS.map((other) => [one, other] as const));
 const upTo = (last: number): readonly number[] => Array.from({ length: last + 1 }, (_, at) => at);
 
 const encode = (log: Plain, snapshot = 0): encoded.Log => {
-  const whole = log.reduce(
-    (terms, term) => ({ ...terms, ...encoded.extend(terms, term) }),
-    encoded.NO_ENTRIES,
-  );
-  return encoded.compact({ ...whole, configs: [] }, snapshot);
+  const whole = { ...encoded.NO_ENTRIES, configs: [] };
+  for (const term of log) Object.assign(whole, encoded.extend(whole, term));
+  return encoded.compact(whole, snapshot);
 };
 
 describe("a run-length log", () => {
@@ -67,7 +65,7 @@ describe("the invariants of raft-open", () => {
       }
   });
 
-  it("are violated by the run of figure 8, whose search is too long for this tier", () => {
+  it("are violated by the run of figure 8, whose search runs only nightly", () => {
     const path = "0.0.1.0.2.3.1.10.12.10.12.0.0.7.0.2.6.5.2.2.4.6.4.1.1.0.1.2";
     expect(follow(raftOpen, path, { bug: "figure-8" })).toMatchObject({
       outcome: "violates",
