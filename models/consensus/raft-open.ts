@@ -34,6 +34,7 @@ import {
 } from "../language/protocol.ts";
 import { holds } from "./shared/expected.ts";
 import { isObsoleteVote } from "./shared/leader-election.ts";
+import { setsOf } from "./shared/members.ts";
 import { isDistinct } from "./shared/promises.ts";
 import {
   between,
@@ -450,6 +451,8 @@ const changes = observe({
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
+const founding = observe({ server: ({ configs }) => configs[0]!.voters });
+
 const isStale = (node: Server, { term }: { readonly term: number }): boolean => term < node.term;
 
 const WITNESSES = [
@@ -493,7 +496,8 @@ const afterReplacement = within(
     server.every(({ isCalm }) => isCalm) || server.some(({ hasMovedOn }) => hasMovedOn),
 );
 
-const three = { parameters: { servers: 3 }, network: "set", symmetric: true } as const;
+const duplicating = { network: "set", symmetric: true } as const;
+const three = { ...duplicating, parameters: { servers: 3 } } as const;
 const oneEntry = { ...three, within: uncontested(1) } as const;
 const twoEntries = {
   ...three,
@@ -501,7 +505,10 @@ const twoEntries = {
   within: uncontested(2),
 } as const;
 /** One founding voter, and a spare server. */
-const growing = { servers: 2, voters: 1, entries: 2, effective: "applied" } as const;
+const growing = {
+  ...duplicating,
+  parameters: { servers: 2, voters: 1, entries: 2, effective: "applied" },
+} as const;
 const restarting = { faults: { crash: 1, restart: 1 } } as const;
 
 const quiet = { PreCampaign: 0, StepDown: 0, Notify: 0 };
@@ -549,20 +556,22 @@ export default model({
   population: ({ servers }) => ({ server: servers }),
   defaults: { voters: ({ servers }) => servers, effective: () => "appended", entries: () => 1 },
   initial: {
-    server: ({ everyone, parameters: { voters, effective } }) => [
-      become({
-        ...following,
-        term: 0,
-        votedFor: null,
-        ...NO_ENTRIES,
-        configs: [{ index: 0, voters: new Set(everyone.slice(0, voters)), outgoing: empty }],
-        commit: 0,
-        synced: 0,
-        agreed: 0,
-        applied: effective === "applied" ? 0 : null,
-      }),
-    ],
+    server: ({ everyone, parameters: { voters, effective } }) =>
+      setsOf(voters, everyone).map((founders) =>
+        become({
+          ...following,
+          term: 0,
+          votedFor: null,
+          ...NO_ENTRIES,
+          configs: [{ index: 0, voters: new Set(founders), outgoing: empty }],
+          commit: 0,
+          synced: 0,
+          agreed: 0,
+          applied: effective === "applied" ? 0 : null,
+        }),
+      ),
   },
+  initially: within(founding, ({ server }) => server.every((one) => equal(one, server[0]))),
   rules: { server },
   obsolete: {
     server: {
@@ -623,7 +632,7 @@ export default model({
       expect: holds(2_800),
     },
     "pre-votes": {
-      ...three,
+      ...duplicating,
       ...reaching(),
       parameters: { servers: 2 },
       limits: {
@@ -674,8 +683,7 @@ export default model({
     /** Two changes that take effect when applied, directly or through joint consensus. */
     "joint-consensus": {
       ...reaching("commits", "changes-members", "leaves-joint-consensus"),
-      parameters: growing,
-      network: "set",
+      ...growing,
       limits: { ...once, Campaign: 1, Append: 0, Reconfigure: 2 },
       expect: holds(18_080),
     },
@@ -698,8 +706,7 @@ export default model({
     "lost-configurations": {
       ...restarting,
       ...reaching("commits", "elects-again", "changes-members", "leaves-joint-consensus"),
-      parameters: growing,
-      network: "set",
+      ...growing,
       nightly: true,
       within: afterReplacement,
       limits: { ...once, Campaign: 3, Append: 0, Reconfigure: 2, Beat: 1 },

@@ -162,7 +162,7 @@ describe("raft-open rejects the last line of a log in which a server", () => {
   const applied = { effective: "applied" };
   it.each<[string, readonly Line[], object?]>([
     ["leads without a quorum", [step(A, "Campaign"), step(A, "Lead")]],
-    ["counts the vote of a learner", elect(A, C, 1), { voters: 2 }],
+    ["counts the vote of a removed server", [...committed, change([A, B]), ...elect(A, C, 2)]],
     [
       "counts itself before its fsync",
       [...appended, ...replicate(A, B, 1), step(A, "Commit", { index: 1 })],
