@@ -3,11 +3,15 @@ import { describe, expect, it } from "vitest";
 import { ValidateDocument } from "../../checks/reports/documents/validate-document.ts";
 import { validateText } from "../../checks/reports/terminal/validate-text.ts";
 import { jsonText, plain } from "../../checks/reports/text/terminal.ts";
+import type { LimitOptions } from "../../checks/results/report.ts";
 import type { ValidateOptions } from "../../checks/results/validate-report.ts";
 import { put, register, restart, rounds, validateNodes, write } from "../analyses/validate/logs.ts";
 
 /** Also checks that the report is a document of its schema. */
-const textOf = async (logs: Record<string, object[]>, options: ValidateOptions = {}) => {
+const textOf = async (
+  logs: Record<string, object[]>,
+  options: ValidateOptions & LimitOptions = {},
+) => {
   const report = await validateNodes(register, logs, options);
   S.decodeUnknownSync(ValidateDocument, { onExcessProperty: "error" })(
     JSON.parse(jsonText(report)),
