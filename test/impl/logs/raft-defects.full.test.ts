@@ -17,7 +17,7 @@ interface Defect extends Mutation {
   readonly kind: Reason["kind"];
   readonly options?: Partial<RaftOptions>;
   readonly probabilities?: Partial<Probabilities>;
-  /** Whether a departure breaks this rule. Others are harmless, or break another rule first. */
+  /** Whether a departure breaks this rule. Others are safe, or break another rule first. */
   readonly when?: (line: Line, correct: Line, lines: readonly Line[]) => boolean;
 }
 
