@@ -69,15 +69,23 @@ export {
 } from "./histories/transactions/check-transactions.ts";
 export { validate } from "./analyses/validate/validate-logs.ts";
 export type {
+  LineContext,
   Log,
   LogLine,
   LogMapping,
   Logs,
   LogSource,
   LogStep,
+  NodeName,
   ParsedLine,
 } from "./results/log.ts";
-export type { ValidateOptions, ValidateReport } from "./results/validate-report.ts";
+export type {
+  LineCounts,
+  Rejection,
+  ValidateOptions,
+  ValidateReport,
+  ValidateVerdict,
+} from "./results/validate-report.ts";
 
 // Earlier names, kept as aliases.
 export { checkHistory as judge } from "./histories/linearizability/check-history.ts";
