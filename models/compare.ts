@@ -207,8 +207,8 @@ export const leftOut: readonly {
     because: "they model one aspect of a protocol that is in the table.",
   },
   {
-    names: ["raft-open"],
-    because: "it is the Raft of the table, with its policy left open to explain logs.",
+    names: ["multi-paxos-open", "presumed-abort-open", "raft-open", "zab-open"],
+    because: "they are protocols of the table, with their policy left open to explain logs.",
   },
   {
     names: [

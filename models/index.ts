@@ -1,6 +1,7 @@
 /** The catalogue of built-in models, grouped by the problem that they solve. */
 import type { Model } from "./language/protocol.ts";
 import messageTable from "./commit/message-table.ts";
+import presumedAbortOpen from "./commit/presumed-abort-open.ts";
 import presumedAbort from "./commit/presumed-abort.ts";
 import threePhaseCommit from "./commit/three-phase-commit.ts";
 import tryConfirmCancel from "./commit/try-confirm-cancel.ts";
@@ -11,6 +12,7 @@ import fastPaxos from "./consensus/fast-paxos.ts";
 import majorityWrite from "./consensus/majority-write.ts";
 import mongodbPv1 from "./consensus/mongodb-pv1.ts";
 import mongodbTakeover from "./consensus/mongodb-takeover.ts";
+import multiPaxosOpen from "./consensus/multi-paxos-open.ts";
 import multiPaxosReads from "./consensus/multi-paxos-reads.ts";
 import multiPaxos from "./consensus/multi-paxos.ts";
 import paxos from "./consensus/paxos.ts";
@@ -25,6 +27,7 @@ import raftSnapshots from "./consensus/raft-snapshots.ts";
 import raft from "./consensus/raft.ts";
 import zabMembership from "./consensus/zab-membership.ts";
 import zabObservers from "./consensus/zab-observers.ts";
+import zabOpen from "./consensus/zab-open.ts";
 import zabReads from "./consensus/zab-reads.ts";
 import zab from "./consensus/zab.ts";
 import bullyWithHalt from "./elections/bully-with-halt.ts";
@@ -122,6 +125,7 @@ export const groups: readonly Group[] = [
     models: [
       twoPhaseCommit,
       presumedAbort,
+      presumedAbortOpen,
       threePhaseCommit,
       tryConfirmCancel,
       messageTable,
@@ -138,6 +142,7 @@ export const groups: readonly Group[] = [
       fastPaxos,
       multiPaxos,
       multiPaxosReads,
+      multiPaxosOpen,
       raft,
       raftElections,
       raftAtomic,
@@ -151,6 +156,7 @@ export const groups: readonly Group[] = [
       zabMembership,
       zabObservers,
       zabReads,
+      zabOpen,
     ],
   },
   {

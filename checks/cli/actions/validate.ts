@@ -110,9 +110,8 @@ export const checkLogs = async (
     followed?.sources ?? logFilesOf(paths, false, warn).map((file) => logSourceOf(file, reading));
   const stop = stopOf(flags.timeout, followed, run?.interrupt);
   try {
-    const name = given ? undefined : await recognisedIn(sources, followed?.ending ?? stop.signal);
-    const chosen = name === undefined ? given : await loadMapping(name);
-    const model = await modelFor(loaded, chosen, name !== undefined);
+    const chosen = given ?? (await recognisedIn(sources, followed?.ending ?? stop.signal));
+    const model = await modelFor(loaded, chosen, given === undefined);
     const report = await validateSources(model, sources, {
       ...optionsOf(model, flags, chosen, run?.nodes ?? nodesOfRun(paths)),
       signal: stop.signal,

@@ -19,8 +19,11 @@ export interface ChosenMapping {
   readonly model: string | null;
 }
 
-/** @throws UsageError */
-export const loadMapping = async (name: string): Promise<ChosenMapping> => {
+/**
+ * @param first the line by which a built-in mapping was recognised
+ * @throws UsageError
+ */
+export const loadMapping = async (name: string, first?: unknown): Promise<ChosenMapping> => {
   if (isPath(name)) return { name, mapping: await mappingAt(name), model: null };
   if (!Object.hasOwn(MAPPINGS, name)) {
     const file = fileOf(name);
@@ -28,7 +31,7 @@ export const loadMapping = async (name: string): Promise<ChosenMapping> => {
     throw new UsageError(`${unknownName("mapping", name, Object.keys(MAPPINGS))}; ${hint}`);
   }
   const { model, load } = MAPPINGS[name]!;
-  return { name, mapping: (await load()).default, model };
+  return { name, mapping: (await load(first)).default, model };
 };
 
 const mappingAt = async (path: string): Promise<LogMapping> => {
@@ -52,13 +55,13 @@ const POLL_MS = 20;
 type Batch = readonly ParsedLine[];
 
 /**
- * Names the built-in mapping that recognises the start of a log, once any log has a line of JSON.
+ * Loads the built-in mapping that recognises the start of a log, once any log has a line of JSON.
  * Replaces each source that it looks into by one that starts at its first line again.
  */
 export const recognisedIn = async (
   sources: LogSource[],
   signal: AbortSignal,
-): Promise<string | undefined> => {
+): Promise<ChosenMapping | undefined> => {
   const heads: Head[] = [];
   for (;;) {
     for (const [at, source] of sources.entries()) {
@@ -66,8 +69,10 @@ export const recognisedIn = async (
       await heads[at].read();
     }
     const values = heads.flatMap(({ values: some }) => some);
-    if (values.length > 0 || signal.aborted || heads.every(({ isRead }) => isRead))
-      return values.map(mappingOf).find((name) => name !== undefined);
+    if (values.length > 0 || signal.aborted || heads.every(({ isRead }) => isRead)) {
+      const first = values.find((value) => mappingOf(value) !== undefined);
+      return first === undefined ? undefined : loadMapping(mappingOf(first)!, first);
+    }
     await setTimeout(POLL_MS);
   }
 };

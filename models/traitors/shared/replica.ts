@@ -88,18 +88,21 @@ const Client = S.Struct({
   replies: S.ReadonlySet(S.Struct({ by: NodeId, ...reply })),
 });
 
+/** Only a log reaches more than a few views or slots. */
+const Count = int(1, 1_000_000_000);
+
 const Parameters = S.Struct({
-  nodes: int(3, 7),
+  nodes: int(3, 32),
   traitors: int(0, "nodes"),
   clients: int(0, 1),
   /** The number of distinct requests that loyal primaries can propose. */
   requests: int(1, 2),
-  views: int(1, 3),
-  slots: int(1, 2),
+  views: Count,
+  slots: Count,
   /** The watermark window: the number of usable slots after the stable checkpoint. */
-  window: int(1, 2),
+  window: Count,
   /** The checkpoint interval, in slots. */
-  interval: int(1, 3),
+  interval: Count,
   /** The quorum size. `prepare`, `commit` and `change` override it for one phase each. */
   quorum: int(1, "nodes"),
   prepare: int(1, "nodes"),
@@ -118,6 +121,7 @@ export const { model, observe, rules, to } = vocabulary({
   roles: {
     replica: {
       state: Replica,
+      durable: Object.keys(start) as (keyof Replica)[],
       ordered: "replicas are primary in turn",
       requests: { Request: { request: ClientRequest } },
       timers: { Timeout: {} },
