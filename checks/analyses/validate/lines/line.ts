@@ -60,7 +60,7 @@ export class NodeLog {
   }
 
   at(index: number): Line | undefined {
-    return this.#lines[index - this.#dropped];
+    return index < this.length ? this.#lines[index - this.#dropped] : undefined;
   }
 
   add(line: Line): void {

@@ -43,6 +43,7 @@ class Channel {
   /** The message of each send from position `dropped` on. */
   readonly sends: Message[] = [];
   dropped = 0;
+  settled = 0;
   /** The position after the latest send that was received, in all and for each queue. */
   next = 0;
   readonly nextOf = new Map<string, number>();
@@ -167,11 +168,16 @@ export class Network {
     return channel.length - channel.next;
   }
 
-  /** Drops the oldest sends of a channel beyond the window, except the last `revertible` ones. */
-  prune(revertible: (from: number, to: number) => number): void {
-    for (const [to, channels] of this.#channels.entries())
-      for (const [from, channel] of channels.entries()) {
-        const count = channel.sends.length - this.#setup.bounds.window - revertible(from, to);
+  /** Says that a send will not be reverted. */
+  settle({ from, to }: Envelope): void {
+    this.#channels[to]![from]!.settled++;
+  }
+
+  /** Drops the settled sends of each channel, except for a window of the latest. */
+  prune(): void {
+    for (const channels of this.#channels)
+      for (const channel of channels) {
+        const count = channel.settled - channel.dropped - this.#setup.bounds.window;
         if (count <= 0) continue;
         channel.dropped += count;
         for (const message of channel.sends.splice(0, count)) {

@@ -74,14 +74,16 @@ const UNDOINGS_KEPT = 8;
 export class Run {
   /** The points from the root to the current one. The first moves start the nodes, in order. */
   readonly points: Point[];
-  /** By node. */
+  /** By node: at the current point, and at the root. */
   readonly nodes: Progress[];
+  readonly atRoot: Progress[];
   readonly #network: Network;
   readonly #invariants: Invariants;
 
   constructor({ instance: { nodes, model } }: Setup, network: Network, invariants: Invariants) {
     [this.#network, this.#invariants] = [network, invariants];
     this.nodes = nodes.map(() => UNSTARTED);
+    this.atRoot = [...this.nodes];
     const [before, after, history] = [UNSTARTED, UNSTARTED, model.history?.initial ?? {}];
     const origin = { parent: null, depth: 0, position: 0, move: null };
     this.points = [{ ...origin, before, after, history, violation: null, receipts: NONE }];
@@ -160,25 +162,18 @@ export class Run {
     return this.points[point.depth - this.points[0]!.depth] === point;
   }
 
-  /** A node's progress at the root. */
-  progressAtRoot(node: number): Progress {
-    const first = this.points.find(({ move }, at) => at > 0 && move!.node.index === node);
-    return first?.before ?? this.nodes[node]!;
-  }
-
-  /** Makes the first `count` moves final, and returns their points. */
-  settle(count: number): readonly Point[] {
-    const settled = this.points.slice(1, count + 1);
+  /** Makes the first `count` moves final, and passes each of their points to `onSettled`. */
+  settle(count: number, onSettled: (point: Point) => void): void {
+    for (const point of this.points.slice(1, count + 1)) {
+      const { node, taken } = point.move!;
+      // Cut every link, since points that the search still holds would keep all earlier ones alive.
+      point.parent = null;
+      this.atRoot[node.index] = point.after;
+      for (const { sends } of taken) for (const envelope of sends) this.#network.settle(envelope);
+      onSettled(point);
+    }
     this.points.splice(0, count);
-    // Cut every link, since points that the search still holds would keep all earlier ones alive.
-    for (const point of settled) point.parent = null;
-    const size = this.nodes.length;
-    const revertible = new Int32Array(size * size);
-    for (const { move } of this.points)
-      for (const { sends } of move!.taken)
-        for (const { from, to } of sends) revertible[from * size + to]!++;
-    this.#network.prune((from, to) => revertible[from * size + to]!);
-    return settled;
+    this.#network.prune();
   }
 
   #apply(point: Point): void {

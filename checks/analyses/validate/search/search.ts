@@ -263,7 +263,7 @@ export class Search {
     this.#failure.isExamined = true;
     const possible = this.#possible ?? this.#statesAtRoot();
     const refuted = this.goToFailure().find(({ node: { index }, line }) => {
-      const { cursor } = run.progressAtRoot(index);
+      const { cursor } = run.atRoot[index]!;
       return possible[index]!.survival(logs[index]!, cursor, line.index + 1) < Infinity;
     });
     if (refuted !== undefined) this.#failure = { ...this.#failure, node: refuted.node };
@@ -274,7 +274,7 @@ export class Search {
     const { setup, stepper, run } = this.parts;
     return setup.instance.nodes.map((node) => {
       const isStarted = run.points[0]!.depth > node.index;
-      const known = isStarted ? [run.progressAtRoot(node.index)] : this.#moves.starts[node.index]!;
+      const known = isStarted ? [run.atRoot[node.index]!] : this.#moves.starts[node.index]!;
       return new PossibleStates(
         setup,
         stepper,
@@ -289,8 +289,7 @@ export class Search {
   #settle(): void {
     const { run, logs, setup, stepper } = this.parts;
     const states = this.#possible ?? this.#statesAtRoot();
-    for (const point of run.settle(run.points.length - 1 - setup.bounds.window))
-      this.#options.onSettled(point);
+    run.settle(run.points.length - 1 - setup.bounds.window, this.#options.onSettled);
     const kept = this.#alternatives.filter(({ point }) => run.reaches(point));
     if (kept.length < this.#alternatives.length) this.#possible = states;
     this.#alternatives = kept;
@@ -298,7 +297,7 @@ export class Search {
     if (this.#failure !== null && !run.reaches(this.#failure.point)) this.#failure = null;
     stepper.maxCalls = Infinity;
     logs.forEach((log, node) => {
-      const lines = log.dropBefore(run.progressAtRoot(node).cursor);
+      const lines = log.dropBefore(run.atRoot[node]!.cursor);
       this.#possible?.[node]!.settle(lines);
     });
     this.#callsAtRecord = stepper.calls;
