@@ -143,24 +143,27 @@ export const matches = (logged: unknown, actual: unknown, names: Names): boolean
   if (typeof actual !== "object" || actual === null)
     return typeof actual === "string" && nodeOf(logged, names) === actual;
   if (typeof logged !== "object" || logged === null) return false;
-  if (Array.isArray(actual))
-    return (
-      Array.isArray(logged) &&
-      logged.length === actual.length &&
-      logged.every((item, index) => matches(item, actual[index], names))
-    );
-  if (actual instanceof Set || actual instanceof Map) {
-    const items =
-      actual instanceof Map ? entriesOf(logged) : logged instanceof Set ? [...logged] : logged;
-    if (!Array.isArray(items) || items.length !== actual.size) return false;
-    // Most logs list the members in the order in which they were added.
-    let at = 0;
-    for (const member of actual)
-      if (!matches(items[at++], member, names))
-        return areAmong(items, [...actual], (one, other) => matches(one, other, names));
-    return true;
-  }
+  if (Array.isArray(actual)) return Array.isArray(logged) && matchInOrder(logged, actual, names);
+  if (actual instanceof Map) return matchInAnyOrder(entriesOf(logged), actual, names);
+  if (actual instanceof Set)
+    return matchInAnyOrder(logged instanceof Set ? [...logged] : logged, actual, names);
   return isPlainObject(logged) && differingField(logged, actual as Fields, names) === null;
+};
+
+const matchInOrder = (logged: readonly unknown[], actual: readonly unknown[], names: Names) => {
+  if (logged.length !== actual.length) return false;
+  for (let at = 0; at < logged.length; at++)
+    if (!matches(logged[at], actual[at], names)) return false;
+  return true;
+};
+
+const matchInAnyOrder = (logged: unknown, collection: Iterable<unknown>, names: Names): boolean => {
+  const actual = [...collection];
+  if (!Array.isArray(logged) || logged.length !== actual.length) return false;
+  return (
+    matchInOrder(logged, actual, names) ||
+    areAmong(logged, actual, (one, other) => matches(one, other, names))
+  );
 };
 
 /** The first logged field that does not describe the model's; null if there is none. */

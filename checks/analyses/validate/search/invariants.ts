@@ -1,6 +1,6 @@
 /** Updates the history variable along a run, and checks the model's invariants after each step. */
 import { equal, type Observation } from "../../../../models/language/protocol.ts";
-import { UsageError } from "../../../base/errors.ts";
+import { type DefectLocation, UsageError } from "../../../base/errors.ts";
 import { callModel } from "../../../model/apply.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
@@ -21,7 +21,7 @@ const isInvariant = (kind: string): boolean => kind === "always" || kind === "al
 export class Invariants {
   readonly #instance: Instance;
   readonly #selected: readonly string[];
-  readonly #checked: readonly (readonly [name: string, observer: Observer])[];
+  readonly #checked: readonly { readonly name: string; readonly observer: Observer }[];
   readonly #observers: readonly Observer[];
   readonly #readsHistory: boolean;
 
@@ -39,7 +39,7 @@ export class Invariants {
       if (!isInvariant(kind)) return [];
       if (!observers.has(observation))
         observers.set(observation, new Observer(instance, observation));
-      return [[name, observers.get(observation)!] as const];
+      return [{ name, observer: observers.get(observation)! }];
     });
     this.#observers = [...observers.values()];
     this.#readsHistory = [...observers.keys()].some(({ history }) => history !== undefined);
@@ -68,7 +68,8 @@ export class Invariants {
    */
   check(state: Observable, isInitial: boolean): string | null {
     this.skipTo(state);
-    for (const [name, { seen, before, readsInbox }] of this.#checked) {
+    for (const { name, observer } of this.#checked) {
+      const { seen, before, readsInbox } = observer;
       if (readsInbox || (seen === before && !isInitial)) continue;
       const { kind, holds } = this.#instance.model.properties[name]!;
       if (kind === "alwaysStep" && isInitial) continue;
@@ -82,7 +83,7 @@ export class Invariants {
   report(violated: string | null, isComplete: boolean): readonly InvariantReport[] {
     return this.#selected.map((name) => {
       const { kind } = this.#instance.model.properties[name]!;
-      const isChecked = this.#checked.some(([one, { readsInbox }]) => one === name && !readsInbox);
+      const isChecked = this.#checked.some((one) => one.name === name && !one.observer.readsInbox);
       const status = isChecked && isComplete ? "holds" : "not-judged";
       return { name, kind, status: name === violated ? "violated" : status };
     });
@@ -96,12 +97,13 @@ interface Part {
   /** The position in its role's list. */
   readonly at: number;
   readonly look: ObserveFunction;
+  readonly place: DefectLocation;
   /** For a node that is down, and for one that is up. */
   readonly contexts: readonly object[];
   /** The arguments that gave `value`. */
-  state?: object;
-  isUp?: boolean;
-  value?: unknown;
+  state: object | null;
+  isUp: boolean;
+  value: unknown;
 }
 
 /** Computes the argument of predicates, which stays the same object until a value changes. */
@@ -119,36 +121,43 @@ class Observer {
       [false, true].map((up) =>
         guardedContext(Object.defineProperties({ ...context, up }, { inboxEmpty })),
       );
-    this.seen = Object.fromEntries(looks.map(([name]) => [name, []]));
-    this.#parts = (looks as [string, ObserveFunction][]).flatMap(([name, look]): Part[] =>
-      name === "history"
-        ? [{ name, node: null, at: 0, look, contexts: [setting, setting] }]
-        : nodes
-            .filter(({ role }) => role === name)
-            .map((node, at) => ({ name, node: node.index, at, look, contexts: contextsOf(node) })),
+    const nodesOf = (name: string) => nodes.filter(({ role }) => role === name);
+    this.seen = Object.fromEntries(looks.map(([name]) => [name, nodesOf(name).map(() => null)]));
+    this.#parts = (looks as [string, ObserveFunction][]).flatMap(([name, look]) =>
+      (name === "history" ? [null] : nodesOf(name)).map((node, at): Part => ({
+        name,
+        node: node?.index ?? null,
+        at,
+        look,
+        place: { rule: `observation of ${name}` },
+        contexts: node === null ? [setting, setting] : contextsOf(node),
+        state: null,
+        isUp: true,
+        value: null,
+      })),
     );
   }
 
   observe({ nodes, history }: Observable): void {
     this.before = this.seen;
     for (const part of this.#parts) {
-      const { name, node, look, contexts } = part;
-      const state = node === null ? history : nodes[node]!.state;
-      const isUp = node === null || nodes[node]!.isUp;
-      if (state === part.state && isUp === part.isUp) continue;
-      const value = callModel(() => look(state, contexts[+isUp]!), {
-        rule: `observation of ${name}`,
-      });
-      const isSame = part.state !== undefined && equal(value, part.value);
-      part.state = state;
-      part.isUp = isUp;
-      part.value = value;
-      if (isSame) continue;
-      const all = node === null ? null : [...(this.seen[name] as unknown[])];
-      if (all !== null) all[part.at] = value;
-      const seen = Object.assign({}, this.seen) as Record<string, unknown>;
-      seen[name] = all ?? value;
-      this.seen = seen;
+      const node = part.node === null ? null : nodes[part.node]!;
+      const state = node?.state ?? history;
+      const isUp = node?.isUp ?? true;
+      if (state !== part.state || isUp !== part.isUp) this.#update(part, state, isUp);
     }
+  }
+
+  #update(part: Part, state: object, isUp: boolean): void {
+    const { name, look, contexts, place } = part;
+    const value = callModel(() => look(state, contexts[+isUp]!), place);
+    const isSame = part.state !== null && equal(value, part.value);
+    part.state = state;
+    part.isUp = isUp;
+    part.value = value;
+    if (isSame) return;
+    const seen: Record<string, unknown> = { ...this.seen };
+    seen[name] = part.node === null ? value : (seen[name] as unknown[]).with(part.at, value);
+    this.seen = seen;
   }
 }

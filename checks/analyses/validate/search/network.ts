@@ -55,8 +55,14 @@ class Channel {
   }
 }
 
+const NONE: readonly never[] = [];
+
 /** Reverts a receive. */
 export type Receipt = () => void;
+
+export const revertAll = (receipts: readonly Receipt[]): void => {
+  for (let at = receipts.length - 1; at >= 0; at--) receipts[at]!();
+};
 
 export class Network {
   readonly #setup: Setup;
@@ -126,17 +132,18 @@ export class Network {
   /** The distinct messages that a logged step may receive now, new ones first. */
   matching(to: number, step: Step): readonly Envelope[] {
     const { tag } = step.handler!;
-    const fits = ({ shown }: Envelope) => matches(step.fields, shown, this.#setup.names);
-    if (!this.#showsAll(to, step)) return this.deliverable(to, tag, step.from).filter(fits);
-    const [fresh, repeated]: [Envelope[], Envelope[]] = [[], []];
+    if (!this.#showsAll(to, step)) return this.#matchingInPart(to, step);
+    let found: readonly Envelope[] = NONE;
+    let fresh = 0;
     for (const channel of this.#channelsTo(to, step.from))
-      for (const message of channel.byHash.get(step.hash) ?? []) {
+      for (const message of channel.byHash.get(step.hash) ?? NONE) {
         const { envelope, next } = message;
         const position = positionOf(channel, message);
-        if (envelope.tag === tag && position !== undefined && fits(envelope))
-          (next > position ? repeated : fresh).push(envelope);
+        if (envelope.tag !== tag || position === undefined) continue;
+        if (matches(step.fields, envelope.shown, this.#setup.names))
+          found = found.toSpliced(next > position ? found.length : fresh++, 0, envelope);
       }
-    return repeated.length === 0 ? fresh : [...fresh, ...repeated];
+    return found;
   }
 
   /** The distinct messages with a tag that a node may receive now: new ones first, oldest first. */
@@ -187,6 +194,11 @@ export class Network {
           forgetIfUnsent(channel, message);
         }
       }
+  }
+
+  #matchingInPart(to: number, { handler, from, fields }: Step): readonly Envelope[] {
+    const fits = ({ shown }: Envelope) => matches(fields, shown, this.#setup.names);
+    return this.deliverable(to, handler!.tag, from).filter(fits);
   }
 
   #showsAll(to: number, { handler, fields }: Step): boolean {

@@ -2,7 +2,7 @@
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, type Line, type NodeLog, type Step } from "../lines/line.ts";
 import { matches, type Names } from "../lines/values.ts";
-import type { Network, Receipt } from "./network.ts";
+import { type Network, type Receipt, revertAll } from "./network.ts";
 import type { Run, Undoing } from "./run.ts";
 
 export interface Obstacle {
@@ -24,11 +24,11 @@ export const awaitedStep = (network: Network, node: number, { steps }: Line): St
   const last = steps.findLast(isReceive);
   for (const step of steps) {
     if (awaited !== null || !isReceive(step)) continue;
-    const [envelope] = network.matching(node, step);
+    const envelope = network.matching(node, step).at(0);
     if (envelope === undefined) awaited = step;
     else if (step !== last) receipts.push(network.receive(envelope));
   }
-  for (const revert of receipts.reverse()) revert();
+  revertAll(receipts);
   return awaited;
 };
 

@@ -7,7 +7,7 @@ import type { Node } from "../../../model/instance.ts";
 import type { Line } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
 import type { Invariants, Observable } from "./invariants.ts";
-import type { Envelope, Network, Receipt } from "./network.ts";
+import { type Envelope, type Network, type Receipt, revertAll } from "./network.ts";
 import type { Path, Taken } from "./stepper.ts";
 
 /** What one node does without interleaving: it starts, takes a line, or takes unlogged steps. */
@@ -180,8 +180,7 @@ export class Run {
     const { node, taken } = point.move!;
     point.receipts = NONE;
     for (const { received, sends } of taken) {
-      if (received !== null)
-        point.receipts = point.receipts.concat(this.#network.receive(received));
+      if (received !== null) point.receipts = [...point.receipts, this.#network.receive(received)];
       for (const envelope of sends) this.#network.send(envelope);
     }
     this.nodes[node.index] = point.after;
@@ -190,7 +189,7 @@ export class Run {
 
   #revert(): void {
     const { move, before, receipts } = this.points.pop()!;
-    for (const revert of receipts.toReversed()) revert();
+    revertAll(receipts);
     for (const { sends } of move!.taken)
       for (const envelope of sends) this.#network.unsend(envelope);
     this.nodes[move!.node.index] = before;

@@ -6,10 +6,10 @@ import { deepFreeze } from "../../../model/freeze.ts";
 import type { Node } from "../../../model/instance.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { Handler } from "../lines/handlers.ts";
-import type { ExpectedSend, Step } from "../lines/line.ts";
+import { type ExpectedSend, isReceive, type Step } from "../lines/line.ts";
 import { callMapping, type Setup } from "../lines/setup.ts";
 import { areAmong, hashOf, matches } from "../lines/values.ts";
-import type { Envelope, Network } from "./network.ts";
+import { type Envelope, type Network, type Receipt, revertAll } from "./network.ts";
 
 /** A step that a node has taken. */
 export interface Taken {
@@ -60,12 +60,14 @@ export class Stepper {
     for (const step of steps) {
       const next: Path[] = [];
       for (const { taken, state } of paths) {
-        const attempts = isLocal
-          ? this.attempts(node, state, step, null)
-          : this.#receiving(taken, step, () => this.attempts(node, state, step, this.#network));
-        for (const one of attempts)
-          if (this.agrees(node, step, one))
-            next.push({ taken: taken.length === 0 ? [one] : taken.concat(one), state: one.after });
+        const receipts = isLocal || !isReceive(step) ? NONE : this.#receive(taken);
+        try {
+          for (const one of this.attempts(node, state, step, isLocal ? null : this.#network))
+            if (this.agrees(node, step, one))
+              next.push({ taken: taken.length === 0 ? [one] : [...taken, one], state: one.after });
+        } finally {
+          revertAll(receipts);
+        }
       }
       paths = next.length > 1 ? distinct(next) : next;
     }
@@ -134,25 +136,21 @@ export class Stepper {
   #unloggedSteps(node: Node, { taken, state }: Path, handler: Handler): readonly Taken[] {
     const all: Taken[] = [];
     for (const event of handler.payloads) this.#fire(node, state, handler, null, event, null, all);
-    const deliverable = () => this.#network.deliverable(node.index, handler.tag);
-    if (handler.kind === "message")
-      for (const envelope of this.#receiving(taken, { handler }, deliverable))
-        this.#fire(node, state, handler, null, this.#eventOf(envelope), envelope, all);
+    if (handler.kind !== "message") return all;
+    const receipts = this.#receive(taken);
+    const deliverable = this.#network.deliverable(node.index, handler.tag);
+    revertAll(receipts);
+    for (const envelope of deliverable)
+      this.#fire(node, state, handler, null, this.#eventOf(envelope), envelope, all);
     return all;
   }
 
-  /** Looks at the network as it is once the earlier steps of a path have received their messages. */
-  #receiving<T>(taken: readonly Taken[], { handler }: Pick<Step, "handler">, look: () => T): T {
-    if (handler?.kind !== "message" || taken.every(({ received }) => received === null))
-      return look();
-    const receipts = taken.flatMap(({ received }) =>
-      received === null ? [] : [this.#network.receive(received)],
-    );
-    try {
-      return look();
-    } finally {
-      for (const revert of receipts.reverse()) revert();
-    }
+  /** Receives the messages of a path's steps for a moment, so that its next step cannot take them. */
+  #receive(taken: readonly Taken[]): readonly Receipt[] {
+    let receipts: readonly Receipt[] = NONE;
+    for (const { received } of taken)
+      if (received !== null) receipts = [...receipts, this.#network.receive(received)];
+    return receipts;
   }
 
   #eventOf({ payload, from }: Envelope): object {
