@@ -38,9 +38,15 @@ function* restart({ input, view }: Line, memory: Memory): Generator<LogStep> {
   const stored = (input.kind === "start" && input.stored) || [];
   const proposals = stored.filter((one) => one.kind === "accepted");
   const accepted = proposalsOf(proposals.filter(({ slot }) => slot > view.snapshot));
+  // Chosen slots follow a gap if the snapshot before them was lost.
+  const last = stored.reduce(
+    (max, one) =>
+      Math.max(max, one.kind === "chosen" ? one.last : one.kind === "learned" ? one.slot : 0),
+    view.commit,
+  );
   yield { on: "Restart" };
   yield* memory.writing.filter((one) => accepted.get(one.slot)?.ballot === one.ballot).map(write);
-  yield { on: "Reload", fields: { slot: view.snapshot, last: view.commit }, state: { accepted } };
+  yield { on: "Reload", fields: { slot: view.snapshot, last }, state: { accepted } };
   [memory.writing, memory.chosen] = [[], new Map()];
   memory.snapshots = [];
 }

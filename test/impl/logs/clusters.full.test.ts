@@ -27,6 +27,11 @@ describe("under random faults, a model explains the traces of", () => {
   });
 });
 
+it("multi-paxos-open explains a restart with chosen slots after a lost snapshot", async () => {
+  const { validate } = await runOf(SUBJECTS["multi-paxos"], 14);
+  expect((await validate()).verdict).toBe("explained");
+});
+
 it("a trace's first line chooses the model, and its number of nodes", async () => {
   const first = { input: { kind: "start", protocol: "zab", peers: [0, 1, 2, 3, 4] } };
   const { model, load } = MAPPINGS[mappingOf(first)!]!;
