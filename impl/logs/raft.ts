@@ -35,13 +35,6 @@ const mapping: LogMapping<Line, Server, Memory> = {
   parameters: { servers: SERVERS },
   nodes: [...Array(SERVERS).keys()],
   node: (line) => (line?.input === undefined ? null : line.node),
-  start: (initial, first) => {
-    const { input } = first;
-    if (input.kind !== "start" || recovered(first).term > 0) throw new Error(INCOMPLETE);
-    const [all] = initial.configs;
-    const voters = new Set([...all!.voters].filter((_, node) => input.peers.includes(node)));
-    return { ...initial, configs: [{ ...all!, voters }] };
-  },
   steps: (line, { before, memory }) => {
     const { input } = line;
     if (input.kind !== "start") {
@@ -52,7 +45,9 @@ const mapping: LogMapping<Line, Server, Memory> = {
       throw new Error(`this trace has version ${String(input.version)}: run a newer Strategos`);
     memory.marks = [];
     const steps = new Steps(line, recovered(line), memory).all();
-    return before === undefined ? steps : [...restart(line), ...steps];
+    if (before !== undefined) return [...restart(line), ...steps];
+    if (recovered(line).term > 0) throw new Error(INCOMPLETE);
+    return [{ initial: { configs: [{ index: 0, voters: input.peers, outgoing: [] }] } }, ...steps];
   },
   view: ({ phase, term, votedFor, snapshot, runs, last, commit, configs }) => {
     const [lastTerm, { voters, outgoing }] = [(runs.at(-1) ?? snapshot).term, configs.at(-1)!];

@@ -85,8 +85,6 @@ export interface LogMapping<Line = never, State = object, Memory = never> extend
    * message among those of its sender, receiver and tag. Default: the model's fields.
    */
   shown?(fields: never, tag: string): object;
-  /** The state in which a node starts, given an initial state of the model. It is taken on trust. */
-  start?(initial: State, first: Line, node: string): State;
 }
 
 export interface LineContext<Line, Memory> {
@@ -99,7 +97,7 @@ export interface LineContext<Line, Memory> {
 }
 
 /**
- * Types a mapping: the states of `view` and `start` are the model's, and the type of a line is that
+ * Types a mapping: the state of `view` is the model's, and the type of a line is that
  * of any annotated parameter, as in `steps: (line: MyLine) => ...`.
  */
 export const logMapping = <const State, Line = LogLine, Memory = Fields>(

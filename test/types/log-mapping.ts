@@ -12,15 +12,11 @@ const mapping = logMapping(twoPhaseCommit, {
   node: (line: Line) => line.host,
   steps: ({ event }, { before }) => (event === before?.event ? [] : [{ on: event }]),
   view: (state) => ({ phase: state.phase, votes: "yes" in state ? state.yes.size : 0 }),
-  start: (initial) => ({ ...initial, phase: "aborted" }),
 });
 ({ mapping }) satisfies ValidateOptions;
 
 // @ts-expect-error a field that no state has
 logMapping(twoPhaseCommit, { view: (state) => ({ phase: state.phaze }) });
-
-// @ts-expect-error a state that is not the model's
-logMapping(twoPhaseCommit, { start: (initial) => ({ ...initial, phase: "done" }) });
 
 // @ts-expect-error a field that no line has
 logMapping(twoPhaseCommit, { node: (line: Line) => line.host, seq: (line) => line.number });

@@ -60,8 +60,9 @@ const sourceOf = ({ host, lines }: PrintedLog, isStandard: boolean): LogSource =
   return { name: host, batches: batch.length > 0 ? [batch] : [] };
 };
 
-const isStep = ({ on, steps, state, initial }: Readonly<Record<string, unknown>>): boolean =>
-  on !== undefined || steps !== undefined || isRecord(state ?? initial);
+const isStep = (line: Readonly<Record<string, unknown>>): boolean =>
+  ["on", "steps", "sends", "synced"].some((key) => line[key] !== undefined) ||
+  isRecord(line["state"] ?? line["initial"]);
 
 const reasonOf = ({ model, rejection, violation }: ValidateReport): string | null => {
   const place = rejection ?? violation?.at;

@@ -142,7 +142,7 @@ class Validation {
     const verdict = violation === null ? this.#verdict() : "violated";
     return {
       verdict,
-      assumptions: assumptionsOf(parts.setup),
+      assumptions: assumptionsOf(parts.setup, parts.logs),
       lines: this.#lines(),
       nodes: parts.logs.flatMap((log) =>
         log.length > 0 ? [{ node: log.node.id, lines: log.length }] : [],

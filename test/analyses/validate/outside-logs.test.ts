@@ -1,4 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { Schema as S } from "@effect/schema";
+import { validate } from "../../../checks/index.ts";
+import { become, int, vocabulary } from "../../../models/language/protocol.ts";
 import { put, register, validateNodes, write } from "./logs.ts";
 
 const verdictOf = async (logs: Record<string, readonly object[]>) =>
@@ -23,6 +26,55 @@ describe("an initial state in the log", () => {
 
   it("is where the node's run begins", async () => {
     expect(await verdictOf({ writer: [initial, write], store: [put(41)] })).toBe("explained");
+  });
+
+  it("is said to be trusted, and lets seq begin anywhere", async () => {
+    const writer = [initial, write].map((line, at) => ({ ...line, seq: 70 + at }));
+    expect((await validateNodes(register, { writer })).assumptions.slice(-2)).toEqual([
+      "the initial state in the log is taken on trust",
+      "no line is from store",
+    ]);
+  });
+
+  it.each([
+    [5, "explained"],
+    [4, "violated"],
+  ])("applies to all nodes at once: the store has %i", async (value, verdict) => {
+    const lines = [
+      { node: "writer", initial: { sent: 5, acked: 5 } },
+      { node: "store", initial: { value } },
+      { node: "writer", ...write },
+    ];
+    for (const mapping of [{}, { ordered: true }])
+      expect((await validate(register, lines, { mapping })).verdict).toBe(verdict);
+  });
+
+  it("follows no unlogged step, whose effect it would erase", async () => {
+    const all = { writer: [{ initial: { sent: 0 } }], store: [put(1), put(1)] };
+    expect((await validateNodes(register, all, { unlogged: ["Write"] })).verdict).toBe(
+      "not-explained",
+    );
+  });
+
+  it("is given whole if the state is a union", async () => {
+    const state = S.Union(S.Struct({ idle: S.Literal(true) }), S.Struct({ count: int(0, 1) }));
+    const { model } = vocabulary({
+      parameters: S.Struct({}),
+      roles: { node: { state, timers: { Tick: {} } } },
+    });
+    const counter = model({
+      name: "counter",
+      source: "a test",
+      population: () => ({ node: 1 }),
+      initial: { node: () => [become({ idle: true })] },
+      rules: {
+        node: { Tick: (node) => ("idle" in node ? null : become({ count: node.count + 1 })) },
+      },
+      properties: {},
+      scenarios: { only: { parameters: {} } },
+    });
+    const node = [{ initial: { count: 7 } }, { on: "Tick", state: { count: 8 } }];
+    expect((await validateNodes(counter, { node })).verdict).toBe("explained");
   });
 
   it("cannot follow an event", async () => {

@@ -5,8 +5,8 @@ import {
   validate,
   type ValidateOptions,
 } from "../../../checks/index.ts";
-import { logMapping } from "../../../models/language/protocol.ts";
-import { put, register, stored, write } from "./logs.ts";
+import { logMapping, type Model } from "../../../models/language/protocol.ts";
+import { put, register, restart, stored, write } from "./logs.ts";
 
 const writer = [write, stored(1)].map((line) => ({ node: "writer", ...line }));
 const store = [{ node: "store", ...put(1) }];
@@ -42,6 +42,38 @@ describe("the logs given to validate", () => {
     expect((await validate(register, lines)).verdict).toBe("explained");
   });
 
+  it("tell a node's shortest lines from other loggers'", async () => {
+    const others = [
+      { node: "store", msg: "Put" },
+      { node: "store", from: "10.0.0.1" },
+      { on: "port 80" },
+    ];
+    const synced = [{ synced: true }, restart(0)].map((line) => ({ node: "store", ...line }));
+    expect(await validate(register, [...others, writer[0]!, ...store, ...synced])).toMatchObject({
+      lines: { skipped: 3 },
+      rejection: { line: 7 },
+    });
+  });
+
+  it("may begin seq again after a restart that has none", async () => {
+    const lines = [...seq(1, 2), { node: "writer", on: "Restart" }, ...seq(1)];
+    expect((await validate(register, lines)).verdict).toBe("explained");
+  });
+
+  it("cannot have an event of a node that starts down", async () => {
+    const model = { ...register, scenarios: { down: { parameters: {}, down: ["writer"] } } };
+    await expect(validate(model as Model, writer)).rejects.toThrow("log:1: writer is down");
+  });
+
+  it("are read on where a later log waits for the end of an earlier one", async () => {
+    const reads = Array.from({ length: 5_000 }, () => ({ node: "store", on: "Read" }));
+    const logs = [
+      [...store, ...reads],
+      [{ node: "writer", state: {} }, reads[0]!, writer[0]!],
+    ];
+    expect((await validate(register, logs)).verdict).toBe("explained");
+  });
+
   it("are read to the end, also where a node continues after many lines of others", async () => {
     const noise = Array.from({ length: 20_000 }, () => "noise");
     const logs = [
@@ -68,6 +100,9 @@ describe("the logs given to validate", () => {
     [seq(1, 1), "log:2: the seq of writer goes from 1 to 1: a line is repeated"],
     [seq(5), "log:1: the seq of writer begins with 5"],
     [[{ on: "Write", state: {} }], "log:1: node: expected a node"],
+    [[{ nod: "writer", ...write }], "log:1: node: expected a node"],
+    [[{ node: "writer", no: "Write" }], 'log:1: unknown field "no" of a line'],
+    [[{ node: "writer", discarded: true }], "log:1: discarded: the step has no on"],
     [[{ node: "w", ...write }], 'log:1: unknown node "w"'],
     [[{ node: "writer", on: "write" }], 'unknown event "write" of writer; did you mean "Write"?'],
     [[{ node: "writer", seq: 1, event: "Write" }], "another format needs a mapping"],

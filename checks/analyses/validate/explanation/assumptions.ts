@@ -1,6 +1,7 @@
 /** What a verdict on a log takes for granted about the network and the start of each node. */
 import type { Message } from "../../../model/instance.ts";
 import { groupedBy } from "../../../base/grouped.ts";
+import type { NodeLog } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
 
 const deliveryOf = ({ network, duplicate }: Message): string => {
@@ -10,7 +11,12 @@ const deliveryOf = ({ network, duplicate }: Message): string => {
   return isRepeated ? "lost or duplicated" : "lost";
 };
 
-export const assumptionsOf = ({ instance, mapping }: Setup): readonly string[] => {
+export const assumptionsOf = (
+  { instance, mapping }: Setup,
+  logs: readonly NodeLog[],
+): readonly string[] => {
+  // A mapping that sets the number of nodes may provide more than a system has.
+  const silent = mapping.parameters ? [] : logs.filter(({ length }) => length === 0);
   const messages = instance.nodes.flatMap(({ receives }) => receives);
   const kinds = groupedBy(messages, deliveryOf);
   const tagsOf = (some: readonly Message[]) => [...new Set(some.map(({ tag }) => tag))].join(", ");
@@ -19,8 +25,12 @@ export const assumptionsOf = ({ instance, mapping }: Setup): readonly string[] =
       ([faults, some]) => `${kinds.size === 1 ? "any message" : tagsOf(some)} may be ${faults}`,
     ),
     "fault budgets, limits and the bounds of schemas do not apply",
-    ...(mapping.start === undefined
-      ? []
-      : ["each node starts in the state that the mapping gives, which is taken on trust"]),
+    ...(instance.scenario.resetsLinks ? ["a crash need not lose the messages to its node"] : []),
+    ...(logs.some(({ isStartGiven }) => isStartGiven)
+      ? ["the initial state in the log is taken on trust"]
+      : []),
+    ...(silent.length > 0
+      ? [`no line is from ${silent.map(({ node }) => node.id).join(", ")}`]
+      : []),
   ];
 };

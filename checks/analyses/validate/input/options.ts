@@ -41,7 +41,6 @@ const OF_MAPPINGS: Rules<LogMapping> = {
   steps: FUNCTION,
   view: FUNCTION,
   shown: FUNCTION,
-  start: FUNCTION,
 };
 
 const OF_CHECKS: Rules<ValidateOptions> = {

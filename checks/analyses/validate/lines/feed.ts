@@ -65,7 +65,8 @@ export class Feed {
     }
     let hasNews = false;
     const owners = needed.map((node) => this.#owners[node]);
-    const needsAll = owners.some((owner) => owner === undefined || owner.isDone);
+    // A source that holds lines back waits for the end of another.
+    const needsAll = owners.some((one) => one === undefined || one.isDone || one.held !== null);
     for (const reader of this.#readers) {
       const stock = () =>
         this.logs.reduce(

@@ -9,7 +9,7 @@ import type { Shape } from "../../../model/schema/shape.ts";
 import type { Fields } from "./values.ts";
 
 export interface Handler {
-  /** `start` sets the state that a mapping gives; like `crash`, it is no rule of the model. */
+  /** `start` sets the state that a log gives; like `crash`, it is no rule of the model. */
   readonly kind: "message" | "timer" | "request" | "restart" | "crash" | "start";
   /** The role and the tag, such as `server.Vote`. */
   readonly name: string;

@@ -41,11 +41,15 @@ export const isReceive = (step: Step): boolean => step.handler?.kind === "messag
 
 export const isRestart = (line: Line): boolean => line.steps[0]?.handler?.kind === "restart";
 
+export const isStart = (line: Line): boolean => line.steps[0]?.handler?.kind === "start";
+
 /** The lines of one node that have been read, and that the search may still need. */
 export class NodeLog {
   readonly node: Node;
   /** Whether no more lines will follow. */
   isEnded = false;
+  /** Whether a line gives the state in which the node starts. */
+  isStartGiven = false;
   /** The index of the last line that restarts the node; -1 if there is none. */
   lastRestart = -1;
   readonly #lines: Line[] = [];

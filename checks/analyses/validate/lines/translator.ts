@@ -16,12 +16,20 @@ import {
   type ParsedLine,
 } from "../../../results/log.ts";
 import { type Handler, withoutFields } from "./handlers.ts";
-import { type ExpectedSend, isRestart, type Line, type NodeLog, type Step } from "./line.ts";
+import {
+  type ExpectedSend,
+  isRestart,
+  isStart,
+  type Line,
+  type NodeLog,
+  type Step,
+} from "./line.ts";
 import { addName, callMapping, type Setup } from "./setup.ts";
-import { countOf, type Fields, fieldsOf, hashOf, nodeOf } from "./values.ts";
+import { checkedValueOf, countOf, type Fields, fieldsOf, hashOf, nodeOf } from "./values.ts";
 
 const STEP_KEYS = ["on", "from", "fields", "sends", "state", "synced", "discarded", "initial"];
 const LINE_KEYS = [...STEP_KEYS, "version", "node", "seq", "steps"];
+const DETAILS = [...STEP_KEYS.slice(1), "seq"];
 const NONE: readonly never[] = [];
 const NO_FIELDS: Fields = Object.freeze({});
 
@@ -37,11 +45,25 @@ export const writerOf = (setup: Setup, value: unknown): Node | null => {
     return nodeNamed(setup, name, "node");
   }
   if (!isPlainObject(value)) return null;
-  const isStep = mapping.steps === undefined && ("on" in value || "steps" in value);
-  const hasDetails = "seq" in value || "state" in value || "sends" in value;
-  if (value["node"] === undefined && !(isStep && (hasDetails || "from" in value))) return null;
-  const isOurs = isStep || hasDetails || mapping.steps !== undefined;
+  const isOurs =
+    mapping.steps === undefined ? isStandard(setup, value) : value["node"] !== undefined;
   return isOurs ? nodeNamed(setup, value["node"], "node") : null;
+};
+
+/**
+ * Whether an object is meant as a line of the standard format, even with a misspelt key. Other
+ * loggers use its field names too, but seldom two of them, or with the model's names as values.
+ */
+const isStandard = ({ handlers, names }: Setup, line: Fields): boolean => {
+  const has = (key: string): boolean => line[key] !== undefined;
+  const isEvent = (on: unknown): boolean => handlers.some((ofNode) => ofNode.has(on as string));
+  if (!has("node"))
+    return isEvent(line["on"]) || ((has("on") || has("steps")) && DETAILS.some(has));
+  if (has("on") || has("steps") || DETAILS.some((key) => key !== "from" && has(key))) return true;
+  return (
+    nodeOf(line["node"], names) !== undefined &&
+    Object.entries(line).some(([key, value]) => !isOfLogger(key, value) && isEvent(value))
+  );
 };
 
 const nodeNamed = ({ instance, names }: Setup, name: unknown, path: string): Node => {
@@ -90,7 +112,7 @@ export class Translator {
   readonly #memory = {};
   #before: unknown;
   #seq: number | undefined;
-  #isDown = false;
+  #isDown: boolean;
   #hasEvents = false;
   /** The number of its source's faults that the log has, and if a restart follows its last seq. */
   #faults = 0;
@@ -98,6 +120,7 @@ export class Translator {
 
   constructor(setup: Setup, log: NodeLog) {
     [this.#setup, this.#log, this.#node] = [setup, log, log.node];
+    this.#isDown = log.node.startsDown;
     this.#stateFields = setup.mapping.view === undefined ? fieldNamesOf(log.node.shape) : null;
   }
 
@@ -109,9 +132,8 @@ export class Translator {
   add(file: string, { number, value, text }: ParsedLine, faults: readonly ParsedLine[]): void {
     const logged = this.#stepsOf(value);
     // A line that says how the node restarts, or in which state it starts, stands for the faults.
-    const hasStart = this.#log.length === 0 && this.#setup.mapping.start !== undefined;
     const hasInitial = !this.#hasEvents && logged[0]?.initial !== undefined;
-    if (hasStart || hasInitial || logged[0]?.on === "Restart") this.#faults = faults.length;
+    if (hasInitial || logged[0]?.on === "Restart") this.#faults = faults.length;
     this.addFaults(file, faults);
     const index = this.#log.length;
     const steps = logged.map((step, at) => this.#stepOf(step, at));
@@ -119,7 +141,6 @@ export class Translator {
     if (isRestart(line) && steps.some(({ handler }) => handler?.kind === "message"))
       throw new UsageError("a line that restarts its node cannot receive a message");
     this.#follow(line, value);
-    if (hasStart) steps.unshift(this.#start(value));
     this.#before = value;
     this.#log.add(line);
   }
@@ -160,27 +181,18 @@ export class Translator {
         ? (value as Fields)["seq"]
         : callMapping("seq", () => mapping.seq!(value));
     const [seq, last] = [given ?? undefined, this.#seq];
+    this.#hasRestarted ||= isRestart(line);
     if (seq === undefined) return;
     if (typeof seq !== "number" || !Number.isSafeInteger(seq))
       throw wrong("seq", "a whole number", seq);
     this.#seq = seq;
-    const mayBegin = last === undefined || isRestart(line) || this.#hasRestarted;
+    const mayBegin = last === undefined || this.#hasRestarted;
     this.#hasRestarted = false;
     if (seq - 1 === last || (mayBegin && (seq === 0 || seq === 1))) return;
-    if (last === undefined && mapping.start !== undefined) return;
+    if (last === undefined && isStart(line)) return;
     const fault = seq > (last ?? 0) ? "lines are missing" : "a line is repeated or out of order";
     const place = last === undefined ? "begins with" : `goes from ${last} to`;
     throw new UsageError(`the seq of ${this.#node.id} ${place} ${seq}: ${fault}`);
-  }
-
-  #start(first: unknown): Step {
-    const [{ mapping }, node] = [this.#setup, this.#node];
-    const rule = (initial: object) => ({
-      state: callMapping("start", () => mapping.start!(initial, first, node.id)),
-      sends: NONE,
-    });
-    const handler = withoutFields("start", node, "start", [rule]);
-    return { ...this.#stepOf({}, 0), handler, events: handler.payloads, isSynced: true };
   }
 
   #stepOf(step: LogStep, at: number): Step {
@@ -211,13 +223,24 @@ export class Translator {
 
   #initial(given: Fields): Handler {
     if (this.#hasEvents) throw new UsageError("initial must precede the first event of its node");
-    const fields = fieldsOf(this.#node.shape, given, this.#setup.names, "initial");
-    const rule = (state: object) => ({ state: { ...state, ...fields }, sends: NONE });
+    const [{ shape }, { names }] = [this.#node, this.#setup];
+    // The members of a union have different fields, so such a state must be given whole.
+    const isPartial = shape.kind === "struct";
+    const fields = isPartial
+      ? fieldsOf(shape, given, names, "initial")
+      : (checkedValueOf(shape, given, names, "initial") as Fields);
+    const rule = (state: object) => ({
+      state: { ...(isPartial && state), ...fields },
+      sends: NONE,
+    });
+    this.#log.isStartGiven = true;
     return withoutFields("start", this.#node, "start", [rule]);
   }
 
   #handlerOf({ on, initial, discarded }: LogStep, at: number): Handler | null {
     this.#hasEvents ||= on !== undefined && on !== null;
+    if (discarded === true && (on ?? null) === null)
+      throw new UsageError("discarded: the step has no on");
     if (initial !== undefined) return this.#initial(objectAt("initial", initial));
     if (on === undefined || on === null) return null;
     if (typeof on !== "string") throw wrong("on", "text", on);
@@ -232,7 +255,7 @@ export class Translator {
     if (handler.kind === "restart" && at > 0)
       throw new UsageError("Restart must be the first step of its line");
     if (this.#isDown && handler.kind !== "restart")
-      throw new UsageError(`${id} has crashed: expected Restart, actual ${on}`);
+      throw new UsageError(`${id} is down: expected Restart, actual ${on}`);
     this.#isDown = handler.kind === "crash";
     if (typeof (discarded ?? false) !== "boolean")
       throw wrong("discarded", "true or false", discarded);

@@ -25,13 +25,19 @@ export const fieldsOf = (shape: Shape, json: Fields, names: Names, path: string)
       const known = fields.map((one) => one.name);
       throw new UsageError(unknownName("field", name, known, { of: path }));
     }
-    values[name] = valueOf(field.shape, json[name], names);
-    if (values[name] === undefined) {
-      const actual = truncated(described(json[name]), 80);
-      throw new UsageError(`${path}.${name}: expected ${kindOf(field.shape)}, actual ${actual}`);
-    }
+    values[name] =
+      valueOf(field.shape, json[name], names) ??
+      checkedValueOf(field.shape, json[name], names, `${path}.${name}`);
   }
   return values;
+};
+
+/** @throws UsageError for a value of the wrong type */
+export const checkedValueOf = (shape: Shape, json: unknown, names: Names, path: string) => {
+  const value = valueOf(shape, json, names);
+  if (value !== undefined) return value;
+  const actual = truncated(described(json), 80);
+  throw new UsageError(`${path}: expected ${kindOf(shape)}, actual ${actual}`);
 };
 
 /**

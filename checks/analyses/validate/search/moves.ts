@@ -5,7 +5,7 @@
  */
 import { initialOutcomes, mayStart } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
-import { isReceive, isRestart, type Line, type NodeLog } from "../lines/line.ts";
+import { isReceive, isRestart, isStart, type Line, type NodeLog } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
 import { matches } from "../lines/values.ts";
 import type { Network } from "./network.ts";
@@ -39,22 +39,30 @@ export class Moves {
   readonly #parts: Parts;
   readonly #onUndo: (from: Point, move: Move) => void;
   readonly #outcomes;
-  /** By node: its initial states. */
-  readonly starts: readonly (readonly Move[])[];
+  #starts: readonly (readonly Move[])[] | undefined;
   /** The node whose turn is next. Taking turns keeps the nodes within a window of each other. */
   #turn = 0;
 
   /** @param onUndo is given the moves that restart a node from an earlier point. */
   constructor(parts: Parts, onUndo: (from: Point, move: Move) => void) {
-    const { setup, stepper } = parts;
     [this.#parts, this.#onUndo] = [parts, onUndo];
-    this.#outcomes = initialOutcomes(setup.instance);
-    this.starts = setup.instance.nodes.map((node) =>
-      this.#outcomes[node.index]!.map((outcome) => {
-        const taken = stepper.initial(node, outcome);
-        return { node, line: null, taken: [taken], state: taken.after };
-      }),
-    );
+    this.#outcomes = initialOutcomes(parts.setup.instance);
+  }
+
+  /**
+   * By node: its initial states. What the first lines give applies to all nodes at once, since a mix
+   * with the model's own initial states may violate an invariant.
+   */
+  get starts(): readonly (readonly Move[])[] {
+    const { setup, stepper, logs } = this.#parts;
+    return (this.#starts ??= setup.instance.nodes.map((node) => {
+      const first = logs[node.index]!.at(0);
+      const given = first && isStart(first) && !this.#isLate(first) ? first.steps[0] : undefined;
+      return this.#outcomes[node.index]!.map(({ state: own, sends }) => {
+        const state = given ? stepper.attempts(node, own, given, null)[0]!.after : own;
+        return { node, line: null, taken: [stepper.initial(node, { state, sends })], state };
+      });
+    }));
   }
 
   /** The initial states of the next node that has not started. */
@@ -181,10 +189,20 @@ export class Moves {
     return this.#parts.setup.unlogged[node]!.some(({ kind }) => kind === "message");
   }
 
+  /** Whether an ordered log has a line before this one, other than the first of each node. */
+  #isLate({ number }: Line): boolean {
+    const { setup, logs } = this.#parts;
+    const isBefore = (log: NodeLog) => (log.at(1)?.number ?? Infinity) < number;
+    return setup.mapping.ordered === true && logs.some(isBefore);
+  }
+
   #unlogged(node: Node) {
     const { run, stepper, setup } = this.#parts;
     const { state, unlogged, isUp } = run.nodes[node.index]!;
-    return stepper.unlogged(node, state, isUp ? setup.bounds.maxUnlogged - unlogged : 0);
+    const next = this.nextLine(node.index);
+    // A given start would erase the effect of an earlier step, but not what that has sent.
+    const isRunning = isUp && !(next && isStart(next));
+    return stepper.unlogged(node, state, isRunning ? setup.bounds.maxUnlogged - unlogged : 0);
   }
 
   #identifiesInputs(node: number, { steps }: Line): boolean {
