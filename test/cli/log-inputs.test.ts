@@ -1,5 +1,6 @@
+import { execFileSync } from "node:child_process";
 import { appendFileSync, copyFileSync, mkdirSync, renameSync } from "node:fs";
-import { truncateSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -187,6 +188,24 @@ describe("a growing log", () => {
     appendFileSync(file, '"a"}\n');
     expect(await valuesOf(log)).toEqual([valueOf(1)]);
     expect(warnings).toEqual(["a.log:2: the last line is cut off, and is ignored"]);
+  });
+
+  it("ends with the file that has just replaced it", async () => {
+    const { file, log } = follow(lineOf(1));
+    renameSync(file, `${file}.1`);
+    writeFileSync(file, lineOf(2));
+    log.finish();
+    expect(await valuesOf(log)).toEqual([1, 2].map(valueOf));
+  });
+
+  it.skipIf(process.platform === "win32")("in a pipe ends after what that holds", async () => {
+    const files = folderWith({});
+    execFileSync("mkfifo", [files.file]);
+    const writer = openSync(files.file, "r+");
+    writeFileSync(writer, lineOf(1));
+    const source = logSourceOf(files.file, files, AbortSignal.abort());
+    const values = await valuesOf(source).finally(() => closeSync(writer));
+    expect(values).toEqual([valueOf(1)]);
   });
 
   it("is joined by new files of its folder, but not by its own rotated parts", async () => {

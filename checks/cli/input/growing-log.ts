@@ -53,11 +53,12 @@ export class GrowingLog implements LogSource {
       }
       const last = this.#decoder.parser.end();
       if (last.length > 0) yield last;
-      if (this.#limit < Infinity) return;
+      if (this.#limit < Infinity && !this.#isReplaced()) return;
       const replacement = this.#open();
       this.close();
       this.#descriptor = replacement;
       this.#rewind("replaced");
+      if (this.#limit < Infinity) this.finish();
     }
   }
 

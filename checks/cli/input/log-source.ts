@@ -95,14 +95,19 @@ async function* uncompressed(chunks: AsyncGenerator<Buffer, void>): AsyncGenerat
 /** How long a pipe may keep the check from its other logs and its limits. */
 const PATIENCE_MS = 5;
 
+/** Once a pipe is to end: the batches that it may still hold, and how long each may take. */
+const [LAST_BATCHES, LAST_PATIENCE_MS] = [64, 100];
+
 /** Yields empty batches while the next one is late. */
 async function* neverBlocking(batches: Batches, ending?: AbortSignal): Batches {
   const isEnding = (): boolean => ending?.aborted === true;
-  while (!isEnding()) {
+  for (let left = LAST_BATCHES; left > 0; left -= Number(isEnding())) {
     const state = { next: batches.next(), isSettled: false };
     const settled = Promise.allSettled([state.next]).then(() => (state.isSettled = true));
     await Promise.race([settled, setTimeout(PATIENCE_MS)]);
-    for (; !state.isSettled; yield []) if (isEnding()) return;
+    while (!state.isSettled && !isEnding()) yield [];
+    if (!state.isSettled) await Promise.race([settled, setTimeout(LAST_PATIENCE_MS)]);
+    if (!state.isSettled) return;
     const { done, value } = await state.next;
     if (done === true) return;
     yield value;
