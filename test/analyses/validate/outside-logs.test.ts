@@ -7,6 +7,43 @@ import { put, register, validateNodes, write } from "./logs.ts";
 const verdictOf = async (logs: Record<string, readonly object[]>) =>
   (await validateNodes(register, logs)).verdict;
 
+/** One node with one timer. */
+const modelOf = <State>(
+  state: S.Schema<State>,
+  first: State,
+  tick: (node: State) => State | null,
+) =>
+  vocabulary({
+    parameters: S.Struct({}),
+    roles: { node: { state: state as never, timers: { Tick: {} } } },
+  }).model({
+    name: "ticker",
+    source: "a test",
+    population: () => ({ node: 1 }),
+    initial: { node: () => [become(first)] },
+    rules: { node: { Tick: (node: State) => tick(node) && become(tick(node)) } },
+    properties: {},
+    scenarios: { only: { parameters: {} } },
+  } as never);
+
+it.each([
+  [{ a: 1, b: 1 }, "explained"],
+  [Object.entries({ b: 1, a: 1 }), "explained"],
+  [{ a: 1 }, "not-explained"],
+  [{}, "not-explained"],
+])("a record is compared whole, like any map: %j", async (votes, verdict) => {
+  const state = S.Struct({ votes: S.Record({ key: S.String, value: int(0, 1) }) });
+  const model = modelOf(state, { votes: {} }, () => ({ votes: { a: 1, b: 1 } }));
+  const node = [{ on: "Tick", state: { votes } }];
+  expect((await validateNodes(model, { node })).verdict).toBe(verdict);
+});
+
+it("a shown message may have the log's name of a node", async () => {
+  const logs = { writer: [write], store: [put(1, { fields: { value: 1, by: "w" } })] };
+  const mapping = { nodes: ["w"], shown: (fields: object) => ({ ...fields, by: "writer" }) };
+  expect((await validateNodes(register, logs, { mapping })).verdict).toBe("explained");
+});
+
 describe("a discarded message", () => {
   const discarded = (value: number) => put(value, { discarded: true, state: { value: 0 } });
 
@@ -58,21 +95,9 @@ describe("an initial state in the log", () => {
 
   it("is given whole if the state is a union", async () => {
     const state = S.Union(S.Struct({ idle: S.Literal(true) }), S.Struct({ count: int(0, 1) }));
-    const { model } = vocabulary({
-      parameters: S.Struct({}),
-      roles: { node: { state, timers: { Tick: {} } } },
-    });
-    const counter = model({
-      name: "counter",
-      source: "a test",
-      population: () => ({ node: 1 }),
-      initial: { node: () => [become({ idle: true })] },
-      rules: {
-        node: { Tick: (node) => ("idle" in node ? null : become({ count: node.count + 1 })) },
-      },
-      properties: {},
-      scenarios: { only: { parameters: {} } },
-    });
+    const counter = modelOf(state, { idle: true }, (node) =>
+      "idle" in node ? null : { count: node.count + 1 },
+    );
     const node = [{ initial: { count: 7 } }, { on: "Tick", state: { count: 8 } }];
     expect((await validateNodes(counter, { node })).verdict).toBe("explained");
   });

@@ -210,6 +210,22 @@ describe("a log longer than the window", () => {
     expect(await outcomeOf({ writer }, options)).toBe("budget-exceeded writer:202 state");
   });
 
+  it("is still rejected for certain after a restart that undid steps", async () => {
+    const { writer, store } = rounds(50);
+    const logs = {
+      writer: writer.toSpliced(1, 0, { on: "Resend" }),
+      store: [put(1), restart(0), ...store, put(99)],
+    };
+    expect(await outcomeOf(logs, options)).toBe("not-explained store:53 unsent");
+  });
+
+  it("may revise a choice before the receive of a send that has left the window", async () => {
+    const logs = { writer: Array(10).fill(write), store: [8, 1, 9, 10, 99].map((one) => put(one)) };
+    expect(await outcomeOf(logs, { window: 4, unlogged: ["Read"], maxUnlogged: 1 })).toBe(
+      "budget-exceeded store:5 unsent",
+    );
+  });
+
   it("may hold all nodes in one file, or one node in two", async () => {
     const { writer, store } = rounds(1_500);
     const [ours, theirs] = [

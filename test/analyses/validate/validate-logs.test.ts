@@ -103,6 +103,7 @@ describe("the logs given to validate", () => {
     [[{ nod: "writer", ...write }], "log:1: node: expected a node"],
     [[{ node: "writer", no: "Write" }], 'log:1: unknown field "no" of a line'],
     [[{ node: "writer", discarded: true }], "log:1: discarded: the step has no on"],
+    [[{ node: "writer", steps: [write], sends: [{}] }], "log:1: sends: the line has no on"],
     [[{ node: "w", ...write }], 'log:1: unknown node "w"'],
     [[{ node: "writer", on: "write" }], 'unknown event "write" of writer; did you mean "Write"?'],
     [[{ node: "writer", seq: 1, event: "Write" }], "another format needs a mapping"],

@@ -109,6 +109,8 @@ export class Translator {
   readonly #node: Node;
   /** Null if any field may be logged. */
   readonly #stateFields: readonly string[] | null;
+  /** The fields of the state that are maps, but held in plain objects. */
+  readonly #records: readonly string[];
   readonly #memory = {};
   #before: unknown;
   #seq: number | undefined;
@@ -121,7 +123,11 @@ export class Translator {
   constructor(setup: Setup, log: NodeLog) {
     [this.#setup, this.#log, this.#node] = [setup, log, log.node];
     this.#isDown = log.node.startsDown;
-    this.#stateFields = setup.mapping.view === undefined ? fieldNamesOf(log.node.shape) : null;
+    const shape = setup.mapping.view === undefined ? log.node.shape : null;
+    this.#stateFields = shape && fieldNamesOf(shape);
+    this.#records = (shape?.kind === "struct" ? shape.fields : [])
+      .filter((field) => field.shape.kind === "map" && field.shape.record)
+      .map(({ name }) => name);
   }
 
   /**
@@ -170,6 +176,8 @@ export class Translator {
     if ((line.version ?? 1) !== 1) throw wrong("version", "1", line.version);
     const steps = listAt("steps", line.steps);
     for (const step of steps) expectKeys("a step", step, STEP_KEYS);
+    if (steps.length > 0 && line.on === undefined && listAt("sends", line.sends).length > 0)
+      throw new UsageError("sends: the line has no on; give them in the step that sends them");
     return [...steps, line];
   }
 
@@ -196,6 +204,7 @@ export class Translator {
   }
 
   #stepOf(step: LogStep, at: number): Step {
+    const { mapping, names } = this.#setup;
     const handler = this.#handlerOf(step, at);
     const sender = step.from ?? null;
     const from = sender === null ? null : nodeNamed(this.#setup, sender, "from");
@@ -213,12 +222,19 @@ export class Translator {
       handler,
       from: from?.index ?? null,
       fields,
-      hash: isMessage ? hashOf(handler.tag, fields) : 0,
+      hash: isMessage ? hashOf(handler.tag, fields, mapping.shown && names) : 0,
       events: handler === null ? NONE : this.#eventsOf(handler, fields, from),
       sends: listAt("sends", step.sends).map((send) => this.#sendOf(send)),
-      state,
+      state: state && this.#withPairs(state),
       isSynced: step.synced === true || handler?.kind === "start",
     };
+  }
+
+  /** An object may omit fields, but a map must be whole, as a list of pairs always is. */
+  #withPairs(state: Fields): Fields {
+    for (const name of this.#records)
+      if (isPlainObject(state[name])) state = { ...state, [name]: Object.entries(state[name]) };
+    return state;
   }
 
   #initial(given: Fields): Handler {

@@ -153,6 +153,7 @@ export const matches = (logged: unknown, actual: unknown, names: Names): boolean
   if (actual instanceof Map) return matchInAnyOrder(entriesOf(logged), actual, names);
   if (actual instanceof Set)
     return matchInAnyOrder(logged instanceof Set ? [...logged] : logged, actual, names);
+  if (Array.isArray(logged)) return matchInAnyOrder(logged, Object.entries(actual), names);
   return isPlainObject(logged) && differingField(logged, actual as Fields, names) === null;
 };
 
@@ -203,13 +204,17 @@ export const areAmong = <One, Other>(
   return some.every((_, one) => assign(one, []));
 };
 
-/** Hashes a tag and those fields that are numbers or text, in any order. */
-export const hashOf = (tag: string, fields: object): number => {
+/**
+ * Hashes a tag and those fields that are numbers or text, in any order.
+ * @param names for fields that may have the log's names of nodes.
+ */
+export const hashOf = (tag: string, fields: object, names?: Names): number => {
   let hash = hashOfText(tag);
   for (const name in fields) {
     const value = (fields as Fields)[name];
     if (typeof value !== "number" && typeof value !== "string") continue;
-    const mixed = Math.imul(typeof value === "number" ? value : hashOfText(value), 0x9e3779b1);
+    const own = typeof value === "number" ? value : hashOfText(names?.get(value) ?? value);
+    const mixed = Math.imul(own, 0x9e3779b1);
     hash = (hash + Math.imul(mixed ^ (mixed >>> 15), hashOfText(name) | 1)) | 0;
   }
   // Small integers are the fastest keys of a Map.

@@ -111,11 +111,14 @@ export class Network {
   /** Receives the earliest deliverable copy of a message. */
   receive(envelope: Envelope): Receipt {
     const channel = this.#channels[envelope.to]![envelope.from]!;
-    const message = this.#find(envelope)!;
+    const message = this.#find(envelope);
+    const position = message && positionOf(channel, message);
+    // A receive is repeated after a revert, and by then its send may have left the window.
+    if (message === undefined || position === undefined) return () => {};
     const { queue } = message.kind;
     const [ofMessage, ofChannel, spent] = [message.next, channel.next, channel.spent];
     const ofQueue = queue === null ? 0 : (channel.nextOf.get(queue) ?? 0);
-    message.next = positionOf(channel, message)! + 1;
+    message.next = position + 1;
     channel.next = Math.max(channel.next, message.next);
     if (queue !== null) channel.nextOf.set(queue, message.next);
     return () => {

@@ -198,7 +198,7 @@ export class Stepper {
         mapping.shown === undefined
           ? payload
           : callMapping("shown", () => mapping.shown!(payload as never, tag));
-      const hash = hashOf(tag, shown);
+      const hash = hashOf(tag, shown, mapping.shown && this.#setup.names);
       for (const id of receivers) {
         const to = instance.indexOf.get(id);
         if (to === undefined || !instance.nodes[to]!.tagNumber.has(tag))
