@@ -108,18 +108,19 @@ const PAYLOADS = new Set(
 );
 const TEXT_LENGTH_MAX = 64;
 
-const abridge = (key: string, value: unknown): unknown => {
+/** A replacer. Its `value` is no longer bytes if it was a `Buffer`, whose `toJSON` comes first. */
+function abridge(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
   const isPayload = PAYLOADS.has(key);
   if (typeof value === "string")
     return isPayload || (value.length > TEXT_LENGTH_MAX && key !== "cluster")
       ? digestOf(value)
       : value;
-  if (value instanceof Uint8Array) return digestOf(value);
+  if (this[key] instanceof Uint8Array) return digestOf(this[key]);
   if (typeof value === "bigint") return String(value);
   if (!isPayload || !Array.isArray(value)) return value;
   // The items of a list come with their index as the key.
   return value.map((item: unknown) => (typeof item === "string" ? digestOf(item) : item));
-};
+}
 
 /** FNV-1a, which is enough to tell the commands of a run apart. */
 const digestOf = (payload: string | Uint8Array): string => {

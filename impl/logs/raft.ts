@@ -1,7 +1,7 @@
 /**
  * Maps the trace of our Raft to the model `raft-open`. After each input it compares the phase, the
- * term, the vote, the end of the log, the commit index and the voters, and all messages but those
- * that forward writes. It takes the founders on trust.
+ * term, the vote, the end of the log, the commit index and the voters, the commands that are
+ * applied, and all messages but those that forward writes. It takes the founders on trust.
  */
 import type { Server } from "../../models/consensus/raft-open.ts";
 import type { LogMapping, LogStep } from "../../models/language/protocol.ts";

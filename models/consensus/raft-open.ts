@@ -8,10 +8,10 @@
  *           effect when applied are those of etcd's Raft library.
  * Network   may lose, duplicate and reorder messages; servers crash, and lose entries that they
  *           have not fsynced. Any timer may expire at any time.
- * Left out  The contents of commands and snapshots, reads and leases. A snapshot is one message,
- *           which arrives with its last chunk. A learner is any server that is not a voter.
- *           Refusals and leadership transfers carry only their term. The term and the vote are
- *           durable at once.
+ * Left out  The contents of snapshots, reads and leases. A command is named only when it is
+ *           executed. A snapshot is one message, which arrives with its last chunk. A learner is
+ *           any server that is not a voter. Refusals and leadership transfers carry only their
+ *           term. The term and the vote are durable at once.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -32,6 +32,7 @@ import {
   vocabulary,
   within,
 } from "../language/protocol.ts";
+import { Command, Executed, NONE_EXECUTED, withExecution } from "./shared/executed-commands.ts";
 import { holds } from "./shared/expected.ts";
 import { isObsoleteVote } from "./shared/leader-election.ts";
 import { setsOf } from "./shared/members.ts";
@@ -68,6 +69,8 @@ const Server = S.Struct({
   agreed: Index,
   /** The index of the last configuration applied; null if they take effect when appended. */
   applied: S.NullOr(Index),
+  /** `lastApplied`: the state machine has executed the entries up to this index. */
+  executed: Index,
   votes: S.ReadonlySet(NodeId),
   /** `matchIndex`: for each peer, the highest index that it has acknowledged in this term. */
   match: S.ReadonlyMap({ key: NodeId, value: Index }),
@@ -93,6 +96,7 @@ const History = S.Struct({
   committed: Terms,
   /** For each term in which that log grew, the first index that was committed in it. */
   committedIn: list(Position, 9),
+  executed: Executed,
   hasInstalled: S.Boolean,
 });
 type History = typeof History.Type;
@@ -153,6 +157,8 @@ const { model, observe, rules, to } = vocabulary({
         Apply: {},
         Compact: { index: Entry },
         Recover: { last: Chosen, commit: Chosen },
+        Execute: { index: Entry, command: Command },
+        LoadSnapshot: { index: Entry },
       },
       requests: {
         /** A command or a no-op. */
@@ -327,6 +333,16 @@ const server = rules.server({
       : null,
   ),
 
+  Execute: cite("3.5", (node, event) => {
+    if (event.index > node.commit) return null;
+    return event.index === node.executed + 1 ? become({ ...node, executed: event.index }) : null;
+  }),
+  /** Replaces the state of the state machine, which must not go back. */
+  LoadSnapshot: cite("5.1", (node, event) => {
+    if (event.index > node.commit) return null;
+    return event.index < node.executed ? null : become({ ...node, executed: event.index });
+  }),
+
   Compact: cite("5.1", (node, event) => {
     if (event.index > node.commit) return null;
     if (event.index <= node.snapshot.index) return become(node);
@@ -438,6 +454,8 @@ const commits = observe({
   history: ({ committed }) => committed,
 });
 
+const conflicts = observe({ history: ({ executed }) => executed.conflict });
+
 const installs = observe({ history: ({ hasInstalled }) => hasInstalled });
 /** How a server left its previous configuration, once the change is committed and in effect. */
 const changes = observe({
@@ -511,7 +529,7 @@ const growing = {
 } as const;
 const restarting = { faults: { crash: 1, restart: 1 } } as const;
 
-const quiet = { PreCampaign: 0, StepDown: 0, Notify: 0 };
+const quiet = { PreCampaign: 0, StepDown: 0, Notify: 0, Execute: 0, LoadSnapshot: 0 };
 /** Only elections and replication. */
 const plain = { ...quiet, Beat: 0, SendSnapshot: 0, Compact: 0, Reconfigure: 0 };
 /** One message with entries and one acknowledgement: enough to commit once. */
@@ -567,6 +585,7 @@ export default model({
           commit: 0,
           synced: 0,
           agreed: 0,
+          executed: 0,
           applied: effective === "applied" ? 0 : null,
         }),
       ),
@@ -588,9 +607,19 @@ export default model({
     },
   },
   history: {
-    initial: { elected: [], committed: NO_ENTRIES, committedIn: [], hasInstalled: false },
+    initial: {
+      elected: [],
+      committed: NO_ENTRIES,
+      committedIn: [],
+      executed: NONE_EXECUTED,
+      hasInstalled: false,
+    },
     record: {
-      server: (history, _, { tag, before, after }) => {
+      server: (history, event, { tag, before, after }) => {
+        if ("command" in event) {
+          const executed = withExecution(history.executed, event.index, event.command);
+          return executed === history.executed ? history : { ...history, executed };
+        }
         if (tag === "Lead") return withElection(history, after.term);
         const installs = tag === "InstallSnapshot" && after.snapshot.index > before.snapshot.index;
         return withCommit(installs ? { ...history, hasInstalled: true } : history, after);
@@ -614,6 +643,8 @@ export default model({
     "state-machine-safety": always(commits, ({ server, history }) =>
       server.every((log) => hasCommitted(log, history, Math.min(log.commit, history.last))),
     ),
+    /** No two servers execute different commands at the same index. Only a log can violate it. */
+    "same-commands": always(conflicts, ({ history }) => history === null),
     commits: sometimes(commits, ({ history }) => history.last > 0),
     "elects-again": sometimes(elections, ({ history }) => history.length > 1),
     /** A server replaces its log with a leader's snapshot. */
@@ -672,6 +703,15 @@ export default model({
       ...reaching("commits", "elects-again", "installs-a-snapshot"),
       limits: { ...once, Campaign: 2, Append: 1, SendSnapshot: 1, Compact: 1 },
       expect: holds(1_522),
+    },
+    /** State machines execute an entry, or load a snapshot of it. */
+    execution: {
+      ...duplicating,
+      ...reaching("commits"),
+      parameters: { servers: 2 },
+      within: uncontested(1),
+      limits: { ...once, Campaign: 1, Append: 1, Beat: 1, Execute: 2, LoadSnapshot: 1 },
+      expect: holds(62),
     },
     /** A leader commits an entry, and then proposes any set of voters. */
     membership: {

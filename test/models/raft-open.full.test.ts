@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { validateSources } from "../../checks/analyses/validate/validate.ts";
 import { follow } from "../../checks/index.ts";
 import raftOpen from "../../models/consensus/raft-open.ts";
+import { NONE_EXECUTED, withExecution } from "../../models/consensus/shared/executed-commands.ts";
 import * as encoded from "../../models/consensus/shared/run-length-log.ts";
 import { appendAfter, logsMatch, termAt } from "../../models/language/protocol.ts";
 
@@ -40,6 +41,26 @@ describe("a run-length log", () => {
             encode(appendAfter(own, after, leaders.slice(after)), snapshot),
           );
         }
+  });
+});
+
+describe("the history of executed commands", () => {
+  const withCommand = (executed: typeof NONE_EXECUTED, index: number, command = index) =>
+    withExecution(executed, index, String(command) as never);
+
+  it("finds another command at any of the latest 65,536 indexes, and forgets older ones", () => {
+    let executed = NONE_EXECUTED;
+    for (let index = 1; index <= 70_000; index++) executed = withCommand(executed, index);
+    for (const index of [70_000 - 65_535, 64 * 100, 64 * 100 + 1, 70_000]) {
+      expect(withCommand(executed, index)).toBe(executed);
+      expect(withCommand(executed, index, 0).conflict).toEqual({ index, first: String(index) });
+    }
+    expect(withCommand(executed, 4_000, 0)).toBe(executed);
+  });
+
+  it("continues after a gap", () => {
+    const executed = withCommand(withCommand(NONE_EXECUTED, 1), 9);
+    expect(withCommand(executed, 9, 0).conflict).toEqual({ index: 9, first: "9" });
   });
 });
 
@@ -180,6 +201,14 @@ describe("raft-open rejects the last line of a log in which a server", () => {
     [
       "sends a commit index that it does not have",
       [...appended, step(A, "Replicate", { peer: B, prevIndex: 0, count: 1, commit: 1 })],
+    ],
+    [
+      "loads a snapshot of an uncommitted entry",
+      [...appended, step(A, "LoadSnapshot", { index: 1 })],
+    ],
+    [
+      "loads a snapshot that is older than its state",
+      [...committed, step(A, "Execute", { index: 1 }), step(A, "LoadSnapshot", { index: 0 })],
     ],
     ["compacts an uncommitted entry", [...appended, step(A, "Compact", { index: 1 })]],
     [

@@ -12,8 +12,8 @@ export type Line = TraceLine<
 >;
 
 export interface Memory {
-  /** For each mark that is not fsynced yet, the last entry that was written before it. */
-  marks: { readonly mark: number; readonly index: number }[];
+  /** For each mark that is not fsynced yet, the last entry and the term before it. */
+  marks: { readonly mark: number; readonly index: number; readonly term: number }[];
   /** On a leader: what must be committed before it changes the membership. */
   settled: number;
 }
@@ -52,6 +52,7 @@ export class Steps {
     if (!stepsDown) steps.push({ ...steps.pop(), state });
     this.#write();
     steps.push(...this.#sending);
+    this.#execute();
     if (stepsDown) steps.push({ on: "StepDown", fields: { term: this.#term }, state });
     return steps;
   }
@@ -75,7 +76,8 @@ export class Steps {
       this.#steps.push({ on: "StepDown", fields: { term } });
       [this.#phase, this.#term] = ["follower", term];
     }
-    if (!this.#takes(tag, message, isNewer)) return;
+    if (!this.#takes(tag, message, isNewer))
+      return void this.#steps.push({ on: tag, from, fields, discarded: true });
     if (term === this.#term && (tag === "AppendEntries" || tag === "InstallSnapshot"))
       this.#phase = "follower";
     const response = tag === "RequestVote" ? "Vote" : tag === "RequestPreVote" ? "PreVote" : null;
@@ -84,7 +86,7 @@ export class Steps {
 
   /**
    * Whether the core acts on a message. It may disregard one on which the model would act, which
-   * safety allows, as if the message were lost.
+   * safety allows. It must have been sent all the same.
    */
   #takes(tag: string, { kind }: Content, isNewer: boolean): boolean {
     const { view, sends = NONE } = this.#line;
@@ -141,6 +143,15 @@ export class Steps {
     if (view.commit > commit) steps.push({ on: "Commit", fields: { index: view.commit } });
   }
 
+  #execute(): void {
+    for (const event of this.#line.events ?? NONE) {
+      if (event.kind === "answer") continue;
+      const { index } = event;
+      if (event.kind === "install") this.#steps.push({ on: "LoadSnapshot", fields: { index } });
+      else this.#steps.push({ on: "Execute", fields: { index, command: event.commands.join() } });
+    }
+  }
+
   /** The host holds back all messages until the `records` are fsynced, but not for `later` ones. */
   #write(): void {
     const { records, later, mark, view } = this.#line;
@@ -151,13 +162,16 @@ export class Steps {
     }
     const pending = later && lastIn(later, view);
     if (pending !== undefined && mark !== undefined)
-      (this.#memory.marks ??= []).push({ mark, index: pending });
+      (this.#memory.marks ??= []).push({ mark, index: pending, term: view.term });
   }
 
+  /** No restart may undo what is reported as fsynced. A later term may not be durable yet. */
   #synced(upTo: number): void {
     const { marks = [] } = this.#memory;
     const last = marks.splice(0, marks.findLastIndex(({ mark }) => mark <= upTo) + 1).at(-1);
-    if (last !== undefined) this.#steps.push({ on: "Sync", fields: { index: last.index } });
+    if (last === undefined) return;
+    const synced = last.term === this.#term;
+    this.#steps.push({ on: "Sync", fields: { index: last.index }, synced });
   }
 }
 

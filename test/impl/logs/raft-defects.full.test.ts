@@ -183,6 +183,52 @@ const DEFECTS: readonly Defect[] = [
         (one) => one.kind === "vote" && one.campaignType === "vote" && one.term === view.term,
       ),
   },
+  {
+    name: "forgets-its-term",
+    seed: 1,
+    find: "[record.term, record.votedFor]",
+    replace: "[0, null]",
+    rule: "Recover",
+    kind: "state",
+    probabilities: CRASHES,
+    when: ({ view }) => view.last > 0,
+  },
+  {
+    name: "counts-learners",
+    seed: 13,
+    find: "reachedByQuorum(this.#log.membership, (site) =>",
+    replace: `reachedByQuorum({
+      ...this.#log.membership,
+      voters: [...new Set([...this.#log.membership.voters, ...this.#log.membership.learners])],
+    }, (site) =>`,
+    rule: "Commit",
+    kind: "guard",
+    probabilities: CHANGES,
+    when: ({ view }, correct) => view.commit > correct.view.commit,
+  },
+  {
+    name: "loads-a-stale-snapshot",
+    find: "this.#begin({ index, term, membership, chunks }, base);",
+    replace: `this.#installed = this.#snapshot;
+      this.#begin({ index, term, membership, chunks }, base);`,
+    rule: "LoadSnapshot",
+    kind: "guard",
+    probabilities: SNAPSHOTS,
+  },
+  {
+    name: "applies-beyond-its-commit-index",
+    find: "slice(this.#applied, this.#commit);\n    this.#applied = this.#commit;",
+    replace: "slice(this.#applied, this.lastIndex);\n    this.#applied = this.lastIndex;",
+    rule: "Execute",
+    kind: "guard",
+  },
+  {
+    name: "skips-an-entry",
+    find: "slice(this.#applied, this.#commit);",
+    replace: "slice(Math.max(this.#applied, this.#commit - 2), this.#commit);",
+    rule: "Execute",
+    kind: "guard",
+  },
 ];
 
 const folder = temporaryFolder();
@@ -207,26 +253,68 @@ const expectRejection = async (
   throw new Error("no run shows the defect");
 };
 
+/** The correct Raft, and one whose node 0 has the defect. */
+const raftsWith = async (defect: Mutation & Pick<Defect, "options">) => {
+  const options = { ...SMALL, ...defect.options };
+  const file = copyOf(folder, "raft", defect).replace("/adapters/", "/");
+  const [correct, mutant]: [Raft, Raft] = [raft(options), (await import(file)).default(options)];
+  const start: Raft["start"] = (boot) => (boot.self === 0 ? mutant : correct).start(boot);
+  return { correct, log: { ...correct, start } };
+};
+
 describe("validate rejects, at the line that shows it, a Raft that", () => {
   it.each(DEFECTS)("$name", async (defect) => {
-    const options = { ...SMALL, ...defect.options };
-    const file = copyOf(folder, "raft", defect).replace("/adapters/", "/");
-    const [correct, mutant]: Raft[] = [raft(options), (await import(file)).default(options)];
-    const log: Raft = {
-      ...correct!,
-      start: (boot) => (boot.self === 0 ? mutant! : correct!).start(boot),
-    };
+    const { correct, log } = await raftsWith(defect);
     const schedule = { size: 3, ticks: TICKS, probabilities: defect.probabilities };
     await expectRejection(defect, (seed) => {
       const [{ texts }, expected] = [
         runOf(log, seed, schedule, LINES_MAX),
-        runOf(correct!, seed, schedule, LINES_MAX),
+        runOf(correct, seed, schedule, LINES_MAX),
       ];
       const at = texts.findIndex((text, index) => text !== expected.texts[index]);
       if (at === -1 || at === expected.texts.length || !texts[at]!.startsWith('{"node":0'))
         return null;
       const [lines, line] = [parsed(texts), JSON.parse(expected.texts[at]!) as Line];
       return (defect.when?.(lines[at]!, line, lines) ?? true) ? { lines, at } : null;
+    });
+  });
+
+  it("applies other commands than the leader has", async () => {
+    const { log } = await raftsWith({
+      name: "applies-other-commands",
+      find: "committed: log.takeCommitted(),",
+      replace: `committed: log.takeCommitted().map((one) =>
+        server.leadership === null ? { ...one, command: "another" } : one),`,
+    });
+    for (let seed = 1; seed < SEEDS_MAX; seed++) {
+      const lines = parsed(runOf(log, seed, { size: 3, ticks: TICKS }, LINES_MAX).texts);
+      const at = lines.findIndex(
+        ({ node, view, events = [] }) =>
+          node === 0 &&
+          view.role !== "leader" &&
+          events.some((one) => one.kind === "apply" && one.commands.length > 0),
+      );
+      if (at === -1) continue;
+      return expect((await validated(lines)).violation).toMatchObject({
+        property: "same-commands",
+        at: { file: "n0", line: at + 1 },
+      });
+    }
+    throw new Error("no run shows the defect");
+  });
+
+  /** No message shows the loss, since the node is alone. */
+  it("loses an entry that it has fsynced and applied", async () => {
+    const { log } = await raftsWith({
+      name: "loses-its-entries",
+      find: 'if (record.kind === "entries") this.#restoreEntries(record);',
+      replace: "",
+    });
+    const schedule = { size: 1, ticks: TICKS, probabilities: CRASHES };
+    await expectRejection({ seed: 1, rule: "Recover", kind: "guard" }, (seed) => {
+      const lines = parsed(runOf(log, seed, schedule, LINES_MAX).texts);
+      const at = lines.findIndex(({ seq }, index) => seq === 1 && index > 0);
+      return lines[at - 1]?.view.commit ? { lines: lines.slice(0, at + 1), at } : null;
     });
   });
 

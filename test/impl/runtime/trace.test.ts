@@ -34,10 +34,10 @@ describe("a trace", () => {
   });
 
   test("it tells commands apart without their bytes", () => {
-    const { text } = runOf("secret", "secret", "x".repeat(100_000), new Uint8Array(100_000));
+    const { text } = runOf("secret", "secret", "x".repeat(100_000), Buffer.alloc(100_000));
     const digests = [...text.matchAll(/"propose","command":(.*?)\}/g)].map(([, digest]) => digest);
     expect(digests.map((digest) => digests.indexOf(digest))).toEqual([0, 0, 2, 3]);
-    expect(text).not.toMatch(/secret|xxxx|AAAA/);
+    expect(text).not.toMatch(/secret|xxxx|AAAA|0,0,0,0/);
   });
 });
 
