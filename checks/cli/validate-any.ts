@@ -36,9 +36,11 @@ export const validateAny = async (
     paths.length === 0
       ? [...sourcesOf(logs as Logs, warn)]
       : logFilesOf(paths, false, warn).map((file) => logSourceOf(file, { warn }));
-  const chosen =
-    given.mapping ?? (await recognisedIn(sources, options.signal ?? new AbortController().signal));
-  const mapping = typeof chosen === "string" ? (await loadMapping(chosen)).mapping : chosen;
+  const { mapping: chosen, signal = new AbortController().signal } = given;
+  const mapping =
+    typeof chosen === "string"
+      ? (await loadMapping(chosen)).mapping
+      : (chosen ?? (await recognisedIn(sources, signal))?.mapping);
   const ofRun = options.nodes ? undefined : namesFor(mapping, nodesOfRun(paths));
   const report = await validateSources(model, sources, {
     ...options,

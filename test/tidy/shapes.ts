@@ -23,13 +23,14 @@ export function findCopiedShapes(files: readonly Code[]): string[] {
     .flatMap((file) => copiesIn(file.path, linesOf(file), models));
 }
 
-/** Indexes every window of consecutive lines by its token structure. */
+/** Indexes windows of consecutive lines by their token structure, except mere lists of fields. */
 function placesOf(files: readonly Code[]): ReadonlyMap<string, readonly Place[]> {
   const places = new Map<string, Place[]>();
   for (const code of files) {
     const lines = linesOf(code);
     for (let start = 0; start + LINES <= lines.length; start++) {
       const shape = shapeAt(lines, start);
+      if (!/[(=]/.test(shape)) continue;
       const place = { file: code.path, lines, start };
       places.set(shape, [...(places.get(shape) ?? []), place]);
     }
