@@ -18,7 +18,7 @@ interface Memory {
 
 /** Keeps the order of ids, and both parts legible. */
 const numberOf = ([incarnation, number]: Id | readonly number[]): number =>
-  incarnation! * 1e10 + number!;
+  incarnation * 1e10 + number;
 
 const inDoubtOf = ({ view }: Line): readonly number[] =>
   view.inDoubt.map((key) => numberOf(key.split(".").map(Number)));

@@ -127,8 +127,13 @@ export default (nodes = 4): LogMapping<Line, Replica, Memory> => ({
   nodes: serversOf(nodes).nodes,
   scenario: "restarts",
   parameters: {
-    ...{ nodes, traitors: 0, quorum: Math.floor((nodes + Math.floor((nodes - 1) / 3)) / 2) + 1 },
-    ...{ views: UNBOUNDED, slots: UNBOUNDED, window: 64, interval: 32 },
+    nodes,
+    traitors: 0,
+    quorum: Math.floor((nodes + Math.floor((nodes - 1) / 3)) / 2) + 1,
+    views: UNBOUNDED,
+    slots: UNBOUNDED,
+    window: 64,
+    interval: 32,
   },
   steps: (line, { before, memory: given }) => {
     if (before === undefined)
@@ -142,7 +147,11 @@ export default (nodes = 4): LogMapping<Line, Replica, Memory> => ({
   view: ({ view, phase, stable, accepted, committed, prepared, executed }) => {
     const low = stable?.slot ?? 0;
     return {
-      ...{ view, phase, low, prepared, last: Math.max(low, ...accepted.keys()) },
+      view,
+      phase,
+      low,
+      prepared,
+      last: Math.max(low, ...accepted.keys()),
       accepted: Object.fromEntries(accepted),
       committed: Object.fromEntries([...committed].map((slot) => [slot, accepted.get(slot)])),
       executed: Object.fromEntries(executed.slice(low).map((one, at) => [low + at + 1, one])),

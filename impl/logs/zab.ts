@@ -110,7 +110,7 @@ function* send({ sends = [] }: Line, { bases }: Memory): Generator<LogStep> {
   for (const { to, message } of sends)
     if (message.kind === "proposal") yield offer("SendTransactions", message.transaction.zxid);
     else if (message.kind === "commit") yield offer("SendCommitted", message.zxid);
-    else if (message.kind === "up-to-date" && BigInt(message.committed) > 0n)
+    else if (message.kind === "up-to-date" && Number(message.committed) > 0)
       yield offer("SendCommitted", message.committed);
     else if (message.kind === "snapshot")
       yield* [offer("SendTransactions", message.zxid), offer("SendCommitted", message.zxid)];
@@ -150,6 +150,6 @@ export default (servers = 3): LogMapping<Line, Server, Memory> => ({
     length: history.reduce((sum, { counter }) => sum + counter, 0),
   }),
   // Only the model's messages carry a whole history, and only its NewLeader a zxid.
-  shown: ({ history: _, ...fields }: { history?: unknown; epoch?: number }, tag) =>
-    tag === "NewLeader" ? { epoch: fields.epoch } : fields,
+  shown: (fields: { epoch?: number }, tag) =>
+    tag === "NewLeader" ? { epoch: fields.epoch } : { ...fields, history: undefined },
 });

@@ -90,7 +90,7 @@ const modelOf = ({ fire, initial, network }: Protocol): Model => {
     rules: { node: { A: ruleOf("A"), B: ruleOf("B"), T: ruleOf("T"), U: ruleOf("U") } },
     properties: {},
     scenarios: { only: { parameters: {}, network } },
-  } as never);
+  });
 };
 
 /** The messages in flight after the one at `at` is received. A queue loses those before it. */
@@ -171,7 +171,9 @@ const isExplained = (protocol: Protocol, logs: Line[][], undoes: boolean): boole
     if (nodes.every(({ next }, self) => next === logs[self]!.length)) return true;
     const texts = flight.map(({ from, to, tag, x }) => `${from}${to}${tag}${x}`);
     const sorted =
-      protocol.network === "fifo" ? texts.sort((a, b) => parseInt(a) - parseInt(b)) : texts.sort();
+      protocol.network === "fifo"
+        ? texts.toSorted((a, b) => parseInt(a) - parseInt(b))
+        : texts.toSorted();
     const key = JSON.stringify([nodes, protocol.network === "set" ? [...new Set(sorted)] : sorted]);
     if (seen.has(key) || seen.add(key).size > 3_000) return false;
     return nodes.some(({ state, next, unlogged }, self) => {

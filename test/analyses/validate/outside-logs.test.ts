@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Schema as S } from "@effect/schema";
 import { validate } from "../../../checks/index.ts";
-import { become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { int, vocabulary } from "../../../models/language/protocol.ts";
 import { put, register, validateNodes, write } from "./logs.ts";
 
 const verdictOf = async (logs: Record<string, readonly object[]>) =>
@@ -20,8 +20,8 @@ const modelOf = <State>(
     name: "ticker",
     source: "a test",
     population: () => ({ node: 1 }),
-    initial: { node: () => [become(first)] },
-    rules: { node: { Tick: (node: State) => tick(node) && become(tick(node)) } },
+    initial: { node: () => [{ state: first, sends: [] }] },
+    rules: { node: { Tick: (node: State) => tick(node) && { state: tick(node), sends: [] } } },
     properties: {},
     scenarios: { only: { parameters: {} } },
   } as never);

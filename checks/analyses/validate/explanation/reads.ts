@@ -9,7 +9,7 @@ import { optional } from "./optional.ts";
 /** Values that print longer than this are watched inside, since only a part of them can be shown. */
 const SMALL = 80;
 
-export interface Read {
+interface Read {
   /** The name under which the argument was watched, and its field that contains the value. */
   readonly of: string;
   readonly field: string;

@@ -154,7 +154,7 @@ export const matches = (logged: unknown, actual: unknown, names: Names): boolean
   if (actual instanceof Set)
     return matchInAnyOrder(logged instanceof Set ? [...logged] : logged, actual, names);
   if (Array.isArray(logged)) return matchInAnyOrder(logged, Object.entries(actual), names);
-  return isPlainObject(logged) && differingField(logged, actual as Fields, names) === null;
+  return isPlainObject(logged) && matchFields(logged, actual as Fields, names);
 };
 
 const matchInOrder = (logged: readonly unknown[], actual: readonly unknown[], names: Names) => {
@@ -173,15 +173,14 @@ const matchInAnyOrder = (logged: unknown, collection: Iterable<unknown>, names: 
   );
 };
 
-/** The first logged field that does not describe the model's; null if there is none. */
-export const differingField = (logged: Fields, actual: Fields, names: Names): string | null => {
+const matchFields = (logged: Fields, actual: Fields, names: Names): boolean => {
   for (const name in logged) {
     const value = logged[name];
     if (value === undefined || value === actual[name]) continue;
     if (!matches(value, actual[name in actual ? name : (names.get(name) ?? name)], names))
-      return name;
+      return false;
   }
-  return null;
+  return true;
 };
 
 /** Whether each of `some` fits another one of `others`: bipartite matching by augmenting paths. */

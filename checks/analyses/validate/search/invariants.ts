@@ -71,9 +71,16 @@ export class Invariants {
     for (const { name, observer } of this.#checked) {
       const { seen, before, readsInbox } = observer;
       if (readsInbox || (seen === before && !isInitial)) continue;
-      const { kind, holds } = this.#instance.model.properties[name]!;
+      const property = this.#instance.model.properties[name]!;
+      const { kind } = property;
       if (kind === "alwaysStep" && isInitial) continue;
-      if (!evaluateOnce(holds, kind === "always" ? [seen] : [before, seen], `property ${name}`))
+      if (
+        !evaluateOnce(
+          (...all) => property.holds(...all),
+          kind === "always" ? [seen] : [before, seen],
+          `property ${name}`,
+        )
+      )
         return name;
     }
     return null;

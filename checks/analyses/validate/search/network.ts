@@ -215,9 +215,10 @@ export class Network {
 
   #find(envelope: Envelope): Message | undefined {
     const { from, to, tag, payload, hash } = envelope;
-    return this.#channels
-      [to]![from]!.byHash.get(hash)
-      ?.find((one) => one.envelope.tag === tag && equal(one.envelope.payload, payload));
+    const messages = this.#channels[to]![from]!.byHash.get(hash);
+    return messages?.find(
+      (one) => one.envelope.tag === tag && equal(one.envelope.payload, payload),
+    );
   }
 }
 

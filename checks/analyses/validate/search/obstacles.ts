@@ -39,7 +39,7 @@ export const obstaclesOf = (
 ): readonly Obstacle[] => {
   const undoneSend = (to: number, { handler, from, fields }: Step): Obstacle["undone"] => {
     const senders = from === null ? run.nodes : [run.nodes[from]!];
-    for (const undoing of senders.flatMap(({ undoings }) => undoings).reverse()) {
+    for (const undoing of senders.flatMap(({ undoings }) => undoings).toReversed()) {
       const send = undoing.sends.find(
         ({ envelope }) =>
           envelope.to === to &&

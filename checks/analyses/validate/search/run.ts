@@ -146,7 +146,7 @@ export class Run {
     let fork = target;
     for (; !this.#contains(fork); fork = fork.parent!) forward.push(fork);
     while (this.tip !== fork) this.#revert();
-    for (const point of forward.reverse()) this.#apply(point);
+    for (const point of forward.toReversed()) this.#apply(point);
     if (target.depth >= this.nodes.length && target.violation === null)
       this.#invariants.skipTo({ nodes: this.nodes, history: target.history });
   }

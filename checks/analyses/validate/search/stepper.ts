@@ -147,9 +147,9 @@ export class Stepper {
 
   /** Receives the messages of a path's steps for a moment, so that its next step cannot take them. */
   #receive(taken: readonly Taken[]): readonly Receipt[] {
-    let receipts: readonly Receipt[] = NONE;
+    const receipts: Receipt[] = [];
     for (const { received } of taken)
-      if (received !== null) receipts = [...receipts, this.#network.receive(received)];
+      if (received !== null) receipts.push(this.#network.receive(received));
     return receipts;
   }
 

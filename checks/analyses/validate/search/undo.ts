@@ -50,7 +50,7 @@ export const undoingMoves = (
             return lost.slice(0, count);
           },
           get steps() {
-            return undone.slice(0, depth).reverse();
+            return undone.slice(0, depth).toReversed();
           },
         };
         found.push({ from: parent, move: { ...path, node, line, undoes } });
