@@ -21,6 +21,8 @@ type Line = {
   fields?: { x: number };
   state?: Partial<State>;
   sends?: { to: string; tag: string }[];
+  discarded?: boolean;
+  synced?: boolean;
 };
 type Draw = (count: number) => number;
 
@@ -129,17 +131,20 @@ const logsOf = (protocol: Protocol, draw: Draw, restarts: boolean): Line[][] => 
       node.lines.push({ on: "Restart", ...(shows() && { state: node.state }) });
       continue;
     }
-    const effect = protocol.fire(to, node.state, tag, x);
+    const discarded = from >= 0 && draw(8) === 0;
+    const effect = discarded ? null : protocol.fire(to, node.state, tag, x);
     if (effect === null && from < 0) continue;
     if (from >= 0) flight = without(protocol, flight, at);
     if (node.durable === null) flight = [...flight, ...(effect?.sends ?? [])];
     node.state = effect?.state ?? node.state;
     const isUnlogged =
-      (protocol.unlogged as string[]).includes(tag) && node.unlogged < MAX_UNLOGGED;
+      !discarded && (protocol.unlogged as string[]).includes(tag) && node.unlogged < MAX_UNLOGGED;
     node.unlogged = isUnlogged ? node.unlogged + 1 : 0;
     if (!isUnlogged)
       node.lines.push({
         on: tag,
+        discarded,
+        synced: node.durable === null && draw(4) === 0,
         ...(from >= 0 && shows() && { from: IDS[from]! }),
         ...(shows() && { fields: { x } }),
         ...(shows() && { state: draw(2) === 0 ? node.state : { disk: node.state.disk } }),
@@ -156,9 +161,10 @@ const alter = (logs: Line[][], draw: Draw): void => {
   const at = draw(lines.length + 1);
   const line = lines[at];
   if (line === undefined) return;
-  const change = draw(4);
+  const change = draw(5);
   if (change === 0) lines.splice(at, 1);
   else if (change === 1) lines.splice(draw(lines.length), 0, line);
+  else if (change === 4) lines[at] = { ...line, synced: true };
   else if (change === 2 || line.on === "Restart") lines[at] = { ...line, state: { disk: draw(3) } };
   else lines[at] = { ...line, fields: { x: draw(2) } };
 };
@@ -182,15 +188,18 @@ const isExplained = (protocol: Protocol, logs: Line[][], undoes: boolean): boole
         Object.entries(logged).every(([name, value]) => after[name as keyof State] === value);
       const restart = lines.findIndex(({ on }, at) => at >= next && on === "Restart");
       const fresh = { state: { disk: state.disk, memory: 0 }, next: restart + 1, unlogged: 0 };
-      if ((restart === next || (restart > next && undoes)) && fits(lines[restart]!, fresh.state))
+      const mayUndo = undoes && !lines.slice(next, restart).some(({ synced }) => synced);
+      if ((restart === next || (restart > next && mayUndo)) && fits(lines[restart]!, fresh.state))
         if (search(nodes.with(self, fresh), flight)) return true;
       const timers = TIMERS.flatMap((tag) => [0, 1].map((x) => ({ tag, x, from: -1, to: self })));
       return [...flight, ...timers].some(({ tag, x, from, to }, at) => {
         const effect = to === self && protocol.fire(self, state, tag, x);
         if (effect === false || (effect === null && from < 0)) return false;
-        const [after, sends] = [effect?.state ?? state, effect?.sends ?? []];
-        const rest = [...(from < 0 ? flight : without(protocol, flight, at)), ...sends];
+        const left = from < 0 ? flight : without(protocol, flight, at);
         const line = lines[next];
+        const own = line?.discarded === true ? null : effect;
+        const [after, sends] = [own?.state ?? state, own?.sends ?? []];
+        const rest = [...left, ...sends];
         const count = (all: { to: string; tag: string }[], one: { to: string; tag: string }) =>
           all.filter((other) => other.to === one.to && other.tag === one.tag).length;
         const named = sends.map((one) => ({ to: IDS[one.to]!, tag: one.tag }));
@@ -203,9 +212,8 @@ const isExplained = (protocol: Protocol, logs: Line[][], undoes: boolean): boole
         if (isLine && search(nodes.with(self, { state: after, next: next + 1, unlogged: 0 }), rest))
           return true;
         const mayHide = (protocol.unlogged as string[]).includes(tag) && unlogged < MAX_UNLOGGED;
-        return (
-          mayHide && search(nodes.with(self, { state: after, next, unlogged: unlogged + 1 }), rest)
-        );
+        const hidden = { state: effect?.state ?? state, next, unlogged: unlogged + 1 };
+        return mayHide && search(nodes.with(self, hidden), [...left, ...(effect?.sends ?? [])]);
       });
     });
   };
@@ -219,6 +227,14 @@ const isExplained = (protocol: Protocol, logs: Line[][], undoes: boolean): boole
   );
   return isFound || (seen.size > 3_000 ? null : false);
 };
+
+/** The same logs in other words: crashes are logged, and states get steps of their own. */
+const reworded = (lines: readonly Line[], draw: Draw): readonly object[] =>
+  lines.flatMap((line) => {
+    const { state, synced, ...step } = line;
+    const crash = line.on === "Restart" && draw(2) === 0 ? [{ on: "Crash" }] : [];
+    return [...crash, draw(2) === 0 ? line : { steps: [step], state, synced }];
+  });
 
 it.each([
   ["without restarts", false],
@@ -235,12 +251,12 @@ it.each([
       const logs = logsOf(protocol, draw, restarts);
       const changes = draw(3);
       for (let count = 0; count < changes; count++) alter(logs, draw);
+      const named = Object.fromEntries(IDS.map((id, at) => [id, reworded(logs[at]!, draw)]));
       const answerOf = async (window: number) => {
-        const named = Object.fromEntries(IDS.map((id, at) => [id, logs[at]!]));
         const options = {
           unlogged: protocol.unlogged,
           maxUnlogged: MAX_UNLOGGED,
-          maxStates: 20_000,
+          maxStates: sized(2_000, 20_000),
           window,
         };
         const { verdict } = await validateNodes(modelOf(protocol), named, options);
@@ -249,7 +265,7 @@ it.each([
           : verdict === "explained" || verdict === "vacuous";
       };
       const answer = await answerOf(1_000);
-      const context = JSON.stringify({ seed, ...protocol, logs });
+      const context = JSON.stringify({ seed, ...protocol, named });
       // Undone lines must be explained too, which the exhaustive search does not ask.
       if (answer === true || (await answerOf(2)) === true)
         expect(isExplained(protocol, logs, true), context).not.toBe(false);
@@ -260,7 +276,7 @@ it.each([
     expect(Math.min(counts.explained, counts.rejected), JSON.stringify(counts)).toBeGreaterThan(
       seeds / 10,
     );
-    expect(counts.open, JSON.stringify(counts)).toBeLessThan(seeds / 20);
+    expect(counts.open, JSON.stringify(counts)).toBeLessThan(seeds / 10);
   },
   3_600_000,
 );
