@@ -86,6 +86,16 @@ describe("an initial state in the log", () => {
       expect((await validate(register, lines, { mapping })).verdict).toBe(verdict);
   });
 
+  it("applies only from its line on, if that is late in an ordered log", async () => {
+    const lines = [
+      { node: "writer", initial: { sent: 5, acked: 5 } },
+      { node: "writer", ...write },
+      { node: "store", initial: { value: 5 } },
+    ];
+    const { verdict } = await validate(register, lines, { mapping: { ordered: true } });
+    expect(verdict).toBe("violated");
+  });
+
   it("follows no unlogged step, whose effect it would erase", async () => {
     const all = { writer: [{ initial: { sent: 0 } }], store: [put(1), put(1)] };
     expect((await validateNodes(register, all, { unlogged: ["Write"] })).verdict).toBe(
