@@ -61,8 +61,15 @@ export interface ValidateReport extends Stop {
   /** What the verdict takes for granted, such as `any message may be lost`. */
   readonly assumptions: readonly string[];
   readonly lines: LineCounts;
-  /** The nodes that have a log, with their numbers of lines. */
-  readonly nodes: readonly { readonly node: string; readonly lines: number }[];
+  /** The nodes that have a log. */
+  readonly nodes: readonly {
+    readonly node: string;
+    /** The log's name for it. */
+    readonly name: string;
+    readonly lines: number;
+    /** The fields of its state that any line gives. */
+    readonly compared: readonly string[];
+  }[];
   readonly rules: readonly RuleUse[];
   readonly properties: readonly InvariantReport[];
   /** The violated invariant, and the line at which it first fails. */

@@ -125,7 +125,14 @@ const UNBOUNDED = 1_000_000_000;
 
 export default (nodes = 4): LogMapping<Line, Replica, Memory> => ({
   nodes: serversOf(nodes).nodes,
-  scenario: "restarts",
+  scenario: "duplicates",
+  // A replica records all of its state before it sends.
+  durable: {
+    replica:
+      "view phase executed stable accepted committed prepared prepares commits checkpoints changes".split(
+        " ",
+      ),
+  },
   parameters: {
     nodes,
     traitors: 0,

@@ -166,7 +166,11 @@ const participant = rules.participant({
 
 const logs = observe({
   coordinator: ({ commits }) => [...commits.keys()],
-  participant: (node) => node,
+  participant: ({ floor, inDoubt, committed }) => ({
+    floor,
+    inDoubt: [...inDoubt],
+    committed: [...committed],
+  }),
 });
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
@@ -189,10 +193,10 @@ export default model({
     /** Once a participant has committed, every other has too, or has forgotten, or is in doubt. */
     atomicity: always(logs, ({ participant }) =>
       participant
-        .flatMap(({ committed }) => [...committed])
+        .flatMap(({ committed }) => committed)
         .every((id) =>
           participant.every(
-            (one) => one.committed.has(id) || id < one.floor || one.inDoubt.has(id),
+            (one) => one.committed.includes(id) || id < one.floor || one.inDoubt.includes(id),
           ),
         ),
     ),
@@ -200,19 +204,21 @@ export default model({
     "presumption-holds": always(logs, ({ coordinator: [commits], participant }) =>
       participant
         .flatMap(({ floor, inDoubt }) => [...from(floor, inDoubt)])
-        .every((id) => commits!.includes(id) || !participant.some((one) => one.committed.has(id))),
+        .every(
+          (id) => commits!.includes(id) || !participant.some((one) => one.committed.includes(id)),
+        ),
     ),
     /** No participant's floor passes a commit that awaits an acknowledgement. */
     "floor-is-finished": always(logs, ({ coordinator: [commits], participant }) =>
       commits!.every((id) => participant.every(({ floor }) => floor <= id)),
     ),
     commits: sometimes(logs, ({ participant }) =>
-      participant.every(({ committed }) => committed.size > 0),
+      participant.every(({ committed }) => committed.length > 0),
     ),
     "forgets-a-commit": sometimes(
       logs,
       ({ participant }) =>
-        participant.some(({ committed }) => committed.has(1)) &&
+        participant.some(({ committed }) => committed.includes(1)) &&
         participant.some(({ floor }) => floor > 1),
     ),
   },

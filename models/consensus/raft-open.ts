@@ -575,7 +575,7 @@ export default model({
   defaults: { voters: ({ servers }) => servers, effective: () => "appended", entries: () => 1 },
   initial: {
     server: ({ everyone, parameters: { voters, effective } }) =>
-      setsOf(voters, everyone).map((founders) =>
+      setsOf(Math.min(voters, everyone.length), everyone).map((founders) =>
         become({
           ...following,
           term: 0,

@@ -314,12 +314,11 @@ export default model({
       parameters: { nodes: 3, traitors: 0, views: 2, slots: 1, requests: 1 },
       expect: { verdict: "holds-within-bounds", states: 6_463 },
     },
-    /** A replica that restarts with all that it has recorded is still loyal. */
-    restarts: {
+    /** Any message may arrive more than once, as when replicas retransmit. */
+    duplicates: {
       parameters: { nodes: 3, traitors: 0, views: 1, slots: 1, requests: 1 },
       network: "set",
-      faults: { crash: 1, restart: 1 },
-      expect: { verdict: "holds-within-bounds", states: 1_370 },
+      expect: { verdict: "holds-within-bounds", states: 274 },
     },
     /**
      * Two loyal replicas and a traitor, with each Byzantine message delivered as a separate step.

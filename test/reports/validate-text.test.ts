@@ -35,6 +35,7 @@ describe("the text of validate", () => {
         A run of the model does what the logs say. Other executions may differ.
 
       lines      9 read (writer 5, store 4), 9 explained, 1 of them undone by restarts, 0.00 s
+      compared   value
       exercised  4 of 8 rules: writer.Stored 2, writer.Write 3, store.Restart 1, store.Put 2
       never      writer.Restart, writer.Resend, writer.Skip, store.Read
       holds      after every step: stored and rising
@@ -124,7 +125,7 @@ describe("the text of validate", () => {
   });
 
   it("says what to do about logs that check nothing", async () => {
-    expect(await unwrapped({})).toMatch(/vacuous The logs have no line .* give --mapping/);
+    expect(await unwrapped({})).toMatch(/vacuous The logs have no line .* or a --mapping/);
     expect(await unwrapped({ store: [{ state: { value: 0 } }] })).toMatch(
       /vacuous No line made a rule .* in its field "on"/,
     );

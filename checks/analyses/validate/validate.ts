@@ -15,7 +15,7 @@ import { assumptionsOf } from "./explanation/assumptions.ts";
 import { rejectionOf } from "./explanation/rejection.ts";
 import { violationExcerpt } from "./explanation/violation.ts";
 import { Feed } from "./lines/feed.ts";
-import { boundsOf, type Setup, setupOf } from "./lines/setup.ts";
+import { boundsOf, logNameOf, type Setup, setupOf } from "./lines/setup.ts";
 import { Invariants } from "./search/invariants.ts";
 import { Search } from "./search/search.ts";
 
@@ -144,9 +144,14 @@ class Validation {
       verdict,
       assumptions: assumptionsOf(parts.setup, parts.logs),
       lines: this.#lines(),
-      nodes: parts.logs.flatMap((log) =>
-        log.length > 0 ? [{ node: log.node.id, lines: log.length }] : [],
-      ),
+      nodes: parts.logs
+        .filter(({ length }) => length > 0)
+        .map(({ node: one, length, stateFields }) => ({
+          node: one.id,
+          name: logNameOf(parts.setup, one) ?? one.id,
+          lines: length,
+          compared: [...stateFields.keys()].filter((field) => stateFields.get(field)),
+        })),
       rules: this.#coverage.rules,
       properties: this.#invariants.report(violation?.property ?? null, verdict === "explained"),
       violation: violation && { property: violation.property, at },

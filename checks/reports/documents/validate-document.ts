@@ -56,7 +56,12 @@ export const ValidateDocument = S.Struct({
   lines: S.Struct({ read: count, explained: count, undone: count, skipped: count }).annotations({
     description: "`explained` includes `undone`; `skipped` counts the lines of other loggers.",
   }),
-  nodes: S.Array(S.Struct({ node: S.String, lines: count })),
+  nodes: S.Array(
+    S.Struct({ node: S.String, name: S.String, lines: count, compared: Texts }),
+  ).annotations({
+    description:
+      "`name` is the log's name for a node; `compared` the fields of its state that lines give.",
+  }),
   rules: S.Array(
     S.Struct({ name: S.String, logged: count, unlogged: count, ignored: count }),
   ).annotations({

@@ -133,15 +133,20 @@ const adviceOf = (report: ValidateReport): readonly string[] => {
   const { verdict, stopped, lines, rules } = report;
   if (verdict === "vacuous") {
     if (lines.read === 0)
-      return ['Each line needs the fields "node" and "on". For another format, give --mapping.'];
+      return [
+        'Each line needs the fields "node" and "on", or a --mapping whose node(line) finds its node.',
+      ];
     return rules.some(({ ignored }) => ignored > 0)
       ? ["The model ignored every message that was received. Log the timers and requests too."]
       : ['Name the message, timer or request of each line in its field "on", or in the mapping.'];
   }
   const option = stopped === null ? undefined : OPTIONS[stopped];
-  const narrower = "log more fields and allow fewer unlogged steps, which leaves less to search";
+  const narrower =
+    stopped === "states" || stopped === "depth"
+      ? ", or log more fields and allow fewer unlogged steps, which leaves less to search"
+      : "";
   return [
-    ...(option === undefined ? [] : [`Raise ${option}, or ${narrower}.`]),
+    ...(option === undefined ? [] : [`Raise ${option}${narrower}.`]),
     ...unloggedAdvice(report),
   ];
 };
@@ -181,8 +186,14 @@ const rowsOf = (report: ValidateReport): readonly Row[] => {
     secondsText(seconds),
   ];
   const isWhole = verdict === "explained" || verdict === "vacuous";
+  const names = nodes.flatMap(({ node, name }) => (name === node ? [] : `${node} is ${name}`));
+  const compared = [...new Set(nodes.flatMap((node) => node.compared))].join(", ");
   return [
     ["lines", counts.join(", ")],
+    ...(names.length === 0 ? [] : [["names", `in the log, ${names.join(", ")}`] as const]),
+    ...(verdict === "explained"
+      ? [["compared", compared || "no field of the state"] as const]
+      : []),
     ...(isWhole ? [...ruleRows(report), ...propertyRows(report)] : []),
     ["assumes", assumptions.join("; ")],
   ];

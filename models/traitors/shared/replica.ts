@@ -121,7 +121,6 @@ export const { model, observe, rules, to } = vocabulary({
   roles: {
     replica: {
       state: Replica,
-      durable: Object.keys(start) as (keyof Replica)[],
       ordered: "replicas are primary in turn",
       requests: { Request: { request: ClientRequest } },
       timers: { Timeout: {} },

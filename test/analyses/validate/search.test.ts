@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { validateSources } from "../../../checks/analyses/validate/validate.ts";
 import type { ValidateOptions } from "../../../checks/results/validate-report.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
+import ring from "../../../models/elections/chang-roberts.ts";
 import { put, register, restart, rounds, sourceOf, stored, validateNodes, write } from "./logs.ts";
 
 /** The verdict, and the place and kinds of a rejection. */
@@ -22,6 +23,18 @@ describe("a log with complete fields", () => {
       "store.Put",
     ]);
     expect(report.properties.map(({ status }) => status)).toEqual(["holds", "holds"]);
+  });
+
+  it("reports the log's names and the compared fields, and one that a mapping never sets", async () => {
+    const steps = () => [{ on: "Write", state: { sent: 1, acked: undefined } }];
+    const report = await validateNodes(register, { w: [{}] }, { mapping: { nodes: ["w"], steps } });
+    expect(report.nodes).toEqual([{ node: "writer", name: "w", lines: 1, compared: ["sent"] }]);
+    expect(report.assumptions).toContain(
+      "acked is not compared, since it is undefined in every line",
+    );
+    await expect(validateNodes(register, { w: [put(1)] }, { nodes: ["w"] })).rejects.toThrow(
+      "in nodes, w stands for writer",
+    );
   });
 
   it.each([
@@ -98,6 +111,16 @@ describe("a restart", () => {
     const writer = [write, { on: "Resend" }, stored(1)];
     const store = [put(1), { on: "Read" }, { on: "Read" }, { on: "Read" }, restart(0), put(1)];
     expect(await outcomeOf({ writer, store })).toBe("explained");
+  });
+
+  it("of a role without durable fields is rejected, unless the mapping names some", async () => {
+    const logs = { node1: [{ on: "Start" }, { on: "Restart" }] };
+    const verdictOf = async (mapping = {}) =>
+      (await validateNodes(ring, logs, { mapping })).verdict;
+    expect(await verdictOf()).toBe("not-explained");
+    expect(await verdictOf({ durable: { node: ["phase"] } })).toBe("explained");
+    await expect(verdictOf({ durable: { node: ["phse"] } })).rejects.toThrow("phse");
+    await expect(verdictOf({ durable: { nod: [] } })).rejects.toThrow("nod");
   });
 
   it("undoes a part of a line", async () => {

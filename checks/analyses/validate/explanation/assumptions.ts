@@ -17,6 +17,10 @@ export const assumptionsOf = (
 ): readonly string[] => {
   // A mapping that sets the number of nodes may provide more than a system has.
   const silent = mapping.parameters ? [] : logs.filter(({ length }) => length === 0);
+  const fields = logs.flatMap(({ stateFields }) => [...stateFields]);
+  const unset = [...new Set(fields.map(([name]) => name))].filter(
+    (name) => !fields.some(([other, isGiven]) => other === name && isGiven),
+  );
   const messages = instance.nodes.flatMap(({ receives }) => receives);
   const kinds = groupedBy(messages, deliveryOf);
   const tagsOf = (some: readonly Message[]) => [...new Set(some.map(({ tag }) => tag))].join(", ");
@@ -29,6 +33,7 @@ export const assumptionsOf = (
     ...(logs.some(({ isStartGiven }) => isStartGiven)
       ? ["the initial state in the log is taken on trust"]
       : []),
+    ...unset.map((name) => `${name} is not compared, since it is undefined in every line`),
     ...(silent.length > 0
       ? [`no line is from ${silent.map(({ node }) => node.id).join(", ")}`]
       : []),

@@ -15,7 +15,7 @@ import { optional } from "./optional.ts";
 import { claimed, entriesOf, pastOf, placeText } from "./past.ts";
 import { unsentOf, type Wait } from "./unsent.ts";
 
-const MAX_LOGGED = 300;
+const MAX_LOGGED = 600;
 
 /** The run must be at the point where the obstacle stopped it. */
 export const rejectionOf = (

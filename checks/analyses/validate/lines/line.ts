@@ -50,6 +50,8 @@ export class NodeLog {
   isEnded = false;
   /** Whether a line gives the state in which the node starts. */
   isStartGiven = false;
+  /** For each field of the state that a step names: whether any gives it a value. */
+  readonly stateFields = new Map<string, boolean>();
   /** The index of the last line that restarts the node; -1 if there is none. */
   lastRestart = -1;
   readonly #lines: Line[] = [];

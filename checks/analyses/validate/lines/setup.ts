@@ -1,7 +1,9 @@
 /** What stays fixed while a log is validated: the model's instance, the mapping and the bounds. */
 import { equal, type Model } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
-import { type Choice, type Instance, instanceOf } from "../../../model/instance.ts";
+import { refuseUnknown } from "../../../model/amounts.ts";
+import { type Choice, type Instance, instanceOf, type Node } from "../../../model/instance.ts";
+import { refuseUnknownFields } from "../../../model/restarts.ts";
 import type { LogMapping } from "../../../results/log.ts";
 import { REDUCTIONS } from "../../../results/trace.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
@@ -31,12 +33,13 @@ export const boundsOf = (options: ValidateOptions): Setup["bounds"] => {
 /** @throws UsageError for an unknown name, or a model that logs cannot follow */
 export const setupOf = (model: Model, scenario: string, options: ValidateOptions): Setup => {
   const mapping = (options.mapping ?? {}) as Setup["mapping"];
-  const instance = recentInstanceOf(model, {
+  const declared = recentInstanceOf(model, {
     scenario,
     ...(options.bug !== undefined && { bug: options.bug }),
     parameters: { ...mapping.parameters, ...options.parameters },
     without: REDUCTIONS,
   });
+  const instance = withDurableOf(mapping, declared);
   if (instance.inRounds)
     throw new UsageError(`${model.name} runs in synchronous rounds, which logs cannot follow`);
   const bounds = boundsOf(options);
@@ -44,6 +47,17 @@ export const setupOf = (model: Model, scenario: string, options: ValidateOptions
   const names = namesOf(instance, (options.nodes ?? mapping.nodes ?? []).map(String));
   const unlogged = selectHandlers(handlers, bounds.unlogged);
   return { instance, mapping, names, handlers, unlogged, bounds };
+};
+
+const withDurableOf = ({ durable = {} }: Setup["mapping"], instance: Instance): Instance => {
+  const roles = instance.nodes.filter((node) => node.durable.length === 0).map(({ role }) => role);
+  refuseUnknown("durable, roles without durable fields", Object.keys(durable), [...new Set(roles)]);
+  const nodes = instance.nodes.map((node) => {
+    const fields = durable[node.role] ?? node.durable;
+    refuseUnknownFields(node.role, node.shape, fields, {});
+    return { ...node, durable: fields };
+  });
+  return { ...instance, nodes };
 };
 
 const recent = new WeakMap<Model, { readonly choice: Choice; readonly instance: Instance }>();
@@ -78,6 +92,10 @@ export const addName = ({ instance, names }: Setup, name: string): void => {
     throw new UsageError(`node ${name} is one too many: the model has ${everyone.length} nodes`);
   names.set(name, id);
 };
+
+/** The log's own name for a node; undefined if it has none. */
+export const logNameOf = ({ names }: Setup, { id }: Node): string | undefined =>
+  [...names].find(([name, other]) => other === id && name !== id)?.[0];
 
 /** Calls a function of the mapping. @throws UsageError if it throws */
 export const callMapping = <T>(name: string, call: () => T): T => {

@@ -24,7 +24,7 @@ import {
   type NodeLog,
   type Step,
 } from "./line.ts";
-import { addName, callMapping, type Setup } from "./setup.ts";
+import { addName, callMapping, logNameOf, type Setup } from "./setup.ts";
 import { checkedValueOf, countOf, type Fields, fieldsOf, hashOf, nodeOf } from "./values.ts";
 
 const STEP_KEYS = ["on", "from", "fields", "sends", "state", "synced", "discarded", "initial"];
@@ -72,6 +72,19 @@ const nodeNamed = ({ instance, names }: Setup, name: unknown, path: string): Nod
   if (typeof name !== "string" && typeof name !== "number") throw wrong(path, "a node", name);
   const unknown = unknownName("node", String(name), [...names.keys()]);
   throw new UsageError(`${unknown}; set the model's parameters, or list the log's names in nodes`);
+};
+
+/** Says which node the log's name stands for, since the names may be listed in the wrong order. */
+const unknownTag = (
+  setup: Setup,
+  node: Node,
+  what: string,
+  tag: string,
+  known: readonly string[],
+) => {
+  const name = logNameOf(setup, node);
+  const hint = name === undefined ? "" : `; in nodes, ${name} stands for ${node.id}`;
+  return new UsageError(unknownName(what, tag, known, { of: node.role }) + hint);
 };
 
 const wrong = (path: string, expected: string, actual: unknown): UsageError =>
@@ -215,7 +228,7 @@ export class Translator {
     if (handler === null && countOf(given) > 0) throw new UsageError("fields: the step has no on");
     const fields = handler === null ? NO_FIELDS : this.#fieldsOf(handler, given);
     const state = step.state ?? undefined;
-    if (state !== undefined) expectKeys("state", state, this.#stateFields ?? Object.keys(state));
+    if (state !== undefined) this.#noteFields(objectAt("state", state));
     if (typeof (step.synced ?? false) !== "boolean")
       throw wrong("synced", "true or false", step.synced);
     return {
@@ -228,6 +241,15 @@ export class Translator {
       state: state && this.#withPairs(state),
       isSynced: step.synced === true || handler?.kind === "start",
     };
+  }
+
+  #noteFields(state: Fields): void {
+    const { stateFields } = this.#log;
+    for (const name in state) {
+      if (stateFields.get(name) === true) continue;
+      expectKeys("state", { [name]: null }, this.#stateFields ?? [name]);
+      stateFields.set(name, state[name] !== undefined);
+    }
   }
 
   /** An object may omit fields, but a map must be whole, as a list of pairs always is. */
@@ -260,13 +282,13 @@ export class Translator {
     if (initial !== undefined) return this.#initial(objectAt("initial", initial));
     if (on === undefined || on === null) return null;
     if (typeof on !== "string") throw wrong("on", "text", on);
-    const { index, id, role } = this.#node;
+    const { index, id } = this.#node;
     const handlers = this.#setup.handlers[index]!;
     const handler = handlers.get(on);
     if (handler === undefined) {
       const isJoint = this.#setup.instance.joint.some(({ tag }) => tag === on);
       if (isJoint) throw new UsageError(`${on} is a joint step, which logs cannot follow`);
-      throw new UsageError(unknownName("event", on, [...handlers.keys()], { of: role }));
+      throw unknownTag(this.#setup, this.#node, "event", on, [...handlers.keys()]);
     }
     if (handler.kind === "restart" && at > 0)
       throw new UsageError("Restart must be the first step of its line");
@@ -304,13 +326,16 @@ export class Translator {
 
   #sendOf(send: LogSend): ExpectedSend {
     expectKeys("a send", send, ["to", "tag", "fields"]);
-    const { index, role, receives } = nodeNamed(this.#setup, send.to, "to");
+    const receiver = nodeNamed(this.#setup, send.to, "to");
+    const { index, receives } = receiver;
     const { tag } = send;
     if (typeof tag !== "string") throw wrong("tag", "text", tag);
     const handler = this.#setup.handlers[index]!.get(tag);
     if (handler?.kind !== "message") {
       const tags = receives.map((message) => message.tag);
-      throw new UsageError(`sends: ${unknownName("message", tag, tags, { of: role })}`);
+      throw new UsageError(
+        `sends: ${unknownTag(this.#setup, receiver, "message", tag, tags).message}`,
+      );
     }
     const fields = this.#fieldsOf(handler, objectAt("fields", send.fields ?? NO_FIELDS));
     return { to: index, tag, fields };
