@@ -33,6 +33,7 @@ const [command, ...words] = process.argv.slice(2);
 if (command === "linearize" && !words.some((word) => /\.[cm]?[jt]s$/.test(word)))
   (await import("./small-memory.ts")).preferSmallMemory(words);
 else watchInterrupts();
+if (command === "validate") (await import("./small-memory.ts")).limitHeapGrowth();
 
 reportUnexpectedExits();
 exitOnClosedPipe(process.stdout);

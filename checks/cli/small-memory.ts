@@ -1,4 +1,4 @@
-/** Tunes V8 for a small memory footprint, for commands whose data is smaller than V8's overhead. */
+/** Tunes V8 for a small memory footprint, for commands whose live data is small. */
 import { statSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 
@@ -21,6 +21,9 @@ export const preferSmallMemory = (args: readonly string[]): void => {
   // Makes V8 collect the old generation sooner.
   setFlagsFromString("--optimize-for-size");
 };
+
+/** By default, V8 lets a heap grow to four times its live data before it collects again. */
+export const limitHeapGrowth = (): void => setFlagsFromString("--heap-growing-percent=80");
 
 /** The size of the input that an argument names; infinite if only reading it would tell. */
 const bytesOf = (word: string): number => {

@@ -12,7 +12,7 @@ export interface ValidateOptions extends LogOptions {
   readonly properties?: readonly string[] | undefined;
   /**
    * How far back the check looks: the lines whose explanation it may revise or that a restart may
-   * undo, and the sends that it keeps for each pair of nodes. Default: 10,000.
+   * undo, and for which it keeps a send that was received or overtaken. Default: 10,000.
    */
   readonly window?: number | undefined;
   /** The maximum number of rule calls in search of one more explained line. Default: 1,000,000. */

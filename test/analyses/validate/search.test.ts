@@ -210,6 +210,14 @@ describe("a log longer than the window", () => {
     );
   });
 
+  it("forgets an old send, and says so when a duplicate of it arrives", async () => {
+    const { writer, store } = rounds(30);
+    const logs = { writer, store: [...store, put(1)] };
+    expect(await outcomeOf(logs, { scenario: "set" })).toBe("explained");
+    const { rejection } = await validateNodes(register, logs, { ...options, scenario: "set" });
+    expect(rejection?.reasons[0]?.text).toContain("had left the window");
+  });
+
   it("keeps the sends of a node that never waits", async () => {
     const { store } = rounds(500);
     const slow = store.flatMap((line) => [line, { on: "Read" }, { on: "Read" }]);

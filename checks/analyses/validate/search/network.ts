@@ -44,6 +44,7 @@ class Channel {
   readonly sends: Message[] = [];
   dropped = 0;
   settled = 0;
+  nextAtPrune = 0;
   /** The position after the latest send that was received, in all and for each queue. */
   next = 0;
   readonly nextOf = new Map<string, number>();
@@ -183,11 +184,17 @@ export class Network {
     this.#channels[to]![from]!.settled++;
   }
 
-  /** Drops the settled sends of each channel, except for a window of the latest. */
+  /**
+   * Drops the settled sends that had been received or overtaken a window ago, and those that a
+   * window of later ones follows.
+   */
   prune(): void {
     for (const channels of this.#channels)
       for (const channel of channels) {
-        const count = channel.settled - channel.dropped - this.#setup.bounds.window;
+        const { settled, next, nextAtPrune } = channel;
+        const passed = Math.min(settled, next, nextAtPrune);
+        const count = Math.max(passed, settled - this.#setup.bounds.window) - channel.dropped;
+        channel.nextAtPrune = next;
         if (count <= 0) continue;
         channel.dropped += count;
         for (const message of channel.sends.splice(0, count)) {
