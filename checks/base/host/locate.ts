@@ -7,6 +7,7 @@ import { Session, type Debugger, type Runtime } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "./paths.ts";
+import type { CallSite } from "./stack.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
@@ -44,13 +45,6 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
     session.disconnect();
   }
 };
-
-/** The part of V8's call site that is needed. Published types must not require Node's own. */
-interface CallSite {
-  getScriptHash(): string;
-  getLineNumber(): number | null;
-  getColumnNumber(): number | null;
-}
 
 /**
  * The source location of a stack frame, through the source map of its very script: a test runner and

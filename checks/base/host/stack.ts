@@ -32,10 +32,18 @@ export const framesIn = ({ name, message, stack }: Error): readonly Frame[] => {
 export const callersOf = (count: number, callee?: Function): readonly string[] | null =>
   sitesBelow(callee ?? callersOf, count)?.map((site) => site.getFileName() ?? "node:") ?? null;
 
-export const sitesBelow = (callee: Function, count: number): readonly NodeJS.CallSite[] | null => {
+/** The part of V8's call site that is needed. Published types must not require Node's own. */
+export interface CallSite {
+  getFileName(): string | null;
+  getScriptHash(): string;
+  getLineNumber(): number | null;
+  getColumnNumber(): number | null;
+}
+
+export const sitesBelow = (callee: Function, count: number): readonly CallSite[] | null => {
   // oxlint-disable-next-line unbound-method
   const { prepareStackTrace, stackTraceLimit } = Error;
-  const holder: { stack?: string | readonly NodeJS.CallSite[] } = {};
+  const holder: { stack?: string | readonly CallSite[] } = {};
   Error.stackTraceLimit = count;
   Error.prepareStackTrace = (_, sites) => sites;
   Error.captureStackTrace(holder, callee);
