@@ -9,6 +9,7 @@ import { describeModel } from "./conformance.ts";
 
 /** Rules that fire only in a nightly scenario, by model. */
 const NIGHTLY_RULES: Readonly<Record<string, readonly string[]>> = {
+  "zab-open": ["server.Truncate"],
   pbft: ["replica.Stable"],
   raft: ["server.Heartbeat"],
   "zab-membership": ["server.Write"],
