@@ -1,7 +1,7 @@
 /** The matcher `toBeExplainedBy`. */
 import type { Model } from "../../models/language/protocol.ts";
 import { printError } from "../cli/print-error.ts";
-import { type LogsOptions, type LogsOrPaths, validateAny } from "../cli/validate-any.ts";
+import { type LogsOptions, type LogsOrPaths, validateAny } from "../cli/actions/validate-any.ts";
 import { validateText } from "../reports/terminal/validate-text.ts";
 import { problemLine } from "../reports/text/problem-text.ts";
 import { sanitize } from "../reports/text/terminal.ts";

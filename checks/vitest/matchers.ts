@@ -1,7 +1,7 @@
 /** The Vitest matchers `toHold`, `toViolate`, `toReach` and `toBeExplainedBy`. Each runs one check. */
 import { onTestFinished } from "vitest";
 import { UsageError } from "../base/errors.ts";
-import type { LogsOptions, LogsOrPaths } from "../cli/validate-any.ts";
+import type { LogsOptions, LogsOrPaths } from "../cli/actions/validate-any.ts";
 import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import type { CheckOptions } from "../results/report.ts";

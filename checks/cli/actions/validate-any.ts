@@ -1,16 +1,16 @@
 /** `validate` for tests, which also takes files and folders, and knows the built-in mappings. */
 import { fileURLToPath } from "node:url";
-import type { Model } from "../../models/language/protocol.ts";
-import { validateOptions } from "../analyses/validate/input/options.ts";
-import { sourcesOf } from "../analyses/validate/input/sources.ts";
-import { validateSources } from "../analyses/validate/validate.ts";
-import { isRecord } from "../base/records.ts";
-import type { LogMapping, Logs } from "../results/log.ts";
-import type { ValidateOptions, ValidateReport } from "../results/validate-report.ts";
-import { logFilesOf } from "./input/log-files.ts";
-import { loadMapping, recognisedIn } from "./input/log-mapping.ts";
-import { namesFor, nodesOfRun, sizeFor } from "./input/log-nodes.ts";
-import { logSourceOf } from "./input/log-source.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import { validateOptions } from "../../analyses/validate/input/options.ts";
+import { sourcesOf } from "../../analyses/validate/input/sources.ts";
+import { validateSources } from "../../analyses/validate/validate.ts";
+import { isRecord } from "../../base/records.ts";
+import type { LogMapping, Logs } from "../../results/log.ts";
+import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import { logFilesOf } from "../input/log-files.ts";
+import { loadMapping, recognisedIn } from "../input/log-mapping.ts";
+import { namesFor, nodesOfRun, sizeFor } from "../input/log-nodes.ts";
+import { logSourceOf } from "../input/log-source.ts";
 
 /** A text without a line break and without `{` is the path of a file or a folder. */
 export type LogsOrPaths = Logs | URL | readonly (string | URL)[];
