@@ -1,8 +1,8 @@
 /** `validateRun` of the harness. It loads the engine only when it is called. */
-import type { Model } from "../../models/language/protocol.ts";
-import type { WorkloadRun } from "../harness/run/library.ts";
-import { withValidation } from "../harness/run/validation.ts";
-import type { LogsOptions, LogsOrPaths } from "./actions/validate-any.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import type { WorkloadRun } from "../../harness/run/library.ts";
+import { withValidation } from "../../harness/run/validation.ts";
+import type { LogsOptions, LogsOrPaths } from "./validate-any.ts";
 
 /**
  * Returns the run with a verdict that also requires the model to explain the logs of its servers.
@@ -14,7 +14,7 @@ export const validateRun = async (
   logs: LogsOrPaths,
   options: LogsOptions = {},
 ): Promise<WorkloadRun> => {
-  const { validateAny } = await import("./actions/validate-any.ts");
+  const { validateAny } = await import("./validate-any.ts");
   const report = await withValidation(run.report, () => validateAny(model, logs, options));
   return { ...run, report };
 };
