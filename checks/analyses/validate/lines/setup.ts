@@ -93,6 +93,10 @@ export const addName = ({ instance, names }: Setup, name: string): void => {
   names.set(name, id);
 };
 
+/** Whether a node may receive messages without logging them. */
+export const receivesUnlogged = ({ unlogged }: Setup, node: number): boolean =>
+  unlogged[node]!.some(({ kind }) => kind === "message");
+
 /** The log's own name for a node; undefined if it has none. */
 export const logNameOf = ({ names }: Setup, { id }: Node): string | undefined =>
   [...names].find(([name, other]) => other === id && name !== id)?.[0];

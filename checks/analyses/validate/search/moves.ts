@@ -6,7 +6,7 @@
 import { initialOutcomes, mayStart } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, isRestart, isStart, type Line, type NodeLog } from "../lines/line.ts";
-import type { Setup } from "../lines/setup.ts";
+import { receivesUnlogged, type Setup } from "../lines/setup.ts";
 import { matches } from "../lines/values.ts";
 import type { Network } from "./network.ts";
 import { awaitedStep, type Obstacle } from "./obstacles.ts";
@@ -185,10 +185,6 @@ export class Moves {
     }
   }
 
-  receivesUnlogged(node: number): boolean {
-    return this.#parts.setup.unlogged[node]!.some(({ kind }) => kind === "message");
-  }
-
   /** Whether an ordered log has a line before this one, other than the first of each node. */
   #isLate({ number }: Line): boolean {
     const { setup, logs } = this.#parts;
@@ -208,7 +204,7 @@ export class Moves {
   #identifiesInputs(node: number, { steps }: Line): boolean {
     for (const step of steps)
       if (isReceive(step) && !this.#parts.network.identifies(node, step)) return false;
-    return !this.receivesUnlogged(node);
+    return !receivesUnlogged(this.#parts.setup, node);
   }
 
   /** Whether a node has sent so much that a receiver should go first, before old sends are dropped. */

@@ -5,7 +5,7 @@
  */
 import type { Node } from "../../../model/instance.ts";
 import { isRestart, type Line, type NodeLog } from "../lines/line.ts";
-import type { Setup } from "../lines/setup.ts";
+import { receivesUnlogged, type Setup } from "../lines/setup.ts";
 import { type Stepper, textOf } from "./stepper.ts";
 
 /** Larger sets are given up. */
@@ -30,8 +30,7 @@ export class PossibleStates {
     isFinal: boolean,
   ) {
     [this.#setup, this.#stepper, this.#node] = [setup, stepper, node];
-    const receivesUnlogged = setup.unlogged[node.index]!.some(({ kind }) => kind === "message");
-    this.#states = receivesUnlogged ? null : states;
+    this.#states = receivesUnlogged(setup, node.index) ? null : states;
     this.#past = isFinal ? [] : null;
   }
 

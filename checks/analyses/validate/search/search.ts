@@ -8,7 +8,7 @@ import { firstIndex } from "../../../base/sorted.ts";
 import { enterModel, leaveModel } from "../../../model/determinism.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, type NodeLog } from "../lines/line.ts";
-import type { Setup } from "../lines/setup.ts";
+import { receivesUnlogged, type Setup } from "../lines/setup.ts";
 import type { Invariants } from "./invariants.ts";
 import { type Choices, Moves, type Parts } from "./moves.ts";
 import { Network } from "./network.ts";
@@ -178,7 +178,7 @@ export class Search {
     if (first === null) {
       const awaitsAny = obstacles.some(
         ({ node, line, awaited }) =>
-          this.#moves.receivesUnlogged(node.index) ||
+          receivesUnlogged(this.parts.setup, node.index) ||
           awaited?.from === null ||
           (awaited === null && line.steps.some(isReceive)),
       );

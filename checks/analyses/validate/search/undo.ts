@@ -26,28 +26,28 @@ export const undoingMoves = (
     position: run.tip.position,
   };
   const known = new Set(direct.map((path) => textOf(path.state)));
-  const lost: Undoing["sends"][number][] = [];
   const undone: Undoing["steps"][number][] = [];
   const found = [];
   for (const { parent, move } of run.points.toReversed()) {
     if (parent === null) break;
     if (move?.node !== node) continue;
     for (let at = move.taken.length - 1; at >= 0; at--) {
-      const { handler, step, before, after, sends } = move.taken[at]!;
+      const { handler, step, before, after } = move.taken[at]!;
       const isInitial = handler === null && step === null;
       if (isInitial || step?.isSynced === true || handler?.kind === "restart") return found;
       undone.push({ taken: move.taken[at]!, line: move.line });
-      for (const envelope of sends) lost.push({ envelope, line: move.line });
       if (node.durable.every((name) => (before as Fields)[name] === (after as Fields)[name]))
         continue;
       const kept = { taken: move.taken.slice(0, at), state: before };
       for (const path of stepper.follow(node, kept, line.steps)) {
         if (known.size === known.add(textOf(path.state)).size) continue;
-        const [count, depth] = [lost.length, undone.length];
+        const depth = undone.length;
         const undoes = {
           ...common,
           get sends() {
-            return lost.slice(0, count);
+            return undone
+              .slice(0, depth)
+              .flatMap((one) => one.taken.sends.map((envelope) => ({ envelope, line: one.line })));
           },
           get steps() {
             return undone.slice(0, depth).toReversed();
