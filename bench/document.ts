@@ -3,6 +3,7 @@ import { aimsOf, type Aim } from "./aims.ts";
 import type { ClusterTimings } from "./clusters/clusters.ts";
 import type { EdgePassTiming } from "./edges.ts";
 import type { HarnessTiming } from "./harness.ts";
+import type { SizeTiming, ThreadTiming } from "./threads.ts";
 import type { HistoryTiming } from "./histories.ts";
 import type { Phases } from "./phases.ts";
 import type { LivenessTiming } from "./liveness.ts";
@@ -48,6 +49,8 @@ export interface Document {
   readonly worlds: readonly WorldTiming[];
   /** The speed at which `strategos test` routes messages; null if skipped. */
   readonly harness: HarnessTiming | null;
+  readonly threads: readonly ThreadTiming[];
+  readonly sizes: readonly SizeTiming[];
   /** Durable writes to real clusters; null if skipped. */
   readonly clusters: ClusterTimings | null;
   readonly aims: readonly Aim[];
@@ -61,6 +64,7 @@ export const documentOf = (
     | ("baseline" | "read" | "results" | "phases" | "edges" | "promises" | "transactions")
     | "validate"
     | ("histories" | "starts" | "simulation" | "worlds" | "harness" | "clusters" | "notMeasured")
+    | ("threads" | "sizes")
   >,
   node: string,
 ): Document => ({ version: 3, node, ...measured, aims: aimsOf(measured.results) });

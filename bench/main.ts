@@ -15,6 +15,8 @@
  *     npm run bench -- --only histories  time and memory of linearizability checks
  *     npm run bench -- --only transactions  time and memory for a million transactions
  *     npm run bench -- --only validate  time and memory for a million lines of Raft's traces
+ *     npm run bench -- --only threads  what all cores gain in one search
+ *     npm run bench -- --only sizes  TwoPhase 9 to 11; only by name, since it needs 8 GiB
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
  *     npm run bench -- --only harness  messages a second that `strategos test` routes
@@ -56,6 +58,7 @@ import { casesFor, measureRepeatedly, type CaseOptions, type Options } from "./r
 import { measureSimulation, simulationTexts } from "./simulate.ts";
 import { measureStarts, startTexts } from "./start.ts";
 import { NOT_INSTALLED, withSpin } from "./spin.ts";
+import { measureSizes, measureThreads, sizeText, threadsText } from "./threads.ts";
 import { measureTransactions, type TransactionsTiming } from "./transactions.ts";
 import { measureValidation, type ValidateTiming } from "./validate.ts";
 import type { WorldTiming } from "./worlds.ts";
@@ -130,6 +133,8 @@ const measureOthers = async (options: Options, commit: string | null) => ({
   starts: await measureStarts(options, ROOT),
   phases: await phasesOf(options),
   edges: await edgesOf(options),
+  threads: await threadsOf(options),
+  sizes: options.only === "sizes" ? await measureSizes(COMPILED, options.smoke) : [],
   promises: await livenessOf(options),
   histories: await historiesOf(options, commit),
   transactions: await transactionsOf(options),
@@ -143,6 +148,8 @@ const NO_OTHERS = {
   starts: [],
   phases: null,
   edges: null,
+  threads: [],
+  sizes: [],
   promises: [],
   histories: [],
   transactions: [],
@@ -164,6 +171,9 @@ const edgesOf = async ({ quick, smoke, only }: Options): Promise<Document["edges
   const { name, scenario } = smoke ? TINY : MIDDLE;
   return { name, ...((await runJsonScript(`${COMPILED}/edges.js`, [scenario])) as EdgePassTiming) };
 };
+
+const threadsOf = async ({ quick, smoke, only }: Options): Promise<Document["threads"]> =>
+  quick || !"threads".includes(only.toLowerCase()) ? [] : measureThreads(COMPILED, smoke);
 
 const livenessOf = async ({ quick, smoke, only }: Options): Promise<readonly LivenessTiming[]> => {
   if (quick || !"liveness promises".includes(only.toLowerCase())) return [];
@@ -218,6 +228,8 @@ const textOf = ({
   results,
   phases,
   edges,
+  threads,
+  sizes,
   promises,
   histories,
   transactions,
@@ -238,6 +250,8 @@ const textOf = ({
     ...notMeasured,
     ...(phases === null ? [] : phaseTexts(phases)),
     ...(edges === null ? [] : [edgesText(edges)]),
+    ...threads.map(threadsText),
+    ...sizes.map(sizeText),
     ...promises.map(livenessText),
     ...histories.map(historyText),
     ...transactions.map(transactionsText),

@@ -1,4 +1,5 @@
 /** The result of one benchmark: the median of its measurements. */
+import { medianOf } from "./median.ts";
 import type { Case } from "./case.ts";
 import type { Arrays, Measurement } from "./measure.ts";
 
@@ -35,8 +36,7 @@ export const resultOf = (
   readNanoseconds: number,
 ): Result => {
   const wrong = measurements.find((measured) => !isRight(of, measured));
-  const ordered = measurements.toSorted((a, b) => a.seconds - b.seconds);
-  const measured = wrong ?? ordered[Math.floor(ordered.length / 2)]!;
+  const measured = wrong ?? medianOf(measurements, ({ seconds }) => seconds);
   const { states, generated, depth, seconds, peak, arrays, gap } = measured;
   const { name, explorer, model, scenario } = of;
   return {

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "./command.ts";
+import { medianOf } from "./median.ts";
 import type { Options } from "./rounds.ts";
 
 export interface Start {
@@ -51,11 +52,8 @@ export const measureStarts = async (
   } finally {
     rmSync(folder, { recursive: true });
   }
-  return [...measured].map(([name, seconds]) => ({ name, seconds: medianOf(seconds) }));
+  return [...measured].map(([name, seconds]) => ({ name, seconds: medianOf(seconds, Number) }));
 };
-
-const medianOf = (numbers: readonly number[]): number =>
-  numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)]!;
 
 export const startTexts = (starts: readonly Start[]): readonly string[] =>
   starts.length === 0

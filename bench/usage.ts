@@ -7,6 +7,15 @@ export const cpuSeconds = (): number => {
   return (user + system) / 1e6;
 };
 
+/** The CPU time of this thread alone; null where there is no `/proc`. */
+export const threadSeconds = (): number | null => {
+  try {
+    return parseInt(readFileSync("/proc/thread-self/schedstat", "utf8")) / 1e9;
+  } catch {
+    return null;
+  }
+};
+
 /**
  * Peak memory of this process. Linux initialises a child's `maxRSS` with that of its parent, which
  * exceeds the smaller models; `VmHWM` starts anew.

@@ -196,6 +196,7 @@ export const leftOut: readonly {
       "dueling-proposers",
       "multi-paxos-reads",
       "raft-elections",
+      "raft-leases",
       "raft-pre-vote",
       "raft-reads",
       "raft-sessions",
@@ -203,6 +204,7 @@ export const leftOut: readonly {
       "zab-membership",
       "zab-observers",
       "zab-reads",
+      "zab-sessions",
     ],
     because: "they model one aspect of a protocol that is in the table.",
   },
@@ -214,6 +216,7 @@ export const leftOut: readonly {
     names: [
       "raft-atomic",
       "raft-membership",
+      "raft-growth",
       "mongodb-pv1",
       "cap-register",
       "sloppy-quorum",

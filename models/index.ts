@@ -1,5 +1,6 @@
 /** The catalogue of built-in models, grouped by the problem that they solve. */
 import type { Model } from "./language/protocol.ts";
+import atomicCommit from "./commit/atomic-commit.ts";
 import messageTable from "./commit/message-table.ts";
 import presumedAbortOpen from "./commit/presumed-abort-open.ts";
 import presumedAbort from "./commit/presumed-abort.ts";
@@ -7,6 +8,8 @@ import threePhaseCommit from "./commit/three-phase-commit.ts";
 import tryConfirmCancel from "./commit/try-confirm-cancel.ts";
 import transactionalMessages from "./commit/transactional-messages.ts";
 import twoPhaseCommit from "./commit/two-phase-commit.ts";
+import twoPhaseCommitRefinement from "./commit/two-phase-commit-refinement.ts";
+import consensus from "./consensus/consensus.ts";
 import duelingProposers from "./consensus/dueling-proposers.ts";
 import fastPaxos from "./consensus/fast-paxos.ts";
 import majorityWrite from "./consensus/majority-write.ts";
@@ -15,22 +18,31 @@ import mongodbTakeover from "./consensus/mongodb-takeover.ts";
 import multiPaxosOpen from "./consensus/multi-paxos-open.ts";
 import multiPaxosReads from "./consensus/multi-paxos-reads.ts";
 import multiPaxos from "./consensus/multi-paxos.ts";
+import paxosRefinement from "./consensus/paxos-refinement.ts";
 import paxos from "./consensus/paxos.ts";
 import raftAtomic from "./consensus/raft-atomic.ts";
 import raftElections from "./consensus/raft-elections.ts";
+import raftGrowth from "./consensus/raft-growth.ts";
+import raftLeases from "./consensus/raft-leases.ts";
 import raftMembership from "./consensus/raft-membership.ts";
 import raftOpen from "./consensus/raft-open.ts";
 import raftPreVote from "./consensus/raft-pre-vote.ts";
 import raftReads from "./consensus/raft-reads.ts";
+import raftRefinement from "./consensus/raft-refinement.ts";
 import raftSessions from "./consensus/raft-sessions.ts";
 import raftSnapshots from "./consensus/raft-snapshots.ts";
 import raft from "./consensus/raft.ts";
+import replicatedLog from "./consensus/replicated-log.ts";
 import zabMembership from "./consensus/zab-membership.ts";
 import zabObservers from "./consensus/zab-observers.ts";
 import zabOpen from "./consensus/zab-open.ts";
 import zabReads from "./consensus/zab-reads.ts";
+import zabSessions from "./consensus/zab-sessions.ts";
 import zab from "./consensus/zab.ts";
+import bullyWithEpochs from "./elections/bully-with-epochs.ts";
 import bullyWithHalt from "./elections/bully-with-halt.ts";
+import bullyWithPoll from "./elections/bully-with-poll.ts";
+import bullyWithQuorum from "./elections/bully-with-quorum.ts";
 import bully from "./elections/bully.ts";
 import changRoberts from "./elections/chang-roberts.ts";
 import failover from "./elections/failover.ts";
@@ -96,6 +108,9 @@ export const groups: readonly Group[] = [
       tokenRingElection,
       bully,
       bullyWithHalt,
+      bullyWithEpochs,
+      bullyWithPoll,
+      bullyWithQuorum,
       fastLeaderElection,
       zenDiscovery,
       zenTerms,
@@ -147,8 +162,10 @@ export const groups: readonly Group[] = [
       raftElections,
       raftAtomic,
       raftMembership,
+      raftGrowth,
       raftPreVote,
       raftReads,
+      raftLeases,
       raftSessions,
       raftSnapshots,
       raftOpen,
@@ -156,6 +173,7 @@ export const groups: readonly Group[] = [
       zabMembership,
       zabObservers,
       zabReads,
+      zabSessions,
       zabOpen,
     ],
   },
@@ -175,6 +193,18 @@ export const groups: readonly Group[] = [
       deathCertificates,
       eureka,
       eurekaReplication,
+    ],
+  },
+  {
+    title: "Specifications and refinements",
+    purpose: "Implementing a simpler model",
+    models: [
+      atomicCommit,
+      twoPhaseCommitRefinement,
+      consensus,
+      paxosRefinement,
+      replicatedLog,
+      raftRefinement,
     ],
   },
   {

@@ -12,6 +12,20 @@ const isIn =
   ({ phase }: { readonly phase: string }): boolean =>
     phase === wanted;
 
+/** Zen Discovery, with `minimum_master_nodes` as a function of the cluster's size. */
+const zen = (minimum: (nodes: number) => number): Omit<Election, "because"> => ({
+  model: "zen-discovery",
+  leads: {
+    node: ({ master }: { readonly master: string | null }, { self }: { readonly self: string }) =>
+      master === self,
+  },
+  among: (nodes) => ({
+    parameters: { nodes, minimum: minimum(nodes) },
+    limits: { Cut: 0, Publish: 0, PublishCutShort: 0 },
+  }),
+  cutFrom: (others) => ({ cutOff: others }),
+});
+
 export const elections: readonly Election[] = [
   {
     model: "le-lann",
@@ -51,20 +65,14 @@ export const elections: readonly Election[] = [
     }),
   },
   {
-    model: "zen-discovery",
-    because:
-      "With `minimum_master_nodes` = 1, the default, a node can elect itself. If it is set to " +
-      "a majority, a minority cannot elect a master.",
+    ...zen(() => 1),
+    because: "With `minimum_master_nodes` = 1, the default, a node can elect itself.",
     setting: "minimum_master_nodes = 1",
-    leads: {
-      node: ({ master }: { readonly master: string | null }, { self }: { readonly self: string }) =>
-        master === self,
-    },
-    among: (nodes) => ({
-      parameters: { nodes, minimum: 1 },
-      limits: { Cut: 0, Publish: 0, PublishCutShort: 0 },
-    }),
-    cutFrom: (others) => ({ cutOff: others }),
+  },
+  {
+    ...zen((nodes) => Math.floor(nodes / 2) + 1),
+    because: "With `minimum_master_nodes` at a majority, a minority cannot elect a master.",
+    setting: "minimum_master_nodes = n/2 + 1",
   },
   {
     model: "zen-terms",

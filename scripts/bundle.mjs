@@ -34,6 +34,8 @@ function modulesIn(folder) {
 
 /** Not bundled: users pass values of these libraries in, so both sides need the same copy. */
 const SHARED = new Set(["fast-check", "jiti", "vitest"]);
+/** Not bundled either: only those who use a queue install its client. */
+const OPTIONAL = /^@nats-io\//;
 
 /**
  * Folders of `checks` that every search needs: one chunk loads faster than thirty files.
@@ -47,7 +49,8 @@ const { output } = await build({
   input: Object.fromEntries(entries.map((entry) => [entry, `${entry}.ts`])),
   platform: "node",
   preserveEntrySignatures: "allow-extension",
-  external: (id, importer) => SHARED.has(id) && !importer?.includes("node_modules"),
+  external: (id, importer) =>
+    OPTIONAL.test(id) || (SHARED.has(id) && !importer?.includes("node_modules")),
   write: false,
   output: {
     chunkFileNames: "chunks/[name].js",
@@ -75,6 +78,14 @@ for (const { name, fileName, code, map, moduleIds } of chunks) {
   const text = isMapped ? code : code.replace(/\/\/# sourceMappingURL=.*\s*$/, "");
   write(fileName, name === "effect" ? await minified(text) : text);
 }
+// A search's worker thread is one file of its own: it must not load the rest of the engine.
+const thread = await build({
+  cwd: root,
+  input: "checks/cli/search-thread.ts",
+  platform: "node",
+  write: false,
+});
+write("checks/cli/search-thread.js", thread.output[0].code);
 write("LICENSES.txt", licencesOf(chunks.flatMap(({ moduleIds }) => moduleIds)));
 
 /**

@@ -4,17 +4,21 @@
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { check } from "../checks/index.ts";
+import { check, type CheckReport } from "../checks/index.ts";
 import { GENERATED } from "./protocol-page/page.ts";
-import { commentAbove } from "../checks/reports/text/source-comments.ts";
+import { commentAbove, headerCommentOf } from "../checks/reports/text/source-comments.ts";
 import { leadersText, runText } from "../checks/reports/terminal/split-brain-text.ts";
 import { block, prose, tableOf } from "../checks/reports/text/markdown.ts";
 import {
   checkSplitBrain,
   type PartitionedElection,
 } from "../checks/analyses/compare/split-brain.ts";
+import bullyWithEpochs from "../models/elections/bully-with-epochs.ts";
+import bullyWithPoll from "../models/elections/bully-with-poll.ts";
+import bullyWithQuorum from "../models/elections/bully-with-quorum.ts";
 import failover from "../models/elections/failover.ts";
 import { catalogue } from "../models/index.ts";
+import type { Model } from "../models/language/protocol.ts";
 import { elections } from "../models/split-brain.ts";
 import { withoutLines } from "./without-lines.ts";
 
@@ -22,7 +26,7 @@ export const SPLIT_BRAIN: string = fileURLToPath(
   new URL("../docs/SPLIT-BRAIN.md", import.meta.url),
 );
 
-/** @param runCheck checks the scenarios of `failover`: `check`, or a memoised version of it. */
+/** @param runCheck checks the scenarios of the remedies: `check`, or a memoised version of it. */
 export const splitBrainPage = async (runCheck: typeof check = check): Promise<string> => {
   const results: PartitionedElection[] = [];
   for (const election of elections) {
@@ -30,6 +34,8 @@ export const splitBrainPage = async (runCheck: typeof check = check): Promise<st
     // Not memoised: the partitioned variants of a model all have its name, which is the cache key.
     results.push(withoutLines(await checkSplitBrain(model, election, check)));
   }
+  const bully: string[] = [];
+  for (const model of BULLY_VARIANTS) bully.push(...(await variantSection(model, runCheck)));
   const paragraphs = [
     "# Split brain",
     INTRODUCTION,
@@ -38,8 +44,14 @@ export const splitBrainPage = async (runCheck: typeof check = check): Promise<st
     "## Remedies",
     REMEDIES,
     await remediesTable(runCheck),
+    "## Remedies for Bully",
+    BULLY_REMEDIES,
+    ...bully,
     "## The runs",
-    ...results.flatMap(runsOf),
+    ...results.flatMap((result, at) => [
+      ...(results[at - 1]?.model === result.model ? [] : [`### ${result.model}`]),
+      ...runsOf(result),
+    ]),
     "---",
     GENERATED,
   ];
@@ -63,35 +75,63 @@ const REMEDIES =
   "A standby takes over when the leader is silent, but cannot distinguish a partition " +
   "from a crashed leader. [failover](protocols/failover.md) compares the usual remedies.";
 
+const BULLY_VARIANTS: readonly Model[] = [bullyWithEpochs, bullyWithPoll, bullyWithQuorum];
+
+const BULLY_REMEDIES =
+  "Three remedies are proposed for [bully](protocols/bully.md): epochs, asking the others before " +
+  "an election, and stepping down without a majority. Each fixes one problem, and none rules out " +
+  "two leaders. The page of each has its counterexamples, and the mistakes that defeat it.";
+
 const resultsTable = (results: readonly PartitionedElection[]): string => {
   const heads = results[0]!.divisions.map(({ sides }) => sides.join(" and "));
-  const rows = results.map(({ model, because, divisions }) => [
-    `[${model}](#${model})`,
+  const rows = results.map(({ model, setting, because, divisions }) => [
+    `[${model}](#${model})${setting === undefined ? "" : `, \`${setting}\``}`,
     ...divisions.map(leadersText).map((text) => (text === "two" ? "**two**" : text)),
     because,
   ]);
   return tableOf(["election", ...heads, "reason"], rows).join("\n");
 };
 
-const remediesTable = async (runCheck: typeof check): Promise<string> => {
-  const source = readFileSync(new URL("../models/elections/failover.ts", import.meta.url), "utf8");
+const sourceOf = ({ name }: Model): string =>
+  readFileSync(new URL(`../models/elections/${name}.ts`, import.meta.url), "utf8");
+
+/** One row per scenario of an election model: its link, its comment, and cells from its report. */
+const scenarioRows = async (
+  model: Model,
+  runCheck: typeof check,
+  cellsOf: (report: CheckReport) => readonly string[],
+): Promise<string[][]> => {
   const rows: string[][] = [];
-  for (const scenario of Object.keys(failover.scenarios)) {
-    const { verdict, properties } = await runCheck(failover, { scenario });
-    const takesOver = properties.find(({ name }) => name === "standby-writes")!.status === "met";
+  for (const scenario of Object.keys(model.scenarios))
     rows.push([
-      `[${scenario}](protocols/failover.md#scenarios)`,
-      prose(commentAbove(source, "scenarios", scenario)!),
-      verdict === "violated" ? "**yes**" : "no",
-      takesOver ? "yes" : "no",
+      `[${scenario}](protocols/${model.name}.md#scenarios)`,
+      prose(commentAbove(sourceOf(model), "scenarios", scenario)!),
+      ...cellsOf(await runCheck(model, { scenario })),
     ]);
-  }
+  return rows;
+};
+
+const remediesTable = async (runCheck: typeof check): Promise<string> => {
+  const rows = await scenarioRows(failover, runCheck, ({ verdict, properties }) => [
+    verdict === "violated" ? "**yes**" : "no",
+    properties.find(({ name }) => name === "standby-writes")!.status === "met" ? "yes" : "no",
+  ]);
   const heads = ["scenario", "remedy", "two servers write concurrently", "a standby can take over"];
   return tableOf(heads, rows).join("\n");
 };
 
-const runsOf = ({ model, because, divisions }: PartitionedElection): readonly string[] => [
-  `### ${model}`,
+const variantSection = async (model: Model, runCheck: typeof check): Promise<string[]> => {
+  const rows = await scenarioRows(model, runCheck, ({ verdict, property }) => [
+    verdict === "violated" ? `**violated**: \`${property}\`` : verdict.replaceAll("-", " "),
+  ]);
+  return [
+    `### ${model.name}`,
+    prose(headerCommentOf(sourceOf(model)).summary),
+    tableOf(["scenario", "what happens", "verdict"], rows).join("\n"),
+  ];
+};
+
+const runsOf = ({ because, divisions }: PartitionedElection): readonly string[] => [
   because,
   ...divisions.map((division) => block("text", runText(division).join("\n")).join("\n")),
 ];

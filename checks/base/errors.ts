@@ -79,6 +79,15 @@ export class OutOfMemory extends Error {
   override readonly name = "OutOfMemory";
 }
 
+/** A worker thread of a search has died or hangs. Printed without a stack trace. */
+export class WorkerFailure extends Error {
+  override readonly name = "WorkerFailure";
+
+  constructor(reason: string) {
+    super(`a worker thread of the search failed: ${reason}; --workers 1 searches without threads`);
+  }
+}
+
 /** Thrown to abort a long computation when a limit is reached or the user interrupts. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
@@ -102,5 +111,15 @@ export const withoutStackTraces = <T>(run: () => T): T => {
     return run();
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
+  }
+};
+
+/** Returns the result of `run`, or the `InvalidModel` error that it throws. */
+export const attempt = <T>(run: () => T): T | InvalidModel => {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof InvalidModel) return error;
+    throw error;
   }
 };

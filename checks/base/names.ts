@@ -1,4 +1,5 @@
 /** Error messages for unknown names, with "did you mean" suggestions. */
+import { listed } from "./listed.ts";
 import { closest, distance } from "fastest-levenshtein";
 
 /** The closest known name, for suggestions; null if none is close. */
@@ -31,6 +32,8 @@ interface NameContext {
   readonly of?: string;
   /** Returns the command that lists all names; null if there is none. */
   readonly list?: () => string | null;
+  /** Known names for which the given one is a synonym; they replace guesses by spelling. */
+  readonly meant?: readonly string[];
 }
 
 /**
@@ -41,15 +44,14 @@ export const unknownName = (
   what: string,
   name: string,
   known: readonly string[],
-  { of, list }: NameContext = {},
+  { of, list, meant = [] }: NameContext = {},
 ): string => {
   const where = of === undefined ? "" : ` of ${of}`;
-  const hint = hintFor(name, known);
+  const hint = meant.length > 0 ? suggestion(meant) : hintFor(name, known);
+  const nearest = (): string => (meant.length > 0 ? "" : listNearest(name, known));
   const command = known.length > MANY ? (list?.() ?? null) : null;
   const choice =
-    command === null
-      ? allOf(known)
-      : `${listNearest(name, known)}${command} shows all ${known.length}`;
+    command === null ? allOf(known) : `${nearest()}${command} shows all ${known.length}`;
   return `unknown ${what} "${name}"${where}${hint} (${choice})`;
 };
 
@@ -58,7 +60,12 @@ const hintFor = (name: string, known: readonly string[]): string => {
   const opposite = known.find((one) => negates(one, name) || negates(name, one));
   if (opposite !== undefined) return `; "${opposite}" means the opposite`;
   const near = nearestOf(name, known);
-  return near === null ? "" : `; did you mean "${near}"?`;
+  return near === null ? "" : suggestion([near]);
+};
+
+const suggestion = (names: readonly string[]): string => {
+  const quoted = names.map((name) => `"${name}"`);
+  return `; did you mean ${listed(quoted, "or")}?`;
 };
 
 /** Whether one word negates another: `unfair` and `fair`, `lossless` and `lossy`. */

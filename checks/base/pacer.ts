@@ -25,6 +25,8 @@ export interface PacerOptions {
 }
 
 export class Pacer {
+  /** How often time or memory has run out in this thread, also for work that no report mentions. */
+  static exhaustions = 0;
   readonly host: Host;
   /** The reason why `isOver` stopped the work; null while it is running. */
   stopped: "time" | "interrupt" | null = null;
@@ -90,6 +92,12 @@ export class Pacer {
    * `mustSample`.
    */
   exhausted(mustSample = false): "time" | "memory" | "heap" | null {
+    const resource = this.#exhausted(mustSample);
+    if (resource !== null) Pacer.exhaustions++;
+    return resource;
+  }
+
+  #exhausted(mustSample: boolean): "time" | "memory" | "heap" | null {
     const { timeout } = this.#options;
     if (timeout !== Infinity && this.seconds >= timeout) return "time";
     if (this.host.isHeapFull()) return "heap";

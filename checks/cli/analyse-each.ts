@@ -5,6 +5,7 @@ import { unknownName } from "../base/names.ts";
 import type { RunCheck } from "../analyses/compare/run-check.ts";
 import { explore, onInterrupt } from "./explore.ts";
 import { loadModel } from "./input/load-model.ts";
+import { modelsMeant } from "./input/topics.ts";
 
 interface Entry {
   /** The name of a catalogue model. */
@@ -12,19 +13,21 @@ interface Entry {
 }
 
 /**
- * Selects the named protocol, or all protocols if no name is given.
+ * Selects the entries of the named protocol, or all entries if no name is given.
+ * @param others names that the command takes besides those of the entries.
  * @throws UsageError for an unknown name.
  */
 export const selectEntries = <E extends Entry>(
   entries: readonly E[],
   name: string | undefined,
   kind: string,
+  others: readonly string[] = [],
 ): readonly E[] => {
   if (name === undefined) return entries;
-  const entry = entries.find(({ model }) => model === name);
-  if (entry !== undefined) return [entry];
-  const known = entries.map(({ model }) => model);
-  throw new UsageError(unknownName(kind, name, known));
+  const selected = entries.filter(({ model }) => model === name);
+  if (selected.length > 0) return selected;
+  const known = [...new Set(entries.map(({ model }) => model)), ...others];
+  throw new UsageError(unknownName(kind, name, known, { meant: modelsMeant(name, known) }));
 };
 
 /** Loads and analyses the model of each protocol, in order. Ctrl-C stops all remaining searches. */

@@ -55,7 +55,9 @@ const unknownCommand = async (word: string, program: Command): Promise<string> =
 /** Suggests `check MODEL` if the word resembles a model; otherwise null. */
 const checkHint = async (word: string): Promise<string | null> => {
   const { fileOf } = await import("./input/load-model.ts");
-  const model = fileOf(word) ?? nearestOf(word, await catalogueNames());
+  const { modelsMeant } = await import("./input/topics.ts");
+  const names = await catalogueNames();
+  const model = fileOf(word) ?? modelsMeant(word, names)[0] ?? nearestOf(word, names);
   return model === null ? null : `check ${model}`;
 };
 

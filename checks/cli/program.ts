@@ -23,6 +23,7 @@ import { addTest } from "./commands/test.ts";
 import { addTransactions } from "./commands/transactions.ts";
 import { addValidate } from "./commands/validate.ts";
 import { addWitness } from "./commands/witness.ts";
+import { addWorker } from "./commands/worker.ts";
 import { exampleText } from "./input/options.ts";
 
 /** The commands by purpose, under their headings and in the order of `--help`. */
@@ -38,7 +39,7 @@ const GROUPS = {
   ],
   "Running a protocol:": [addCluster, addServe, addNode],
   "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
-  "Projects and CI:": [addInit, addMerge],
+  "Projects and CI:": [addInit, addMerge, addWorker],
 };
 
 /** @param done receives the exit status of the command. */

@@ -5,7 +5,8 @@ import { uncaught } from "./process-exit.ts";
 
 /** Prints one line, or a stack trace for a bug in Strategos, and returns the exit status. */
 export const reportError = (error: unknown): number => {
-  if (error instanceof UsageError || isNamed(error, "NodeError")) printError(error.message);
+  if (error instanceof UsageError || isNamed(error, "NodeError") || isNamed(error, "WorkerFailure"))
+    printError(error.message);
   else if (isNamed(error, "InvalidModel")) printError(`invalid model: ${whereAndWhat(error)}`);
   else {
     const { text, status } = uncaught(error);

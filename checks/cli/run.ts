@@ -9,6 +9,7 @@ import { withCommand } from "./implicit-command.ts";
 import { misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";
 import { reportError } from "./report-error.ts";
+import { watchingCalls } from "./stuck-calls.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {
   let status = 0;
@@ -20,8 +21,10 @@ export const run = async (typed: readonly string[]): Promise<number> => {
   }
   const args = await withCommand(typed, program);
   try {
-    await program.parseAsync(args, { from: "user" });
-    return status;
+    return await watchingCalls(program, async () => {
+      await program.parseAsync(args, { from: "user" });
+      return status;
+    });
   } catch (error) {
     return failed(error, program, args);
   }

@@ -6,13 +6,14 @@ import type { WorldOptions, WorldReport } from "../results/world-report.ts";
 import { simulateWith } from "../sim/search/simulate.ts";
 import { onInterrupt } from "./explore.ts";
 import type { LoadedWorld } from "./input/load-world.ts";
+import type { QueueFlags } from "./input/queue-option.ts";
 import { worldRunnerFor } from "./jobs/world-pool.ts";
 
-/** @param jobs the number of processes; by default, the number of cores. */
+/** `jobs` is the number of processes; by default, the number of cores. */
 export const searchWorld = async (
   loaded: LoadedWorld,
   options: WorldOptions,
-  jobs?: number,
+  { jobs, queue }: QueueFlags & { readonly jobs?: number } = {},
 ): Promise<WorldReport> => {
   const { world } = loaded;
   const { signal, stopListening } = onInterrupt();
@@ -24,7 +25,10 @@ export const searchWorld = async (
     showText?.(`${counted(most, "run")}, ${secondsText(seconds)}`, seconds);
   };
   try {
-    return await simulateWith(worldRunnerFor(jobs, loaded), world, { ...options, signal, onRuns });
+    const runner = queue
+      ? (await import("./queue/runners.ts")).worldRunnerOn(queue, loaded, { ...options, signal })
+      : worldRunnerFor(jobs, loaded);
+    return await simulateWith(runner, world, { ...options, signal, onRuns });
   } finally {
     clear();
     stopListening();

@@ -4,6 +4,7 @@
  */
 import type { Context, Outcome, Rule, Send } from "../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation, WrongCall } from "../base/errors.ts";
+import { beginCall, endCall } from "../base/host/host.ts";
 import { isPromise } from "../base/thenable.ts";
 import { described } from "./schema/print.ts";
 import { firstDifference } from "./difference.ts";
@@ -27,6 +28,7 @@ export const applyRule = (
 ): RuleResult => {
   // Hot path, so allocate no closure: most calls, especially with Byzantine messages, return null.
   let result: unknown;
+  beginCall(place, context.self, event);
   enterModel();
   try {
     result = rule(state, event, context);
@@ -38,6 +40,7 @@ export const applyRule = (
     });
   } finally {
     leaveModel();
+    endCall();
   }
   if (hasReadHost()) expectDeterministic(result, () => rule(state, event, context), place);
   return checkedOutcome(result, place);
@@ -49,6 +52,7 @@ export const applyRule = (
  */
 export const callModel = <T>(call: () => T, place: DefectLocation): T => {
   let result: T;
+  beginCall(place);
   enterModel();
   try {
     result = call();
@@ -56,6 +60,7 @@ export const callModel = <T>(call: () => T, place: DefectLocation): T => {
     throw toInvalidModel(error, place, () => null);
   } finally {
     leaveModel();
+    endCall();
   }
   if (isPromise(result)) throw new InvalidModel("it is asynchronous", place);
   if (hasReadHost()) expectDeterministic(result, call, place);

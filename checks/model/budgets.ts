@@ -17,6 +17,9 @@ export const FAULTS: readonly Fault[] = [
   "suspect",
   "partition",
   "oneWay",
+  "disconnect",
+  "drift",
+  "pause",
 ];
 
 /** A counter that bounds how often a fault or an input may occur in a run. */
@@ -26,6 +29,8 @@ interface Pool {
   /** The name that a scenario lists in `unused` to accept that this fault or input never occurs. */
   readonly unusedName: string;
   readonly amount: number;
+  /** Set for the limit of a timer, request or multi-node step. */
+  readonly isLimit?: true;
 }
 
 export interface Budgets {
@@ -37,7 +42,12 @@ export interface Budgets {
   readonly ofLimit: (name: string) => number;
   /** The index of a fault's budget for a role, message or timer; -1 if the fault is disabled. */
   readonly ofFault: (fault: Fault, name: string) => number;
+  /** The index of the counter that is 1 until the network becomes timely; -1 if it never changes. */
+  readonly ofStabilising: number;
 }
+
+export const isStabilising = ({ timely }: Scenario): boolean => timely === "eventually";
+const STABILISING = { key: "stabilise", name: "timely", unusedName: "timely", amount: 1 };
 
 interface Entry extends Pool {
   readonly key: string;
@@ -53,17 +63,19 @@ export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   const known = faultTargets(model, scenario);
   // Collect every name in the model, so errors can distinguish "not applicable" from "unknown".
   const names = Object.values(faultTargets(model, { ...scenario, network: "bag" })).flat();
-  const pools = FAULTS.flatMap((fault) => poolsOf(fault, faults[fault], known[fault], names));
+  const amounts = faults as { readonly [F in Fault]?: Exclude<Faults[F], string> };
+  const pools = FAULTS.flatMap((fault) => poolsOf(fault, amounts[fault], known[fault], names));
   refuseUnknown("limits", Object.keys(limits), limitableTags(model));
   const limited = Object.entries(limits).map(([name, amount = 0]): Entry => {
-    const pool = { name: `the limit of ${name}`, unusedName: name };
+    const pool = { name: `the limit of ${name}`, unusedName: name, isLimit: true as const };
     return { ...pool, key: `limit ${name}`, amount: amountOf(`limits.${name}`, amount) };
   });
-  const all = [...pools, ...limited];
+  const all = [...pools, ...limited, ...(isStabilising(scenario) ? [STABILISING] : [])];
   const find = (key: string): number => all.findIndex((pool) => pool.key === key);
   return {
     pools: all,
     ofLimit: (name) => find(`limit ${name}`),
+    ofStabilising: find(STABILISING.key),
     ofFault: (fault, name) => {
       if (!known[fault].includes(name)) return -1;
       const own = find(`${fault} ${name}`);
@@ -75,7 +87,7 @@ export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
 /** Creates a fault's budget counters; none for a budget of 0, so no transitions are generated. */
 const poolsOf = (
   fault: Fault,
-  budget: Faults[Fault],
+  budget: Exclude<Faults[Fault], string>,
   known: readonly string[],
   all: readonly string[],
 ): readonly Entry[] => {
@@ -83,6 +95,7 @@ const poolsOf = (
   const where = `faults.${fault}`;
   if (budget === undefined) return [];
   if (typeof budget !== "number") expectRecord(where, budget);
+
   if (typeof budget === "number" || PARTITION_FAULTS.has(fault)) {
     const amount =
       typeof budget === "number"
@@ -151,6 +164,9 @@ const faultTargets = (
     suspect: [...perfect, ...silence],
     partition: roles,
     oneWay: roles,
+    disconnect: messages.length === 0 ? [] : roles,
+    drift: roles,
+    pause: roles,
   };
 };
 

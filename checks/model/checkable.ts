@@ -3,6 +3,7 @@ import type { Model, Property } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import type { PropertyReport } from "../results/report.ts";
 import { KINDS } from "./kinds.ts";
+import { declaredName, type NamedProperty } from "./for-each.ts";
 
 /** Whether a property can be checked: some kinds are unsupported in synchronous rounds. */
 export const isSupported = ({ vocabulary }: Model, { kind }: Property): boolean =>
@@ -12,14 +13,11 @@ export const isSupported = ({ vocabulary }: Model, { kind }: Property): boolean 
  * The selected properties that can be checked.
  * @throws UsageError if properties were selected and none of them can be checked.
  */
-export const checkableProperties = (model: Model, chosen: readonly string[] | undefined) => {
-  const selected = Object.entries(model.properties).filter(
-    ([name]) => chosen?.includes(name) ?? true,
-  );
-  const known = selected.filter(([, property]) => isSupported(model, property));
+export const checkableProperties = (model: Model, selected: readonly NamedProperty[]) => {
+  const known = selected.filter(({ definition }) => isSupported(model, definition));
   const [first] = selected;
-  if (known.length > 0 || first === undefined) return known;
-  assertCheckable(model, first[0]);
+  if (known.length === 0 && first !== undefined)
+    assertCheckable(model, declaredName(model, first.name));
   return known;
 };
 
@@ -45,9 +43,9 @@ export const withUnchecked = (
   checked: readonly PropertyReport[],
 ): readonly PropertyReport[] =>
   Object.entries(model.properties).flatMap(([name, property]): readonly PropertyReport[] => {
-    const report = checked.find((one) => one.name === name);
-    if (report !== undefined) return [report];
-    const isSelected = chosen?.includes(name) ?? true;
+    const reports = checked.filter((one) => declaredName(model, one.name) === name);
+    if (reports.length > 0) return reports;
+    const isSelected = chosen?.some((one) => declaredName(model, one) === name) ?? true;
     if (!isSelected || isSupported(model, property)) return [];
     return [{ name, kind: property.kind, status: "not-judged", depth: null }];
   });

@@ -4,6 +4,7 @@
  * runs may fall within one millisecond.
  */
 import { InvalidModel, type DefectLocation } from "../base/errors.ts";
+import { callUser, onTermination } from "../base/host/host.ts";
 import { firstDifference } from "./difference.ts";
 import { compareByValue } from "./by-value.ts";
 
@@ -70,6 +71,13 @@ export const leaveModel = (): void => {
   install(originals);
 };
 
+onTermination(() => {
+  moment = 0;
+  if (depth === 0) return;
+  depth = 1;
+  leaveModel();
+});
+
 const install = (sources: typeof originals): void => {
   globalThis.Date = sources.Date;
   Math.random = sources.random;
@@ -95,7 +103,7 @@ export const expectDeterministic = (
       enterModel();
       let other: unknown;
       try {
-        other = call();
+        other = callUser(call, place);
       } finally {
         leaveModel();
       }

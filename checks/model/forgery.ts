@@ -95,7 +95,9 @@ export const assertNoForgery = (
   let keys: ReadonlySet<string> | undefined;
   const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
   const has = (key: string): boolean =>
-    (keys ??= new Set((given ??= before.given()).map(signatures.keyOf))).has(key);
+    (keys ??= new Set(
+      signatures.withLookalikes((given ??= before.given())).map(signatures.keyOf),
+    )).has(key);
   // Most signed values are passed on as the very objects that were given, which saves their keys.
   const isPassedOn = ({ schema, value }: SignedValue): boolean =>
     (given ??= before.given()).some((one) => one.value === value && one.schema === schema);

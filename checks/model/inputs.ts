@@ -20,6 +20,8 @@ export interface Input {
    * effect.
    */
   readonly written: AnyRule | null;
+  /** Set for a timer that time waits for: it has a deadline, and is not `unfair`. */
+  readonly left?: AnyRule["left"];
   readonly payload: object;
   readonly fields: Codec;
   readonly shape: Shape;
@@ -82,6 +84,7 @@ const inputsOfKind = (
       tag,
       rule: rules[tag]!,
       written: rules[tag]!,
+      left: scenario.unfair?.includes(tag) === true ? undefined : rules[tag]!.left,
       fields: codecOf(shape, ids),
       shape,
       budget: budgets.ofLimit(tag),

@@ -12,12 +12,11 @@ import type {
   Scenario,
   Setting,
 } from "../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../base/errors.ts";
+import { UsageError } from "../base/errors.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
 import { named } from "./named.ts";
 import { parametersOf } from "./parameters.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
-import { print } from "./schema/print.ts";
 import { type Shape } from "./schema/shape.ts";
 import { budgetsOf, type Budgets } from "./budgets.ts";
 import type { AnyRule } from "./apply.ts";
@@ -33,14 +32,32 @@ import { partitionsOf, type Cut, type Partition } from "./partitions.ts";
 import { powerLossOf, refuseUnknownFields, restartsOf } from "./restarts.ts";
 import { withForgeryChecks } from "./forgery.ts";
 import { settingOf } from "./setting.ts";
+import { flawsOf } from "./signature-flaws.ts";
 import { Signatures } from "./signatures.ts";
+import { surplusOf, traitorsOf, type Traitors } from "./traitors.ts";
 import { votesOf, type Votes } from "./votes.ts";
 import { slotOf, type Slot } from "./slot.ts";
 import { validate, validateBug, validateScenario } from "./validate.ts";
+import {
+  delayOf,
+  durationOf,
+  type Time,
+  timeOf,
+  validateDeadlines,
+  withDurations,
+} from "./time.ts";
+import {
+  type Connection,
+  connectionsOf,
+  type Notice,
+  noticeRule,
+  noticeTags,
+  validateConnections,
+} from "./connections.ts";
 import { unreduced } from "./reductions.ts";
 import { REDUCTIONS, type Reduction } from "../results/trace.ts";
 
-export interface Instance {
+export interface Instance extends Traitors {
   readonly model: Model;
   readonly scenarioName: string;
   readonly scenario: Scenario;
@@ -51,8 +68,6 @@ export interface Instance {
   readonly parameters: Readonly<Record<string, unknown>>;
   /** Whether the nodes act in synchronous rounds. */
   readonly inRounds: boolean;
-  /** The number of traitors (Byzantine nodes). Every set of nodes of this size is explored. */
-  readonly traitors: number;
   readonly setting: Setting;
   /** All nodes, in the declaration order of their roles. Actions are explored in this order. */
   readonly nodes: readonly Node[];
@@ -63,6 +78,10 @@ export interface Instance {
   /** The network partition in the initial state; empty in most scenarios. */
   readonly apart: Cut;
   readonly joint: readonly JointStep[];
+  /** Every connection that may break; empty if the scenario allows none to. */
+  readonly connections: readonly Connection[];
+  /** Null if neither a countdown nor a delay measures time. */
+  readonly time: Time | null;
   /** The codec of the history variable; null if the model has none. */
   readonly history: Codec | null;
   readonly signatures: Signatures;
@@ -80,6 +99,7 @@ export interface Node {
    * id.
    */
   readonly receives: readonly Message[];
+  /** The index of each message type that nodes can send to this one. */
   readonly tagNumber: ReadonlyMap<string, number>;
   /**
    * The node's local events: timers, then requests, each with every payload in canonical order,
@@ -100,7 +120,15 @@ export interface Node {
   /** Maps the node's state to its state after a power loss, which discards unsynced writes. */
   readonly afterPowerLoss: (state: object) => object;
 }
-const NODE_FAULTS = ["crash", "crashMidStep", "powerLoss", "restart"] as const;
+const NODE_FAULTS = [
+  "crash",
+  "crashMidStep",
+  "powerLoss",
+  "restart",
+  "disconnect",
+  "drift",
+  "pause",
+] as const;
 type NodeFault = (typeof NODE_FAULTS)[number];
 
 export interface Message {
@@ -121,6 +149,10 @@ export interface Message {
   readonly shape: Shape;
   readonly slot: Slot;
   readonly network: NetworkKind;
+  /** The longest time that the message takes; `Infinity` if nothing bounds it. */
+  readonly delay: number;
+  /** Set if no node sends this: it tells its receiver of a broken connection. */
+  readonly notice: Notice | null;
   /**
    * The indices of the counters that limit loss and duplication of this message; -1 if the fault is
    * disabled.
@@ -172,7 +204,11 @@ export const instanceWithout = (
   const { model, scenarioName, bugName, bug, parameters } = chosen;
   const written = withParametersOf(bug, model.scenarios[scenarioName]!);
   const without = REDUCTIONS.filter((name) => written[name] && reductions.includes(name));
-  const scenario = unreduced(model, written, without);
+  const scenario = inScenario(scenarioName, () =>
+    withDurations(unreduced(model, written, without), (name, path) =>
+      durationOf(name, parameters, path),
+    ),
+  );
   const setting = settingOf(model, parameters, bug);
   const budgets = inScenario(scenarioName, () => budgetsOf(model, scenario));
   const plain = inScenario(scenarioName, () =>
@@ -183,9 +219,18 @@ export const instanceWithout = (
     shape,
     ...receives.map((one) => one.shape),
   ]);
-  const signatures = new Signatures(shapes, setting.everyone);
+  const flaws = flawsOf(`bug ${bugName}`, bug?.signatures ?? [], {
+    parameters,
+    ids: setting.everyone,
+    messages: plain.flatMap(({ receives }) => receives),
+  });
+  const signatures = new Signatures(shapes, setting.everyone, flaws);
+  const traitors = traitorsOf(model, parameters);
+  const surplus = surplusOf(traitors, (role) => setting.nodes[role]!.length);
+  if (surplus !== null) throw new UsageError(`scenario ${scenarioName}: ${surplus}`);
   const nodes = withForgeryChecks({ signatures, nodes: plain, indexOf });
-  return {
+  const connections = connectionsOf(nodes);
+  const instance = {
     model,
     scenarioName,
     scenario,
@@ -194,7 +239,7 @@ export const instanceWithout = (
     bug,
     parameters,
     inRounds: model.vocabulary.synchronous === true,
-    traitors: traitorsOf(model, parameters),
+    ...traitors,
     setting,
     nodes,
     indexOf,
@@ -204,9 +249,15 @@ export const instanceWithout = (
     ),
     apart: inScenario(scenarioName, () => initialPartition(scenario, setting)),
     joint: jointStepsOf(model, { bug, nodes, parameters, ids: setting.everyone, budgets }),
+    connections,
+    time: inScenario(scenarioName, () => timeOf(model, scenario, nodes, parameters)),
     history: historyOf(model, parameters, setting),
     signatures,
   };
+  const has = { traitors: instance.traitors > 0, jointSteps: instance.joint.length > 0 };
+  if (connections.length > 0)
+    inScenario(scenarioName, () => validateConnections(model.vocabulary.roles, scenario, has));
+  return instance;
 };
 
 const withParametersOf = (bug: Bug | null, scenario: Scenario): Scenario =>
@@ -222,22 +273,6 @@ export const inScenario = <T>(name: string, read: () => T): T => {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`scenario ${name}: ${error.message}`);
   }
-};
-
-/** The number of traitors (Byzantine nodes), read from the parameter that the model designates. */
-const traitorsOf = (model: Model, parameters: Readonly<Record<string, unknown>>): number => {
-  if (model.traitors === undefined && !("traitors" in parameters)) return 0;
-  if (model.traitors === undefined)
-    throw new InvalidModel('it has a parameter traitors, but does not set traitors: "traitors"', {
-      rule: "traitors",
-    });
-  const count = Object.hasOwn(parameters, model.traitors) ? parameters[model.traitors] : undefined;
-  if (typeof count === "number" && Number.isInteger(count) && count >= 0) return count;
-  const actual = count === undefined ? "no such parameter" : print(count);
-  throw new InvalidModel(
-    `expected a parameter that counts the traitors, actual ${actual}: ${model.traitors}`,
-    { rule: "traitors" },
-  );
 };
 
 const historyOf = ({ vocabulary }: Model, parameters: object, setting: Setting): Codec | null => {
@@ -285,6 +320,7 @@ const kindOf = (parts: Parts, role: string) => {
   const state = shapeOf(declared.state, parameters);
   const durable = bug?.durable?.[role] ?? declared.durable ?? [];
   refuseUnknownFields(role, state, durable, declared.unsynced ?? {});
+  validateDeadlines({ role, state, timers: declared.timers ?? {} }, rules, scenario);
   const before = precedingRule(declared, rules);
   const receives = Object.entries(declared.receives ?? {}).map(([tag, fields]): Message => {
     const shape = shapeOfFields(fields, parameters);
@@ -309,15 +345,38 @@ const kindOf = (parts: Parts, role: string) => {
       shape,
       slot,
       network,
+      delay: delayOf(scenario, tag),
+      notice: null,
       drop,
       duplicate,
+    };
+  });
+  const mayDisconnect = budgets.pools.some(
+    ({ unusedName, isLimit }) => unusedName === "disconnect" && !isLimit,
+  );
+  const notices = (mayDisconnect ? noticeTags(declared) : []).map((tag): Message => {
+    const shape = shapeOfFields({}, parameters);
+    return {
+      name: `${role}.${tag}`,
+      tag,
+      rule: noticeRule(rules[tag]),
+      obsolete: null,
+      votes: null,
+      payload: codecOf(shape, ids),
+      shape,
+      slot: slotOf({}, parameters, ids),
+      network: "bag",
+      delay: Infinity,
+      notice: tag,
+      drop: -1,
+      duplicate: -1,
     };
   });
   return {
     role,
     shape: state,
     state: codecOf(state, ids),
-    receives,
+    receives: [...receives, ...notices],
     tagNumber: new Map(receives.map(({ tag }, index) => [tag, index])),
     inputsFor: (peers: readonly string[]) =>
       inputsOf({ ...declared, role, rules, parameters, ids, peers, budgets, scenario }),

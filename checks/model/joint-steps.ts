@@ -64,8 +64,10 @@ export const jointStepsOf = (model: Model, context: JointContext): readonly Join
 const validateJoint = (
   model: Model,
   rule: string,
-  { role, with: others, partners }: Joint,
+  { role, with: others, partners, rule: written }: Joint,
 ): void => {
+  if (written.left !== undefined)
+    throw new InvalidModel("only a timer can have a timeout or deadline", { rule });
   for (const named of others === ANY_ROLE ? [role] : [role, others])
     if (model.vocabulary.roles[named] === undefined)
       throw new InvalidModel(`there is no role ${named}`, { rule });

@@ -12,7 +12,7 @@ export type Kind = Property["kind"];
  * - `state`: in every state;
  * - `final`: in quiescent states, where only a fault can change anything;
  * - `deadlock`: in states where no action is enabled, except faults;
- * - `step`: on transitions that change the observed values;
+ * - `step`: on transitions that change the observed values, and a refinement in initial states;
  * - `run`: on whole runs, after the state space has been explored.
  */
 export type PropertyScope = "state" | "final" | "deadlock" | "step" | "run";
@@ -45,12 +45,14 @@ type Supported = KindRules &
 export const KINDS = {
   always: { scope: "state", isWitness: false, supportedIn: "all" },
   alwaysStep: { scope: "step", isWitness: false, supportedIn: "without rounds" },
+  refines: { scope: "step", isWitness: false, supportedIn: "without rounds" },
   sometimes: { scope: "state", isWitness: true, supportedIn: "all" },
   atQuiescence: { scope: "final", isWitness: false, supportedIn: "all" },
   noDeadlock: { scope: "deadlock", isWitness: false, supportedIn: "without rounds" },
   alwaysPossible: { scope: "run", isWitness: false, supportedIn: "without rounds" },
   eventually: { scope: "run", isWitness: false, supportedIn: "without rounds" },
   infinitelyOften: { scope: "run", isWitness: false, supportedIn: "without rounds" },
+  eventuallyAlways: { scope: "run", isWitness: false, supportedIn: "without rounds" },
   leadsTo: { scope: "run", isWitness: false, supportedIn: "without rounds" },
 } as const satisfies Readonly<Record<Kind, Supported>>;
 

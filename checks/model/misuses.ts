@@ -18,7 +18,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
   "always sometimes": "write alwaysPossible(observation, predicate)",
   "always leadsTo": "write leadsTo(observation, due, goal), which already applies to every state",
   "leadsTo eventually": "write leadsTo(observation, due, goal), with a predicate as the goal",
-  "eventually always": "if all runs terminate, write atQuiescence(observation, predicate)",
+  "eventually always": "write eventuallyAlways(observation, predicate)",
 };
 
 /** Rejects nested properties, such as `always(eventually(...))`. */
@@ -34,14 +34,16 @@ export const notNested: Validator = (value, of, part) => {
   );
 };
 
-/** Rejects a scenario option that requests fairness, since weak fairness is the default. */
+/** Rejects an unknown scenario option that requests fairness, and names the ways to get it. */
 export const notFair: Validator = (value, of, part) => {
   const names = isRecord(value) ? Object.keys(value) : [];
-  const name = names.find((one) => /fair/i.test(one) && !/^unfair/i.test(one));
+  const name = names.find(
+    (one) => /fair|strong/i.test(one) && !/^(unfair|stronglyFair$)/.test(one),
+  );
   if (name === undefined) return;
   throw new UsageError(
-    `${of}: ${part}: unknown part "${name}"; leave it out: all messages, timers and requests are ` +
-      "weakly fair by default, and there is no strong fairness",
+    `${of}: ${part}: unknown part "${name}"; all messages, timers and requests are weakly fair ` +
+      "by default, and stronglyFair lists those that are strongly fair",
   );
 };
 

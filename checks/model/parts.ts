@@ -8,24 +8,29 @@ import type {
   Model,
   Property,
   Recursion,
+  Refinement,
   Response,
   Role,
   Scenario,
   Scenes,
+  SignatureFlaw,
   StateProperty,
   StepProperty,
   Vocabulary,
   Within,
 } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
+import { isRecord } from "../base/records.ts";
 import { print } from "./schema/print.ts";
 import { precedingTags } from "./before-message.ts";
+import { noticeTags } from "./connections.ts";
 import {
   all,
   anything,
   callable,
   count,
   each,
+  listOf,
   names,
   oneOf,
   optional,
@@ -67,22 +72,42 @@ const within: Validator = record<Within>(
   { observation, holds: callable },
   "within(observation, predicate)",
 );
+const predicate = { observation, holds: callable, forEach: optional(names) };
 const condition = record<StateProperty | StepProperty>(
-  { kind: oneOf(...Object.keys(KINDS)), observation, holds: callable },
+  { kind: oneOf(...Object.keys(KINDS)), ...predicate },
   "always(observation, predicate) or another kind",
 );
+const notForEach: Validator = (_, of) => {
+  throw new UsageError(`${of}: a refinement maps all nodes at once, so it takes no forEach`);
+};
 const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
   Object.entries({
     always: condition,
     alwaysStep: condition,
+    refines: record<Refinement>(
+      {
+        kind: oneOf("refines"),
+        specification: table,
+        observation,
+        forEach: optional(notForEach),
+        mapping: callable,
+        parameters: optional(callable),
+        holds: callable,
+      },
+      "refines(specification, observation, mapping)",
+    ),
     sometimes: condition,
     atQuiescence: condition,
     noDeadlock: condition,
-    alwaysPossible: condition,
+    alwaysPossible: record<Response>(
+      { kind: oneOf("alwaysPossible"), due: optional(callable), ...predicate },
+      "alwaysPossible(observation, predicate)",
+    ),
     eventually: condition,
     infinitelyOften: condition,
+    eventuallyAlways: condition,
     leadsTo: record<Response>(
-      { kind: oneOf("leadsTo"), observation, due: callable, holds: callable },
+      { kind: oneOf("leadsTo"), due: callable, ...predicate },
       "leadsTo(observation, due, predicate)",
     ),
   } satisfies Record<Kind, Validator>),
@@ -142,6 +167,11 @@ const changedJoint = record<Partial<Joint>>({
   rule: optional(callable),
 });
 
+const flaw = record<SignatureFlaw>(
+  { from: schema, to: schema, uncovered: names },
+  "passesFor(Vote, Commit)",
+);
+
 const bug = record<Bug>({
   breaks: text,
   in: optional(text),
@@ -152,6 +182,7 @@ const bug = record<Bug>({
   joint: optional(each(changedJoint)),
   durable: optional(each(orUndefined(names))),
   quorum: optional(callable),
+  signatures: optional(listOf(flaw, "[passesFor(Vote, Commit)]")),
   obsolete: optional(functions),
   recursion: optional(changedRecursion),
 });
@@ -184,6 +215,11 @@ const scenario = record<Scenario>({
   parameters: optional(table),
   network: optional(textOrTable),
   lossy: optional(oneOf(true)),
+  delay: optional((value, of, part) => {
+    if (typeof value !== "string") count(value, of, part);
+  }),
+  timely: optional(oneOf("eventually")),
+  resolution: optional(count),
   limits: optional(table),
   faults: optional(table),
   down: optional(names),
@@ -192,6 +228,7 @@ const scenario = record<Scenario>({
   perfect: optional(names),
   silence: optional(names),
   unfair: optional(names),
+  stronglyFair: optional(names),
   caps: optional(table),
   within: optional(within),
   symmetric: optional(oneOf(true)),
@@ -203,13 +240,20 @@ const scenario = record<Scenario>({
   expect: optional(expected),
 });
 
-const model = record<Omit<Model, "~state">>({
+/** Validates the name of the parameter that counts the traitors, or one such name per role. */
+const traitors: Validator = (value, of, part) => {
+  if (!isRecord(value)) return text(value, of, part);
+  if (Object.keys(value).length === 0) throw new UsageError(`${of}: ${part}: it names no role`);
+  each(text)(value, of, part);
+};
+
+const model = record<Omit<Model, "~state" | "~types">>({
   name: text,
   source: optional(text),
   vocabulary,
   population: callable,
   defaults: optional(each(callable)),
-  traitors: optional(text),
+  traitors: optional(traitors),
   predicts: optional(callable),
   figures: optional(each(callable)),
   grid: optional(each(text)),
@@ -224,6 +268,7 @@ const model = record<Omit<Model, "~state">>({
   properties: each(all(notNested, property), "property"),
   recursion: optional(recursion),
   scenes: optional(scenes),
+  view: optional(each(callable)),
   scenarios: each(all(notFair, scenario), "scenario"),
   bugs: each(bug, "bug"),
 });
@@ -234,6 +279,10 @@ const model = record<Omit<Model, "~state">>({
 export const validateParts = (given: Model): void => {
   model(given, "", typeof given.name === "string" ? given.name : "the model");
   validateRules(given);
+  for (const name of typeof given.traitors === "object" ? Object.keys(given.traitors) : [])
+    nameCheckerIn(`${given.name}: traitors`)("role", name, Object.keys(given.vocabulary.roles));
+  for (const name of Object.keys(given.view ?? {}))
+    nameCheckerIn(`${given.name}: view`)("role", name, Object.keys(given.vocabulary.roles));
 };
 
 /** Rejects rules that no declared event triggers, since they would silently never fire. */
@@ -248,6 +297,7 @@ const validateRules = ({ name, vocabulary, initial, rules, bugs }: Model): void 
     const tags = [
       ...Object.keys({ ...receives, ...timers, ...requests }),
       ...precedingTags(declared),
+      ...(vocabulary.synchronous ? [] : noticeTags(declared)),
       ...(vocabulary.synchronous ? ["Round"] : []),
       ...(isDurable.some((fields) => fields !== undefined) ? ["Restart"] : []),
     ];

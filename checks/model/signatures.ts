@@ -8,18 +8,22 @@ import { chooserOf } from "./schema/members.ts";
 import { print } from "./schema/print.ts";
 import {
   hasSignatures,
+  isSameSigned,
   partsOf,
   type Shape,
   type SignedShape,
   type StructShape,
 } from "./schema/shape.ts";
-import { subsetsOf } from "./schema/domain.ts";
+import { products, subsetsOf } from "./schema/domain.ts";
+import type { Flaw } from "./signature-flaws.ts";
 
 /** A value signed by the node in its `by` field, or an anonymous (threshold) certificate. */
 export interface SignedValue {
   /** The index of the signed value's schema. */
   readonly schema: number;
   readonly value: unknown;
+  /** Set if it was found as or in a certificate that a bug lets any node make. */
+  readonly isUnchecked?: true;
 }
 
 /** A registered schema of signed values, with its codec. */
@@ -56,13 +60,16 @@ type Finder = (value: unknown, found: SignedValue[]) => void;
 const NOTHING: readonly SignedValue[] = [];
 
 export class Signatures {
+  /** The flaws of verification that the injected bug has. */
+  readonly flaws: readonly Flaw[];
   readonly #ids: readonly string[];
   readonly #schemas: Schema[] = [];
   readonly #numbers = new Map<symbol | string, number>();
   readonly #finders = new WeakMap<Shape, Finder | null>();
 
   /** @param shapes the schemas of all messages and node states. */
-  constructor(shapes: readonly Shape[], ids: readonly string[]) {
+  constructor(shapes: readonly Shape[], ids: readonly string[], flaws: readonly Flaw[] = []) {
+    this.flaws = flaws;
     this.#ids = ids;
     for (const shape of shapes) this.#register(shape);
   }
@@ -119,10 +126,11 @@ export class Signatures {
 
   /** Whether a signed value can be forwarded, or built from the available signatures. */
   canMake(signed: SignedValue, isOwn: IsOwn, has: Has): boolean {
-    const { schema, value } = signed;
+    const { schema, value, isUnchecked } = signed;
     const { proves } = this.#schemas[schema]!;
+    if (isUnchecked) return true;
     if (proves === null) return isOwn((value as Vote).by) || has(this.keyOf(signed));
-    const contents = value instanceof Set ? [...(value as ReadonlySet<object>)] : [value as object];
+    const contents = contentsIn(value);
     const signers = contents.map((one) => this.#signersOf(proves.votes, one, isOwn, has));
     const isProved =
       contents.length <= proves.needed &&
@@ -138,9 +146,61 @@ export class Signatures {
   partsOfCertificate({ schema, value }: SignedValue): readonly SignedValue[] {
     const { proves } = this.#schemas[schema]!;
     if (proves === null) return NOTHING;
-    const contents = value instanceof Set ? [...(value as ReadonlySet<object>)] : [value as object];
+    return this.#provedBy(proves, contentsIn(value)).filter((other) => other.schema !== schema);
+  }
+
+  /** Whether a flaw lets one signature pass for a whole certificate of this schema. */
+  isUnchecked = (shape: SignedShape): boolean =>
+    this.flaws.some(({ to, relabel }) => relabel === null && isSameSigned(to, shape));
+
+  /** Adds to some signed values all those for which they pass because of flaws. */
+  withLookalikes(values: readonly SignedValue[]): readonly SignedValue[] {
+    if (this.flaws.length === 0) return values;
+    const all = values.flatMap(({ schema, value }) => [
+      { schema, value },
+      ...this.#lookalikesOf({ schema, value }),
+    ]);
+    return [...new Map(all.map((one) => [this.keyOf(one), one])).values()];
+  }
+
+  #lookalikesOf(signed: SignedValue): readonly SignedValue[] {
+    const { proves } = this.#schemas[signed.schema]!;
+    if (proves === null) return this.#relabelled(signed);
+    // The signers of a threshold certificate are unknown, so any node can stand for them.
+    const images = contentsIn(signed.value).map((one) =>
+      this.#relabelled({ schema: proves.votes, value: { ...one, by: this.#ids[0] } }),
+    );
+    return [...new Set(this.certificates.map(({ votes }) => votes))].flatMap((votes) => {
+      const choices = images.map((some) => some.filter(({ schema }) => schema === votes));
+      return products(choices, "").flatMap((chosen) => {
+        const distinct = new Map(chosen.map((one) => [this.keyOf(one), withoutSigner(one)]));
+        return this.#provedBy({ votes, needed: proves.needed }, [...distinct.values()]);
+      });
+    });
+  }
+
+  /** Returns a value signed by one node, and all for which it passes by any chain of flaws. */
+  #relabelled(signed: SignedValue): readonly SignedValue[] {
+    const { by } = signed.value as Vote;
+    const found = new Map([[this.keyOf(signed), signed]]);
+    for (const { schema, value } of found.values())
+      for (const { from, to, relabel } of this.flaws) {
+        if (relabel === null || this.schemaOf(from) !== schema) continue;
+        for (const contents of relabel(value as object)) {
+          const image = { schema: this.schemaOf(to), value: { ...contents, by } };
+          found.set(this.keyOf(image), image);
+        }
+      }
+    return [...found.values()];
+  }
+
+  /** The threshold certificates that follow if that many nodes have signed these contents. */
+  #provedBy(
+    proves: NonNullable<Schema["proves"]>,
+    contents: readonly object[],
+  ): readonly SignedValue[] {
     return this.certificates.flatMap(({ votes, needed, isMixed, schema: other }) => {
-      if (other === schema || votes !== proves.votes || needed > proves.needed) return [];
+      if (votes !== proves.votes || needed > proves.needed) return [];
       // If a certificate's signatures are spread over several values, a proper subset of those
       // values is guaranteed only one signature each.
       const fits = ({ length }: readonly object[]): boolean =>
@@ -224,10 +284,10 @@ export class Signatures {
       case "list":
       case "set": {
         const each = find(shape.item);
-        const schema = hasSignatures(shape) ? this.schemaOf(shape) : null;
+        const signed = this.#markerOf(shape);
         return (value, found) => {
           for (const item of value as Iterable<unknown>) each(item, found);
-          if (schema !== null) found.push({ schema, value });
+          if (signed !== null) found.push(signed(value));
         };
       }
       case "map": {
@@ -261,19 +321,37 @@ export class Signatures {
       const each = this.#finderOf(inner);
       return each === null ? [] : [{ name, each }];
     });
-    const schema = hasSignatures(shape) ? this.schemaOf(shape) : null;
+    const signed = this.#markerOf(shape);
     return (value, found) => {
       const record = value as Readonly<Record<string, unknown>>;
       for (const { name, each } of fields) each(record[name], found);
-      if (schema === null) return;
+      if (signed === null) return;
       const by = record["by"] as string | ReadonlySet<string>;
-      if (shape.needed !== undefined || typeof by === "string") found.push({ schema, value });
-      else for (const id of by) found.push({ schema, value: { ...record, by: id } });
+      if (shape.needed !== undefined || typeof by === "string") found.push(signed(value));
+      else for (const id of by) found.push(signed({ ...record, by: id }));
     };
+  }
+
+  /** Returns the function that pairs a value with this schema; null if the schema is not signed. */
+  #markerOf(shape: Shape): ((value: unknown) => SignedValue) | null {
+    if (!hasSignatures(shape)) return null;
+    const schema = this.schemaOf(shape);
+    return this.isUnchecked(shape)
+      ? (value) => ({ schema, value, isUnchecked: true })
+      : (value) => ({ schema, value });
   }
 }
 
 type Vote = { readonly by: string };
+
+/** The contents that the signers of a threshold certificate have signed. */
+const contentsIn = (certificate: unknown): readonly object[] =>
+  certificate instanceof Set ? [...(certificate as ReadonlySet<object>)] : [certificate as object];
+
+const withoutSigner = ({ value }: SignedValue): object => {
+  const { by: _, ...contents } = value as Vote;
+  return contents;
+};
 
 /** Whether the lists have a system of distinct representatives: a different member from each. */
 export const hasDistinctRepresentatives = (

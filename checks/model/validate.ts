@@ -4,6 +4,7 @@ import type { Model, Within } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../base/errors.ts";
 import { amountOf, namesOf } from "./amounts.ts";
 import { FAULTS, limitableTags } from "./budgets.ts";
+import { NOTICES } from "./connections.ts";
 import { assertCheckable } from "./checkable.ts";
 import { isWitnessKind, KINDS } from "./kinds.ts";
 import { print } from "./schema/print.ts";
@@ -55,11 +56,21 @@ const validateObservations = (model: Model): void => {
         throw new InvalidModel(`it observes "${role}", which is none of ${known.join(", ")}`, {
           rule,
         });
+  for (const [name, { forEach = [], observation }] of Object.entries(properties))
+    for (const [at, role] of forEach.entries()) {
+      const place = { rule: `property ${name}` };
+      if (!roles.includes(role))
+        throw new InvalidModel(`forEach: "${role}" is none of ${roles.join(", ")}`, place);
+      if (observation[role] === undefined)
+        throw new InvalidModel(`forEach: it does not observe ${role}`, place);
+      if (forEach.indexOf(role) < at)
+        throw new InvalidModel(`forEach: ${role} is named twice`, place);
+    }
   for (const [role, recorders] of Object.entries(history?.record ?? {})) {
     if (!roles.includes(role))
       throw new InvalidModel("there is no such role", { rule: `history.${role}` });
     for (const tag of Object.keys(recorders ?? {}))
-      if (tag !== "Restart" && model.rules[role]?.[tag] === undefined)
+      if (!["Restart", ...NOTICES].includes(tag) && model.rules[role]?.[tag] === undefined)
         throw new InvalidModel("there is no such rule to record", {
           rule: `history.${role}.${tag}`,
         });
@@ -75,10 +86,29 @@ export const validateBug = (model: Model, name: string): void => {
   assertCheckable(model, breaks);
   for (const role of Object.keys({ ...rules, ...durable }))
     refuse("role", role, Object.keys(model.vocabulary.roles));
+  for (const [role, fields] of Object.entries(durable)) validateDurable(model, name, role, fields);
   for (const tag of Object.keys(joint)) refuse("joint step", tag, Object.keys(model.joint ?? {}));
   for (const [role, table] of Object.entries(rules))
     for (const tag of Object.keys(table ?? {}))
-      refuse("rule", tag, Object.keys(model.rules[role]!));
+      if (!NOTICES.some((notice) => notice === tag))
+        refuse("rule", tag, Object.keys(model.rules[role]!));
+};
+
+/** @throws UsageError if a bug's durable fields leave out one that a power loss needs. */
+const validateDurable = (
+  model: Model,
+  bug: string,
+  role: string,
+  fields?: readonly string[],
+): void => {
+  const { durable = [], unsynced = {} } = model.vocabulary.roles[role]!;
+  const needed = new Set(Object.entries(unsynced).flat());
+  const missing = durable.filter((name) => needed.has(name) && fields?.includes(name) === false);
+  if (missing.length > 0)
+    throw new UsageError(
+      `bug ${bug}: durable.${role} must keep ${missing.join(" and ")}, for the role's files or ` +
+        `unsynced writes; it replaces the whole list, which is ${durable.join(", ")}`,
+    );
 };
 
 const CAPS = ["inFlight", "copies"];
@@ -86,6 +116,7 @@ const CAPS = ["inFlight", "copies"];
 const NOT_IN_ROUNDS = {
   network: "network",
   lossy: "lossy",
+  delay: "delay",
   limits: "limits",
   faults: "faults",
   down: "nodes that are down",
@@ -94,6 +125,7 @@ const NOT_IN_ROUNDS = {
   perfect: "perfect",
   silence: "silence",
   unfair: "unfair",
+  stronglyFair: "stronglyFair",
   caps: "caps",
   symmetric: "symmetric",
   countsVotes: "countsVotes",
@@ -142,8 +174,16 @@ export const validateScenario = (model: Model, name: string): void => {
         "would wait for it; use faults.drop",
     );
   for (const name of unused) refuse("name in unused", name, [...FAULTS, ...limitableTags(model)]);
-  const mayBeUnfair = [...messages, ...limitableTags(model), "restart", "heal"];
+  const mayBeUnfair = [
+    ...messages,
+    ...limitableTags(model),
+    "restart",
+    "heal",
+    "resume",
+    ...NOTICES,
+  ];
   for (const name of unfair) refuse("name in unfair", name, mayBeUnfair);
+  validateStrongFairness(model, name);
   for (const [cap, most] of Object.entries(scenario.caps ?? {})) {
     refuse("cap", cap, CAPS);
     amountOf(`scenario ${name}: caps.${cap}`, most);
@@ -155,9 +195,27 @@ export const validateScenario = (model: Model, name: string): void => {
           `scenario ${name}: ${model.name} runs in synchronous rounds, which take no ${what}`,
         );
   const witnesses = Object.entries(model.properties)
-    .filter(([, { kind }]) => isWitnessKind(kind) || KINDS[kind].scope === "run")
+    .filter(
+      ([, { kind }]) => isWitnessKind(kind) || KINDS[kind].scope === "run" || kind === "refines",
+    )
     .map(([witness]) => witness);
   for (const witness of outOfReach) refuse("witness", witness, witnesses);
+};
+
+const validateStrongFairness = (model: Model, name: string): void => {
+  const { stronglyFair = [], unfair = [], lossy } = model.scenarios[name]!;
+  const { messages } = tagsOf(model);
+  const known = [...messages, ...limitableTags(model)];
+  for (const tag of stronglyFair) {
+    nameCheckerIn(`scenario ${name}`)("name in stronglyFair", tag, known);
+    if (unfair.includes(tag))
+      throw new UsageError(`scenario ${name}: ${tag} is in unfair and in stronglyFair`);
+    if (lossy && messages.includes(tag))
+      throw new UsageError(
+        `scenario ${name}: lossy: a lost message stays in flight, so strong fairness would deliver ` +
+          `every ${tag}; use faults: { drop: Infinity }`,
+      );
+  }
 };
 
 /**

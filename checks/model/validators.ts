@@ -107,6 +107,14 @@ export const each =
       one(given, of, what === undefined ? `${part}.${name}` : `${what} ${name}`);
   };
 
+/** Validates every item of a list. `example` is such a list, for error messages. */
+export const listOf =
+  (one: Validator, example: string): Validator =>
+  (value, of, part) => {
+    if (!Array.isArray(value)) return refuse(value, placeOf(of, part), `a list such as ${example}`);
+    for (const [at, item] of value.entries()) one(item, of, `${part}[${at}]`);
+  };
+
 /** Applies several validators in order. */
 export const all =
   (...forms: readonly Validator[]): Validator =>

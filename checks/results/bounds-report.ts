@@ -14,6 +14,8 @@ export interface Cell {
    * The check's verdict; `n/a` if fewer than two nodes are correct, or the parameters are invalid.
    */
   readonly verdict: "holds-within-bounds" | "violated" | "budget-exceeded" | "vacuous" | "n/a";
+  /** Set if the verdict is `n/a` because a role has fewer nodes than traitors. */
+  readonly surplus?: true;
   /**
    * Set if the check was interrupted: its verdict is unknown, or its counterexample may not be
    * minimal.

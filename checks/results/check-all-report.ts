@@ -4,8 +4,16 @@ import type { CheckReport, RuleReport, Verdict } from "./report.ts";
 /** The verdict that theory predicts for a number of nodes and of Byzantine traitors. */
 export type Prediction = "holds-within-bounds" | "violated" | "n/a";
 
+/** What `check --all --cache` adds to a result. */
+export interface CacheMarks {
+  /** Set if the result is from the cache. Its time and memory are those of the original check. */
+  readonly cached?: true;
+  /** Why the result was not stored in the cache. */
+  readonly notCached?: string;
+}
+
 /** The report for one scenario or bug, compared with the result that the model expects. */
-export interface CheckResult extends CheckReport {
+export interface CheckResult extends CheckReport, CacheMarks {
   /** The verdict that the model expects for this scenario or bug. */
   readonly expected: Verdict;
   /** Peak resident memory of the process during the check, in bytes. */

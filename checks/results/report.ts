@@ -1,5 +1,6 @@
 /** The public option and report types of `check`. Scripts rely on these JSON fields. */
 
+import type { Checkpoints } from "./checkpoints.ts";
 import type { StateGraph } from "./state-graph.ts";
 import type { Counterexample, Json, PartialOrder, Reduction } from "./trace.ts";
 
@@ -52,6 +53,10 @@ export interface CheckOptions extends LimitOptions {
    * the adversary has too many strategies to search.
    */
   readonly method?: Method;
+  /** The number of threads in one search, including the caller's. It changes no result. Default: 1. */
+  readonly workers?: number;
+  /** The seconds that a search must last before more threads join it. Default: 0. */
+  readonly workersAfter?: number;
   /** Interrupts the check when aborted. */
   readonly signal?: AbortSignal;
   /** Whether to continue after a violation, so that every property gets a status. */
@@ -78,6 +83,8 @@ export interface CheckOptions extends LimitOptions {
     /** The property that the trace violates, if any. */
     readonly property?: string;
   };
+  /** Where the search saves its progress, and from where it resumes. */
+  readonly checkpoints?: Checkpoints;
   /** Called with the full state graph, if it has at most `MAX_DRAWN` states. */
   readonly onGraph?: (graph: StateGraph) => void;
   /** Called periodically with statistics of the running search. */
@@ -105,6 +112,18 @@ export interface Progress {
   readonly memory: number;
   /** The number of states that the search will have at its end; absent while nothing can be said. */
   readonly estimate?: SizeEstimate;
+  /** Absent while the search runs on one thread. */
+  readonly workers?: WorkerUsage;
+}
+
+/** How a search has used its threads so far. */
+export interface WorkerUsage {
+  /** The number of threads, including the caller's. */
+  readonly threads: number;
+  /** The number of states that the other threads have expanded. */
+  readonly expanded: number;
+  /** The seconds that the caller's thread has waited for them. */
+  readonly waited: number;
 }
 
 /** The expected size of a state space. */
@@ -216,7 +235,10 @@ export interface CheckReport extends Stop {
   readonly others: readonly Counterexample[];
   /** Sample traces, if they were requested and nothing is violated. */
   readonly samples: readonly Counterexample[];
-  /** The defect found in the model if the verdict is `invalid-model`; otherwise null. */
+  /**
+   * The defect found in the model if the verdict is `invalid-model`. With `budget-exceeded`, a
+   * function that was stopped because it did not return. Otherwise null.
+   */
   readonly problem: Problem | null;
 }
 
@@ -293,14 +315,24 @@ export interface UnboundedChannel {
   readonly rule: string | null;
   /** The timer or request that sends the messages without bound, because it has no limit. */
   readonly limits: string | null;
+  /** Set if time passes while the messages wait, since the scenario has no `delay`. */
+  readonly needsDelay?: true;
 }
 
 /** The size of the Byzantine adversary's strategy space. */
 export interface Adversary {
   /** The number of traitors (Byzantine nodes); every set of nodes of this size is explored. */
   readonly traitors: number;
+  /** Present if traitors are confined to these roles: how many of each role's nodes they are. */
+  readonly roles?: readonly {
+    readonly role: string;
+    readonly traitors: number;
+    readonly nodes: number;
+  }[];
   /** The number of possible sets of Byzantine nodes. */
   readonly coalitions: number;
+  /** Present if the injected bug weakens signatures: what a signature also passes for. */
+  readonly flaws?: readonly string[];
   /**
    * The maximum number of messages that a Byzantine node can choose from for one receiver. In
    * compositional checking, the number of values that one message can carry. Null with signed
@@ -338,11 +370,21 @@ export interface PropertyReport {
    * its cycle. Actions of a trace given in `from` are not counted.
    */
   readonly lasso?: { readonly length: number; readonly loop: number };
+  /** Set for a refinement that holds. */
+  readonly refinement?: RefinementReport;
+}
+
+/** The specification that a model refines. */
+export interface RefinementReport {
+  readonly model: string;
+  readonly parameters: Readonly<Record<string, Json>>;
+  /** The rules of the specification that no step of the model implements. */
+  readonly untaken: readonly string[];
 }
 
 /**
- * A defect in the model: a function that mutates its input, throws, is not deterministic, or
- * returns values outside its schema.
+ * A defect in the model: a function that mutates its input, throws, is not deterministic, does not
+ * return, or returns values outside its schema.
  */
 export interface Problem {
   readonly message: string;

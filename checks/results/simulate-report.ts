@@ -60,6 +60,7 @@ export const NOT_CHECKED_REASONS = [
   "other-expected",
   "rounds",
   "open-search",
+  "stutters",
 ] as const;
 
 export interface NotChecked {
@@ -70,6 +71,7 @@ export interface NotChecked {
    *   reached one that decides it;
    * - `other-expected`: the bug or the scenario is known to violate another property;
    * - `rounds`: its kind cannot be checked in synchronous rounds;
+   * - `stutters`: it is a refinement, and no step changed the abstract state;
    * - `open-search`: it is `alwaysPossible`, and from some state the search for its goal met a bound
    *   or a limit, or too many states.
    */

@@ -1,5 +1,5 @@
 /** The state graph of a small search, for drawing. */
-import type { Json, Message } from "./trace.ts";
+import type { Json, Message, Step } from "./trace.ts";
 
 export interface StateGraph {
   readonly states: readonly GraphState[];
@@ -19,8 +19,12 @@ export interface GraphState {
     readonly node: string;
     readonly state: Json;
     readonly up: boolean;
-    readonly inbox: readonly Message[];
+    readonly isPaused?: true;
+    /** Messages, with their ages under a `delay`, and notices of broken connections. */
+    readonly inbox: readonly (Message & Pick<Step, "age" | "notice">)[];
   }[];
+  /** Set while a network that is eventually timely has not stabilised. */
+  readonly isUnstable?: true;
   /** The network links that are severed by a partition in this state. */
   readonly cut: readonly (readonly [from: string, to: string])[];
 }
@@ -28,7 +32,7 @@ export interface GraphState {
 export interface GraphTransition {
   readonly from: number;
   readonly to: number;
-  /** The node that acts; null for network partitions and heals. */
+  /** The node that acts; null for a step of the network or of time. */
   readonly node: string | null;
   readonly action: string;
   /** The message, timer or other subject of the action. */

@@ -46,6 +46,8 @@ export interface Counterexample {
   readonly steps: readonly Step[];
   /** Messages in flight after the last step; always empty in synchronous rounds. */
   readonly pending: readonly Message[];
+  /** The notices of broken connections that nodes have yet to take at the end; absent if none. */
+  readonly notices?: readonly Message[];
   /**
    * The argument for `replay --path`: the index of the initial state, then each action's index
    * among the enabled ones in canonical order, joined by dots. Null if the actions were not
@@ -116,6 +118,40 @@ export interface Why {
   readonly past: readonly number[];
   /** Vector clocks: for each node, every other node's last step in its causal past, or 0. */
   readonly heard: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** Set if the property is a refinement. */
+  readonly refinement?: AbstractRun;
+}
+
+/** The run of a specification that a trace maps to. Its last step violates the refinement. */
+export interface AbstractRun {
+  /** The name of the specification, and its parameters. */
+  readonly model: string;
+  readonly parameters: Readonly<Record<string, Json>>;
+  /** For each of its nodes, which JSON arrays in the state are lists or maps. */
+  readonly arrays: Readonly<Record<string, ArrayKinds>>;
+  /** What each step of the trace maps to. Step 0 is the initial state. */
+  readonly steps: readonly (AbstractStep & { readonly step: number })[];
+  /** Why the last state is outside the specification's schemas; null if it is inside. */
+  readonly outside: string | null;
+  /**
+   * What the specification allows in place of the last step, nearest first: steps, or initial states.
+   */
+  readonly instead: readonly AbstractStep[];
+  /** The number of further alternatives. */
+  readonly unlisted: number;
+}
+
+export interface AbstractStep {
+  /** Null for an initial state, for stuttering, and if no action leads to the state. */
+  readonly action: {
+    readonly rule: string;
+    /** The nodes that take the step, the initiator first. */
+    readonly nodes: readonly string[];
+    readonly tag: string;
+    readonly payload: Json;
+  } | null;
+  /** The state of each node afterwards; null if it is outside the schemas. */
+  readonly state: Readonly<Record<string, Json>> | null;
 }
 
 /** A message in flight, with its sender and receiver. */
@@ -130,10 +166,40 @@ export interface Message {
 export interface Vanished extends Message {
   /**
    * Why the message left the network: `replaced` by a newer one where only the latest is kept,
-   * declared `obsolete` by the model, or `reset` because its receiver is down and crashes reset
-   * links (`resetsLinks`).
+   * declared `obsolete` by the model, `reset` because its receiver is down and crashes reset links
+   * (`resetsLinks`), or `disconnected` because its connection is broken.
    */
-  readonly reason: "replaced" | "obsolete" | "reset";
+  readonly reason: "replaced" | "obsolete" | "reset" | "disconnected";
+}
+
+/**
+ * A call begins with `call`, and ends with `answer`, with `fail` (no effect), with `give-up` (effect
+ * by now or never), or with `abandon` (effect at any time or never) if its client calls again.
+ * `read` and `write` are the operations of a session guarantee.
+ */
+export const CLIENT_EVENTS = [
+  "call",
+  "answer",
+  "fail",
+  "give-up",
+  "abandon",
+  "read",
+  "write",
+] as const;
+
+export interface ClientEvent {
+  readonly client: string;
+  readonly event: (typeof CLIENT_EVENTS)[number];
+  /** The call that begins or ends; absent in a session, and for an answer without a call. */
+  readonly call?: Json;
+  readonly answer?: Json;
+  /** The version that a session reads or writes. */
+  readonly version?: number;
+  /**
+   * Set at the first event that violates the guarantee: the list of answers that some order of the
+   * calls explains, or the oldest version that the session allows.
+   */
+  readonly expected?: Json;
 }
 
 /** All kinds of actions that a trace can contain. */
@@ -153,6 +219,12 @@ export const ACTION_KINDS = [
   "partition",
   "one-way",
   "heal",
+  "disconnect",
+  "elapse",
+  "stabilise",
+  "drift",
+  "pause",
+  "resume",
 ] as const;
 export type ActionKind = (typeof ACTION_KINDS)[number];
 
@@ -179,7 +251,7 @@ export interface Read {
 /** One action of a trace, with its effects. */
 export interface Step {
   readonly action: ActionKind;
-  /** The node that acts or is affected; null for partitions and heals. */
+  /** The node that acts or is affected; null for partitions, heals, time passing and stabilisation. */
   readonly node: string | null;
   /** The sender of the message that is delivered, discarded, dropped or duplicated. */
   readonly from: string | null;
@@ -213,12 +285,25 @@ export interface Step {
   readonly counted?: readonly string[];
   /** Messages that the step removes from the network without delivering them; absent if none. */
   readonly vanished?: readonly Vanished[];
+  /** What the step records for `linearizable` or `session`, in order; absent if nothing. */
+  readonly clients?: readonly ClientEvent[];
   /** The sends that were lost because the node crashed during the step; null if it did not. */
   readonly unsent: readonly Sent[] | null;
   /** For a network partition, the nodes on the side that is cut off. */
   readonly side: readonly string[];
-  /** For a joint (multi-node) step, the other participants and their resulting states. */
+  /**
+   * Other nodes that the step involves, and their resulting states: the participants of a joint
+   * step, the other end of a connection that breaks, or those whose countdowns run down.
+   */
   readonly partners: readonly { readonly node: string; readonly state: Json }[];
+  /** The time that passes in the step; absent if none does. */
+  readonly duration?: number;
+  /** For a drift, the time that the node's clock gains; negative if it loses time. */
+  readonly drift?: number;
+  /** Under a `delay`, how long the step's message has been in flight, up to that; absent if 0. */
+  readonly age?: number;
+  /** Set if the node learns that its connection to `from` broke or is back: no node sent this. */
+  readonly notice?: true;
 }
 
 /** A message sent in a step; the sender is the step's node. */

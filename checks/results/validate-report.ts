@@ -108,7 +108,10 @@ export interface RuleUse {
 export interface InvariantReport {
   readonly name: string;
   readonly kind: string;
-  /** Only `always` and `alwaysStep` are checked, and not if they read `inboxEmpty`. */
+  /**
+   * Only `always`, `alwaysStep` and `refines` are checked; not if they read `inboxEmpty`, nor a
+   * refinement under which the whole log stutters.
+   */
   readonly status: "holds" | "violated" | "not-judged";
 }
 

@@ -8,7 +8,8 @@ import { ACTION_KINDS, type ActionKind } from "../results/trace.ts";
 /**
  * One scheduler choice. Depending on the kind of action, `subject` is the id of a message
  * (delivered, discarded, dropped or duplicated), a node's timer, request or restart, a multi-node
- * step or a partition. `node` is -1 for actions that belong to no node.
+ * step, a partition or a connection; the time that elapses; or `driftOf` a node. `node` is -1 for
+ * actions that belong to no node.
  */
 export interface Action {
   readonly kind: ActionKind;
@@ -47,6 +48,9 @@ export const FAULTS: ReadonlySet<Kind> = new Set([
   "mid-step",
   "partition",
   "one-way",
+  "disconnect",
+  "drift",
+  "pause",
   "lie",
   "induced",
 ]);
@@ -84,6 +88,11 @@ export const kindOf = (action: number): Kind => ALL_KINDS[kindIndexOf(action)]!;
 export const subjectOf = (action: number): number => action >> BITS;
 export const actionOf = (kind: Kind, subject: number): number =>
   (subject << BITS) | ALL_KINDS.indexOf(kind);
+
+/** The subject of a drift, in which a node's clock gains or loses one unit of time. */
+export const driftOf = (node: number, isSlow: boolean): number => 2 * node + Number(isSlow);
+export const isSlowDrift = (subject: number): boolean => subject % 2 === 1;
+export const driftingNode = (subject: number): number => subject >> 1;
 
 /** Interns mid-step crashes: maps (action, messages still sent) to an encoded `mid-step` action. */
 export class MidSteps {

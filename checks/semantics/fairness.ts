@@ -7,7 +7,8 @@
  *     <>[] ENABLED <<Required(C)>>_state  =>  []<> <<C>>_<<state, traitors>>
  *
  * This is weak fairness, WF(C), if all actions of C are required and there are no traitors. Loss,
- * `unfair` and traitors shrink only the left side, so they cannot remove a fair run.
+ * `unfair` and traitors shrink only the left side, so they cannot remove a fair run. For a class in
+ * `stronglyFair`, the left side begins with []<> instead, which gives SF(C).
  */
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { Instance } from "../model/instance.ts";
@@ -23,7 +24,7 @@ export interface Transition {
   readonly sends: readonly number[];
 }
 
-/** The weak fairness classes that a transition enables, and those it is a step of. */
+/** The fairness classes that a transition enables, and those it is a step of. */
 export interface Classes {
   /** The fairness classes that are enabled because this transition is. */
   readonly enables: readonly string[];
@@ -40,22 +41,36 @@ export interface Visit {
   readonly served: readonly string[];
 }
 
+const STRONG = "strong ";
+
+/** Whether a class must take a step if it is enabled infinitely often, even with interruptions. */
+export const isStrong = (name: string): boolean => name.startsWith(STRONG);
+
 /**
- * Accumulates the fairness classes that a cycle starves: always enabled but never taken. The cycle
- * is fair if there are none.
+ * Accumulates the fairness classes that a cycle starves: never taken, but always enabled or, if
+ * strong, enabled somewhere. The cycle is fair if there are none.
  */
 export class Starvation {
-  /** The fairness classes starved so far; null before the first state is visited. */
-  #starved: readonly string[] | null = null;
+  /** The weak classes starved so far; null before the first state is visited. */
+  #weak: readonly string[] | null = null;
+  /** For each strong class that has been enabled or taken, whether it has been taken. */
+  readonly #isServed = new Map<string, boolean>();
 
   visit({ enabled, served }: Visit): void {
-    const candidates = this.#starved ?? [...new Set(enabled)];
-    this.#starved = candidates.filter((name) => enabled.includes(name) && !served.includes(name));
+    const candidates = this.#weak ?? [...new Set(enabled)].filter((name) => !isStrong(name));
+    this.#weak = candidates.filter((name) => enabled.includes(name) && !served.includes(name));
+    for (const name of enabled)
+      if (isStrong(name) && !this.#isServed.has(name)) this.#isServed.set(name, false);
+    for (const name of served) if (isStrong(name)) this.#isServed.set(name, true);
   }
 
-  /** Whether the states visited so far make the cycle fair. Visiting more cannot make it unfair. */
+  get starved(): readonly string[] {
+    const strong = [...this.#isServed].flatMap(([name, isServed]) => (isServed ? [] : [name]));
+    return [...(this.#weak ?? []), ...strong];
+  }
+
   get isFair(): boolean {
-    return this.#starved?.length === 0;
+    return this.#weak?.length === 0 && this.starved.length === 0;
   }
 }
 
@@ -63,6 +78,7 @@ export class Fairness {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   readonly #unfair: ReadonlySet<string>;
+  readonly #strong: ReadonlySet<string>;
   /** Memo of `classesOf`: (node + 1, encoded action) -> index into `#classes`. */
   readonly #classNumbers = new PairMap();
   readonly #classes: (readonly string[])[] = [];
@@ -71,10 +87,16 @@ export class Fairness {
     this.#instance = instance;
     this.#envelopes = envelopes;
     this.#unfair = new Set(instance.scenario.unfair);
+    this.#strong = new Set(instance.scenario.stronglyFair);
+  }
+
+  /** Whether all classes are weakly fair. Then a cycle that contains a fair one is fair too. */
+  get isWeak(): boolean {
+    return this.#strong.size === 0;
   }
 
   /**
-   * Whether weak fairness applies to an action: it is not a fault, a lie, a lossy delivery, or
+   * Whether fairness applies to an action: it is not a fault, a lie, a lossy delivery, or
    * listed as `unfair`.
    */
   isRequired(action: Action): boolean {
@@ -103,8 +125,8 @@ export class Fairness {
   }
 
   /**
-   * Returns the sets of actions under weak fairness that an action belongs to: its own, and that of
-   * all steps of its node. Each message and each timer value has a separate set. All values of a
+   * Returns the fairness classes that an action belongs to: its own, which may be strong, and that
+   * of all steps of its node. Each message and each timer value has a separate set. All values of a
    * request share one, as do those of a multi-node step with the same participants: the choice of
    * value is not subject to fairness.
    */
@@ -112,7 +134,9 @@ export class Fairness {
     const { kind, node, subject } = action;
     const fresh = this.#classes.length;
     const number = this.#classNumbers.intern(node + 1, actionOf(kind, subject), fresh);
-    return (this.#classes[number] ??= this.#classesFor(action));
+    return (this.#classes[number] ??= this.#classesFor(action).map((name, at) =>
+      at === 0 && this.#strong.has(this.#nameOf(action)) ? STRONG + name : name,
+    ));
   }
 
   #classesFor({ kind, node, subject }: Action): readonly string[] {
@@ -121,7 +145,8 @@ export class Fairness {
     switch (kind) {
       case "deliver":
       case "discard":
-        return [`message ${subject}`, ofNode];
+        // A class for each age would rule out the runs in which every copy takes its full delay.
+        return [`message ${this.#envelopes.aged(subject, 0)}`, ofNode];
       case "timer":
       case "suspect":
         return [`timer ${node} ${subject}`, ofNode];
@@ -130,8 +155,11 @@ export class Fairness {
       case "joint":
         return [`joint ${joint[subject]!.tag} ${joint[subject]!.nodes.join()}`, ofNode];
       case "restart":
+      case "resume":
         return [ofNode];
       case "heal":
+      case "elapse":
+      case "stabilise":
         return [kind];
       case "drop":
       case "duplicate":
@@ -139,6 +167,9 @@ export class Fairness {
       case "power-loss":
       case "partition":
       case "one-way":
+      case "disconnect":
+      case "drift":
+      case "pause":
       case "turn":
         return [];
     }
@@ -158,19 +189,22 @@ export class Fairness {
 
   /**
    * Whether a message can be sent and lost repeatedly without changing the state. A fair run can
-   * repeat a step that sends only such messages, so bounding that step hides no behaviour.
+   * repeat a step that sends only such messages, so bounding that step hides no behaviour. A
+   * strongly fair message would eventually arrive instead.
    */
   isRepeatable = (envelope: number): boolean => {
     const { nodes, budgets } = this.#instance;
     const { receiver, tag } = this.#envelopes;
-    const { network, drop } = nodes[receiver(envelope)]!.receives[tag(envelope)]!;
+    const { network, drop, tag: name } = nodes[receiver(envelope)]!.receives[tag(envelope)]!;
+    if (this.#strong.has(name)) return false;
     return (network === "set" || network === "latest") && budgets.pools[drop]?.amount === Infinity;
   };
 
   #nameOf({ kind, node, subject }: Described): string {
     const { nodes, joint } = this.#instance;
     if (kind === "joint") return joint[subject]!.tag;
-    if (kind === "timer" || kind === "request") return nodes[node]!.inputs[subject]!.tag;
+    if (kind === "timer" || kind === "suspect" || kind === "request")
+      return nodes[node]!.inputs[subject]!.tag;
     const isMessage = kind === "deliver" || kind === "discard";
     return isMessage ? nodes[node]!.receives[this.#envelopes.tag(subject)]!.tag : kind;
   }

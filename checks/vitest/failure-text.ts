@@ -39,7 +39,7 @@ const circumstancesOf = ({ model, options, report }: MatcherOutcome): readonly s
   const { scenario, bug, parameters, states, method, generated, depth, verdict } = report;
   const given = parametersText(parameters);
   const variant = bug === null ? "" : `, with the bug ${bug}`;
-  const bounds = [...given, ...boundsOf(model, scenario, report.fallbacks)].join("; ");
+  const bounds = [...given, ...boundsOf(model, report)].join("; ");
   const countsText = `${statesText(states, method)}, ${grouped(generated)} generated, depth ${depth}`;
   // With `seek`, `check` reports reaching the goal as `violated`, which would confuse here.
   const verdictRow = options.seek === undefined ? [["verdict   ", verdict] as const] : [];
@@ -89,6 +89,7 @@ const stopText = ({ options, report }: MatcherOutcome): string => {
     .with("interrupt", () => "the abort signal")
     .with(null, () => "a limit")
     .exhaustive();
+  if (report.problem !== null) return `${limit} ended the search: ${problemLine(report.problem)}`;
   const covered = `${statesText(states, method)}, ${counted(depth, "level")}`;
   return `${limit} ended the search (${covered})`;
 };

@@ -121,7 +121,7 @@ const participant = rules.participant({
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
-const phases = observe({
+export const phases = observe({
   coordinator: ({ phase }) => phase,
   participant: ({ phase }) => phase,
 });

@@ -172,7 +172,7 @@ const learner = rules.learner({
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
-const chosen = observe({
+export const chosen = observe({
   history: ({ votes }, { parameters }) => chosenBy(votes, () => parameters.accept),
   learner: ({ learned }) => learned,
   client: ({ answer }) => answer,

@@ -11,45 +11,38 @@
  *           involved, as in the model `raft-atomic`.
  * Left out  How a new member catches up, and how a leader that has removed itself steps down:
  *           neither is needed for safety.
+ * Claims    An article says that adding two servers at once can elect two leaders, which
+ *           `raft-growth` confirms. It concludes that single-server changes are always safe. They
+ *           are only if the leader first commits an entry of its term (`changes-too-early`), and
+ *           its previous change (`changes-again-at-once`).
  */
 import { Schema as S } from "@effect/schema";
 import {
   always,
   become,
   cite,
-  type Context,
-  empty,
   int,
-  lastTerm,
-  list,
   NodeId,
   sometimes,
-  termAt,
-  type Together,
   vocabulary,
   within,
 } from "../language/protocol.ts";
-import { commit, copy, elect, isElectable } from "./shared/atomic.ts";
-import { areComplete, History, isDistinct, recorded } from "./shared/promises.ts";
+import { commit } from "./shared/atomic.ts";
+import {
+  append,
+  elected,
+  groupsOf,
+  hasCommitted,
+  history,
+  isConfigCommitted,
+  joint,
+  leading,
+  Members,
+  Server,
+} from "./shared/configurations.ts";
+import { areComplete, History, isDistinct } from "./shared/promises.ts";
 import { holds } from "./shared/expected.ts";
 import { among, setsOf } from "./shared/members.ts";
-
-const Members = S.ReadonlySet(NodeId);
-const Entry = S.Struct({
-  term: int(1, 9),
-  /**
-   * The configuration that this entry introduces: one set of members or, in joint consensus, the
-   * old and the new set, each of which needs a majority. `null` if the entry is a command.
-   */
-  groups: S.NullOr(list(Members, 2)),
-});
-const Server = S.Struct({
-  phase: S.Literal("follower", "leader"),
-  term: int(0, 9),
-  log: list(Entry, 9),
-  commit: int(0, 9),
-});
-type Server = typeof Server.Type;
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({
@@ -73,23 +66,6 @@ const { model, observe, rules } = vocabulary({
 });
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
-
-type Groups = readonly ReadonlySet<NodeId>[];
-
-/** A server uses the last configuration in its log, committed or not. */
-const groupsOf = ({ log }: Server): Groups =>
-  log.findLast(({ groups }) => groups !== null)?.groups ?? [];
-
-const append = (node: Server, groups: Groups | null) =>
-  become({ ...node, log: [...node.log, { term: node.term, groups }] });
-
-/** Whether the server is a leader whose latest configuration is committed. */
-const isConfigCommitted = ({ phase, log, commit }: Server): boolean =>
-  phase === "leader" && log.slice(commit).every(({ groups }) => groups === null);
-
-/** Whether a leader has committed an entry of its own term. */
-const hasCommitted = ({ phase, term, log, commit }: Server): boolean =>
-  phase === "leader" && termAt(log, commit) === term;
 
 /** Appends a configuration that differs in one member. */
 const changeOne = (node: Server, member: NodeId) => {
@@ -119,25 +95,8 @@ const server = rules.server({
   LeaveJoint: cite("4.3", (node) => (isConfigCommitted(node) ? leaveJoint(node) : null)),
 });
 
-/** Whether all other servers in a step are in the leader's or candidate's configuration. */
-const areMembers = (node: Server, { partners }: Together): boolean =>
-  partners.every((id) => groupsOf(node).some((group) => group.has(id)));
-
-/**
- * Whether the servers in a step are a majority of each member set. Non-members do not count.
- */
-const areQuorum = (node: Server, together: Together, { self, quorum }: Context): boolean =>
-  areMembers(node, together) &&
-  groupsOf(node).every((group) => quorum([self, ...together.partners], group));
-
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
-const elected = observe({ history: (history) => [...history.elected].map(({ term }) => term) });
-const leading = observe({
-  server: ({ phase, term, log }) =>
-    phase === "leader" ? { term, log: log.map((entry) => entry.term) } : null,
-  history: ({ committed }) => [...committed],
-});
 /** Whether a server has committed a membership change, not counting the initial configuration. */
 const changed = observe({
   server: ({ log, commit: last }) => log.slice(1, last).some(({ groups }) => groups?.length === 1),
@@ -178,38 +137,8 @@ export default model({
   },
   initially: within(configurations, ({ server }) => new Set(server).size === 1),
   rules: { server },
-  joint: {
-    Elect: {
-      role: "server",
-      with: "server",
-      rule: cite("3.4 and 4.1", (node, voters, together, context) =>
-        areQuorum(node, together, context) && isElectable(node, voters)
-          ? elect(node, voters)
-          : null,
-      ),
-    },
-    Copy: {
-      role: "server",
-      with: "server",
-      partners: 1,
-      when: ({ phase }) => phase === "leader",
-      rule: cite("3.5", (node, others, together) =>
-        areMembers(node, together) ? copy(node, others) : null,
-      ),
-    },
-    Commit: {
-      role: "server",
-      with: "server",
-      when: ({ phase, term, log }) => phase === "leader" && lastTerm(log) === term,
-      rule: cite("3.6.2 and 4.1", (node, holders, together, context) =>
-        areQuorum(node, together, context) ? commit(node, holders) : null,
-      ),
-    },
-  },
-  history: {
-    initial: { elected: empty, committed: empty },
-    record: { server: (history, _, change) => recorded(history, change) },
-  },
+  joint,
+  history,
   properties: {
     /** At most one leader is ever elected in a term. */
     "election-safety": always(elected, ({ history }) => isDistinct(history)),

@@ -167,7 +167,7 @@ const leading = observe({
   server: ({ phase, term, log }, { up }) => (up && phase === "leader" ? { term, log } : null),
   history: ({ committed }) => [...committed],
 });
-const applied = observe({
+export const applied = observe({
   server: ({ log, commit }) => log.slice(0, commit),
   history: ({ committed }) => [...committed],
 });

@@ -12,7 +12,7 @@
  *           has delivered.
  * Claims    An article says that a read after a `sync` returns the latest value. That holds only
  *           while there is no newer leader: a deposed leader also completes a `sync`, without
- *           contacting a quorum.
+ *           contacting a quorum. What a single client can rely on is in `zab-sessions`.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -22,23 +22,11 @@ import {
   cite,
   empty,
   int,
-  NodeId,
   sometimes,
-  type Together,
   vocabulary,
 } from "../language/protocol.ts";
-import { areQuorum } from "./shared/atomic.ts";
+import { deliver, lead, Server, start, write } from "./shared/atomic-zab.ts";
 import { holds } from "./shared/expected.ts";
-
-const Server = S.Struct({
-  epoch: int(0, 9),
-  /** The leader of the server's epoch; a leader stores its own id. */
-  leader: S.NullOr(NodeId),
-  /** The number of transactions in the server's log, of which `delivered` have been applied. */
-  logged: int(0, 9),
-  delivered: int(0, 9),
-});
-type Server = typeof Server.Type;
 
 const ReadResult = S.Struct({
   isSynced: S.Boolean,
@@ -59,14 +47,6 @@ const server = rules.server({
   Read: cite("Consistency Guarantees", (node) => (node.leader === null ? null : become(node))),
 });
 
-/** A server delivers all transactions that its leader has committed. */
-const deliver = (node: Server, leader: Server, { partners }: Together) => {
-  const { logged, delivered } = leader;
-  return node.leader === partners[0] && leader.epoch === node.epoch
-    ? { node: become({ ...node, logged, delivered }), partners: [become(leader)] }
-    : null;
-};
-
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
 const answers = observe({ history: (history) => [...history.answers] });
@@ -79,48 +59,26 @@ export default model({
   name: "zab-reads",
   source: "ZooKeeper 3.5",
   population: ({ servers }) => ({ server: servers }),
-  initial: { server: () => [become({ epoch: 0, leader: null, logged: 0, delivered: 0 })] },
+  initial: { server: () => [become(start)] },
   rules: { server },
   joint: {
-    Lead: {
-      role: "server",
-      with: "server",
-      rule: cite("Leader.lead", (node, others, together, context) => {
-        const isNewest = others.every(({ logged }) => logged <= node.logged);
-        if (!isNewest || !areQuorum(together, context)) return null;
-        const epoch = 1 + Math.max(node.epoch, ...others.map((other) => other.epoch));
-        const { logged } = node;
-        const begun: Server = { epoch, leader: context.self, logged, delivered: logged };
-        return { node: become(begun), partners: others.map(() => become(begun)) };
-      }),
-    },
+    Lead: { role: "server", with: "server", rule: cite("Leader.lead", (...step) => lead(...step)) },
     Write: {
       role: "server",
       with: "server",
-      rule: cite("Leader.tryToCommit", (node, others, together, context) => {
-        const isFollowed = others.every(({ epoch }) => epoch === node.epoch);
-        if (node.leader !== context.self || !isFollowed || !areQuorum(together, context))
-          return null;
-        const logged = node.logged + 1;
-        return {
-          node: become({ ...node, logged, delivered: logged }),
-          partners: others.map((other) => become({ ...other, logged })),
-        };
-      }),
+      rule: cite("Leader.tryToCommit", (...step) => write(...step)),
     },
     Deliver: {
       role: "server",
       with: "server",
       partners: 1,
-      rule: cite("Leader.commit", (node, [leader], together) => deliver(node, leader!, together)),
+      rule: cite("Leader.commit", (...step) => deliver(...step)),
     },
     Sync: {
       role: "server",
       with: "server",
       partners: 1,
-      rule: cite("Leader.processSync", (node, [leader], together) =>
-        deliver(node, leader!, together),
-      ),
+      rule: cite("Leader.processSync", (...step) => deliver(...step)),
     },
   },
   history: {

@@ -17,160 +17,63 @@
  *           (`network-is-cut`). Even under both assumptions, a node may follow the wrong leader
  *           forever if the former leader restarts (`old-news`), because the halt phase is missing.
  *           One article treats an Election message as a vote for its receiver. It is a probe, and
- *           its sender becomes leader if there is no reply.
+ *           its sender becomes leader if there is no reply. It also proposes three remedies, none
+ *           of which rules out two leaders: `bully-with-epochs`, `bully-with-poll` and
+ *           `bully-with-quorum`.
  * Figures   A checker written for this protocol alone found 110 states for three nodes with one
  *           crash, and 7,963 for four; this model has 34 and 4,784. The counts depend on how
  *           messages to a crashed node are treated. Here they stay in flight. If losing each of
  *           them is a step that timeouts wait for, three nodes have 109 states.
  */
-import { Schema as S } from "@effect/schema";
+import { atQuiescence, become, infinitelyOften, sometimes } from "../language/protocol.ts";
 import {
-  atQuiescence,
-  become,
-  cite,
-  type Context,
-  empty,
-  infinitelyOften,
-  int,
-  NodeId,
-  type Outcome,
-  Peer,
-  sometimes,
-  vocabulary,
-} from "../language/protocol.ts";
-
-const Node = S.Struct({
-  phase: S.Literal("normal", "asking", "waiting"),
-  leader: S.NullOr(NodeId),
-  /** The higher nodes that may still reply, or the node that replied and took over the election. */
-  awaited: S.ReadonlySet(NodeId),
-});
-type Node = typeof Node.Type;
-
-const { model, observe, rules, to } = vocabulary({
-  parameters: S.Struct({ nodes: int(2, 6) }),
-  roles: {
-    node: {
-      state: Node,
-      durable: [],
-      ordered: "the greatest leads",
-      receives: { Election: {}, Alive: {}, Victory: {} },
-      timers: {
-        LeaderTimeout: { peer: Peer },
-        AliveTimeout: { peer: Peer },
-        VictoryTimeout: { peer: Peer },
-      },
-    },
-  },
-});
-
-// ── Rules ───────────────────────────────────────────────────────────────────────────────────────
-
-type NodeContext = Pick<Context, "self" | "peers" | "everyone">;
-
-const greaterThan = ({ self, everyone }: NodeContext): readonly NodeId[] =>
-  everyone.slice(everyone.indexOf(self) + 1);
-
-const follow = (leader: NodeId): Node => ({ phase: "normal", leader, awaited: empty });
-
-const lead = ({ self, peers }: NodeContext): Outcome<Node> =>
-  become(follow(self), to(peers, "Victory"));
-
-const elect = (context: NodeContext): Outcome<Node> => {
-  const greater = greaterThan(context);
-  return greater.length === 0
-    ? lead(context)
-    : become<Node>(
-        { phase: "asking", leader: null, awaited: new Set(greater) },
-        to(greater, "Election"),
-      );
-};
-
-const node = rules.node({
-  LeaderTimeout: cite("6.5.1, the coordinator is missed", ({ leader }, { peer }, context) =>
-    leader === peer ? elect(context) : null,
-  ),
-  Election: cite("6.5.1, an election message arrives", (node, { from }, context) => {
-    const { state, sends } = node.phase === "normal" ? elect(context) : become(node);
-    return become(state, to(from, "Alive"), ...sends);
-  }),
-  Alive: cite("6.5.1, step 3", (node, { from }) =>
-    become(
-      node.phase === "asking" ? { ...node, phase: "waiting", awaited: new Set([from]) } : node,
-    ),
-  ),
-  AliveTimeout: cite("6.5.1, step 2", (node, { peer }, context) => {
-    if (node.phase !== "asking" || !node.awaited.has(peer)) return null;
-    const awaited = new Set([...node.awaited].filter((id) => id !== peer));
-    return awaited.size === 0 ? lead(context) : become({ ...node, awaited });
-  }),
-  VictoryTimeout: cite(
-    "6.5.1, the election begins again",
-    ({ phase, awaited }, { peer }, context) =>
-      phase === "waiting" && awaited.has(peer) ? elect(context) : null,
-  ),
-  Victory: cite("6.5.1, the winner is announced", (_, { from }, context) =>
-    greaterThan(context).includes(from) ? become(follow(from)) : elect(context),
-  ),
-  Restart: cite("6.5.1, a node comes back up", (_, __, context) => elect(context)),
-});
-
-// ── Properties ──────────────────────────────────────────────────────────────────────────────────
-
-const leaders = observe({ node: ({ leader }, { self, up }) => ({ self, up, leader }) });
-type NodeView = Pick<Node, "leader"> & { readonly self: NodeId; readonly up: boolean };
-
-const followTheGreatest = ({ node }: { readonly node: readonly NodeView[] }): boolean => {
-  const greatest = node.findLast(({ up }) => up);
-  return node.every(({ up, leader }) => !up || leader === greatest?.self);
-};
-
-// ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
-
-const perfect = ["LeaderTimeout", "AliveTimeout", "VictoryTimeout"] as const;
-const holds = (states: number, generated: number, depth: number) =>
-  ({ verdict: "holds-within-bounds", states, generated, depth }) as const;
-const fails = <P extends string>(property: P, length: number) =>
-  ({ verdict: "violated", property, length }) as const;
+  countLeaders,
+  fails,
+  follow,
+  followTheGreatest,
+  followTheNext,
+  holds,
+  leaders,
+  model,
+  node,
+  start,
+  timeouts,
+  to,
+} from "./shared/bully.ts";
 
 export default model({
   name: "bully",
   source: "Garcia-Molina 1982",
   population: ({ nodes }) => ({ node: nodes }),
-  initial: { node: ({ everyone }) => [become(follow(everyone.at(-1)!))] },
+  initial: { node: (context) => [become(start(context))] },
   rules: { node },
   properties: {
     /** At quiescence, all live nodes follow the highest live node. */
-    "all-follow-the-greatest": atQuiescence(leaders, followTheGreatest),
+    "all-follow-the-greatest": atQuiescence(leaders, ({ node }) => followTheGreatest(node)),
     /** Infinitely often, all live nodes agree on the leader: no election runs forever. */
-    "agree-again-and-again": infinitelyOften(leaders, followTheGreatest),
-    "a-new-leader": sometimes(leaders, ({ node }) =>
-      node.slice(0, -1).every(({ up, leader }) => up && leader === node.at(-2)?.self),
-    ),
+    "agree-again-and-again": infinitelyOften(leaders, ({ node }) => followTheGreatest(node)),
+    "a-new-leader": sometimes(leaders, ({ node }) => followTheNext(node)),
     /** Two nodes lead at the same time. Where this is unreachable, there is at most one leader. */
-    "two-lead": sometimes(
-      leaders,
-      ({ node }) => node.filter(({ self, up, leader }) => up && leader === self).length > 1,
-    ),
+    "two-lead": sometimes(leaders, ({ node }) => countLeaders(node) > 1),
   },
   scenarios: {
     "one-of-four-crashes": {
       parameters: { nodes: 4 },
-      perfect,
+      perfect: timeouts,
       faults: { crash: 1 },
       outOfReach: ["two-lead"],
       expect: holds(4_784, 19_308, 25),
     },
     "one-of-three-crashes": {
       parameters: { nodes: 3 },
-      perfect,
+      perfect: timeouts,
       faults: { crash: 1 },
       outOfReach: ["two-lead"],
       expect: holds(34, 61, 10),
     },
     "two-of-three-crash": {
       parameters: { nodes: 3 },
-      perfect,
+      perfect: timeouts,
       faults: { crash: 2 },
       outOfReach: ["two-lead"],
       expect: holds(125, 220, 14),
@@ -178,7 +81,7 @@ export default model({
     /** A live leader is falsely suspected. It replies in time and is re-elected. */
     "false-alarm": {
       parameters: { nodes: 3 },
-      perfect,
+      perfect: timeouts,
       faults: { suspect: { LeaderTimeout: 1 } },
       outOfReach: ["two-lead", "a-new-leader"],
       expect: holds(159, 451, 11),
@@ -186,7 +89,7 @@ export default model({
     /** A restarted leader leads immediately, before its replacement learns of the restart. */
     "one-of-two-returns": {
       parameters: { nodes: 2 },
-      perfect,
+      perfect: timeouts,
       faults: { crash: 1, restart: 1 },
       expect: holds(30, 51, 9),
     },
@@ -204,7 +107,7 @@ export default model({
     /** Drops assumption 8 (bounded delay): each side of a partition has its own leader. */
     "network-is-cut": {
       parameters: { nodes: 3 },
-      silence: perfect,
+      silence: timeouts,
       faults: { partition: { times: 1, sides: [["node1", "node2"]] } },
       limits: { LeaderTimeout: 1, AliveTimeout: 1 },
       outOfReach: ["two-lead"],
@@ -216,7 +119,7 @@ export default model({
      */
     "old-news": {
       parameters: { nodes: 3 },
-      perfect,
+      perfect: timeouts,
       resetsLinks: true,
       faults: { crash: 1, restart: 1 },
       expect: fails("all-follow-the-greatest", 7),
@@ -225,7 +128,7 @@ export default model({
     "greatest-is-unstable": {
       parameters: { nodes: 2 },
       network: "latest",
-      perfect,
+      perfect: timeouts,
       resetsLinks: true,
       faults: { crash: Infinity, restart: Infinity },
       expect: fails("agree-again-and-again", 5),

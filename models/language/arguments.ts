@@ -1,6 +1,6 @@
 /**
- * Validates the arguments of schema constructors, for models that were not type-checked. The checks
- * throw while the model is loaded, so the stack trace contains the offending line.
+ * Validates the arguments of the language's functions, for models that were not type-checked. The
+ * checks throw, so the report has the offending line, or the rule.
  */
 import { Schema as S } from "@effect/schema";
 
@@ -21,3 +21,14 @@ export const expectFields = (fields: object): void => {
   for (const [name, field] of Object.entries(fields))
     expectSchema(field, `signed({ ${name}: int(0, 1) }), or S.Struct({ ... }) for a nested record`);
 };
+
+/** Throws unless all values are functions. `call` shows the correct usage in the error message. */
+export const expectFunctions = (values: readonly unknown[], call: string): void => {
+  if (values.some((value) => typeof value !== "function"))
+    throw new Error(`expected a function: write ${call}`);
+};
+
+/** Throws `message` unless the condition is true. */
+export function expectThat(condition: boolean, message: string): asserts condition {
+  if (!condition) throw new Error(message);
+}

@@ -6,6 +6,7 @@
  * state of the shared object, with the responses of those pending calls that have been linearized.
  */
 import { Schema as S } from "@effect/schema";
+import { type RecordedEvent, withEvent } from "./client-events.ts";
 import { equal, put } from "./collections.ts";
 import type { SharedObject } from "./objects.ts";
 import type { Property } from "./protocol-rules.ts";
@@ -24,13 +25,14 @@ export interface Configuration<State, Call, Answer> {
 interface Calls<State, Call, Answer> {
   /** All configurations (object state and pending calls) consistent with the responses so far. */
   readonly possible: ReadonlySet<Configuration<State, Call, Answer>>;
-  /** The first non-linearizable response, and the responses that would have been valid instead. */
-  readonly unexplained: {
-    readonly client: NodeId;
-    readonly answer: Answer;
-    readonly expected: ReadonlySet<Answer>;
-  } | null;
+  readonly unexplained: Unexplained<Answer> | null;
 }
+
+/** The first non-linearizable response or failure, and the responses that were valid instead. */
+type Unexplained<Answer> = { readonly client: NodeId; readonly expected: ReadonlySet<Answer> } & (
+  | { readonly answer: Answer }
+  | { readonly answer: null; readonly failed: true }
+);
 
 /**
  * A linearizability check: its history variable, the functions that update it, and the property.
@@ -43,7 +45,10 @@ export interface Linearizable<State, Call, Answer> {
     [F in keyof Calls<State, Call, Answer>]: S.Schema<Calls<State, Call, Answer>[F]>;
   }>;
   readonly initial: Calls<State, Call, Answer>;
-  /** Records a client's invocation. If that client has a pending call, it is abandoned. */
+  /**
+   * Records a client's invocation. If that client has a pending call, it is abandoned: it may take
+   * effect at any later time, or never.
+   */
   readonly called: <H extends Calls<State, Call, Answer>>(
     history: H,
     client: NodeId,
@@ -55,7 +60,15 @@ export interface Linearizable<State, Call, Answer> {
     client: NodeId,
     answer: Answer,
   ) => H;
-  /** The linearizability invariant, violated by the first response that no linearization allows. */
+  /** Records that a client's pending call, if it has one, took no effect and never will. */
+  readonly failed: <H extends Calls<State, Call, Answer>>(history: H, client: NodeId) => H;
+  /**
+   * Ends a client's pending call, if it has one, as strict linearizability demands (Aguilera and
+   * Frølund 2003): it has taken effect by now, or never will. For a call that may still take effect,
+   * as after a plain timeout, record nothing.
+   */
+  readonly gaveUp: <H extends Calls<State, Call, Answer>>(history: H, client: NodeId) => H;
+  /** The linearizability invariant, violated by the first outcome that no linearization allows. */
   readonly property: Property;
 }
 
@@ -116,6 +129,46 @@ const closure = <State, Call, Answer>(
 const without = <T>(map: ReadonlyMap<NodeId, T>, key: NodeId): ReadonlyMap<NodeId, T> =>
   new Map([...map].filter(([other]) => other !== key));
 
+/** The responses that a client's pending call has in the configurations that have linearized it. */
+const responsesOf = <Answer>(
+  { possible }: Calls<unknown, unknown, Answer>,
+  client: NodeId,
+): ReadonlySet<Answer> =>
+  new Set(
+    [...possible].flatMap(({ open }) => {
+      const own = open.get(client);
+      return own !== undefined && "answer" in own ? [own.answer] : [];
+    }),
+  );
+
+/** Ends a client's pending call, and keeps the configurations that agree with how it ended. */
+const ended = <State, Call, Answer>(
+  { possible }: Calls<State, Call, Answer>,
+  client: NodeId,
+  agrees: (own: Pending<Call, Answer> | undefined) => boolean,
+): ReadonlySet<Configuration<State, Call, Answer>> =>
+  new Set(
+    [...possible]
+      .filter(({ open }) => agrees(open.get(client)))
+      .map((one) => ({ ...one, open: without(one.open, client) })),
+  );
+
+/** Records a response or a failure, and notes it if it is the first with which nothing agrees. */
+const judged = <H extends Calls<unknown, unknown, unknown>>(
+  history: H,
+  event: RecordedEvent & { readonly event: "answer" | "fail" },
+  agrees: (own: Pending<unknown, unknown> | undefined) => boolean,
+): H => {
+  const { client } = event;
+  const possible = ended(history, client, agrees);
+  if (possible.size > 0 || history.unexplained !== null)
+    return withEvent({ ...history, possible }, event);
+  const expected = responsesOf(history, client);
+  const ending = "answer" in event ? { answer: event.answer } : { answer: null, failed: true };
+  const unexplained = { client, ...ending, expected };
+  return withEvent({ ...history, possible, unexplained }, { ...event, expected });
+};
+
 /**
  * Builds a linearizability check for a shared object such as `register(0)`: a history variable that
  * tracks invocations and responses, and the invariant that they have a linearization.
@@ -137,7 +190,11 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
     open: S.ReadonlyMap({ key: NodeId, value: Pending }),
     late: S.ReadonlySet(S.Struct({ call, times: S.Int })),
   });
-  const Unexplained = S.Struct({ client: NodeId, answer, expected: S.ReadonlySet(answer) });
+  const expected = S.ReadonlySet(answer);
+  const Unexplained = S.Union(
+    S.Struct({ client: NodeId, answer, expected }),
+    S.Struct({ client: NodeId, answer: S.Null, failed: S.Literal(true), expected }),
+  );
   return {
     history: S.Struct({
       possible: S.typeSchema(S.ReadonlySet(Configuration)).annotations({
@@ -161,20 +218,21 @@ export const linearizable = <State, Call, Answer extends Observed, A, B, C>(
           late: isLate ? count(late, before.call, 1) : late,
         };
       });
-      return { ...history, possible: closure(object, possible) };
+      const next = { ...history, possible: closure(object, possible) };
+      return withEvent(next, { client, event: "call", call });
     },
-    answered: (history, client, answer) => {
-      const done = [...history.possible].flatMap((one) => {
-        const own = one.open.get(client);
-        return own !== undefined && "answer" in own ? [{ one, answer: own.answer }] : [];
-      });
-      const possible = done
-        .filter((own) => equal(own.answer, answer))
-        .map(({ one }) => ({ ...one, open: without(one.open, client) }));
-      if (possible.length > 0 || history.unexplained !== null)
-        return { ...history, possible: new Set(possible) };
-      const expected = new Set(done.map((own) => own.answer));
-      return { ...history, possible: new Set(), unexplained: { client, answer, expected } };
+    answered: (history, client, answer) =>
+      judged(
+        history,
+        { client, event: "answer", answer },
+        (own) => own !== undefined && "answer" in own && equal(own.answer, answer),
+      ),
+    failed: (history, client) =>
+      judged(history, { client, event: "fail" }, (own) => own === undefined || "call" in own),
+    gaveUp: (history, client) => {
+      // The closure adds nothing, but merges configurations that differed only in this call.
+      const possible = closure(object, [...ended(history, client, () => true)]);
+      return withEvent({ ...history, possible }, { client, event: "give-up" });
     },
     property: {
       kind: "always",

@@ -18,7 +18,15 @@ export interface Cited<Given extends readonly unknown[], Result> {
   (...given: Given): Result | null;
   /** The section of the paper that the rule implements, such as "5.4.1". */
   readonly section?: string;
+  /** For a timer with a deadline: the time that remains. */
+  left?(this: void, ...given: Given): number | null | undefined;
 }
+
+/** Each argument has its own type parameter, since `left` and `rule` may declare only the first. */
+export type Timed = <State, Event, Context>(
+  left: (state: State, event: Event, context: Context) => number | null | undefined,
+  rule: (state: State, event: Event, context: Context) => NoInfer<Outcome<State>> | null,
+) => Rule<State, Event, Context>;
 
 export interface Outcome<State> {
   readonly state: State;
@@ -105,30 +113,39 @@ type Result<F> = F extends (...of: never[]) => infer R ? R : never;
 /** A property's predicate, over the values that it reads from nodes and the history variable. */
 interface Condition {
   readonly observation: Observation;
+  /** The roles for each of whose nodes the property is checked separately. */
+  readonly forEach?: readonly string[];
   holds(...seen: readonly object[]): boolean;
 }
 /** A property defined by a state predicate. `kind` is its temporal operator. */
 export interface StateProperty extends Condition {
   readonly kind:
     | ("always" | "sometimes" | "atQuiescence" | "noDeadlock")
-    | ("alwaysPossible" | "eventually" | "infinitelyOften");
+    | ("alwaysPossible" | "eventually" | "infinitelyOften" | "eventuallyAlways");
 }
 /** A property of transitions. Its predicate receives the observed values before and after. */
 export interface StepProperty extends Condition {
   readonly kind: "alwaysStep";
 }
-/** A leads-to liveness property: every state satisfying `due` leads to one satisfying `holds`. */
+/** Every state that satisfies `due` leads, or can lead, to one that satisfies `holds`. */
 export interface Response extends Condition {
-  readonly kind: "leadsTo";
+  readonly kind: "leadsTo" | "alwaysPossible";
   due(...seen: readonly object[]): boolean;
+}
+/** A refinement mapping to a more abstract model; see `refines`. */
+export interface Refinement extends Condition {
+  readonly kind: "refines";
+  readonly specification: { readonly name?: string };
+  readonly mapping: (seen: never, abstract: never) => unknown;
+  readonly parameters?: (own: never) => unknown;
 }
 /**
  * The union of all property types. A new kind of property with other fields needs a new interface.
  */
-export type Property = StateProperty | StepProperty | Response;
+export type Property = StateProperty | StepProperty | Refinement | Response;
 
 /** A state constraint, as in TLC. States that violate it are checked, but not expanded. */
-export type Within = Omit<StateProperty, "kind">;
+export type Within = Omit<StateProperty, "kind" | "forEach">;
 
 export type OfState = <O extends Observation>(of: O, holds: (seen: Seen<O>) => boolean) => Property;
 export type OfStep = <O extends Observation>(

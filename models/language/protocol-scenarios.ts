@@ -2,6 +2,7 @@
  * The types of scenarios and bugs: the bounds of an exploration, its faults, and the expected
  * result.
  */
+import type { Schema as S } from "@effect/schema";
 import type { Joint } from "./protocol-joint.ts";
 import type { Recursion } from "./protocol-recursion.ts";
 import type { ObsoleteTable, Quorum, RuleTable, Within } from "./protocol-rules.ts";
@@ -21,6 +22,12 @@ export type NetworkKind = "bag" | "set" | "fifo" | "queue" | "latest";
 export type Budget<Name extends string> = number | { readonly [N in Name]?: number };
 
 /**
+ * A number given by a parameter, as in `"ttl"` or `"ttl + 1"`. Any text compiles, so that a plain
+ * `Scenario` fits every model; the name is checked at run time.
+ */
+type Named<Parameters> = Extract<keyof Parameters, string> | (string & {});
+
+/**
  * The partitions to try, and the maximum number per run. Each group in `sides` is one side of a
  * partition, and all other nodes are the other side.
  */
@@ -37,6 +44,7 @@ export interface Faults<
   RoleName extends string = string,
   Message extends string = string,
   Perfect extends string = string,
+  Parameters = object,
 > {
   /** A message is lost. */
   readonly drop?: Budget<Message>;
@@ -58,6 +66,15 @@ export interface Faults<
   readonly partition?: number | Sides;
   /** A one-way partition: no message passes from the given side to the others until it heals. */
   readonly oneWay?: number | Sides;
+  /**
+   * The connection between two nodes breaks, and what is in flight on it is lost. Each end then
+   * runs its rules `Disconnected` and `Reconnected`, if it has them, at its own time.
+   */
+  readonly disconnect?: Budget<RoleName>;
+  /** A node's clock gains or loses one unit of time. A parameter's name may give the budget. */
+  readonly drift?: Budget<RoleName> | Named<Parameters>;
+  /** A node takes no step and misses its deadlines, until it resumes. Its clock keeps running. */
+  readonly pause?: Budget<RoleName>;
 }
 
 /** The bounds of one search, and its expected result. A fault without a budget never occurs. */
@@ -79,11 +96,22 @@ export interface Scenario<
    */
   readonly lossy?: true;
   /**
+   * The longest time that a message takes, as a number or a parameter's name. Default: any time.
+   */
+  readonly delay?: number | Named<Parameters>;
+  /** Partial synchrony: `delay` holds only from some time on, which every fair run reaches. */
+  readonly timely?: "eventually";
+  /**
+   * The unit in which time passes, 1 by default. All durations must be multiples of it, and nothing
+   * happens between two multiples.
+   */
+  readonly resolution?: number;
+  /**
    * Limits how often a timer, request or multi-node step may happen in a run, over all nodes and
    * roles together. Default: whenever its guard allows.
    */
   readonly limits?: { readonly [T in Limited]?: number };
-  readonly faults?: Faults<RoleName, Message, Timer>;
+  readonly faults?: Faults<RoleName, Message, Timer, Parameters>;
   /**
    * Nodes that are initially down, by name: `["server3"]`. Such a node is in an initial state, and
    * has sent nothing. With a budget for `restart`, it restarts like a crashed node.
@@ -116,6 +144,12 @@ export interface Scenario<
    * can be listed too. Faults are always unfair, and everything else is fair unless listed here.
    */
   readonly unfair?: readonly (Limited | Message | "restart" | "heal" | (string & {}))[];
+  /**
+   * Messages, timers, requests and joint steps under strong fairness: one that is enabled infinitely
+   * often occurs infinitely often, even if it is disabled in between. So a message that is resent
+   * forever eventually arrives, in spite of `drop: Infinity`.
+   */
+  readonly stronglyFair?: readonly (Limited | Message | (string & {}))[];
   /**
    * Limits on the number of messages in flight, and on the copies of one message to one node.
    * States beyond a limit are not expanded, as with `within`.
@@ -178,6 +212,13 @@ interface Violated<PropertyName extends string> {
   readonly length?: number;
 }
 
+/** A flaw in the verification of signatures, made by `passesFor`. */
+export interface SignatureFlaw {
+  readonly from: S.Schema.AnyNoContext;
+  readonly to: S.Schema.AnyNoContext;
+  readonly uncovered: readonly string[];
+}
+
 /** A faulty variant of the model that must violate a property. Omitted parts stay unchanged. */
 export interface Bug<
   Tables = Readonly<Record<string, Partial<RuleTable>>>,
@@ -205,6 +246,8 @@ export interface Bug<
   readonly joint?: Readonly<Record<string, Partial<Joint>>>;
   readonly durable?: Durable;
   readonly quorum?: Quorum;
+  /** What a signature passes for with this bug, besides what was signed: `[passesFor(...)]`. */
+  readonly signatures?: readonly SignatureFlaw[];
   /**
    * Overrides the model's obsolete-message predicates, per role, where the bug invalidates them.
    */

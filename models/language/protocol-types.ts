@@ -32,6 +32,7 @@ export type {
   Outcome,
   Property,
   Recorder,
+  Refinement,
   Response,
   Rule,
   RuleTable,
@@ -64,16 +65,19 @@ export type KeysOf<T> = T extends unknown ? keyof T : never;
  * A model as the engine sees it. The compiler has checked its specific types, which are erased
  * here.
  * @typeParam State the state of a node of any role, kept for the types of log mappings
+ * @typeParam Types the states by role and the parameters, kept for the types of refinement mappings
  */
-export interface Model<State = unknown> {
+export interface Model<State = unknown, Types = unknown> {
   /** Never present. */
   readonly "~state"?: State;
+  /** Never present. */
+  readonly "~types"?: Types;
   readonly name: string;
   readonly source: string;
   readonly vocabulary: Vocabulary;
   readonly population: (parameters: unknown) => Readonly<Record<string, number>>;
   readonly defaults?: Readonly<Record<string, (given: object) => unknown>>;
-  readonly traitors?: string;
+  readonly traitors?: string | Readonly<Record<string, string>>;
   readonly predicts?: (parameters: unknown) => Prediction;
   readonly figures?: Readonly<Record<string, (parameters: unknown) => number>>;
   readonly grid?: Readonly<Record<string, string>>;
@@ -91,9 +95,11 @@ export interface Model<State = unknown> {
   readonly properties: Readonly<Record<string, Property>>;
   readonly recursion?: Recursion;
   readonly scenes?: Scenes;
+  readonly view?: Readonly<Record<string, View<object, Context>>>;
   readonly scenarios: Readonly<Record<string, Scenario>>;
   readonly bugs: Readonly<Record<string, Bug>>;
 }
+type View<State, C> = (state: State, context: C) => Readonly<Record<string, Observed>>;
 /** The result that theory predicts for a choice of parameters; "n/a" if it predicts none. */
 export type Prediction = "holds" | "violated" | "n/a";
 
@@ -146,6 +152,15 @@ type EventsOf<V extends Vocabulary, R> = Received<
   Payloads<Declared<R, "timers"> & Declared<R, "requests">> &
   (V extends Synchronous ? { readonly Round: Round } : Empty);
 
+/** The event by which a node learns that its connection to `from` has broken, or is back. */
+type Notice = { readonly from: NodeId };
+interface NoticeRules<R> {
+  /** Runs when the node learns that its connection to `from` has broken (`faults.disconnect`). */
+  readonly Disconnected?: R;
+  /** Runs when a broken connection is back. What the node sends to `from` before that is lost. */
+  readonly Reconnected?: R;
+}
+
 type RulesOf<V extends Vocabulary, R extends keyof V["roles"]> = Plain<
   {
     readonly [T in keyof EventsOf<V, V["roles"][R]>]: Rule<
@@ -162,6 +177,7 @@ type RulesOf<V extends Vocabulary, R extends keyof V["roles"]> = Plain<
          */
         readonly BeforeMessage?: Rule<StateOf<V, R>, AnyMessageOf<V, R>, ContextOf<V>>;
       }) &
+    Omit<NoticeRules<Rule<StateOf<V, R>, Notice, ContextOf<V>>>, keyof EventsOf<V, V["roles"][R]>> &
     (V["roles"][R] extends { readonly durable: readonly string[] }
       ? { readonly Restart?: Rule<StateOf<V, R>, Empty, ContextOf<V>> }
       : { readonly Restart?: Rule<StateOf<V, R>, Empty, ContextOf<V>> & OnlyWithDurableFields })
@@ -203,8 +219,13 @@ export interface Definition<
    * sizes.
    */
   readonly population: (parameters: ParametersOf<V>) => Readonly<Record<RoleOf<V>, number>>;
-  /** The parameter that holds the number of traitors (Byzantine nodes). Every subset is tried. */
-  readonly traitors?: Extract<keyof ParametersOf<V>, string>;
+  /**
+   * The parameter that holds the number of traitors (Byzantine nodes). Every subset is tried. With
+   * a parameter for each role, `{ server: "traitors" }`, the nodes of all other roles are loyal.
+   */
+  readonly traitors?:
+    | Extract<keyof ParametersOf<V>, string>
+    | { readonly [R in RoleOf<V>]?: Extract<keyof ParametersOf<V>, string> };
   /**
    * The result that theory predicts, for `strategos bounds` to compare with what the search finds.
    */
@@ -254,6 +275,11 @@ export interface Definition<
    * commander's order, and the messages that each node has received.
    */
   readonly scenes?: Scenes;
+  /**
+   * What pages draw of a node, instead of the fields of its state: a few values, by label. No check
+   * reads it.
+   */
+  readonly view?: { readonly [R in RoleOf<V>]?: View<StateOf<V, R>, ContextOf<V>> };
   readonly scenarios: Readonly<
     Record<N, ScenarioOf<V, NoInfer<P>, NoInfer<D>, TagsOf<NoInfer<J>>>>
   >;
@@ -334,7 +360,7 @@ type PartOf<T> = T extends object ? Partial<T> : never;
 /** The events that can trigger a step of a role, including `Restart`. */
 type StepsOf<V extends Vocabulary, R extends RoleOf<V>> = EventsOf<V, V["roles"][R]> & {
   readonly Restart: Empty;
-};
+} & Omit<Record<keyof NoticeRules<never>, Notice>, keyof EventsOf<V, V["roles"][R]>>;
 type RecorderOf<
   V extends Vocabulary,
   R extends RoleOf<V>,
@@ -373,6 +399,11 @@ export interface Language<V extends Vocabulary> {
    * keeps those types when the call is an argument of `always`.
    */
   readonly observe: <O extends ObservationOf<V>>(observation: O) => NoInfer<O>;
+  /**
+   * Makes one property for each node of a role, named like `answered@client2`. Its predicates see
+   * the value of that node first in the role's list: `({ client: [own, ...others] }) => ...`.
+   */
+  readonly forEach: (role: RoleOf<V>, property: Property) => Property;
   readonly model: <
     P extends string,
     N extends string,
@@ -381,5 +412,11 @@ export interface Language<V extends Vocabulary> {
     J = Empty,
   >(
     definition: Definition<V, P, N, D, O, J> & Recording<V, TagsOf<NoInfer<J>>>,
-  ) => Model<StateOf<V, RoleOf<V>>>;
+  ) => Model<
+    StateOf<V, RoleOf<V>>,
+    {
+      readonly states: { readonly [R in RoleOf<V>]: readonly StateOf<V, R>[] };
+      readonly parameters: ParametersOf<V>;
+    }
+  >;
 }

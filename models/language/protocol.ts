@@ -5,7 +5,8 @@
  * the schemas and returns functions typed for that protocol, so that all other types are inferred.
  */
 import { Schema as S } from "@effect/schema";
-import { expectFields, expectSchema } from "./arguments.ts";
+import { expectFields, expectFunctions, expectSchema } from "./arguments.ts";
+import type { SignatureFlaw } from "./protocol-scenarios.ts";
 import type {
   Bound,
   Cited,
@@ -18,12 +19,14 @@ import type {
   OfState,
   OfStep,
   Outcome,
+  Property,
   Seen,
   Send,
   StateProperty,
   Vocabulary,
   Within,
 } from "./protocol-types.ts";
+import type { Timed } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
 
 export type {
@@ -35,6 +38,7 @@ export type {
   Prediction,
   Property,
   Recorder,
+  Refinement,
   Response,
   Role,
   Rule,
@@ -48,17 +52,29 @@ export type {
   Vocabulary,
   Within,
 } from "./protocol-types.ts";
-export type { Bug, Budget, Faults, NetworkKind, Scenario, Sides } from "./protocol-scenarios.ts";
+export type {
+  Bug,
+  Budget,
+  Faults,
+  NetworkKind,
+  Scenario,
+  Sides,
+  SignatureFlaw,
+} from "./protocol-scenarios.ts";
 export type { Agreement } from "./agreement.ts";
 export type { Election } from "./election.ts";
 export type { Joint, JointOutcome, Together } from "./protocol-joint.ts";
 export type { Recursion, Scenes } from "./protocol-recursion.ts";
 
+export { ClientEventsId, type RecordedEvent } from "./client-events.ts";
 export { add, each, empty, equal, put } from "./collections.ts";
+export type { WithDisk } from "./disk.ts";
+export * from "./file-system.ts";
 export * from "./linearizable.ts";
 export * from "./log-mapping.ts";
 export * from "./logs.ts";
 export * from "./objects.ts";
+export * from "./refinement.ts";
 export * from "./sessions.ts";
 export { NodeId };
 
@@ -92,6 +108,16 @@ export const int = (min: Bound, max: Bound): S.Schema<number> => {
   const schema = plain ? S.Int.pipe(S.between(min, max)) : S.Int;
   return schema.annotations({ [BoundsId]: { min, max } });
 };
+
+/** The schema annotation that identifies `countdown`. */
+export const CountdownId: unique symbol = Symbol.for("strategos/countdown");
+
+/**
+ * The schema of the time that remains of a lease or a timer, from 0 to `max`. Rules set and read it
+ * like any number. In a node's state it runs down to 0 as time passes, even while the node is down.
+ */
+export const countdown = (max: Bound): S.Schema<number> =>
+  int(0, max).annotations({ [CountdownId]: true });
 
 /**
  * The schema of a list of at most `max` items. The bound lets the checker enumerate forged lists.
@@ -161,6 +187,24 @@ export function mixedCertificate(vote: S.Struct<S.Struct.Fields>, needed: Bound)
 
 const exactly = (needed: Bound) => ({ [BoundsId]: { min: needed, max: needed } });
 
+/**
+ * A flaw in the verification of signatures, for the `signatures` of a bug. A signature on a `from`
+ * also passes for a `to` with the same signer and fields, except for the `uncovered` ones.
+ *
+ * - `passesFor(Vote, Vote, "view")`: the signature does not cover the view.
+ * - `passesFor(Vote, Commit)`: the signature does not cover the kind (no domain separation).
+ * - `passesFor(Vote, certificate(Vote))`: one signer can count for all those of a certificate.
+ */
+export const passesFor = <To extends S.Schema.AnyNoContext>(
+  from: S.Schema.AnyNoContext,
+  to: To,
+  ...uncovered: readonly Exclude<Extract<keyof S.Schema.Type<To>, string>, "by">[]
+): SignatureFlaw => {
+  for (const schema of [from, to])
+    expectSchema(schema, 'passesFor(Vote, Commit), or passesFor(Vote, Vote, "view")');
+  return { from, to, uncovered };
+};
+
 /** The schema annotation for fields that identify a message, as set by `position`. */
 export const PositionId: unique symbol = Symbol.for("strategos/position");
 
@@ -197,6 +241,27 @@ export const cite = <Given extends readonly unknown[], Result = Outcome<Given[0]
   rule: (...given: Given) => NoInfer<Result> | null,
 ): Cited<Given, Result> => Object.assign(rule, { section });
 
+/**
+ * Gives a timer a deadline: it may fire whenever its rule is enabled, and time does not pass while
+ * it is enabled and `left` is 0.
+ * @param left reads a `countdown` from the node's state; null or undefined if none is set.
+ */
+export const deadline: Timed = (left, rule) => timed((...given) => rule(...given), left, rule);
+
+/** Gives a timer a duration: it fires when `left` reaches 0, neither earlier nor later. */
+export const timeout: Timed = (left, rule) =>
+  timed((...given) => ((left(...given) ?? 1) <= 0 ? rule(...given) : null), left, rule);
+
+/** Marks a wrapper, not the written rule, which an untimed model may share. */
+const timed = <Given extends readonly unknown[], Result>(
+  wrapper: (...given: NoInfer<Given>) => Result | null,
+  left: (...given: Given) => number | null | undefined,
+  written: object,
+): Cited<Given, Result> => {
+  expectFunctions([left, written], "timeout((node) => node.left, rule), and likewise deadline");
+  return Object.assign(wrapper, { written, ...written, left });
+};
+
 // ── Properties: what must always hold, and what must be possible ────────────────────────────────
 
 const ofState =
@@ -228,12 +293,21 @@ export const atQuiescence: OfState = ofState("atQuiescence");
 export const noDeadlock: OfState = ofState("noDeadlock");
 /**
  * A possibility property (AG EF in CTL): from every reachable state, some path without faults
- * reaches a state that satisfies the predicate. It assumes no fairness.
+ * reaches a state that satisfies the predicate. It assumes no fairness. With two predicates, this
+ * is required only of the states that satisfy the first.
  */
-export const alwaysPossible: OfState = ofState("alwaysPossible");
+export const alwaysPossible: OfState & OfResponse = <O extends Observation>(
+  observation: O,
+  first: (seen: Seen<O>) => boolean,
+  ...rest: readonly ((seen: Seen<O>) => boolean)[]
+): Property => ({
+  kind: "alwaysPossible",
+  observation,
+  ...(rest.length === 0 ? { holds: first } : { due: first, holds: rest[0]! }),
+});
 /**
- * A liveness property: every fair run reaches a state that satisfies the predicate. Fairness is
- * weak: no message, timer, request or restart stays enabled forever without occurring.
+ * A liveness property: every fair run reaches a state that satisfies the predicate. By default,
+ * fairness is weak: no message, timer, request or restart stays enabled forever without occurring.
  */
 export const eventually: OfState = ofState("eventually");
 /**
@@ -241,6 +315,8 @@ export const eventually: OfState = ofState("eventually");
  * a state that satisfies it.
  */
 export const infinitelyOften: OfState = ofState("infinitelyOften");
+/** A liveness property (`<>[]` in TLA+): in every fair run, the predicate is true from some state on. */
+export const eventuallyAlways: OfState = ofState("eventuallyAlways");
 /**
  * A liveness property (`~>` in TLA+): in every fair run, whenever `due` is true, `holds` is true in
  * the same or a later state.
@@ -271,6 +347,10 @@ export const vocabulary = <const V extends Vocabulary>(schemas: V & Consistent<V
     }),
     rules: Object.fromEntries(Object.keys(schemas.roles).map((role) => [role, identity])),
     observe: identity,
+    forEach: (role: string, property: Property): Property => ({
+      ...property,
+      forEach: [role, ...(property?.forEach ?? [])],
+    }),
     model: (definition: object) => ({ bugs: {}, ...definition, vocabulary: schemas }),
   };
   // The only cast: the compiler has checked all arguments of these functions against the schemas.

@@ -3,6 +3,7 @@
  * read or written, regardless of what other clients see.
  */
 import { Schema as S } from "@effect/schema";
+import { withEvent } from "./client-events.ts";
 import { put } from "./collections.ts";
 import type { Property } from "./protocol-rules.ts";
 import { NodeId } from "./protocol-values.ts";
@@ -50,10 +51,13 @@ export const session = <I>(
     (act: "read" | "write") =>
     <H extends Versions>(history: H, client: NodeId, version: number): H => {
       const expected = history.latest.get(client) ?? version;
-      if (act === of && version < expected && history.outdated === null)
-        return { ...history, outdated: { client, version, expected } };
+      const event = { client, event: act, version };
+      if (act === of && version < expected && history.outdated === null) {
+        const outdated = { client, version, expected };
+        return withEvent({ ...history, outdated }, { ...event, expected });
+      }
       const latest = put(history.latest, client, Math.max(version, expected));
-      return act === after ? { ...history, latest } : history;
+      return withEvent(act === after ? { ...history, latest } : history, event);
     };
   const Outdated = S.Struct({ client: NodeId, version, expected: version });
   return {

@@ -20,6 +20,7 @@ import {
   empty,
   int,
   NodeId,
+  passesFor,
   signed,
   sometimes,
   vocabulary,
@@ -251,6 +252,20 @@ export default model({
       in: "two-views",
       length: 6,
       parameters: { quorum: 2 },
+    },
+    /** A signature does not cover the phase, so a traitor can pass off a lock as a decision. */
+    "phase-not-signed": {
+      breaks: "agreement",
+      in: "two-views",
+      length: 9,
+      signatures: [passesFor(Vote, Commit)],
+    },
+    /** The signers of a certificate are counted with repetitions, so a traitor is a quorum. */
+    "signer-counts-twice": {
+      breaks: "agreement",
+      in: "two-views",
+      length: 2,
+      signatures: [passesFor(Commit, certificate(Commit, "quorum"))],
     },
   },
 });

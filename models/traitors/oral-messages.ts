@@ -208,6 +208,17 @@ export default model({
       decides: observe({ lieutenant: ({ decision }) => decision }),
     },
   },
+  view: {
+    lieutenant: ({ decision, heard }) => ({
+      decision,
+      ...Object.fromEntries(
+        [...heard].map(({ path, order }) => [
+          path.length ? `via ${path.join(" ")}` : "told",
+          order,
+        ]),
+      ),
+    }),
+  },
   scenarios: {
     "three-generals-one-traitor": {
       parameters: { nodes: 3, traitors: 1 },

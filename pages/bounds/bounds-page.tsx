@@ -22,7 +22,7 @@ export const BoundsPage = ({ page }: { readonly page: Page }) => {
   }, [title, shown]);
   return (
     <>
-      <Head title={title} bounds={bounds} />
+      <Head title={title} bounds={bounds} isFolded={Boolean(shown?.counterexample)} />
       <main>
         {shown === null ? (
           <Grid page={page} />

@@ -1,4 +1,4 @@
-/** Shows one published bug: its report, the faulty and the fixed rule, and the counterexample. */
+/** Shows one published bug: its report, the counterexample, and the faulty and the fixed rule. */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Excerpts, FamousBugView, PassageView } from "../../checks/reports/page/document.ts";
 import { Source } from "../parts/source.tsx";
@@ -23,6 +23,8 @@ export const BugPage = ({ bug, excerpts }: Props) => {
       <p>
         {sentence} <a href={report.url}>{report.title}</a>
       </p>
+      <Story view={counterexample} />
+      <Player view={counterexample} excerpts={excerpts} />
       {because === null ? null : <p>{because}</p>}
       {changes.map((passages) => (
         <div key={passages[0].title} class="change">
@@ -31,8 +33,6 @@ export const BugPage = ({ bug, excerpts }: Props) => {
           ))}
         </div>
       ))}
-      <Story view={counterexample} />
-      <Player view={counterexample} excerpts={excerpts} />
     </article>
   );
 };

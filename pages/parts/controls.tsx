@@ -1,4 +1,5 @@
 /** Buttons and a slider to select a step. */
+import type { ComponentChildren } from "preact";
 
 interface Props {
   readonly step: number;
@@ -6,11 +7,14 @@ interface Props {
   readonly go: (step: number) => void;
   /** Description of the current step, for screen readers. */
   readonly sentence: string;
+  /** Further buttons, which come first. */
+  readonly children?: ComponentChildren;
 }
 
-export const Controls = ({ step, last, go, sentence }: Props) => (
+export const Controls = ({ step, last, go, sentence, children }: Props) => (
   <div class="controls">
     <span class="buttons">
+      {children}
       <Go to={0} label="to the start" sign="⇤" isOff={step === 0} go={go} />
       <Go to={step - 1} label="one step back" sign="←" isOff={step === 0} go={go} />
       <Go to={step + 1} label="one step forward" sign="→" isOff={step === last} go={go} />

@@ -87,7 +87,7 @@ const isScrolledBy = (element: HTMLElement, key: string): boolean => {
       return (
         overflowY === "auto" &&
         element.scrollHeight > element.clientHeight &&
-        !element.matches(".stage")
+        !element.matches(".swimlanes")
       );
     default:
       return false;

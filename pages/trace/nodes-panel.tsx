@@ -18,7 +18,7 @@ interface Props {
 
 export const NodesPanel = ({ view, situation }: Props) => {
   const { traitors } = view.trace;
-  const { states, down, changed, inFlight, observed } = situation;
+  const { states, down, paused, changed, inFlight, observed } = situation;
   const isWorld = isWorldTrace(view.trace);
   const variables = isRecord(observed) ? Object.entries(observed) : [];
   return (
@@ -42,6 +42,7 @@ export const NodesPanel = ({ view, situation }: Props) => {
           <li key={node} class={changed.has(node) ? "changed" : undefined}>
             <b>{node}</b>
             {down.has(node) ? <em> down</em> : null}
+            {paused.has(node) ? <em> paused</em> : null}
             {traitors.includes(node) ? (
               <em class="lie"> traitor</em>
             ) : isWorld ? null : (

@@ -1,7 +1,7 @@
 /** Computes the global state after every step: node states, crashed nodes, messages in flight. */
 import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { TraceView } from "../../checks/reports/page/document.ts";
-import { changedBy, downBy } from "../../checks/semantics/explanation/step-effects.ts";
+import { changedBy, downBy, pausedBy } from "../../checks/semantics/explanation/step-effects.ts";
 import { isExcerptStep } from "../../checks/results/log-excerpt.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
@@ -9,6 +9,7 @@ import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
 export interface Situation {
   readonly states: Readonly<Record<string, Json>>;
   readonly down: ReadonlySet<string>;
+  readonly paused: ReadonlySet<string>;
   /** The nodes that took part in the last step. */
   readonly changed: ReadonlySet<string>;
   readonly inFlight: readonly Flight[];
@@ -29,17 +30,20 @@ export const statesBefore = (
 export const situationsOf = ({ trace, flights }: TraceView): readonly Situation[] => {
   let states = trace.initial;
   let down: ReadonlySet<string> = new Set(trace.down);
+  let paused: ReadonlySet<string> = new Set();
   let observed = isWorldTrace(trace) ? (trace.observed?.initial ?? null) : null;
   const after = (number: number): Situation => {
     const step = trace.steps[number - 1];
     const changes = step === undefined ? [] : changedBy(step);
     states = { ...states, ...Object.fromEntries(changes.map(({ node, state }) => [node, state])) };
     down = step === undefined ? down : downBy(step, down);
+    paused = step === undefined ? paused : pausedBy(step, paused);
     if (step !== undefined && isWorldStep(step)) observed = step.observed ?? observed;
     return {
       observed,
       states,
       down,
+      paused,
       changed: new Set(changes.map(({ node }) => node)),
       inFlight: flights.filter(
         ({ since, ended, again }) =>

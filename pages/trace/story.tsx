@@ -1,21 +1,20 @@
 /** The summary of a trace: its outcome, the reason, and details on demand. */
 import type { TraceView } from "../../checks/reports/page/document.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
-import { printIn } from "./values.ts";
+import { inWords, printIn } from "./values.ts";
 
 export const Story = ({ view }: { readonly view: TraceView }) => {
   const { propertyDoc, end, isBad, why, trace, faults, lies, heard, commands } = view;
   return (
     <section class="story" aria-label="what happens, and why">
       <p class="why">
-        <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {why}
+        <strong class={isBad ? "badge bad" : "badge good"}>{end}</strong> {inWords(why ?? "")}
       </p>
       {propertyDoc === null ? null : (
         <p class="claim">
           <b>{trace.why?.property}</b> {propertyDoc}
         </p>
       )}
-      <Seen view={view} />
       {view.conflict === undefined ? null : (
         <div class="claim">
           {view.conflict.sentence}
@@ -24,6 +23,7 @@ export const Story = ({ view }: { readonly view: TraceView }) => {
       )}
       <details>
         <summary>Details</summary>
+        <Seen view={view} />
         <Sentences title="faults" sentences={faults} />
         <Sentences title="lies" sentences={lies} />
         <Sentences title="causal past of each node at the end" sentences={heard} />

@@ -11,7 +11,7 @@ export const TracePage = ({ page }: { readonly page: Page }) => {
   const view = traces[shown] ?? traces[0];
   return (
     <>
-      <Head title={title} bounds={bounds} />
+      <Head title={title} bounds={bounds} isFolded />
       {traces.length === 1 ? null : (
         <label class="choice">
           shown{" "}

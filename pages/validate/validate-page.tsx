@@ -10,13 +10,13 @@ import "./validate.css";
 
 export const ValidatePage = ({ page }: { readonly page: Page }) => (
   <>
-    <Head title={page.title} bounds={page.bounds} />
+    <Head title={page.title} bounds={page.bounds} isFolded={page.view !== null} />
     <main class="validate">
       <Verdict page={page} />
       {page.view && (
         <>
-          <Seen view={page.view} />
           <Player view={page.view} excerpts={page.excerpts} />
+          <Seen view={page.view} />
         </>
       )}
       <section aria-label="what was checked">

@@ -3,7 +3,7 @@ import type { Bug, Model } from "../../models/language/protocol.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
 import { excerptsOf } from "../../checks/reports/page/excerpts.ts";
-import { listed } from "../../checks/reports/text/listed.ts";
+import { listed } from "../../checks/base/listed.ts";
 import { block, escaped, named, prose } from "../../checks/reports/text/markdown.ts";
 import { sanitize } from "../../checks/reports/text/terminal.ts";
 import { amountText, counterexampleText, lengthText } from "./counterexample.ts";
@@ -29,11 +29,12 @@ const bugText = (protocol: Protocol, name: string, bug: Bug): readonly string[] 
   const report = bugs.find((it) => it.bug === name);
   const comment = commentAbove(source, "bugs", name);
   const outcome = report === undefined ? expectedOf(bug, model) : outcomeOf(report, model);
+  const flaws = (report?.adversary?.flaws ?? []).map((flaw) => `With this bug, ${escaped(flaw)}.`);
   const choice = ["--bug", name];
   return [
     `### ${escaped(sanitize(name))}`,
     ...(comment === null ? [] : [prose(comment)]),
-    [...outcome, ...changesOf(bug)].join(" "),
+    [...outcome, ...changesOf(bug), ...flaws].join(" "),
     ...(report === undefined
       ? [block("sh", commands.of("check", model.name, ...choice)).join("\n")]
       : counterexampleText(protocol, report, choice)),

@@ -36,6 +36,8 @@ const LIVENESS = "[liveness](../LIVENESS.md)";
 const KINDS: Readonly<Record<Kind, string>> = {
   always: "invariant (□P): true in every reachable state",
   alwaysStep: "action property (□[A]): true of every transition",
+  refines:
+    "[refinement](../REFINEMENT.md): every step maps to one of a more abstract model, or stutters",
   sometimes:
     "reachability witness: *met* if true in some reachable state; guards against a vacuous pass",
   atQuiescence: "true in every quiescent state: one in which no action is enabled, except faults",
@@ -44,6 +46,7 @@ const KINDS: Readonly<Record<Kind, string>> = {
     "possibility (AG EF P): from every reachable state, P is reachable without further faults",
   eventually: `${LIVENESS} (◇P): eventually true in every fair run`,
   infinitelyOften: `${LIVENESS} (□◇P): true infinitely often in every fair run`,
+  eventuallyAlways: `${LIVENESS} (◇□P): true from some state on in every fair run`,
   leadsTo: `${LIVENESS} (P ⇝ Q): in every fair run, P is always eventually followed by Q`,
 };
 

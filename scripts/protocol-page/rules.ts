@@ -1,7 +1,8 @@
 /** Renders every rule with its section of the paper, its file, and the scenarios that fire it. */
 import type { Model } from "../../models/language/protocol.ts";
 import { isPreceding } from "../../checks/model/before-message.ts";
-import { listed } from "../../checks/reports/text/listed.ts";
+import { noticeTags } from "../../checks/model/connections.ts";
+import { listed } from "../../checks/base/listed.ts";
 import { escaped, named, tableOf } from "../../checks/reports/text/markdown.ts";
 import { sanitize } from "../../checks/reports/text/terminal.ts";
 import { definitionLink } from "./links.ts";
@@ -58,13 +59,14 @@ const tableText = (protocol: Protocol, role: string, written: readonly RuleRow[]
 
 const PRECEDING = "before each message";
 
-const kindOf = ({ vocabulary }: Model, role: string, tag: string): string => {
+const kindOf = ({ vocabulary, rules }: Model, role: string, tag: string): string => {
   const declared = vocabulary.roles[role]!;
   const { receives = {}, timers = {}, requests = {} } = declared;
   if (isPreceding(declared, tag)) return PRECEDING;
   if (tag in receives) return "message";
-  if (tag in timers) return "timer";
+  if (tag in timers) return "left" in rules[role]![tag]! ? "timer with a deadline" : "timer";
   if (tag in requests) return "request";
+  if (noticeTags(declared).some((notice) => notice === tag)) return "notice of a connection";
   return tag === "Round" ? "end of a turn" : "restart";
 };
 

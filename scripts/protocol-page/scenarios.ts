@@ -62,7 +62,9 @@ const boundsText = ({ model, source }: Protocol, scenario: string): string => {
   const given = Object.entries(toJsonRecord(parameters)).map(
     ([name, value]) => `${name} = ${print(value)}`,
   );
-  const bounds = [...given, ...boundsOf(model, scenario)].map(sanitize).map(escaped);
+  const bounds = [...given, ...boundsOf(model, { scenario, parameters })]
+    .map(sanitize)
+    .map(escaped);
   const comment = commentAbove(source, "scenarios", scenario);
   return [bounds.join("; "), ...(comment === null ? [] : [prose(comment)])].join("<br>");
 };

@@ -3,7 +3,7 @@ import { match } from "ts-pattern";
 import { ANY } from "../../checks/model/schema/bounds.ts";
 import type { Field, Literal, Shape } from "../../checks/model/schema/shape.ts";
 import { print } from "../../checks/model/schema/print.ts";
-import { listed } from "../../checks/reports/text/listed.ts";
+import { listed } from "../../checks/base/listed.ts";
 import { escaped, named } from "../../checks/reports/text/markdown.ts";
 import { sanitize } from "../../checks/reports/text/terminal.ts";
 
@@ -15,7 +15,10 @@ export const wordsOf = (shape: Shape, names: Names): string =>
   match(shape)
     .with({ kind: "literal" }, ({ values }) => literalsText(values))
     .with({ kind: "node" }, () => "a node")
-    .with({ kind: "int" }, (range) => `an integer${fromTo(range, names)}`)
+    .with(
+      { kind: "int" },
+      (range) => `${range.countdown ? "a countdown" : "an integer"}${fromTo(range, names)}`,
+    )
     .with({ kind: "string" }, () => "a string")
     .with({ kind: "struct" }, ({ fields }) => {
       return `a record ${fieldsText(fields, names)}`;
@@ -39,7 +42,10 @@ export const wordsOf = (shape: Shape, names: Names): string =>
 const severalOf = (shape: Shape, names: Names): string =>
   match(shape)
     .with({ kind: "node" }, () => "nodes")
-    .with({ kind: "int" }, (range) => `integers${fromTo(range, names)}`)
+    .with(
+      { kind: "int" },
+      (range) => `${range.countdown ? "countdowns" : "integers"}${fromTo(range, names)}`,
+    )
     .with({ kind: "string" }, () => "strings")
     .with({ kind: "struct" }, ({ fields }) => `records ${fieldsText(fields, names)}`)
     .otherwise((other) => `items, each ${wordsOf(other, names)}`);

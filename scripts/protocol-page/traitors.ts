@@ -3,7 +3,7 @@
  * tolerates, and why no other decision rule tolerates more.
  */
 import { gridBody } from "../../checks/reports/grid/grid-markdown.ts";
-import { capitalised, listed } from "../../checks/reports/text/listed.ts";
+import { capitalised, listed } from "../../checks/base/listed.ts";
 import { block, escaped, folded } from "../../checks/reports/text/markdown.ts";
 import { scenesResultText } from "../../checks/reports/scenes/scenes-text.ts";
 import { sanitize } from "../../checks/reports/text/terminal.ts";

@@ -13,9 +13,9 @@ type Interactions = readonly ((page: Page) => Promise<void>)[];
 const TRACE: Interactions = [
   async (page) => {
     await page.getByText("Details", { exact: true }).click();
-    await page.keyboard.press("ArrowLeft");
+    await page.keyboard.press("End");
   },
-  (page) => page.keyboard.press("Home"),
+  (page) => page.keyboard.press("ArrowLeft"),
 ];
 const GRID: Interactions = [
   (page) => page.getByRole("link", { name: "nodes 3, traitors 1" }).click(),
@@ -37,6 +37,7 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Interactio
   ["a trace", "check two-phase-commit --bug decides-on-first-vote", TRACE],
   ["a trace with crashes", "check three-phase-commit --bug commits-on-votes", TRACE],
   ["lies", "check oral-messages --scenario three-generals-one-traitor", TRACE],
+  ["a refinement", "check paxos-refinement --bug proposes-its-own-value", TRACE],
   ["a witness", "witness two-phase-commit commits", TRACE],
   ["a grid, and a cell of it", "bounds oral-messages --nodes 3..4", GRID],
   ["scenes", "scenes oral-messages", SCENES],
@@ -57,7 +58,7 @@ describe.each(PAGES)("the page of %s", (_, command, interactions) => {
     ["light", PHONE],
     ["dark", PHONE],
   ] as const)("has no serious accessibility violations: %s, %o", async (colorScheme, viewport) => {
-    const page = await open(html, { colorScheme, viewport });
+    const page = await open(html, { colorScheme, viewport, reducedMotion: "reduce" });
     expect(await violationsIn(page)).toEqual([]);
     for (const go of interactions) {
       await go(page);

@@ -9,6 +9,7 @@ export const host: node.Host = {
   pause: () => new Promise((resolve) => setTimeout(resolve)),
 };
 
+export const borrowThread: typeof node.borrowThread = () => null;
 export const captureCallee: typeof node.captureCallee = () => () => null;
 export const collectGarbage: typeof node.collectGarbage = () => {};
 export const digestOf: typeof node.digestOf = () => "";
@@ -16,3 +17,10 @@ export const fileOf: typeof node.fileOf = () => null;
 export const locateProperty: typeof node.locateProperty = () => null;
 export const locateRules: typeof node.locateRules = (rules) => rules.map(() => null);
 export const throwLocation: typeof node.throwLocation = () => null;
+
+export const GRACE_SECONDS = 0;
+export const beginCall: typeof node.beginCall = () => {};
+export const callUser: typeof node.callUser = (call) => call();
+export const endCall: typeof node.endCall = () => {};
+export const onTermination: typeof node.onTermination = () => () => {};
+export const watchCalls: typeof node.watchCalls = () => () => {};

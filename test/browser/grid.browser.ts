@@ -5,7 +5,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { PHONE, usePages } from "./browser.ts";
-import { stepOf } from "./shown.ts";
+import { stepOf, toEnd } from "./shown.ts";
 import { focus, stopsIn } from "./tab-stops.ts";
 import { written } from "./written.ts";
 
@@ -122,10 +122,10 @@ describe("a grid", () => {
     await page.keyboard.press("Escape");
     await expectPlace(page, grid("#grid", HASH));
     expect(await taken()).toEqual([]);
-    // Reopening a counterexample from the table of verdicts starts at its last step again.
+    // Reopening a counterexample from the table of verdicts starts at step 0 again.
     await page.keyboard.press("Enter");
     await expectPlace(page, OPEN);
-    expect(await stepOf(page)).toBe(6);
+    expect(await stepOf(page)).toBe(0);
   });
 });
 
@@ -135,7 +135,7 @@ describe("a cell that fails", () => {
     await focus(page, FAILING);
     await page.keyboard.press("Enter");
     await expectPlace(page, OPEN);
-    expect(await stepOf(page)).toBe(6);
+    expect(await stepOf(await toEnd(page))).toBe(6);
     await page.keyboard.press("Escape");
     await expectPlace(page, grid("#grid", HASH));
     await page.keyboard.press("Escape");
@@ -166,7 +166,7 @@ describe("a cell that fails", () => {
       cell: other,
       focus: `${other}: violated: 2 lies`,
     });
-    const last = await stepOf(page);
+    const last = await stepOf(await toEnd(page));
     await page.keyboard.press("ArrowLeft");
     expect(await stepOf(page)).toBe(last - 1);
     await page.keyboard.press("Escape");
@@ -237,8 +237,9 @@ describe("keyboard navigation with Tab", () => {
     const [first, ...others] = await stopsIn(page);
     expect(first?.name).toBe("Details");
     const stops = await stopsIn(page);
-    expect(stops.slice(5)).toEqual([first, ...others]);
-    expect(stops.slice(0, 5).map(({ name }) => name)).toEqual([
+    expect(stops.slice(6)).toEqual([first, ...others]);
+    expect(stops.slice(0, 6).map(({ name }) => name)).toEqual([
+      "Parameters",
       "colours",
       "← grid Esc",
       "nodes 3, traitors 1",

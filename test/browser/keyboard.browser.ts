@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { usePages } from "./browser.ts";
-import { stepOf } from "./shown.ts";
+import { stepOf, toEnd } from "./shown.ts";
 import { focus, stopsIn } from "./tab-stops.ts";
 import { written } from "./written.ts";
 
@@ -12,10 +12,12 @@ const html = await written("check", "two-phase-commit", "--bug", "decides-on-fir
 
 describe("keyboard navigation with Tab", () => {
   it("reaches every control, with a visible focus", async () => {
-    const stops = await stopsIn(await open(html));
+    const stops = await stopsIn(await toEnd(await open(html)));
     expect(stops.map(({ name }) => name)).toEqual([
+      "Parameters",
       "colours",
       "Details",
+      "Play",
       "to the start",
       "one step back",
       "one step forward",
@@ -42,7 +44,7 @@ describe("keyboard navigation with Tab", () => {
 
 describe("without a mouse", () => {
   it("the controls work with Enter and Space, and keep the focus", async () => {
-    const page = await open(html);
+    const page = await toEnd(await open(html));
     await focus(page, "one step back");
     await page.keyboard.press("Enter");
     await page.keyboard.press("Space");
@@ -85,11 +87,11 @@ describe("without a mouse", () => {
     expect(await page.locator("html").getAttribute("data-theme")).toBe("light");
     await page.keyboard.press("End");
     expect(await page.locator("html").getAttribute("data-theme")).toBe("dark");
-    expect(await stepOf(page)).toBe(5);
+    expect(await stepOf(page)).toBe(0);
   });
 
   it("an overflowing source panel uses the vertical keys for scrolling", async () => {
-    const page = await open(html, { viewport: { width: 1280, height: 620 } });
+    const page = await toEnd(await open(html, { viewport: { width: 1280, height: 620 } }));
     await focus(page, "source");
     // Use synthetic events: real key presses start smooth scrolls that would interfere.
     const left = await page.evaluate(() =>
@@ -109,9 +111,9 @@ describe("without a mouse", () => {
   });
 
   it("a diagram wider than its frame scrolls sideways only", async () => {
-    const page = await open(htmlOf(await syntheticPage(ringTrace(20, 40))));
+    const page = await toEnd(await open(htmlOf(await syntheticPage(ringTrace(20, 40)))));
     await focus(page, "space-time diagram");
-    const left = () => page.evaluate(() => document.querySelector(".stage")!.scrollLeft);
+    const left = () => page.evaluate(() => document.querySelector(".swimlanes")!.scrollLeft);
     const before = await left();
     expect(before).toBe(0);
     await page.keyboard.press("ArrowRight");

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { A4, DESKTOP, PHONE, usePages } from "./browser.ts";
+import { toEnd } from "./shown.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
@@ -31,10 +32,10 @@ describe.each(PAGES)("the page of %s", (_, html) => {
     expect(await widthOf(page)).toBe(viewport.width);
   });
 
-  it("shows diagram, step counter and step description together on a desktop", async () => {
-    const page = await open(html);
-    await page.keyboard.press("k");
-    for (const part of [".stage", ".count", ".panel.step > p", ".cursor", "[aria-current]"]) {
+  it("shows diagram, step counter and step description together on the second screen", async () => {
+    const page = await toEnd(await open(html));
+    await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
+    for (const part of [".swimlanes", ".count", ".panel.step > p", ".cursor", "[aria-current]"]) {
       const { x, y, width, height } = (await page.locator(part).first().boundingBox())!;
       expect([part, x >= 0, y >= 0]).toEqual([part, true, true]);
       expect([part, x + width <= DESKTOP.width, y + height <= DESKTOP.height]).toEqual([
@@ -43,13 +44,12 @@ describe.each(PAGES)("the page of %s", (_, html) => {
         true,
       ]);
     }
-    expect(await page.evaluate(() => scrollY)).toBe(0);
   });
 
   it("leaves space for the diagram when all details are expanded", async () => {
     const page = await open(html);
     await page.getByText("Details", { exact: true }).click();
-    const { height } = (await page.locator(".stage").boundingBox())!;
+    const { height } = (await page.locator(".swimlanes").boundingBox())!;
     expect(height).toBeGreaterThan(200);
   });
 });
@@ -61,7 +61,7 @@ describe("on paper", () => {
     for (const part of [".controls", ".theme", ".veil", ".keys", "summary"])
       expect([part, await page.locator(part).first().isVisible()]).toEqual([part, false]);
     const shown = await page.evaluate(() => {
-      const frame = document.querySelector(".stage")!.getBoundingClientRect();
+      const frame = document.querySelector(".swimlanes")!.getBoundingClientRect();
       return [...document.querySelectorAll(".sentences li")].filter((row) => {
         const { bottom, right, width } = row.getBoundingClientRect();
         return width >= 100 && bottom <= frame.bottom && right <= frame.right;
@@ -69,7 +69,7 @@ describe("on paper", () => {
     });
     expect(shown).toBe(200);
     const frames = await page.evaluate(() =>
-      [".stage", ".panels", ".source pre", ".strip"].filter((part) =>
+      [".swimlanes", ".panels", ".source pre", ".strip"].filter((part) =>
         [...document.querySelectorAll(part)].some(
           ({ scrollHeight, clientHeight }) => scrollHeight > clientHeight + 1,
         ),
@@ -117,8 +117,8 @@ describe("colours", () => {
     expect(await paperOf(page)).toBe(DARK);
   });
 
-  it("change between steps without animation", async () => {
-    const page = await open(html);
+  it("change between steps without animation, if the reader prefers reduced motion", async () => {
+    const page = await open(html, { reducedMotion: "reduce" });
     for (const key of ["Home", "ArrowRight", "End"]) {
       await page.keyboard.press(key);
       expect(await page.evaluate(() => document.getAnimations().length)).toBe(0);

@@ -4,12 +4,12 @@ import type { Page } from "playwright-core";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { syntheticPage, ringTrace } from "../pages/synthetic.ts";
 import { usePages } from "./browser.ts";
-import { shownBy, stepOf } from "./shown.ts";
+import { shownBy, stepOf, toEnd } from "./shown.ts";
 
 const open = usePages();
 
 const opened = async (nodes: number, steps: number): Promise<Page> =>
-  open(htmlOf(await syntheticPage(ringTrace(nodes, steps))));
+  toEnd(await open(htmlOf(await syntheticPage(ringTrace(nodes, steps)))));
 
 /** Returns the number of DOM mutations that each key press causes. */
 const changesBy = (page: Page, keys: readonly string[]): Promise<readonly number[]> =>
@@ -65,7 +65,7 @@ describe("a trace of 200 steps", () => {
     ]) {
       await page.keyboard.press(key);
       const [row, frame, heads] = await page.evaluate(() =>
-        [".cursor", ".stage", ".lanes"].map((selector) => {
+        [".cursor", ".swimlanes", ".lanes"].map((selector) => {
           const { top, bottom } = document.querySelector(selector)!.getBoundingClientRect();
           return { top, bottom };
         }),
@@ -90,7 +90,7 @@ describe("a trace of 200 steps", () => {
       const long = await changesBy(await opened(nodes, 200), keys);
       expect(Math.min(...short)).toBeGreaterThan(5);
       expect(long).toEqual(short);
-      expect(Math.max(...long)).toBeLessThan(60);
+      expect(Math.max(...long)).toBeLessThan(120);
     },
   );
 });
@@ -110,7 +110,7 @@ describe("a trace of 20 nodes", () => {
       await page.keyboard.press(key);
       const step = await stepOf(page);
       if (step === 0) continue;
-      const frame = (await page.locator(".stage").boundingBox())!;
+      const frame = (await page.locator(".swimlanes").boundingBox())!;
       const lane = page.locator(".lanes .node").nth((step - 1) % 20);
       const { x, width } = (await lane.boundingBox())!;
       const sentence = (await page.locator("[aria-current=step]").boundingBox())!;

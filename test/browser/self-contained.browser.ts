@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
 
 import { useBrowser, useFolder } from "./browser.ts";
-import { stepOf } from "./shown.ts";
+import { stepOf, toEnd } from "./shown.ts";
 import { written } from "./written.ts";
 
 const open = useBrowser();
@@ -25,7 +25,7 @@ const html = await written(...TRACES[0][1].split(" "));
 describe("a page", () => {
   it.each(TRACES)("of %s causes no errors or warnings", async (_, command) => {
     const { page, complaints } = await open(save(await written(...command.split(" "))));
-    const last = await stepOf(page);
+    const last = await stepOf(await toEnd(page));
     expect(last).toBeGreaterThan(0);
     await page.keyboard.press("Home");
     for (let step = 0; step <= last; step++) {
@@ -67,14 +67,14 @@ describe("a page", () => {
 
   it("needs no network", async () => {
     const { page, complaints } = await open(save(html), { offline: true });
-    expect(await stepOf(page)).toBe(5);
+    expect(await stepOf(await toEnd(page))).toBe(5);
     expect(complaints).toEqual([]);
   });
 
   it("is the same when served over HTTP", async () => {
     const { url, requested } = await serve(html);
     const { page, complaints } = await open(url);
-    expect(await stepOf(page)).toBe(5);
+    expect(await stepOf(await toEnd(page))).toBe(5);
     // The browser requests the favicon by itself.
     expect(requested.filter((path) => path !== "/favicon.ico")).toEqual(["/trace.html"]);
     expect(complaints).toEqual([]);

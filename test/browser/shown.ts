@@ -53,3 +53,9 @@ export const stepOf = async (page: Page): Promise<number> => {
     throw new Error(`the page shows several steps: ${[...numbers, current].join()}`);
   return Number(number);
 };
+
+/** Pages open at step 0. Goes to the last step. */
+export const toEnd = async (page: Page): Promise<Page> => {
+  await page.keyboard.press("End");
+  return page;
+};

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Page } from "playwright-core";
 
 import { usePages } from "./browser.ts";
-import { shownBy, stepOf } from "./shown.ts";
+import { shownBy, stepOf, toEnd } from "./shown.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
@@ -11,14 +11,14 @@ const html = await written("check", "two-phase-commit", "--bug", "decides-on-fir
 const LAST = 5;
 
 const opened = async (step = LAST): Promise<Page> => {
-  const page = await open(html);
+  const page = await toEnd(await open(html));
   for (let at = LAST; at > step; at--) await page.keyboard.press("ArrowLeft");
   expect(await stepOf(page)).toBe(step);
   return page;
 };
 
 describe("a page of a trace", () => {
-  it("starts at the last step, where the property is violated", async () => {
+  it("shows the violation at the last step", async () => {
     const page = await opened();
     expect(await shownBy(page)).toEqual({
       count: "step 5 of 5",
@@ -220,7 +220,7 @@ describe("the current step changes", () => {
 });
 
 describe("several traces", () => {
-  it("can be selected, and each starts at its last step", async () => {
+  it("can be selected, and each starts at step 0", async () => {
     const choice = ["--bug", "sends-its-own-id-last", "--counterexamples", "2"];
     const page = await open(await written("check", "le-lann", ...choice));
     const shown = page.getByLabel("shown");
@@ -230,14 +230,14 @@ describe("several traces", () => {
       expect.stringMatching(/^2\. another counterexample: \d+ actions/),
     ]);
     const lengths = names.map((name) => Number(/(\d+) actions/.exec(name)?.[1]));
-    expect(await stepOf(page)).toBe(lengths[0]);
-    await page.keyboard.press("Home");
+    expect(await stepOf(await toEnd(page))).toBe(lengths[0]);
     const first = await page.locator(".sentences").textContent();
     await shown.selectOption({ index: 1 });
-    expect(await stepOf(page)).toBe(lengths[1]);
+    expect(await page.locator(".count").textContent()).toBe(`step 0 of ${lengths[1]}`);
     expect(await page.locator(".sentences").textContent()).not.toBe(first);
     // While the trace selector has the focus, arrow keys change the trace, not the step.
-    await page.keyboard.press("ArrowUp");
-    expect(await stepOf(page)).toBe(lengths[0]);
+    await shown.press("ArrowUp");
+    expect(await page.locator(".sentences").textContent()).toBe(first);
+    expect(await stepOf(page)).toBe(0);
   });
 });

@@ -11,6 +11,7 @@ import { violationsIn } from "./axe.ts";
 import { usePages } from "./browser.ts";
 import { expectToFit } from "./fitting.ts";
 import { expectNoInjection, LONG } from "./injection.ts";
+import { toEnd } from "./shown.ts";
 import { written } from "./written.ts";
 
 const open = usePages();
@@ -57,7 +58,7 @@ it("a rejection shows the guard's line, and the steps with their places in the l
 it("a step shows only its own changes, although the excerpt omits steps before it", async () => {
   const logs = { writer: [writes, writes], store: [put(2), { on: "Read" }, put(1)] };
   const report = await validateNodes(register, logs, { bug: "takes-old-values" });
-  const page = await open(htmlOf(pageOfValidation(report, {}, "")));
+  const page = await toEnd(await open(htmlOf(pageOfValidation(report, {}, ""))));
   expect(await page.locator(".changes li").allTextContents()).toEqual(["store value 2 → 1"]);
   expect(await page.locator(".seen code").textContent()).toBe("1");
 });

@@ -5,7 +5,7 @@ import { simulate, type World } from "../../checks/sim.ts";
 import { echoing, shop } from "../support/example-worlds.ts";
 import { usePages } from "./browser.ts";
 import { expectNoInjection, SHORT } from "./injection.ts";
-import { shownBy } from "./shown.ts";
+import { shownBy, toEnd } from "./shown.ts";
 
 const open = usePages();
 
@@ -20,7 +20,8 @@ const htmlOf = async (world: World, replay: string): Promise<string> => {
 
 describe("the page of a world", () => {
   it("shows each step with its time, message, line and observed values", async () => {
-    const page = await open(await htmlOf(shop("racy"), "1; net ann>db #2=5"));
+    const page = await toEnd(await open(await htmlOf(shop("racy"), "1; net ann>db #2=5")));
+    expect(await page.locator(".stage .mark").allTextContents()).toEqual(["sold annbob"]);
     expect(await shownBy(page)).toMatchObject({
       step: ["Step 10, at 8 ms", "db → bob: db.set returns undefined", "sold: + bob"],
       words: ["never oversold: fails", "sells: met"],

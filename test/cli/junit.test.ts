@@ -101,6 +101,7 @@ describe("the reporter junit", () => {
     const { out } = await run("stray", "--reporter", "junit");
     expect(parsedJunit(out).testsuites).toMatchObject({ "@failures": "0", "@errors": "4" });
     expect(out.match(/<error message="verdict: [^"]*" type="invalid-model">/g)).toHaveLength(4);
+    expect(out).toMatch(/stray\.\w+:\d+: one\.Add: /);
   });
 
   it("adds a failing case if the run was interrupted", async () => {

@@ -10,6 +10,7 @@ import { jsonLinesOf, simulated } from "../histories/linearizability/simulated.t
 import { pageIn } from "../pages/page-in.ts";
 import { call, folderOfHistories, reads, writes } from "./histories.ts";
 import { strategos, write } from "./strategos.ts";
+import { IS_QUICK } from "../support/tiers.ts";
 
 const { folder, run } = folderOfHistories();
 
@@ -244,7 +245,7 @@ describe("linearize --out", () => {
     expect(existsSync(join(folder, "fine/linearize.test.ts"))).toBe(false);
   });
 
-  it("writes a test that passes and type-checks", async () => {
+  it.skipIf(IS_QUICK)("writes a test that passes and type-checks", async () => {
     const project = new Project();
     project.write("stale.jsonl", readFileSync(join(folder, "stale.jsonl"), "utf8"));
     const [written, tested, compiled] = await project.run([

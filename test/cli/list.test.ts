@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { document, root, strategosHere, temporaryFolder, write } from "./strategos.ts";
+import { IS_QUICK } from "../support/tiers.ts";
+import { counter } from "./counter.ts";
+import { document, root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const path = "models/traitors/oral-messages.ts";
 
@@ -47,4 +49,53 @@ it("keeps the released purposes of groups in JSON, beside their titles", async (
       purpose: "Electing a leader",
     }),
   );
+});
+
+it("names the actions that are unfair", async () => {
+  const { out } = await strategosHere(["list", "raft-elections"]);
+  expect(out.replaceAll(/\s+/g, " ")).toContain("no fairness for: Timeout");
+});
+
+describe.skipIf(IS_QUICK)("list gives a model the first sentence of its header:", () => {
+  it("every bundled one, as in the index of the protocol pages", async () => {
+    const { out } = await strategos(["list", "--json"]);
+    const index = readFileSync(join(root, "docs/protocols/README.md"), "utf8").replaceAll("\\", "");
+    for (const { name, summary } of JSON.parse(out).models)
+      expect(index).toContain(`- [${name}](${name}.md): ${summary}\n`);
+  });
+
+  it.each([
+    ["of one line", "/** Counts up. Then it stops. */", "Counts up."],
+    ["after a line comment", "// @ts-check\r\n/**\r\n * Counts\r\n * up.\r\n */", "Counts up."],
+    ["but no later comment", "const limit = 1;\n/**\n * A helper.\n */", undefined],
+  ])("%s", async (_, header, summary) => {
+    const file = write(temporaryFolder(), "counter.ts", header, ...counter());
+    const { models } = (await document(["list", file])) as { models: { summary?: string }[] };
+    expect(models.map((model) => model.summary)).toEqual([summary]);
+  });
+});
+
+describe.skipIf(IS_QUICK)("list WORD", () => {
+  it("shows the matching models, each with its sentence", async () => {
+    expect(await strategos(["list", "TCC"])).toMatchObject({
+      status: 0,
+      out: expect.stringMatching(
+        /^Atomic commit:\ntry-confirm-cancel +\d+ scenarios .*\n {2}Try-Confirm-Cancel .*\n\nnpx /,
+      ),
+    });
+  });
+
+  it("also searches sources and sentences, and answers in JSON", async () => {
+    const { out } = await strategos(["list", "Bracha", "--json"]);
+    expect(JSON.parse(out)).toMatchObject({ models: [{ name: "reliable-broadcast" }] });
+  });
+
+  it("does not hide the user's file of that name", async () => {
+    const cwd = temporaryFolder();
+    write(cwd, "lock.ts", ...counter());
+    expect(await strategosHere(["list", "lock"], { cwd })).toMatchObject({
+      status: 2,
+      err: expect.stringContaining("did you mean lock.ts?"),
+    });
+  });
 });

@@ -1,5 +1,6 @@
 /** Tests that a search stops before it runs out of memory, and reports its partial result. */
 import { describe, expect, it } from "vitest";
+import { IS_QUICK } from "../support/tiers.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
 /** A model whose states are strings of 50,000 characters. */
@@ -22,14 +23,17 @@ export default model({
 });`;
 
 describe("the exit status of a check", () => {
-  it("is 3 if three quarters of the free memory are used, with a message", async () => {
-    const args = ["check", "test/reference/two-phase.ts", "--scenario", "rms-9"];
-    const { status, out } = await strategos(args, { freeMemory: 64 });
-    expect(status).toBe(3);
-    expect(out).toMatch(
-      /Stopped by the memory limit \(three quarters of the memory free at the start, \d+ MiB in all\)/,
-    );
-  });
+  it.skipIf(IS_QUICK)(
+    "is 3 if three quarters of the free memory are used, with a message",
+    async () => {
+      const args = ["check", "test/reference/two-phase.ts", "--scenario", "rms-9"];
+      const { status, out } = await strategos(args, { freeMemory: 64 });
+      expect(status).toBe(3);
+      expect(out).toMatch(
+        /Stopped by the memory limit \(three quarters of the memory free at the start, \d+ MiB in all\)/,
+      );
+    },
+  );
 
   it("is 3 if Node's heap is full, though the machine has free memory", async () => {
     const folder = temporaryFolder();

@@ -180,7 +180,7 @@ describe("help", () => {
       ],
       ["Running a protocol:", "cluster", "serve", "node"],
       ["The catalogue:", "list", "gallery", "compare", "split-brain"],
-      ["Projects and CI:", "init", "merge"],
+      ["Projects and CI:", "init", "merge", "worker"],
       ["Help:", "help"],
     ]);
   });

@@ -69,7 +69,7 @@ describe("a model error that prevents checking is reported", () => {
     ["{ vote: Vote }", "Vote", "receives.Vote: expected fields, actual a schema; write {"],
     [GOAL, `always(${GOAL})`, "cannot be nested; write infinitelyOften("],
     [GOAL, "always(seen, sometimes(seen, began))", "toy.js:11: property begins: always(some"],
-    [SCENARIO, `${SCENARIO}, fair: ["Start"]`, '"fair"; leave it out: all messages, timers and'],
+    [SCENARIO, `${SCENARIO}, fair: ["Start"]`, '"fair"; all messages, timers and'],
     [SCENARIO, `${SCENARIO}, lossless: true`, '"lossless"; "lossy" means the opposite'],
     [SCENARIO, `${SCENARIO}, asymmetric: true`, '"asymmetric"; "symmetric" means the opposite'],
   ])("if %s is replaced by %s", async (right, wrong, message) => {

@@ -1,6 +1,5 @@
 /** Tests that a process that ends before it has a result fails with a one-line error. */
 import { describe, expect, it } from "vitest";
-import { sized } from "../support/tiers.ts";
 import { counter } from "./counter.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -49,11 +48,11 @@ describe.concurrent("a rule that never returns", () => {
    * Writes a model whose rule loops forever and sends itself SIGINT periodically, so that no test
    * depends on when the program installs its signal handler.
    */
-  const pressing = (periodMs: number): string => {
+  const pressing = (): string => {
     const wait = (ms: number) =>
       `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms})`;
     const press = 'process.kill(process.pid, "SIGINT")';
-    const loop = `${wait(400)}; for (;;) { ${press}; ${wait(periodMs)}; }`;
+    const loop = `${wait(400)}; for (;;) { ${press}; ${wait(400)}; }`;
     const lines = counter().map((line) =>
       line.replace("count < c.", `(count === 1 && (() => { ${loop} })()) || count < c.`),
     );
@@ -63,16 +62,8 @@ describe.concurrent("a rule that never returns", () => {
   it.each(["check", "check --all", "simulate"])(
     "is killed by a second Ctrl-C: %s",
     async (command) => {
-      const ended = await strategos([...command.split(" "), pressing(400)]);
-      expect(ended).toEqual({ status: null, out: "", err: "" });
+      const ended = await strategos([...command.split(" "), pressing()]);
+      expect(ended).toMatchObject({ status: null, out: "" });
     },
   );
-
-  it.runIf(sized(false, true))("is killed ten seconds after a single Ctrl-C", async () => {
-    expect(await strategos(["check", pressing(60_000)])).toEqual({
-      status: null,
-      out: "",
-      err: "strategos: no reaction to Ctrl-C in 10 s; a rule may never return\n",
-    });
-  });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { PartitionedElection } from "../../checks/analyses/compare/split-brain.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 
 describe("split-brain", () => {
@@ -32,6 +33,17 @@ describe("split-brain", () => {
       "node3 takes step Elect alone",
     ]);
     expect(first).toContain("bounds  nodes = 3; minimum = 1; no Cut");
+  });
+
+  it("checks a protocol in each of its settings", async () => {
+    const { out } = await strategos(["split-brain", "zen-discovery", "--json"]);
+    const { elections }: { readonly elections: readonly PartitionedElection[] } = JSON.parse(out);
+    expect(
+      elections.map(({ setting, divisions }) => [setting, divisions.map(({ leaders }) => leaders)]),
+    ).toEqual([
+      ["minimum_master_nodes = 1", [2, 2, 2, 2]],
+      ["minimum_master_nodes = n/2 + 1", [1, 0, 1, 1]],
+    ]);
   });
 
   it("suggests the nearest election protocol for an unknown name", async () => {

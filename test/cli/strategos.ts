@@ -39,14 +39,14 @@ export const strategos = (
   return ended(child);
 };
 
-/** Node arguments that make the program send an IPC message once it listens for SIGINT. */
+/** Node arguments that make the program send an IPC message once a command listens for SIGINT. */
 const LISTENING = [
   "--import",
-  'data:text/javascript,process.on("newListener",(name)=>name==="SIGINT"&&process.send("listens"))',
+  'data:text/javascript,process.on("newListener",(name,f)=>name==="SIGINT"&&f.name!=="exitUnlessHandled"&&process.send("listens"))',
 ];
 
 /** Node arguments that fake the free memory in /proc/meminfo. */
-const machineOf = (freeMemory: number | undefined): readonly string[] => {
+export const machineOf = (freeMemory: number | undefined): readonly string[] => {
   if (freeMemory === undefined) return [];
   const script = `
     import fs from "node:fs";
@@ -85,7 +85,9 @@ export const strategosHere = async (
     process.chdir(before);
     for (const spy of spies) spy.mockRestore();
     // Evict temporary modules, so that the next run reloads changed files as a new process would.
-    for (const file of Object.keys(modules)) if (file.startsWith(tmpdir())) delete modules[file];
+    // The repository itself may be in the temporary folder.
+    for (const file of Object.keys(modules))
+      if (file.startsWith(tmpdir()) && !file.startsWith(root)) delete modules[file];
   }
 };
 

@@ -6,6 +6,7 @@ import { blocksOf, pageAt, executePage } from "./page.ts";
 import { Project } from "./project.ts";
 
 const pages = [
+  "SKILL.md",
   "docs/READING-A-VERDICT.md",
   "docs/EXPORTS.md",
   "docs/HISTORIES.md",
@@ -13,6 +14,8 @@ const pages = [
   "docs/IMPLEMENTATIONS.md",
   "docs/SIMULATOR.md",
   "docs/RECIPES.md",
+  "docs/REFINEMENT.md",
+  "docs/TIME.md",
   "docs/TRAITORS.md",
   "docs/VITEST.md",
   "docs/CI.md",

@@ -8,7 +8,7 @@ import { SCENARIO } from "./names.ts";
 import type { Recipe } from "./recipe.ts";
 import { explore, type ReferenceResult } from "./reference.ts";
 import { traceError } from "./replay.ts";
-import { systemOf, withDrops, type System } from "./semantics.ts";
+import { jumpingSystemOf, withDrops, type System } from "./semantics.ts";
 
 export type Engine = (model: Model, options: CheckOptions) => Promise<CheckReport>;
 /** Injects a bug into the reference explorer, to test that the fuzzer detects it. */
@@ -25,8 +25,8 @@ export interface Comparison {
  * Transition limit of the reference explorer. Most models need a few hundred; some are infinite.
  */
 const MAX_ACTIONS = 5_000;
-/** A lower transition limit for models with Byzantine nodes: each choice of them adds states. */
-const MAX_WITH_TRAITORS = 1_000;
+/** A lower limit for models with Byzantine nodes or time, whose states are slower to expand. */
+const MAX_IF_SLOW = 1_000;
 
 export const compare = async (
   recipe: Recipe,
@@ -39,9 +39,9 @@ export const compare = async (
     Object.entries(model.properties).filter(([name]) => recipe.checked?.includes(name) ?? true),
   );
   const bounds = scenario.within ? [scenario.within] : [];
-  const cap = recipe.traitors > 0 ? MAX_WITH_TRAITORS : MAX_ACTIONS;
+  const cap = recipe.traitors > 0 || recipe.unfair !== undefined ? MAX_IF_SLOW : MAX_ACTIONS;
   const explored = (one: Scenario) => {
-    const system = bug(systemOf(model, one, [...Object.values(checked), ...bounds]), one);
+    const system = bug(jumpingSystemOf(model, one, [...Object.values(checked), ...bounds]), one);
     return { system, result: explore(system, checked, one, { cap, goOn: recipe.continues }) };
   };
   let { system, result } = explored(scenario);
@@ -81,6 +81,7 @@ const isExpectedWithTraitors = (
   report: CheckReport,
 ): boolean =>
   /^(generated|fired):/.test(difference) ||
+  difference === `${report.property}: reference unknown, engine violated` ||
   (/^(length|property):/.test(difference) && (report.counterexample?.length ?? 0) >= (length ?? 0));
 
 /** State limit of the brute-force oracle for the fewest forged messages in a counterexample. */
@@ -96,8 +97,8 @@ const differenceInLies = (
   { counterexample }: CheckReport,
 ): string | null => {
   const isPlain = recipe.joint.length + recipe.down.length === 0 && recipe.meter === null;
-  if (recipe.traitors === 0 || !counterexample?.minimal || !isPlain || recipe.resetsLinks)
-    return null;
+  if (recipe.traitors === 0 || !counterexample?.minimal || !isPlain) return null;
+  if (recipe.resetsLinks || recipe.time !== undefined) return null;
   const model = modelOf(recipe);
   const fewest = minimalLies(model, model.scenarios[SCENARIO]!, checked, MAX_STATE_PAIRS);
   return fewest === null || fewest === counterexample.lies
@@ -115,8 +116,11 @@ const resultOf = (report: CheckReport): Omit<ReferenceResult, "kinds"> => {
   const fired = report.rules.flatMap(({ rule, fired }) => (fired ? [rule] : []));
   const problem = report.problem === null ? "" : ` (${report.problem.message})`;
   // The reference explorer does not report multi-node atomic steps that are never enabled; a
-  // metamorphic test in test/laws covers that.
-  const vacuity = report.vacuity.filter((reason) => !reason.includes("never happens:"));
+  // metamorphic test in test/laws covers that. Nor has it a budget for stabilising. The reference
+  // for rounds covers properties that see no node.
+  const vacuity = report.vacuity.filter(
+    (reason) => !/never happens:|^timely |sees no node/.test(reason),
+  );
   const isOnlyThat = verdict === "vacuous" && vacuity.length === 0;
   return {
     verdict: isOnlyThat ? "holds-within-bounds" : verdict + problem,

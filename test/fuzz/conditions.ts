@@ -13,16 +13,23 @@ export const observationOf = ({ clauses }: Condition): Observation => {
       const views = new Set(
         clauses.filter((clause) => clause.role === role).map(({ view }) => view),
       );
-      const project = (of: object, status: Partial<Standing>): Shown =>
+      const project = (of: object, status: Status): Shown =>
         Object.fromEntries(
-          [...views].map((view) => [view, show({ ...of, ...pick(status) }, view)]),
+          [...views].map((view) => [view, show({ ...of, ...pick(of, status) }, view)]),
         );
       return [role, project];
     }),
   );
 };
 
-const pick = ({ up, inboxEmpty }: Partial<Standing>): object => ({ up, inboxEmpty });
+type Status = Partial<Standing> & { readonly parameters: object };
+
+const pick = ({ left }: { readonly left?: number }, { up, inboxEmpty, parameters }: Status) => ({
+  up,
+  inboxEmpty,
+  expired: left === 0,
+  late: left !== undefined && "unit" in parameters && left === parameters.unit,
+});
 
 /**
  * Reads one state field for a property; a set of votes becomes a map. A crashed node's sets are

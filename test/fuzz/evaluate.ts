@@ -43,7 +43,9 @@ export const isViolatedByStep = (
 
 export const isWithin = (system: System, scenario: Scenario, world: World): boolean => {
   const { within, caps: { inFlight = Infinity, copies = Infinity } = {} } = scenario;
-  const inboxes = world.cells.map(({ inbox }) => inbox.map(({ key }) => key));
+  const inboxes = world.cells.map(({ inbox }) =>
+    inbox.map(({ from, tag, payload }) => keyOf([from, tag, payload])),
+  );
   const most = inboxes.flatMap((inbox) =>
     inbox.map((key) => inbox.filter((other) => other === key).length),
   );
@@ -65,6 +67,9 @@ const FAULTS: ReadonlySet<Kind> = new Set<Kind>([
   "power-loss",
   "partition",
   "one-way",
+  "disconnect",
+  "drift",
+  "pause",
 ]);
 /**
  * Whether an action is a fault. Restarts and partition heals are not: while one is enabled, a run
@@ -79,7 +84,7 @@ export const isFault = ({ kind, unsent }: Action): boolean => FAULTS.has(kind) |
 export const isOptional = ({ isLossy }: System, action: Action): boolean =>
   isFault(action) || isUpToTraitor(action) || (action.kind === "deliver" && isLossy);
 
-const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
+export const isUpToTraitor = ({ from, next, isInduced }: Action): boolean =>
   isInduced === true || (from !== null && isTraitor(next, from));
 
 /** Whether a state is quiescent: only faults, lossy deliveries or Byzantine actions change it. */

@@ -1,4 +1,5 @@
 /** Feature coverage of random models, so that a fuzz run can show that it exercised everything. */
+import { sharesOf } from "./confinement.ts";
 import type { Faults } from "../../models/language/protocol.ts";
 import { nodesOf } from "./names.ts";
 import {
@@ -21,12 +22,12 @@ const ACTIONS = {
   suspect: "suspect",
   partition: "partition",
   oneWay: "one-way",
-} as const satisfies Record<keyof Faults, string>;
-const FAULTS = Object.keys(ACTIONS) as readonly (keyof Faults)[];
+} as const satisfies Partial<Record<keyof Faults, string>>;
+const FAULTS = Object.keys(ACTIONS) as readonly (keyof typeof ACTIONS)[];
 const STOPS = [ACTIONS.crash, ACTIONS.crashMidStep, ACTIONS.powerLoss] as const;
 
 const happens =
-  (fault: keyof Faults) =>
+  (fault: keyof typeof ACTIONS) =>
   (_: Recipe, { kinds }: ReferenceResult): boolean =>
     kinds.has(ACTIONS[fault]);
 
@@ -141,14 +142,42 @@ const TABLE: Readonly<Record<string, (recipe: Recipe, result: ReferenceResult) =
 /** Lists the features that a random model with Byzantine nodes exercises, for fuzz coverage. */
 const OF_TRAITORS: typeof TABLE = {
   "one traitor": ({ traitors }) => traitors === 1,
+  "traitors confined to roles": (recipe) => sharesOf(recipe).length > 0,
   "two traitors": ({ traitors }) => traitors === 2,
 };
 
+const hasDeadline =
+  (kind: string) =>
+  ({ roles }: Recipe, { fired }: ReferenceResult): boolean =>
+    roles.some(({ name, deadlines = {} }) =>
+      Object.entries(deadlines).some(
+        ([tag, it]) => it.kind === kind && fired.includes(`${name}.${tag}`),
+      ),
+    );
+
+const OF_TIME: typeof TABLE = {
+  ...Object.fromEntries(
+    ["elapse", "stabilise", "drift", "pause", "resume", "disconnect"].map((kind) => [
+      kind,
+      (_: Recipe, { kinds }: ReferenceResult) => kinds.has(kind),
+    ]),
+  ),
+  timeout: hasDeadline("timeout"),
+  deadline: hasDeadline("deadline"),
+  delay: ({ time }, { kinds }) => Boolean(time?.delay) && kinds.has("deliver"),
+  resolution: ({ time }, { kinds }) => (time?.unit ?? 1) > 1 && kinds.has("elapse"),
+  "countdowns in a map": ({ roles }) => roles.some(({ memory }) => memory.includes("leases")),
+  "a rule for a notice": (_, { fired }) => fired.some((rule) => rule.endsWith("connected")),
+  "time and broken connections": (_, { kinds }) => kinds.has("elapse") && kinds.has("disconnect"),
+  "time and traitors": ({ traitors }, { kinds }) => traitors > 0 && kinds.has("elapse"),
+};
+
+export const TIME_FEATURES: readonly string[] = Object.keys(OF_TIME);
 export const FEATURES: readonly string[] = Object.keys(TABLE);
 export const TRAITOR_FEATURES: readonly string[] = [...Object.keys(OF_TRAITORS), ...FEATURES];
 
 export const featuresOf = (recipe: Recipe, result: ReferenceResult): readonly string[] =>
-  Object.entries({ ...OF_TRAITORS, ...TABLE })
+  Object.entries({ ...OF_TRAITORS, ...OF_TIME, ...TABLE })
     .filter(([, has]) => has(recipe, result))
     .map(([name]) => name);
 

@@ -35,6 +35,7 @@ const bugs: Readonly<Record<string, (recipe: Recipe) => ReferenceResult | null>>
   })),
   "has one traitor fewer": (recipe) =>
     referenceResult({ ...recipe, traitors: Math.max(recipe.traitors - 1, 0) }),
+  "lets any node be a traitor": (recipe) => referenceResult({ ...recipe, traitorRoles: [] }),
   "omits Byzantine messages that have no effect": (recipe) => referenceResult(recipe, "felt"),
 };
 

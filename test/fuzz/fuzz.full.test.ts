@@ -4,6 +4,7 @@ import { check } from "../../checks/index.ts";
 import { compare, type InjectedBug } from "./compare.ts";
 import { runAll } from "./runs.ts";
 import { FEATURES } from "./features.ts";
+import { randomByzantineRecipe } from "./models.ts";
 import { cellOf } from "./semantics/arena.ts";
 import type { Action, World } from "./semantics.ts";
 import { sized } from "../support/tiers.ts";
@@ -92,7 +93,11 @@ describe("random models", () => {
 
   it("get the same results from both with Byzantine nodes", async () => {
     const compared = sized(20, 2_000);
-    const { difference, features } = await runAll({ ...RUNS, compared, hasTraitors: true });
+    const { difference, features } = await runAll({
+      ...RUNS,
+      compared,
+      draw: randomByzantineRecipe,
+    });
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
     expect(features.get("one traitor")).toBeLessThan(compared);
   });

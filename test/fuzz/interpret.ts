@@ -6,6 +6,7 @@ import {
   alwaysStep,
   atQuiescence,
   become,
+  countdown,
   int,
   list,
   noDeadlock,
@@ -22,7 +23,9 @@ import {
   type Sides,
   type Within,
 } from "../../models/language/protocol.ts";
+import { confinementOf } from "./confinement.ts";
 import { observationOf, verdictOf } from "./conditions.ts";
+import { withDeadline } from "./deadlines.ts";
 import { nodesOf, phaseName, phaseOf, SCENARIO } from "./names.ts";
 import { react, sendsOf, Vote, type Local, type Surroundings } from "./reactions.ts";
 import {
@@ -43,6 +46,8 @@ const MEMORY = {
   last: S.NullOr(NodeId),
   log: list(int(0, 1), 2),
   votes: S.ReadonlySet(Vote),
+  left: countdown("span"),
+  leases: S.ReadonlyMap({ key: NodeId, value: S.NullOr(S.Struct({ left: countdown("span") })) }),
 } satisfies Record<Memory, S.Schema.AnyNoContext>;
 const FIELDS = {
   none: {},
@@ -58,11 +63,15 @@ const History = S.Struct({ fired: int(0, 3), who: S.ReadonlySet(NodeId) });
 export const modelOf = (recipe: Recipe): Model => {
   const { roles, quorum, properties } = recipe;
   const lies = recipe.traitors > 0;
-  const bounds = { top: int(1, 3) };
+  const { traitors, fields } = confinementOf(recipe);
+  const bounds: Record<string, S.Schema<number>> = {
+    top: int(1, 3),
+    ...(recipe.time && { unit: int(1, 999), span: int(1, 999) }),
+  };
   const ofRoles = <T>(make: (role: RoleRecipe) => T): Record<string, T> =>
     Object.fromEntries(roles.map((role) => [role.name, make(role)]));
   const schemas = {
-    parameters: lies ? S.Struct({ ...bounds, traitors: int(1, 2) }) : S.Struct(bounds),
+    parameters: lies ? S.Struct({ ...bounds, traitors: int(1, 2), ...fields }) : S.Struct(bounds),
     roles: ofRoles((role) => rolesSchemas(recipe, role)),
     ...(recipe.recorded.length > 0 && { history: History }),
   };
@@ -70,7 +79,7 @@ export const modelOf = (recipe: Recipe): Model => {
     name: "random",
     source: "chance",
     vocabulary: schemas,
-    ...(lies && { traitors: "traitors" }),
+    ...(lies && { traitors }),
     population: () => ofRoles(({ population }) => population),
     initial: ofRoles((role) => (context: Context) => startsOf(recipe, role, context)),
     ...(recipe.initially !== null && { initially: boundOf(recipe.initially) }),
@@ -121,24 +130,30 @@ const startsOf = (
   { initial, memory }: RoleRecipe,
   context: Context,
 ): readonly Outcome<object>[] => {
-  const blank = { seen: new Set(), last: null, log: [], votes: new Set() };
+  const blank = { seen: new Set(), last: null, log: [], votes: new Set(), leases: new Map() };
+  const { span } = (context as Surroundings).parameters;
   return initial.map(({ phase, count, sends }) => {
-    const all = { ...blank, count: Math.min(count, recipe.top), saved: 0 };
+    const all = {
+      ...blank,
+      count: Math.min(count, recipe.top),
+      saved: 0,
+      left: count > 0 ? span : 0,
+    };
     const remembered = Object.fromEntries(memory.map((name) => [name, all[name]]));
     const state: object = { phase: phaseName(phase), ...remembered };
     return become(state, ...sendsOf(recipe, sends, {}, context as Surroundings));
   });
 };
 
-const rulesOf = (recipe: Recipe, { rules }: RoleRecipe): Model["rules"][string] =>
+const rulesOf = (recipe: Recipe, { rules, deadlines }: RoleRecipe): Model["rules"][string] =>
   Object.fromEntries(
-    Object.entries(rules).map(([tag, byPhase]) => [
-      tag,
-      (state: object, event: object, context: Context) => {
+    Object.entries(rules).map(([tag, byPhase]) => {
+      const rule = (state: object, event: object, context: Context) => {
         const reaction = byPhase[phaseOf(state as Local)] ?? null;
         return reaction && react(recipe, reaction, state as Local, event, context as Surroundings);
-      },
-    ]),
+      };
+      return [tag, deadlines?.[tag] ? withDeadline(rule, deadlines[tag]) : rule];
+    }),
   );
 
 /**
@@ -187,14 +202,23 @@ const faultsOf = (recipe: Recipe): Faults =>
 
 const scenarioOf = (recipe: Recipe): Scenario => {
   const faults = faultsOf(recipe);
-  const { top, network, limits, outOfReach, unused, silence, caps } = recipe;
+  const { top, network, limits, outOfReach, unused, silence, caps, time, unfair } = recipe;
   const perfect = recipe.perfect.filter((tag) => !silence.includes(tag));
   const nodes = nodesOf(recipe.roles);
   const down = recipe.down.filter((node) => nodes.includes(node));
   const [apart] = partingSides(recipe, [recipe.apart]);
   return {
-    parameters: { top, ...(recipe.traitors > 0 && { traitors: recipe.traitors }) },
+    parameters: {
+      top,
+      ...(time && { unit: time.unit, span: time.span * time.unit }),
+      ...(recipe.traitors > 0 && { traitors: recipe.traitors }),
+      ...confinementOf(recipe).parameters,
+    },
     ...(network !== null && { network }),
+    ...(time && time.unit > 1 && { resolution: time.unit }),
+    ...(time?.delay && { delay: time.delay * time.unit }),
+    ...(time?.delay && time.isEventual && { timely: "eventually" as const }),
+    ...(unfair && { unfair }),
     ...(Object.keys(limits).length > 0 && { limits }),
     ...(Object.keys(faults).length > 0 && { faults }),
     ...(down.length > 0 && { down }),

@@ -7,16 +7,18 @@
  *     npm run fuzz -- --seed 7 --runs 500
  *     npm run fuzz -- --seed 7 --run 123    repeats one run
  *     npm run fuzz -- --traitors            only asynchronous models with Byzantine nodes
+ *     npm run fuzz -- --time                only models with time or connections that break
  *     npm run fuzz -- --rounds              only synchronous rounds
  *     npm run fuzz -- --promises            only liveness properties
  */
 import { parseArgs } from "node:util";
 import { check } from "../../checks/index.ts";
 import { compare } from "./compare.ts";
-import { FEATURES, TRAITOR_FEATURES } from "./features.ts";
+import { FEATURES, TIME_FEATURES, TRAITOR_FEATURES } from "./features.ts";
 import { explain, type ModelFamily } from "./explain.ts";
 import { FEATURES as ROUNDS_FEATURES } from "./rounds/features.ts";
 import { GENERATORS, runAllLiveness } from "./liveness/runs.ts";
+import { randomByzantineRecipe } from "./models.ts";
 import { runAll as runAllRounds } from "./rounds/runs.ts";
 import { simpler as simplerRounds } from "./rounds/shrink.ts";
 import type { Recipe as RoundsRecipe } from "./rounds/recipe.ts";
@@ -27,6 +29,7 @@ import { runAll } from "./runs.ts";
 import type { Outcome, Span } from "./series.ts";
 import { simpler, simplerByzantine } from "./shrink.ts";
 import { textOf } from "./text.ts";
+import { randomTimedRecipe } from "./time.ts";
 
 interface Request extends Span {
   /** The families of random models to generate. */
@@ -76,10 +79,18 @@ const runAsynchronous = async (request: Request): Promise<boolean> => {
 };
 
 const runByzantine = async (request: Request): Promise<boolean> => {
-  const outcome = await runAll({ ...request, engine: check, hasTraitors: true });
+  const outcome = await runAll({ ...request, engine: check, draw: randomByzantineRecipe });
   const { difference } = outcome;
   const text = difference && (await explain(byzantine, difference, request.seed));
   return report("asynchronous models, with traitors", TRAITOR_FEATURES, outcome, text);
+};
+
+const runTimed = async (request: Request): Promise<boolean> => {
+  const outcome = await runAll({ ...request, engine: check, draw: randomTimedRecipe });
+  const { difference } = outcome;
+  const family = { ...asynchronous, options: "--time " };
+  const text = difference && (await explain(family, difference, request.seed));
+  return report("time and connections that break", [...TIME_FEATURES, ...FEATURES], outcome, text);
 };
 
 const runRounds = async (request: Request): Promise<boolean> => {
@@ -110,6 +121,7 @@ const runLiveness = async (request: Request): Promise<boolean> => {
 const RUNS = {
   asynchronous: runAsynchronous,
   traitors: runByzantine,
+  time: runTimed,
   rounds: runRounds,
   promises: runLiveness,
 };
@@ -139,11 +151,14 @@ const readArguments = (): Request | string => {
         run: options,
         rounds: flag,
         traitors: flag,
+        time: flag,
         promises: flag,
       },
     });
     const { seed = "1", runs, run } = values;
-    const chosen = (["traitors", "rounds", "promises"] as const).filter((kind) => values[kind]);
+    const chosen = (["traitors", "time", "rounds", "promises"] as const).filter(
+      (kind) => values[kind],
+    );
     const [first, second] = chosen;
     if (second !== undefined) return `--${second}: cannot be combined with --${first}`;
     for (const [name, value] of Object.entries({ runs, run }))

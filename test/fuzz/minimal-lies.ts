@@ -87,7 +87,7 @@ const withShadow = (
   const cells = world.cells.map(({ up }, at) =>
     cellOf(isLiar(at) ? chosen[at]!.state : {}, [], up),
   );
-  const start: World = { cells, left: {}, cut: world.cut, history: {}, traitors: [] };
+  const start: World = { ...world, cells, left: {}, cut: world.cut, history: {}, traitors: [] };
   const shadow = chosen.reduce((before, { sends }, at) => {
     const { self } = arena.nodes[at]!;
     const told = copiesOf(sends).filter(({ to }) => isLiar(at) || isTraitor(world, to));

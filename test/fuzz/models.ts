@@ -1,4 +1,5 @@
 /** Generates random models: small enough for a naive search, varied enough to hit corner cases. */
+import { sometimesConfined } from "./confinement.ts";
 import type { Prng } from "./prng.ts";
 import type {
   FieldKind,
@@ -110,11 +111,12 @@ export const randomByzantineRecipe = (prng: Prng): Recipe => {
   const role = roles[at]!;
   // With fewer than two correct nodes, every verdict is vacuous.
   const population = role.population + Math.max(0, 3 - nodes);
-  return withInitialPartition(prng, {
+  const byzantine = withInitialPartition(prng, {
     ...recipe,
     roles: roles.with(at, { ...role, population }),
     traitors: nodes > 3 && prng.chance(0.4) ? 2 : 1,
   });
+  return sometimesConfined(prng, byzantine);
 };
 
 /** A role of many idle nodes that only widen the bit-packed state to three or more words. */

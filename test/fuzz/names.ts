@@ -3,6 +3,9 @@
 /** The name of a random model's only scenario (its configuration of bounds and faults). */
 export const SCENARIO = "only";
 
+/** The events by which a node learns that a connection has broken, and that it is back. */
+export const NOTICES: readonly string[] = ["Disconnected", "Reconnected"];
+
 export const phaseName = (phase: number): string => `p${phase}`;
 
 export const phaseOf = ({ phase }: { readonly phase: string }): number => Number(phase.slice(1));

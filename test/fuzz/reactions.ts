@@ -4,6 +4,7 @@ import {
   add,
   become,
   NodeId,
+  put,
   type Context,
   type Outcome,
   type Send,
@@ -22,12 +23,17 @@ export interface Local {
   readonly last?: NodeId | null;
   readonly log?: readonly number[];
   readonly votes?: ReadonlySet<typeof Vote.Type>;
+  readonly left?: number;
+  readonly leases?: ReadonlyMap<NodeId, { readonly left: number } | null>;
 }
 interface Heard {
   readonly from?: NodeId;
   readonly value?: unknown;
 }
-export type Surroundings = Context<string, { readonly top: number }>;
+export type Surroundings = Context<
+  string,
+  { readonly top: number; readonly unit?: number; readonly span?: number }
+>;
 
 export const react = (
   recipe: Recipe,
@@ -51,7 +57,7 @@ const whoIn = (event: Heard, { self }: Surroundings): NodeId => event.from ?? se
 
 const isOpen = (
   guard: Reaction["guard"],
-  { count = 0, seen = new Set() }: Local,
+  { count = 0, seen = new Set(), left = 0, leases }: Local,
   event: Heard,
   context: Surroundings,
 ): boolean => {
@@ -64,13 +70,20 @@ const isOpen = (
     fresh: !seen.has(who),
     quorum: context.quorum(heard, first),
     value: Boolean(event.value) && event.value !== context.self,
+    expired: left === 0,
+    running: left > 0,
+    late: left === context.parameters.unit,
+    leased: (leases?.get(who)?.left ?? 0) > 0,
   }[guard];
 };
 
 const grown = (state: Local, event: Heard, context: Surroundings) => {
   const { count = 0, seen = new Set(), log = [], votes = new Set() } = state;
   const who = whoIn(event, context);
+  const { unit = 0, span = 0 } = context.parameters;
   return {
+    left: span,
+    leases: put(state.leases ?? new Map(), who, { left: span - unit }),
     count: Math.min(count + 1, context.parameters.top),
     saved: count,
     seen: add(seen, who),
@@ -80,7 +93,9 @@ const grown = (state: Local, event: Heard, context: Surroundings) => {
   };
 };
 
-const shrunk = ({ count = 0, saved = 0, seen = new Set(), log = [] }: Local) => ({
+const shrunk = ({ count = 0, saved = 0, seen = new Set(), log = [], leases }: Local) => ({
+  left: 0,
+  leases: new Map([...(leases ?? [])].map(([node]) => [node, null])),
   count: Math.max(count - 1, 0),
   saved: Math.max(saved - 1, 0),
   seen: new Set([...seen].toSorted().slice(1)),
@@ -111,8 +126,10 @@ export const sendsOf = (
       recipe.fields[tag] === "none" ? {} : { value: valueOf(recipe, tag, value, event, context) },
   }));
 
-const speaks = ({ joint }: Recipe, { rules, initial }: RoleRecipe): boolean =>
+/** Whether a loyal node of a role can be the `from` of an event. */
+const speaks = ({ joint, faults }: Recipe, { rules, initial }: RoleRecipe): boolean =>
   joint.length > 0 ||
+  "disconnect" in faults ||
   [...Object.values(rules).flat(), ...initial].some((it) => (it?.sends.length ?? 0) > 0);
 
 const receiversOf = (to: string, event: Heard, context: Surroundings): readonly NodeId[] => {

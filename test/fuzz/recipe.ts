@@ -4,14 +4,16 @@
  */
 
 import type { Faults, NetworkKind } from "../../models/language/protocol.ts";
+import type { Confinable } from "./confinement.ts";
 
 /** The type of the `value` field of a message, timer or request; `none` means no field. */
 export type FieldKind = "none" | "int" | "bounded" | "node" | "flag" | "word" | "maybe";
 
 /**
  * The optional state fields of a node besides its phase. `saved` is the on-disk copy of `count`.
+ * `left` is a countdown, and `leases` has one for each of some nodes.
  */
-export type Memory = "count" | "saved" | "seen" | "last" | "log" | "votes";
+export type Memory = "count" | "saved" | "seen" | "last" | "log" | "votes" | "left" | "leases";
 /** A field update: `grow` increments, adds or sets, up to a bound; `shrink` does the reverse. */
 type Effect = "grow" | "shrink";
 
@@ -32,6 +34,23 @@ export interface RoleRecipe {
   readonly initial: readonly StartRecipe[];
   /** A role's transitions by event type and then by node phase; may include a `Restart` handler. */
   readonly rules: Readonly<Record<string, readonly (Reaction | null)[]>>;
+  readonly deadlines?: Readonly<Record<string, Deadline>>;
+}
+
+/** A timer expires with the countdown `left`, one unit before it, or with its payload's lease. */
+export interface Deadline {
+  readonly kind: "timeout" | "deadline";
+  readonly of: "left" | "warning" | "lease";
+}
+
+export interface TimeRecipe {
+  /** The resolution. The other durations are given in such units. */
+  readonly unit: number;
+  /** The value at which the countdown `left` starts; at least 2. A lease is one unit shorter. */
+  readonly span: number;
+  readonly delay: number | null;
+  /** Whether the delay holds only from some time on. */
+  readonly isEventual: boolean;
 }
 
 export interface StartRecipe {
@@ -51,9 +70,19 @@ export interface Reaction {
 /**
  * A rule's guard. `count`: the counter is positive, and is decremented; `fresh`: the sender is not
  * in `seen`; `quorum`: `seen` plus the sender is a quorum of the first role; `value`: the event's
- * field is not zero, false, null or the node itself.
+ * field is not zero, false, null or the node itself; `expired`, `running` and `late`: the countdown is
+ * 0, above 0, or one unit; `leased`: the sender's lease is running.
  */
-export type Guard = "none" | "count" | "fresh" | "quorum" | "value";
+export type Guard =
+  | "none"
+  | "count"
+  | "fresh"
+  | "quorum"
+  | "value"
+  | "expired"
+  | "running"
+  | "late"
+  | "leased";
 
 export interface SendRecipe {
   readonly tag: string;
@@ -77,7 +106,7 @@ export const isRecordedWhole = (
 };
 
 /** A field of a node's state or of the history variable that a property can read. */
-export type View = "phase" | "up" | "inboxEmpty" | Memory | "fired" | "who";
+export type View = "phase" | "up" | "inboxEmpty" | Memory | "expired" | "late" | "fired" | "who";
 export interface Clause {
   /** A role name, or `history` for the history variable. */
   readonly role: string;
@@ -109,7 +138,7 @@ export interface JointRecipe {
   readonly partner: readonly (Reaction | null)[];
 }
 
-export interface Recipe {
+export interface Recipe extends Confinable {
   /** The value of the parameter `top`, the upper bound of counters and `bounded` fields. */
   readonly top: number;
   readonly fields: Readonly<Record<string, FieldKind>>;
@@ -129,8 +158,6 @@ export interface Recipe {
    */
   readonly meter: number | null;
   readonly faults: Faults;
-  /** The number of Byzantine nodes. */
-  readonly traitors: number;
   /** Nodes that are down at the start. */
   readonly down: readonly string[];
   /** Nodes that are initially partitioned from all others. */
@@ -151,4 +178,6 @@ export interface Recipe {
   readonly checked: readonly string[] | null;
   /** Whether the search continues after a violation. */
   readonly continues: boolean;
+  readonly time?: TimeRecipe;
+  readonly unfair?: readonly string[];
 }

@@ -3,6 +3,7 @@ import type { Counterexample, Json, Step } from "../../checks/results/report.ts"
 import type { Property } from "../../models/language/protocol.ts";
 import { isViolatedAtEnd, isViolatedByStep, isViolatedOrMetIn } from "./evaluate.ts";
 import type { Action, System, World } from "./semantics.ts";
+import { NOTHING } from "./semantics/arena.ts";
 import { keyOf } from "./values.ts";
 
 /** Returns the reason why a counterexample is invalid; null if it violates the property. */
@@ -61,11 +62,16 @@ const isStep = ({ nodes }: System, action: Action, step: Step): boolean => {
     unsent: toLoyal(action.unsent),
     action: kind,
     message: tag === null ? null : { tag, payload },
-    // No rule fires when a message is discarded; the engine may name the rule whose guard failed.
-    rule: kind === "discard" ? step.rule : action.rule,
+    // The engine may name a rule for a discarded message or an ignored notice, although none fires.
+    rule: action.from !== null && action.rule === null ? step.rule : action.rule,
     state: cell?.state ?? null,
   };
-  const reported = { ...step, sends: toLoyal(step.sends), unsent: toLoyal(step.unsent) };
+  const reported = {
+    ...NOTHING,
+    ...step,
+    sends: toLoyal(step.sends),
+    unsent: toLoyal(step.unsent),
+  };
   const theirs = Object.fromEntries(
     Object.entries(reported).filter(([name]) => Object.hasOwn(ours, name)),
   );
@@ -81,7 +87,7 @@ const isViolated = (system: System, property: Property, { before, world }: Walke
 const jsonKey = (value: unknown): string => keyOf(toBag(value));
 
 const toBag = (value: unknown): Json => {
-  if (value instanceof Set || Array.isArray(value)) {
+  if (value instanceof Set || value instanceof Map || Array.isArray(value)) {
     const items: readonly Json[] = [...value].map(toBag);
     return items.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
   }

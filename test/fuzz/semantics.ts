@@ -6,18 +6,22 @@
 import type { Model, Observation, Outcome, Scenario } from "../../models/language/protocol.ts";
 import { arenaOf, cellOf, type Arena, type System, type World } from "./semantics/arena.ts";
 import { poolsOf } from "./semantics/budgets.ts";
+import { breaks } from "./semantics/connections.ts";
 import { faults } from "./semantics/faults.ts";
 import { jointSteps } from "./semantics/joint.ts";
+import { withJumps } from "./semantics/jumps.ts";
 import { initialPartition, links } from "./semantics/links.ts";
 import { post } from "./semantics/network.ts";
 import { copiesOf, steps } from "./semantics/steps.ts";
-import { ABSENT, isTraitor, setsOf, traitorsIn } from "./semantics/traitors.ts";
+import { time } from "./semantics/time.ts";
+import { isCoalition, traitorsIn } from "./confinement.ts";
+import { ABSENT, isTraitor, setsOf } from "./semantics/traitors.ts";
 import { product } from "./values.ts";
 
 export { keyOfWorld, type Action, type Kind, type System, type World } from "./semantics/arena.ts";
 
 /**
- * Builds a model's transition system.
+ * Builds a model's transition system, in which time passes one unit at a time.
  * @param observed all properties and state constraints that will be evaluated.
  */
 export const systemOf = (
@@ -36,10 +40,16 @@ export const systemOf = (
       ),
       ...jointSteps(arena, world),
       ...links(arena, world),
+      ...breaks(arena, world),
+      ...time(arena, world),
     ],
     see: (observation, world) => see(arena, observation, world),
   };
 };
+
+/** Like `systemOf`, but time jumps, so that counts and traces are those of the engine. */
+export const jumpingSystemOf: typeof systemOf = (...given) =>
+  withJumps(arenaOf(...given), systemOf(...given));
 
 /** Rewrites a configuration with a lossy network to use explicit, unlimited drop actions. */
 export const withDrops = ({ lossy, ...scenario }: Scenario, { vocabulary }: Model): Scenario =>
@@ -65,7 +75,11 @@ export const startsOf = (arena: Arena): readonly Start[] => {
   const { model, scenario, nodes, setting } = arena;
   const combinations = product(nodes.map(({ role, context }) => model.initial[role]!(context)));
   const allowed = combinations.filter((chosen) => mayStart(arena, chosen));
-  return setsOf(traitorsIn(model, scenario), setting.everyone).flatMap((traitors) =>
+  const roleOf = (id: string): string => arena.nodes.find(({ self }) => self === id)!.role;
+  const coalitions = setsOf(traitorsIn(model, scenario.parameters), setting.everyone).filter(
+    (some) => isCoalition(model, scenario.parameters, some.map(roleOf)),
+  );
+  return coalitions.flatMap((traitors) =>
     allowed.map((chosen) => ({ chosen, world: startOf(arena, chosen, traitors) })),
   );
 };
@@ -88,10 +102,11 @@ const startOf = (
   const isUp = (at: number): boolean => scenario.down?.includes(nodes[at]!.self) !== true;
   const isLiar = (at: number): boolean => isTraitor({ traitors }, nodes[at]!.self);
   const cells = chosen.map(({ state }, at) => (isLiar(at) ? ABSENT : cellOf(state, [], isUp(at))));
+  const [cut, isTimely] = [initialPartition(arena), scenario.timely === undefined];
   return chosen.reduce<World>(
     (world, { sends }, at) =>
       isUp(at) && !isLiar(at) ? post(arena, world, nodes[at]!.self, copiesOf(sends)) : world,
-    { cells, left, cut: initialPartition(arena), history, traitors },
+    { cells, left, cut, history, traitors, paused: [], broken: [], isTimely },
   );
 };
 
@@ -103,8 +118,9 @@ const see = (arena: Arena, observation: Observation, world: World): object => {
     if (name === "history") return [name, view(history, arena.setting)];
     const seen = cells.flatMap(({ state, up, inbox }, at) => {
       const { role, self, context } = arena.nodes[at]!;
+      const inboxEmpty = inbox.length === 0 && world.broken.every(({ node }) => node !== self);
       return role === name && !isTraitor(world, self)
-        ? [view(state, { ...context, up, inboxEmpty: inbox.length === 0 })]
+        ? [view(state, { ...context, up, inboxEmpty })]
         : [];
     });
     return [name, seen];

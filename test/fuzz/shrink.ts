@@ -6,6 +6,7 @@ import type { JointRecipe, Reaction, Recipe, RoleRecipe } from "./recipe.ts";
 export function* simpler(recipe: Recipe): Generator<Recipe> {
   yield* simplerBounds(recipe);
   yield* simplerProperties(recipe);
+  yield* simplerTime(recipe);
   const { roles, joint, recorded } = recipe;
   for (const at of recorded.keys())
     if (recorded.length > 1) yield { ...recipe, recorded: recorded.toSpliced(at, 1) };
@@ -61,6 +62,16 @@ function* simplerBounds(recipe: Recipe): Generator<Recipe> {
     yield { ...recipe, network: less(recipe.network, tag) };
 }
 
+function* simplerTime(recipe: Recipe): Generator<Recipe> {
+  const { time, unfair = [] } = recipe;
+  for (const at of unfair.keys()) yield { ...recipe, unfair: unfair.toSpliced(at, 1) };
+  if (time === undefined) return;
+  if (time.isEventual) yield { ...recipe, time: { ...time, isEventual: false } };
+  if (time.unit > 1) yield { ...recipe, time: { ...time, unit: 1 } };
+  if (time.span > 2) yield { ...recipe, time: { ...time, span: time.span - 1 } };
+  if (time.delay !== null) yield { ...recipe, time: { ...time, delay: time.delay - 1 || null } };
+}
+
 function* simplerBudgets(budget: unknown): Generator {
   if (typeof budget !== "object" || budget === null) return;
   if ("sides" in budget && Array.isArray(budget.sides)) {
@@ -97,6 +108,8 @@ function* simplerRoles(role: RoleRecipe): Generator<RoleRecipe> {
   const { population, initial, rules } = role;
   if (population > 0) yield { ...role, population: population - 1 };
   yield* simplerRestarts(role);
+  for (const tag of Object.keys(role.deadlines ?? {}))
+    yield { ...role, deadlines: less(role.deadlines!, tag) };
   for (const at of initial.keys())
     if (initial.length > 1) yield { ...role, initial: initial.toSpliced(at, 1) };
   for (const [at, start] of initial.entries())

@@ -11,7 +11,7 @@ const KINDS = [
   ["", randomRecipe],
   [" with traitors", randomByzantineRecipe],
 ] as const;
-const RUNS = sized(12, 200);
+const RUNS = sized(12, 200, 6);
 /** Up to this many states, the engine verifies the symmetry of a model exhaustively. */
 const MOST = 500;
 

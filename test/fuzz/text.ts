@@ -1,5 +1,6 @@
 /** Prints a random model readably, and as one line of JSON for a regression test. */
-import { phaseName } from "./names.ts";
+import { sharesOf } from "./confinement.ts";
+import { NOTICES, phaseName } from "./names.ts";
 import type { Condition, JointRecipe, Reaction, Recipe, RoleRecipe, SendRecipe } from "./recipe.ts";
 
 export const textOf = (recipe: Recipe): string => {
@@ -14,10 +15,13 @@ export const textOf = (recipe: Recipe): string => {
     ...(recipe.down.length > 0 ? [`initially down: ${recipe.down.join(", ")}`] : []),
     ...(recipe.apart.length > 0 ? [`initially partitioned: ${recipe.apart.join(", ")}`] : []),
     ...(recipe.traitors > 0 ? [`traitors: ${recipe.traitors}`] : []),
+    ...sharesOf(recipe).map(([role, count]) => `traitors in ${role}: ${count}`),
     ...(recipe.lossy ? ["any message may be lost"] : []),
     ...(recipe.resetsLinks ? ["a crash resets links"] : []),
     ...(perfect.length > 0 ? [`failure detectors: ${perfect.join(", ")}`] : []),
     ...(silence.length > 0 ? [`timeouts on crash or partition: ${silence.join(", ")}`] : []),
+    ...entry("time", recipe.time ?? {}),
+    ...(recipe.unfair?.length ? [`unfair: ${recipe.unfair.join(", ")}`] : []),
     ...entry("caps", recipe.caps),
     ...(unused.length > 0 ? [`declared unused: ${unused.join(", ")}`] : []),
     ...roles.flatMap(roleText),
@@ -56,7 +60,8 @@ const roleText = (role: RoleRecipe): readonly string[] => {
     ...(["receives", "timers", "requests"] as const).flatMap((kind) =>
       role[kind].flatMap((tag) => rulesText(`${kind.replace(/s$/, "")} ${tag}`, rules[tag] ?? [])),
     ),
-    ...rulesText("restart", rules["Restart"] ?? []),
+    ...["Restart", ...NOTICES].flatMap((tag) => rulesText(tag.toLowerCase(), rules[tag] ?? [])),
+    ...entry("  deadlines", role.deadlines ?? {}),
   ];
 };
 

@@ -6,13 +6,16 @@ import { implementations } from "../../impl/index.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Scenario } from "../../models/language/protocol.ts";
 import { root } from "../cli/strategos.ts";
-import { isNightly, sized } from "../support/tiers.ts";
+import { IS_QUICK, isNightly, sized } from "../support/tiers.ts";
 
 const folder = join(root, "impl/adapters");
 /** The adapter files. Files in deeper folders are helpers of the adapter with the folder's name. */
 const adapters = readdirSync(folder, { encoding: "utf8", recursive: true })
   .filter((file) => /^[\w-]+\/[\w-]+\.ts$/.test(file))
   .map((file) => [basename(file, ".ts"), join(folder, file)] as const);
+
+/** The quick tier compares only the first states of a large scenario. */
+const QUICK_STATES = 1_000;
 
 const statesOf = ({ expect: expected }: Scenario): number =>
   expected?.verdict === "holds-within-bounds" ? (expected.states ?? 0) : 0;
@@ -37,7 +40,8 @@ describe("the bundled implementations", () => {
         !model!.scenarios[one]!.countsVotes &&
         statesOf(model!.scenarios[one]!) <= sized(50_000, Infinity),
     );
-    const { verdict } = await conform(model!, adapter, { scenario: scenario! });
-    expect(verdict).toBe("conforms-within-bounds");
+    const limit = IS_QUICK ? { maxStates: QUICK_STATES } : {};
+    const { verdict } = await conform(model!, adapter, { scenario: scenario!, ...limit });
+    expect(["conforms-within-bounds", ...(IS_QUICK ? ["budget-exceeded"] : [])]).toContain(verdict);
   });
 });

@@ -1,7 +1,24 @@
 import type { Law } from "./law.ts";
+import { OF_CLIENTS } from "./of-clients.ts";
 import { OF_LANGUAGE } from "./of-language.ts";
+import { OF_LIVENESS } from "./of-liveness.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
+import { OF_REFINEMENT } from "./of-refinement.ts";
 import { OF_RUNS } from "./of-runs.ts";
+import { OF_THREADS } from "./of-threads.ts";
+import { OF_TIME } from "./of-time.ts";
 import { OF_COMMANDS } from "./of-commands.ts";
+import { OF_TRAITORS } from "./of-traitors.ts";
 
-export const LAWS: readonly Law[] = [...OF_REDUCTIONS, ...OF_RUNS, ...OF_LANGUAGE, ...OF_COMMANDS];
+export const LAWS: readonly Law[] = [
+  ...OF_REDUCTIONS,
+  ...OF_RUNS,
+  ...OF_LIVENESS,
+  ...OF_LANGUAGE,
+  ...OF_COMMANDS,
+  ...OF_TRAITORS,
+  ...OF_CLIENTS,
+  ...OF_TIME,
+  ...OF_REFINEMENT,
+  ...OF_THREADS,
+];

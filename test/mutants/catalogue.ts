@@ -6,9 +6,11 @@ import { EXPLORATION } from "./of-exploration.ts";
 import { FAULTS } from "./of-faults.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
+import { REFINEMENT } from "./of-refinement.ts";
 import { REPORTS } from "./of-reports.ts";
 import { ROUNDS } from "./of-rounds.ts";
 import { TABLES } from "./of-tables.ts";
+import { TIME } from "./of-time.ts";
 import { TRAITORS } from "./of-traitors.ts";
 import { PARTIAL_ORDER } from "./of-partial-order.ts";
 import { SOUNDNESS } from "./of-soundness.ts";
@@ -17,6 +19,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TABLES,
   ...EXPLORATION,
   ...FAULTS,
+  ...TIME,
   ...LIMITS,
   ...ROUNDS,
   ...TRAITORS,
@@ -25,5 +28,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...LIVENESS,
   ...SOUNDNESS,
   ...PARTIAL_ORDER,
+  ...REFINEMENT,
   ...REPORTS,
 ];

@@ -140,8 +140,8 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "random-counterexample-is-not-shrunk",
     class: "outcome dropped",
     file: "checks/analyses/simulate/minimise.ts",
-    find: "return violating(shortest) ?? path;",
-    replace: "return path;",
+    find: "const shrunk = violating(shortest) ?? path;",
+    replace: "const shrunk = path;",
     tests: SIMULATED,
   },
   {

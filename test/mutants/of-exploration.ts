@@ -30,8 +30,8 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "hash-tag-decides-equality-of-wide-rows",
     class: "equality check skipped",
     file: "checks/engine/store/store.ts",
-    find: "const row = ((entry & mask) - 1) * words;\n          let word = 0;",
-    replace: "const row = ((entry & mask) - 1) * words;\n          let word = words;",
+    find: "const row = ((entry & rowMask) - 1) * words;\n          let word = 0;",
+    replace: "const row = ((entry & rowMask) - 1) * words;\n          let word = words;",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
@@ -45,9 +45,9 @@ export const EXPLORATION: readonly Mutant[] = [
   {
     name: "rehashing-stores-wrong-row-numbers",
     class: "equality check skipped",
-    file: "checks/engine/store/store.ts",
-    find: "slots[slot] = (hashes[i]! << this.#bits) | (from + i + 1);",
-    replace: "slots[slot] = (hashes[i]! << this.#bits) | (i + 1);",
+    file: "checks/engine/store/visited.ts",
+    find: "due[2 * taken + 1] = row;",
+    replace: "due[2 * taken + 1] = taken;",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
@@ -110,7 +110,7 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "row-that-overflows-is-counted-twice",
     class: "deduplication dropped",
     file: "checks/engine/store/batch.ts",
-    find: "this.generated = this.#counts[this.pending]!;",
+    find: "this.generated = this.#generatedBefore;",
     replace: "",
     tests: ["test/engine/store/wide.full.test.ts"],
   },
@@ -197,7 +197,7 @@ export const EXPLORATION: readonly Mutant[] = [
   {
     name: "forbidden-action-is-taken",
     class: "guard mishandled",
-    file: "checks/engine/expand/row-stepper.ts",
+    file: "checks/engine/expand/stepper.ts",
     find: "if (next === FORBIDDEN) return Change.forbidden;",
     replace: "if (next === FORBIDDEN) return Change.done;",
     tests: ["test/semantics/faults/faults.test.ts"],
@@ -206,8 +206,8 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "last-row-of-a-limit-is-counted",
     class: "limit not enforced",
     file: "checks/engine/expand/expander.ts",
-    find: "this.#batch.endBefore(place);",
-    replace: "",
+    find: "this.#batch.origin(place);\n    this.#batch.rollBackRow();",
+    replace: "this.#batch.origin(place);\n",
     tests: ["test/engine/search/limits.full.test.ts"],
   },
   {

@@ -3,19 +3,11 @@ import type { Mutant } from "./mutant.ts";
 
 export const LIMITS: readonly Mutant[] = [
   {
-    name: "batch-is-truncated-in-the-middle-of-a-row",
+    name: "states-share-a-batch-at-the-limit",
     class: "limit not enforced",
-    file: "checks/engine/store/batch.ts",
-    find: "while (first > 0 && this.origin(first - 1) === this.origin(place)) first--;",
-    replace: "",
-    tests: ["test/engine/search/limited-rows.test.ts"],
-  },
-  {
-    name: "row-forgets-its-count-when-it-is-flushed",
-    class: "limit not enforced",
-    file: "checks/engine/store/batch.ts",
-    find: "this.#counts[0] = this.#counts[this.#rowBegins]!;",
-    replace: "",
+    file: "checks/engine/expand/expander.ts",
+    find: "if (!this.#isNearLimit) this.#advance(to);",
+    replace: "if (to > 0) this.#advance(to);",
     tests: ["test/engine/search/limited-rows.test.ts"],
   },
   {
@@ -86,7 +78,7 @@ export const LIMITS: readonly Mutant[] = [
     name: "memory-estimate-omits-the-visited-set",
     class: "limit not enforced",
     file: "checks/engine/store/store.ts",
-    find: "+ (slots > 2 ** this.#bits ? 4 * slots : 0);",
+    find: "+ this.visited.bytesFor(size);",
     replace: ";",
     tests: ["test/base/capacity.test.ts"],
   },

@@ -44,8 +44,8 @@ export const REPORTS: readonly Mutant[] = [
     name: "drop-is-a-causal-event-of-the-receiver",
     class: "wrong parent link",
     file: "checks/semantics/explanation/causality.ts",
-    find: "node === null || MESSAGE_FAULTS.has(action)",
-    replace: "node === null",
+    find: "step.node === null || MESSAGE_FAULTS.has(step.action)",
+    replace: "step.node === null",
     tests: ["test/semantics/explanation/causality.test.ts"],
   },
   {

@@ -177,8 +177,9 @@ export const ROUNDS: readonly Mutant[] = [
     name: "last-coalition-is-left-out",
     class: "outcome dropped",
     file: "checks/semantics/adversary/coalitions.ts",
-    find: ").map((members) => new Set(members));",
-    replace: ").slice(0, Math.max(1, nodes.length - 1)).map((members) => new Set(members));",
+    find: "coalitions.map((members) => new Set(members));",
+    replace:
+      "coalitions.slice(0, Math.max(1, nodes.length - 1)).map((members) => new Set(members));",
     tests: ["test/semantics/adversary/traitors.test.ts"],
   },
   {

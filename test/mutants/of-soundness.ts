@@ -238,8 +238,8 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "a-limit-is-named-where-it-is-not-used-up",
     class: "unsound verdict",
     file: "checks/engine/liveness/always-possible.ts",
-    find: "truncationReason(found, blocked, firstBlocked)",
-    replace: "truncationReason(found, blocked, marks.indexOf(TRUNCATED))",
+    find: "truncationReason(found, blocked, firstBlocked,",
+    replace: "truncationReason(found, blocked, marks.indexOf(TRUNCATED),",
     tests: runs,
   },
   {
@@ -302,8 +302,8 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "bounds-counts-the-parameter-nodes",
     class: "unsound verdict",
     file: "checks/analyses/bounds/cells.ts",
-    find: "leavesTooFewLoyal(populationOf(model, parameters), size.traitors);",
-    replace: "true;",
+    find: "leavesTooFewLoyal(populationOf(model, parameters), size.traitors));",
+    replace: "true);",
     tests: commands,
   },
 ];

@@ -129,4 +129,20 @@ export const TRAITORS: readonly Mutant[] = [
     replace: "if (forged !== self) return;",
     tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
+  {
+    name: "traitors-do-not-replay-signatures",
+    class: "outcome dropped",
+    file: "checks/model/signatures.ts",
+    find: "if (this.flaws.length === 0) return values;",
+    replace: "if (this.flaws.length >= 0) return values;",
+    tests: ["test/semantics/adversary/signature-flaws.test.ts"],
+  },
+  {
+    name: "a-confined-commander-can-be-either",
+    class: "limit not enforced",
+    file: "checks/engine/composition/compose.ts",
+    find: "if (commander !== (commanderIs ?? commander)) return [];",
+    replace: "",
+    tests: ["test/semantics/adversary/confinement.test.ts"],
+  },
 ];

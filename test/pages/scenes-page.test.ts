@@ -8,6 +8,7 @@ import oralMessages from "../../models/traitors/oral-messages.ts";
 import { highlightAfter } from "../../pages/scenes/highlight.ts";
 import signals from "../analyses/scenes/signals.ts";
 import { documentIn } from "./page-in.ts";
+import { IS_QUICK } from "../support/tiers.ts";
 
 const COMMAND = "npx strategos scenes oral-messages";
 /** Searches for an impossibility proof, and zeroes the run time, which is not deterministic. */
@@ -77,7 +78,7 @@ describe("the page of an indistinguishability chain", () => {
     ]);
   });
 
-  it("has exactly the sentences of the terminal", async () => {
+  it.skipIf(IS_QUICK)("has exactly the sentences of the terminal", async () => {
     const report = await reportOf({ nodes: 7, traitors: 2, m: 1 });
     const page = pageOfScenes({ ...report, minimal: false }, {}, COMMAND);
     const text = scenesText({ ...report, minimal: false }, {}).replaceAll(/\s+/g, " ");

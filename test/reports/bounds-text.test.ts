@@ -5,7 +5,7 @@ import { catalogue } from "../../models/index.ts";
 const boundsIn = (model: string, scenario: string): readonly string[] =>
   boundsOf(
     catalogue.find(({ name }) => name === model)!,
-    scenario,
+    { scenario },
   );
 
 const SYMMETRIC = "symmetry reduction over nodes";

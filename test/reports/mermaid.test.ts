@@ -140,6 +140,14 @@ describe("an action in a sequence diagram", () => {
     partition: ["Note over p0,p2: 1. b, c partitioned from all others"],
     "one-way": ["Note over p0,p2: 1. messages are blocked from b, c to the others"],
     heal: ["Note over p0,p2: 1. all links are restored"],
+    disconnect: ["Note over p1,p2: 1. b and c lose their connection"],
+    elapse: ["Note over p0,p2: 1. t=2: 2 units of time pass"],
+    stabilise: [
+      "Note over p0,p2: 1. the network stabilises: from now on, messages arrive within the delay",
+    ],
+    drift: ["Note over p1: 1. has a fast clock, which gains 1 unit of time"],
+    pause: ["Note over p1: 1. pauses"],
+    resume: ["Note over p1: 1. resumes"],
     turn: ["p0-xp1: nothing (LIE: a loyal node would say Ask)"],
   };
 
@@ -149,7 +157,13 @@ describe("an action in a sequence diagram", () => {
     const one = step({
       action,
       ...(action === "joint" && { partners: [{ node: "c", state: { x: 7 } }] }),
-      ...(/^(?:partition|one-way|heal)$/.test(action) && { node: null, side: ["b", "c"] }),
+      ...(action === "disconnect" && { partners: [{ node: "c", state: { x: 0 } }] }),
+      ...(action === "elapse" && { node: null, duration: 2 }),
+      ...(action === "drift" && { drift: 1 }),
+      ...(/^(?:partition|one-way|heal|stabilise)$/.test(action) && {
+        node: null,
+        side: ["b", "c"],
+      }),
       ...(action === "turn" && { reads: [{ ...silence, lie: true, truth }] }),
     });
     expect(drawn(trace([one])).slice(0, -1)).toEqual(shown[action]);

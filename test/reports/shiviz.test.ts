@@ -166,7 +166,8 @@ describe("a ShiViz log", () => {
     const events = logOf(trace(["a", "b"], [one]));
     expect(events).toHaveLength(3);
     const isInFlight = ["drop", "duplicate"].includes(action);
-    expect(events[2]?.host).toBe(isOfLinks || isInFlight ? "network" : "b");
+    const other = action === "disconnect" ? "connections" : "b";
+    expect(events[2]?.host).toBe(isOfLinks || isInFlight ? "network" : other);
   });
 });
 

@@ -1,17 +1,15 @@
 /** Exports every counterexample of the catalogue to ITF and ShiViz, and checks both. */
 import { describe, expect, it } from "vitest";
-import { predecessorsOf } from "../../checks/semantics/explanation/causality.ts";
-import { circumstancesOf } from "../../checks/semantics/explanation/circumstances.ts";
-import { pastOf } from "../../checks/semantics/explanation/causal-past.ts";
 import type { Counterexample } from "../../checks/index.ts";
-import { instanceOf, type Instance } from "../../checks/model/instance.ts";
+import { instanceOf } from "../../checks/model/instance.ts";
 import { changedBy } from "../../checks/semantics/explanation/step-effects.ts";
 import { itfText } from "../../checks/reports/trace/itf/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
 import { violations, found } from "../semantics/explanation/violations.ts";
 import { faultsOf, valueOf } from "./itf-grammar.ts";
-import { DEFAULT_PARSER, isWithin, parsed, readLog, type LogEvent } from "./shiviz-log.ts";
+import { DEFAULT_PARSER, parsed, readLog } from "./shiviz-log.ts";
+import { expectCausalClocks } from "./shiviz-oracle.ts";
 
 /** Returns the local states of a trace before the first step and after each. */
 const statesOf = ({ initial, steps }: Counterexample): readonly Counterexample["initial"][] => {
@@ -23,37 +21,6 @@ const statesOf = ({ initial, steps }: Counterexample): readonly Counterexample["
       return { ...now };
     }),
   ];
-};
-
-/**
- * Returns each step's event in the ShiViz log; there is none if a node does nothing in a
- * synchronous round.
- */
-const eventsOfSteps = (
-  { steps }: Counterexample,
-  log: readonly LogEvent[],
-): readonly (LogEvent | undefined)[] =>
-  steps.map(({ node }, at) =>
-    log.find(
-      ({ event, host }) => event.startsWith(`step ${at + 1}: `) && host === (node ?? "network"),
-    ),
-  );
-
-/** Returns the causal past of each step, treating the network's steps as sequential. */
-const pastsOf = (instance: Instance, trace: Counterexample): readonly (readonly number[])[] => {
-  const { steps } = trace;
-  const predecessors = predecessorsOf(trace, circumstancesOf(instance, steps));
-  const inOrder = predecessors.map((some, index) =>
-    steps[index]!.node === null
-      ? [
-          ...some,
-          ...[...steps.keys()]
-            .filter((at) => at < index && steps[at]!.node === null)
-            .map((at) => at + 1),
-        ]
-      : some,
-  );
-  return steps.map((_, index) => pastOf([index + 1], inOrder));
 };
 
 describe("ITF and ShiViz agree with the trace", () => {
@@ -73,16 +40,7 @@ describe("ITF and ShiViz agree with the trace", () => {
       const text = shivizText(instance, trace, "ends");
       const log = readLog(text);
       expect(parsed(DEFAULT_PARSER, text)).toEqual(log.map((one) => expect.objectContaining(one)));
-      const events = eventsOfSteps(trace, log);
-      const pasts = pastsOf(instance, trace).flatMap((past, at) => {
-        const event = events[at];
-        return event === undefined
-          ? []
-          : [[event, past.flatMap((step) => events[step - 1] ?? [])] as const];
-      });
-      const shown = events.flatMap((event) => event ?? []);
-      for (const [event, past] of pasts)
-        expect(shown.filter(({ clock }) => isWithin(clock, event.clock))).toEqual(past);
+      expectCausalClocks(instance, trace, log);
     },
     60_000,
   );

@@ -2,7 +2,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { commandLine } from "../../checks/base/command-line.ts";
 import { check } from "../../checks/index.ts";
-import { listed } from "../../checks/reports/text/listed.ts";
+import { listed } from "../../checks/base/listed.ts";
 import { block, code, escaped, prose, tableOf } from "../../checks/reports/text/markdown.ts";
 import { nodesText } from "../../scripts/protocol-page/nodes.ts";
 import { indexOf } from "../../scripts/protocol-page/index-page.ts";

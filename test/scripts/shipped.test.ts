@@ -8,6 +8,7 @@ import { counter } from "../cli/counter.ts";
 import { root, strategos, write } from "../cli/strategos.ts";
 import { Project } from "../docs/project.ts";
 import { runNode } from "../support/processes.ts";
+import { IS_QUICK } from "../support/tiers.ts";
 
 /** Identifies a module by its exported names and the name of its model. */
 const identify = (module: Record<string, { name?: string } | undefined>) => ({
@@ -69,7 +70,7 @@ describe("the built package", () => {
     expect(names.map((name) => expected[`strategos/models/${name}`]?.model)).toEqual(names);
   });
 
-  it("resolves every import to the right module in Node", async () => {
+  it.skipIf(IS_QUICK)("resolves every import to the right module in Node", async () => {
     const { err } = await runNode([write(folder, "node.js", ...importingAll)]);
     expect(JSON.parse(err)).toEqual(expected);
   });

@@ -7,25 +7,35 @@ import { successors } from "../../checks/engine/states/path.ts";
 import { distinctStarts } from "../../checks/engine/states/starts.ts";
 import { tablesOf } from "../../checks/engine/states/tables.ts";
 import { instanceOf, type Instance } from "../../checks/model/instance.ts";
-import { isFault, type Action } from "../../checks/semantics/actions.ts";
+import { driftOf, isFault, type Action } from "../../checks/semantics/actions.ts";
 import { forgeriesFor } from "../../checks/semantics/adversary/forgeries.ts";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, keyOf, type World } from "../../checks/semantics/interpreter/world.ts";
+import { traceOf } from "../../checks/semantics/traces/counterexample.ts";
+import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
+import { endOf } from "../../checks/semantics/traces/replay.ts";
 import { ACTION_KINDS } from "../../checks/results/trace.ts";
 import { catalogue } from "../../models/index.ts";
 import { modelOf } from "../fuzz/interpret.ts";
 import { randomByzantineRecipe, randomRecipe } from "../fuzz/models.ts";
 import { prngOf, type Prng } from "../fuzz/prng.ts";
+import { randomTimedRecipe } from "../fuzz/time.ts";
 import { sized } from "../support/tiers.ts";
 import { election } from "./adversary/signed-toys.ts";
 
 const STEPS = 12;
+const OF_TIME = ["disconnect", "elapse", "stabilise", "drift", "pause", "resume"];
 
 describe("the enabled actions are those that the interpreter accepts and the engine lists", () => {
   it("in generated models with faults and joint steps", () => {
     const seen = generated(randomRecipe, sized(120, 2_000));
-    const kinds = ACTION_KINDS.filter((kind) => kind !== "turn");
+    const kinds = ACTION_KINDS.filter((kind) => kind !== "turn" && !OF_TIME.includes(kind));
     expect(seen).toEqual(new Set([...kinds, "mid-step", "stuttering"]));
+  });
+
+  it("in generated models with time and connections that break", () => {
+    const seen = [...generated(randomTimedRecipe, sized(50, 2_000))];
+    expect(seen).toEqual(expect.arrayContaining(OF_TIME));
   });
 
   it("in generated models with traitors", () => {
@@ -63,8 +73,8 @@ const walks = (instance: Instance, count: number): readonly string[] =>
   Array.from({ length: count }, (_, run) => walk(instance, prngOf(2, run))).flat();
 
 /**
- * Compares the lists of enabled actions along one random walk. Returns the kinds of actions seen,
- * and the engine's reasons for omitting any.
+ * Compares the lists of enabled actions along one random walk, and replays its recorded trace.
+ * Returns the kinds of actions seen, and the engine's reasons for omitting any.
  */
 const walk = (instance: Instance, prng: Prng): readonly string[] => {
   const keepsHistory = instance.model.history !== undefined;
@@ -75,11 +85,15 @@ const walk = (instance: Instance, prng: Prng): readonly string[] => {
   const start = prng.pick(starts);
   let [world, columns] = [interpreter.start(start.outcomes, start.traitors), start.columns];
   const seen = new Set<string>();
+  const actions: Action[] = [];
   for (let step = 0; step < STEPS; step++) {
     const packed = [...successors(tables, columns)];
     const all = interpreter.enabled.all(world);
     const listed = all.flatMap((action) => unabridged(interpreter, world, action));
-    expect(keys(listed)).toEqual(keys(accepted(interpreter, world)));
+    // The interpreter lets time stop at the instants that the list skips.
+    const least = all.findLast(({ kind }) => kind === "elapse")?.subject ?? 0;
+    const isListed = ({ kind, subject }: Action): boolean => kind !== "elapse" || subject >= least;
+    expect(keys(listed)).toEqual(keys(accepted(interpreter, world).filter(isListed)));
     expect(texts([...interpreter.enabled.faultFree(world)])).toEqual(
       texts(all.filter((action) => !isFault(action) && action.said === undefined)),
     );
@@ -93,7 +107,20 @@ const walk = (instance: Instance, prng: Prng): readonly string[] => {
     if (packed.length === 0) break;
     const next = prng.pick(packed);
     [world, columns] = [interpreter.take(world, next.action).world, next.columns];
+    actions.push(next.action);
   }
+  const counterexample = traceOf(interpreter, { ...start, actions });
+  const report = {
+    model: "",
+    scenario: "",
+    bug: null,
+    parameters: {},
+    property: "",
+    properties: [],
+    counterexample,
+  };
+  const recorded = JSON.parse(JSON.stringify(recordedOf(report, [])!.counterexample));
+  expect(keyOf(instance, endOf(interpreter, recorded).world)).toBe(keyOf(instance, world));
   return [...seen];
 };
 
@@ -137,8 +164,30 @@ const accepted = (interpreter: Interpreter, world: World): readonly Action[] => 
   );
   const others: readonly Action[] = [
     ...instance.nodes.flatMap(({ index: node }) =>
-      (["crash", "power-loss"] as const).map((kind) => ({ kind, node, subject: 0 })),
+      (["crash", "power-loss", "pause", "resume"] as const).map((kind) => ({
+        kind,
+        node,
+        subject: 0,
+      })),
     ),
+    ...instance.nodes.flatMap(({ index: node }) =>
+      [false, true].map((isSlow): Action => ({
+        kind: "drift",
+        node,
+        subject: driftOf(node, isSlow),
+      })),
+    ),
+    ...instance.connections.map(({ ends: [node] }, subject): Action => ({
+      kind: "disconnect",
+      node,
+      subject,
+    })),
+    ...Array.from({ length: (instance.time?.longest ?? 0) + 2 }, (_, subject): Action => ({
+      kind: "elapse",
+      node: -1,
+      subject,
+    })),
+    { kind: "stabilise", node: -1, subject: 0 },
     ...instance.joint.map(({ node }, subject) => ({ kind: "joint", node, subject }) as const),
     ...instance.partitions.map(({ kind }, subject) => ({ kind, node: -1, subject })),
     { kind: "heal", node: -1, subject: 0 },
@@ -206,11 +255,12 @@ const labelOf = ({ kind, leaving, said, isInduced }: Action): string => {
 const ORDER = [
   ["deliver", "discard"],
   ["lie"],
-  ["timer", "request", "suspect", "induced", "restart"],
+  ["timer", "request", "suspect", "induced", "restart", "resume"],
   ["drop"],
   ["duplicate"],
   ["crash"],
   ["power-loss"],
+  ["pause"],
   ["mid-step"],
 ];
 

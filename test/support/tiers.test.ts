@@ -1,8 +1,9 @@
 /** Tests which scenarios and bugs the quick, full and nightly test runs include. */
 import { describe, expect, it } from "vitest";
+import { catalogue } from "../../models/index.ts";
 import { avoids, graph } from "./toys.ts";
 import { cachedCheck } from "./cached-check.ts";
-import { IS_QUICK, isInThisRun, isNightly, sized } from "./tiers.ts";
+import { IS_QUICK, isInThisRun, isNightly, sized, SLOW_CHECKS } from "./tiers.ts";
 
 const walk = graph({ a: ["b"] }, { properties: { never: avoids("c") } });
 const bug = { breaks: "never", in: "long", length: 1 } as const;
@@ -12,6 +13,10 @@ const model = {
   scenarios: {
     short: { parameters: {} },
     long: { parameters: {}, nightly: true as const },
+    deep: {
+      parameters: {},
+      expect: { verdict: "violated" as const, property: "never", length: 13 },
+    },
     large: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 2_001 } },
   },
   bugs: { quick: bug, slow: { ...bug, in: "short", nightly: true as const } },
@@ -32,6 +37,7 @@ describe("the nightly flag", () => {
   it.each([
     [{ scenario: "short" }, true],
     [{ scenario: "large" }, !IS_QUICK],
+    [{ scenario: "deep" }, !IS_QUICK],
     [{ bug: "quick" }, !IS_QUICK],
   ])("is absent from %j, which this tier includes: %s", (selection, expected) => {
     expect(isInThisRun(model, selection)).toBe(expected);
@@ -45,3 +51,15 @@ describe("the nightly flag", () => {
     expect(await result).toBe(sized<string | number>("nightly-walk long runs only nightly", 2));
   });
 });
+
+it.each(Object.entries(SLOW_CHECKS))(
+  "leaves the slow checks of %s to the full tier",
+  (name, slow) => {
+    const known = catalogue.find((one) => one.name === name)!;
+    for (const check of slow) {
+      expect(Object.keys({ ...known.scenarios, ...known.bugs })).toContain(check);
+      const selection = check in known.bugs ? { bug: check } : { scenario: check };
+      expect(isInThisRun(known, selection)).toBe(!IS_QUICK);
+    }
+  },
+);

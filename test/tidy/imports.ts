@@ -25,6 +25,7 @@ function importsOf({ path, code, uncommented }: Code): Import[] {
 const LANGUAGE = /^models\/language\//;
 /** Matches the modules that several models of one folder share. */
 const SHARED = /^models\/[\w-]+\/shared\//;
+const REFINEMENT = /^models\/.*-refinement\.ts$/;
 const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
 const CLI = /^checks\/cli\//;
@@ -38,10 +39,11 @@ const LAYERS = `
   results
   histories histories/formats histories/transactions
   model/schema model model/properties
-  semantics/network semantics semantics/adversary semantics/rounds semantics/interpreter
+  semantics/network semantics semantics/time semantics/adversary semantics/rounds semantics/interpreter
   semantics/explanation semantics/traces
   engine/store engine/memos engine/rounds engine/transitions engine/states engine/evaluation
-  engine/expand engine/search engine/composition engine/shortest engine/liveness engine/reductions
+  engine/expand engine/parallel engine/search engine/checkpoint
+  engine/composition engine/shortest engine/liveness engine/reductions
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/world sim/redis sim/trace
   sim/search
   analyses/check analyses/scenes analyses/conform analyses/simulate analyses/suite analyses/bounds
@@ -81,6 +83,8 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";
   if (from === GALLERY && SHARED.test(to)) return null;
+  // A refinement imports the two models that it relates.
+  if (REFINEMENT.test(from) && posix.dirname(from) === posix.dirname(to)) return null;
   if (folder === "models")
     return SHARED.test(to) && posix.dirname(from).startsWith(posix.join(posix.dirname(to), ".."))
       ? null

@@ -6,7 +6,7 @@ const BANNED: readonly (readonly [RegExp, string])[] = [
   [/\bthrow\b/g, "throw: a failed guard is null"],
 ];
 
-/** Exempt from the ban on `throw`: it validates arguments at model load time, never in a rule. */
+/** Exempt from the ban on `throw`: it reports misuse of the language, never a failed guard. */
 const ARGUMENTS = "models/language/arguments.ts";
 
 /** Finds keywords that are banned in models. `findHostAccess` covers `Date` and `Math.random`. */

@@ -4,6 +4,8 @@ import { at, type Source } from "./source.ts";
 const FIRST: Readonly<Record<string, number>> = {
   "actions/checkout": 5,
   "actions/setup-node": 5,
+  "actions/cache/restore": 5,
+  "actions/cache/save": 5,
   "actions/upload-artifact": 6,
   "actions/download-artifact": 7,
 };

@@ -27,6 +27,9 @@ clients.answered(clients.initial, client, "one");
 // @ts-expect-error a client that is not a node id
 clients.called(clients.initial, "client1", { do: "read" });
 
+// @ts-expect-error a failure has no response
+clients.failed(clients.initial, client, 0);
+
 // @ts-expect-error an initial value of the wrong type
 linearizable(register("none"), registerOf(int(0, 3)));
 
@@ -40,6 +43,10 @@ session("read-our-writes", int(0, 3));
 const counted = S.Struct({ ...clients.history.fields, writes: int(0, 9) });
 const history: typeof counted.Type = { ...clients.initial, writes: 1 };
 clients.called(history, client, { do: "read" }).writes.toFixed();
+clients.gaveUp(clients.failed(history, client), client).writes.toFixed();
+
+// An unexplained failure has an `answer` too, so that properties can observe it.
+clients.initial.unexplained!.answer satisfies number | boolean | null;
 
 // Register values may be node ids or literals.
 linearizable(register<NodeId | null>(null), registerOf(S.NullOr(NodeId)));

@@ -7,6 +7,8 @@ import {
   empty,
   int,
   NodeId,
+  passesFor,
+  signed,
   sometimes,
   vocabulary,
   within,
@@ -176,6 +178,16 @@ model({
 });
 // @ts-expect-error '"liars"' is not assignable to type '"voters" | "terms" | "traitors"'
 model({ ...body, bugs: {}, scenarios, traitors: "liars" });
+model({ ...body, bugs: {}, scenarios, traitors: { voter: "traitors" } });
+// @ts-expect-error 'votre' does not exist in type
+model({ ...body, bugs: {}, scenarios, traitors: { votre: "traitors" } });
+// @ts-expect-error '"liars"' is not assignable to type
+model({ ...body, bugs: {}, scenarios, traitors: { voter: "liars" } });
+
+const Signed = signed({ view: int(0, 1) });
+passesFor(Signed, Signed, "view");
+// @ts-expect-error '"veiw"' is not assignable to parameter of type '"view"'
+passesFor(Signed, Signed, "veiw");
 
 // @ts-expect-error a predicted verdict must be one of three strings
 model({ ...body, bugs: {}, scenarios, predicts: () => true });

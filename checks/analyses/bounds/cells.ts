@@ -9,6 +9,12 @@ import { validateParts } from "../../model/parts.ts";
 import { parametersOf, rangesOf, withDefaults } from "../../model/parameters.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Literal } from "../../model/schema/shape.ts";
+import {
+  surplusOf,
+  traitorParametersOf,
+  traitorRolesOf,
+  traitorsOf,
+} from "../../model/traitors.ts";
 import { metricsOf } from "./metrics.ts";
 import { axesOf, valuesOf, type Axis } from "./ranges.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
@@ -150,15 +156,27 @@ const planCell = (
   }
   const size = sizeOf(parameters, () => populationOf(model, parameters));
   // The parameter `nodes` may count only one role, so also check the total number of nodes.
+  const surplus = hasSurplus(model, parameters);
   const isEmpty =
-    isNodesByTraitors &&
-    leavesTooFewLoyal(size.nodes, size.traitors) &&
-    leavesTooFewLoyal(populationOf(model, parameters), size.traitors);
+    surplus ||
+    (isNodesByTraitors &&
+      leavesTooFewLoyal(size.nodes, size.traitors) &&
+      leavesTooFewLoyal(populationOf(model, parameters), size.traitors));
   // Theory predicts verdicts for the model without the bug, so ignore the bug's parameters.
   const withoutBug = validParametersOf(model, given, replaced);
   const blank = blankOf(size, parameters, withoutBug && predictedOf(model, withoutBug));
-  return { replaced, blank: { ...blank, ...(!isEmpty && metricsOf(model, parameters)) }, isEmpty };
+  return {
+    replaced,
+    blank: { ...blank, ...(surplus && { surplus }), ...(!isEmpty && metricsOf(model, parameters)) },
+    isEmpty,
+  };
 };
+
+/** Whether traitors are confined to a role that has too few nodes for them. */
+const hasSurplus = (model: Model, parameters: Values): boolean =>
+  traitorRolesOf(model) !== null &&
+  surplusOf(traitorsOf(model, parameters), (role) => populationOf(model, parameters, [role])) !==
+    null;
 
 /** @param countNodes supplies the node count if the model has no parameter `nodes`. */
 const sizeOf = (parameters: Values, countNodes: () => number): NodeCounts => ({
@@ -194,7 +212,7 @@ const assertTraitors = (model: Model, known: readonly string[], options: GridOpt
       `bounds varies the parameters nodes and traitors, and ${model.name} has ${without}; ` +
         suggestionText(model, options),
     );
-  if (model.traitors !== "traitors")
+  if (!traitorParametersOf(model).includes("traitors"))
     throw new UsageError(
       `${model.name} has no traitors: it does not declare which parameter counts them ` +
         '(traitors: "traitors")',

@@ -7,6 +7,8 @@ import {
 import type { CheckReport } from "../../results/report.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { grouped } from "../../base/counted.ts";
+import type { Instance } from "../../model/instance.ts";
+import { isLiveness } from "../../model/kinds.ts";
 import type { Decision } from "./decide.ts";
 
 /** @param violated the violated property that determines the verdict, if any. */
@@ -24,6 +26,7 @@ export const caveatsOf = (
     holds || holdsAny
       ? [
           ...unverified,
+          ...assumedFairness(tables.instance, fields),
           ...assumptionsOfHolding(tables),
           ...assumptionsOfObsolete(tables, properties, undefined),
         ]
@@ -43,3 +46,12 @@ export const caveatsOf = (
     ...(holds && repeated < runs && { sampled: [purity] }),
   };
 };
+
+const assumedFairness = (
+  { scenario: { stronglyFair = [] } }: Instance,
+  { properties }: Decision["fields"],
+): readonly string[] =>
+  stronglyFair.length > 0 &&
+  properties.some(({ kind, status }) => isLiveness(kind) && status === "holds")
+    ? [`fairness is strong for ${stronglyFair.join(", ")}`]
+    : [];

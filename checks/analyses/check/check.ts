@@ -14,15 +14,17 @@ import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coaliti
 import { RelayedVote } from "../../semantics/network/votes.ts";
 import { composedReportOf } from "./composed.ts";
 import { decide } from "./decide.ts";
+import { emptyRolesOfError } from "./empty-roles.ts";
 import { identityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
 import { hasCountedStrategies, planOf } from "./plan.ts";
-import { problemOf } from "./problem.ts";
+import { defectOf } from "./problem.ts";
 import { BLANK, report, unexplored } from "./report.ts";
-import { hasSymmetricStart, search } from "./search.ts";
+import { assertSymmetric, hasSymmetricStart, search } from "./search.ts";
 import { warningsOf } from "./warnings.ts";
 import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
+import { unlessStuck } from "../../model/stuck.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
@@ -32,21 +34,26 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
   const since = host.now();
   const named = identityOf(model, options);
   let chosen = {};
-  try {
+  let instance: Instance | undefined;
+  const checked = async (): Promise<CheckReport> => {
     const without = options.from?.counterexample.without;
-    const instance = instanceOf(model, { ...selectionOf(options), without });
+    instance = instanceOf(model, { ...selectionOf(options), without });
     const properties = propertiesFor(instance, options);
     chosen = { parameters: toJsonRecord(instance.parameters) };
     const result = await checkWithFallbacks(instance, properties, options);
     const selected = options.seek === undefined ? options.properties : [options.seek];
     const reports = withUnchecked(model, selected, result.properties ?? []);
-    const warnings = warningsOf(instance);
+    const warnings = warningsOf(instance, result);
     return { ...named, ...BLANK, ...chosen, ...result, properties: reports, ...warnings };
+  };
+  try {
+    return await unlessStuck(options.timeout, checked);
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
     const seconds = host.now() - since;
-    const problem = problemOf(model, options.bug, error);
-    return { ...named, ...BLANK, ...chosen, seconds, problem };
+    const defect = defectOf(model, options.bug, error);
+    const warnings = instance === undefined ? [] : emptyRolesOfError(instance, error);
+    return { ...named, ...BLANK, ...chosen, seconds, ...defect, warnings };
   }
 };
 
@@ -111,10 +118,12 @@ const checkInstance = async (
       vacuity: [TOO_FEW_LOYAL],
     };
   assertReducible(instance, properties, options);
+  assertSymmetric(instance, properties);
   const limits = limitsOf(options, host);
   const plan = planOf(instance, options.method);
   const { strategies = 0 } = hasCountedStrategies(instance) ? (plan.adversary ?? {}) : {};
   if (plan.method === "composition") {
+    options.checkpoints?.note("no checkpoints are written: composition visits no states");
     const composition = await compose(instance, properties, limits, host, options);
     const memoryLimit = memoryLimitOf(limits, composition.stopped);
     return { ...plan, ...composedReportOf(instance, composition), memoryLimit };

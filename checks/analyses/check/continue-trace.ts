@@ -57,7 +57,7 @@ const replayRecorded = (
 
 const columnsOf = (
   { instance, cells, steps, coalitions, environment, history, envelopes }: Tables,
-  { states, up, inboxes, left, cut, history: historyValue, traitors, known }: World,
+  { states, up, inboxes, left, cut, paused, history: historyValue, traitors, known }: World,
 ): readonly number[] => {
   const coalition = coalitions.findIndex((set) => [...set].join() === traitors.join());
   const nodes = instance.nodes.map(({ index }) => {
@@ -67,7 +67,13 @@ const columnsOf = (
     return cells[index]!.intern(local, inbox, up[index]!, coalition);
   });
   const down = bits(up.flatMap((isUp, node) => (isUp ? [] : [node])));
-  const environmentColumn = environment.intern({ left, down, cut: bits([...cut]), known: [] });
+  const environmentColumn = environment.intern({
+    left,
+    down,
+    paused: bits([...paused]),
+    cut: bits([...cut]),
+    known: [],
+  });
   const learnt = [...known.values()].map((signed) => envelopes.internKnown(0, signed, 0));
   return [
     ...nodes,

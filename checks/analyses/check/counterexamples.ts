@@ -1,4 +1,5 @@
 /** Finds the counterexamples to report for a search that has found a violation. */
+import { isAtStart } from "../../engine/evaluation/property-monitor.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { Interrupted } from "../../base/errors.ts";
@@ -48,12 +49,21 @@ export const findCounterexamples = async (
 ): Promise<FoundViolation | null> => {
   const property = firstViolated(properties, search);
   if (property === undefined) return null;
+  const settled = search.monitor.settled.get(property)!;
+  const replayer = replayerOf(search.tables, properties);
+  if (isAtStart(property, settled)) {
+    const start = search.found.pathTo(settled.row);
+    const counterexample = counterexampleOf(replayer, start, {
+      property,
+      properties,
+      minimal: true,
+    });
+    return { property, counterexample, notLeast: null, others: [] };
+  }
   if (search.tables.urgent !== null) return shrunkViolation(search, properties, property);
   if (hasCountedLies(instance))
     return minimiseLies(instance, properties, property, search, request);
   const { count, watching } = request;
-  const settled = search.monitor.settled.get(property)!;
-  const replayer = replayerOf(search.tables, properties);
   // With traitors, the trace is not proved minimal: the reduction that delivers a quorum in one
   // step (`countsVotes`) does not minimise the number of their votes.
   const minimal = !search.continuesTrace && instance.traitors === 0;

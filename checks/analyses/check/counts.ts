@@ -27,6 +27,7 @@ export const counts = async (
 };
 
 const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string | null => {
+  if (problem !== null && stopped !== null) return `${problem.rule}: ${problem.message}`;
   if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
   if (method === "composition") return "it was composed of sub-instances, and no state was visited";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))

@@ -1,5 +1,6 @@
 /** The phase of `check` that verifies the reductions, and gives each property its status. */
 import type { CheckReport } from "../../results/report.ts";
+import { blindProperties } from "./empty-roles.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 import type { CheckTask, Explored } from "./task.ts";
 import { verifyReductions } from "./soundness.ts";
@@ -18,13 +19,17 @@ export interface Decision {
 
 /** @throws NotReducible if a reduction may have changed the status of a property. */
 export const decide = async (
-  { properties, options }: CheckTask,
+  { instance, properties, options }: CheckTask,
   { search, counts, coverage }: Explored,
   liveness: readonly LivenessOutcome[],
 ): Promise<Decision> => {
   const unverified = await verifyReductions(search, properties, liveness, options);
   warnOfTrivialGoals(liveness);
-  const vacuity = [...coverage.vacuity, ...vacuousLiveness(liveness)];
+  const vacuity = [
+    ...coverage.vacuity,
+    ...vacuousLiveness(liveness),
+    ...(search.isComplete ? blindProperties(instance, properties) : []),
+  ];
   const stopped =
     search.stopped ?? liveness.find((one) => one.search.stopped)?.search.stopped ?? null;
   const fields = {

@@ -1,6 +1,8 @@
 /** Converts the state graph of a small search to plain values for drawing. */
 import { eventOf, messageOf } from "../../semantics/traces/counterexample.ts";
-import type { Action } from "../../semantics/actions.ts";
+import { isSlowDrift, type Action } from "../../semantics/actions.ts";
+import { isTimely } from "../../semantics/time/passage.ts";
+import { membersOf } from "../../engine/memos/environment.ts";
 import { successors } from "../../engine/states/path.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { GraphState, GraphTransition, StateGraph } from "../../results/state-graph.ts";
@@ -24,7 +26,7 @@ export const graphOf = (search: CheckingSearch): StateGraph => {
 const stateOf = (search: CheckingSearch, row: number): GraphState => {
   const { instance, cells, steps, envelopes, environment } = search.tables;
   const columns = search.found.columns(row);
-  const { cut } = environment.value(columns[instance.nodes.length]!);
+  const { cut, paused, left } = environment.value(columns[instance.nodes.length]!);
   const ids = instance.nodes.map(({ id }) => id);
   return {
     isInitial: row < search.found.starts.length,
@@ -40,9 +42,16 @@ const stateOf = (search: CheckingSearch, row: number): GraphState => {
         node: id,
         state: toJson(steps.state(index, table.local(cell))),
         up: table.isUp(cell),
-        inbox: inbox.map((envelope) => messageOf({ instance, envelopes }, envelope)),
+        ...(membersOf(paused).includes(index) && { isPaused: true }),
+        inbox: inbox.map((envelope) => ({
+          ...messageOf({ instance, envelopes }, envelope),
+          ...(envelopes.hasNotices && envelopes.isNotice(envelope) && { notice: true as const }),
+          ...(!instance.inRounds &&
+            envelopes.age(envelope) > 0 && { age: envelopes.age(envelope) }),
+        })),
       };
     }),
+    ...(!isTimely(instance, left) && { isUnstable: true }),
     cut: ids.flatMap((from, at) =>
       ids.flatMap((to, other) =>
         ((cut >> BigInt(at * ids.length + other)) & 1n) === 1n ? [[from, to] as const] : [],
@@ -57,19 +66,23 @@ const transitionOf = (
   to: number,
   action: Action,
 ): GraphTransition => {
-  const { instance } = tables;
-  const { kind, node, subject, leaving } = action;
-  const idOf = (index: number): string => instance.nodes[index]!.id;
-  const isPartition = kind === "partition" || kind === "one-way";
-  const about = isPartition
-    ? instance.partitions[subject]!.side.map(idOf).join(", ")
-    : (eventOf(tables, action)?.tag ?? null);
+  const { kind, node, leaving } = action;
   return {
     from,
     to,
-    node: node < 0 ? null : idOf(node),
+    node: tables.instance.nodes[node]?.id ?? null,
     action: leaving === undefined ? kind : `${kind}, crash`,
-    // In the drawn state graph, a node's restart is labelled just "restart", with no detail.
-    about: kind === "restart" ? null : about,
+    about: subjectText(tables, action),
   };
+};
+
+const subjectText = (tables: CheckingSearch["tables"], action: Action): string | null => {
+  const { nodes, partitions, connections } = tables.instance;
+  const { kind, subject } = action;
+  const named = (some: readonly number[]): string => some.map((at) => nodes[at]!.id).join(", ");
+  if (kind === "partition" || kind === "one-way") return named(partitions[subject]!.side);
+  if (kind === "disconnect") return named(connections[subject]!.ends.slice(1));
+  if (kind === "elapse") return String(subject);
+  if (kind === "drift") return isSlowDrift(subject) ? "slow" : "fast";
+  return kind === "restart" ? null : (eventOf(tables, action)?.tag ?? null);
 };

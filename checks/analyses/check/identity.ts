@@ -1,6 +1,7 @@
 /** Identifies the subject of a check (model, scenario, bug, parameters) in options and reports. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { digestOf } from "../../base/host/host.ts";
+import { isRecord } from "../../base/records.ts";
 import { validateParts } from "../../model/parts.ts";
 import type { CheckOptions } from "../../results/report.ts";
 
@@ -30,7 +31,7 @@ export const identityOf = (model: Model, { scenario, bug }: Selection) => {
 
 /**
  * Hashes a model's schemas, data and function sources, to detect that the model has changed.
- * Helpers that those functions call are not covered.
+ * Helpers that those functions call are not covered, nor is the `view`, which only pages read.
  */
 export const modelDigest = (model: Model): string => digestOf(textOf(model));
 
@@ -38,6 +39,8 @@ const textOf = (model: Model): string => {
   try {
     return JSON.stringify(model, (_, value: unknown) => {
       if (value instanceof Set || value instanceof Map) return [...value];
+      // A refinement holds a second model, so look for models at any depth.
+      if (isRecord(value) && "vocabulary" in value) return { ...value, view: undefined };
       if (typeof value !== "function") return value;
       return "ast" in value ? value.ast : String(value);
     });

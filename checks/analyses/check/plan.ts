@@ -30,7 +30,7 @@ export interface Plan {
 
 /** @throws UsageError if compositional checking is requested and the model does not support it. */
 export const planOf = (instance: Instance, chosen: Method | undefined): Plan => {
-  const { traitors } = instance;
+  const { traitors, confinement } = instance;
   const refusal = refusalOf(instance);
   if (chosen === "composition" && refusal !== null)
     throw new UsageError(`method composition: ${refusal}`);
@@ -42,8 +42,18 @@ export const planOf = (instance: Instance, chosen: Method | undefined): Plan => 
   const menu =
     method === "search" ? largestMenu(instance) : (recursionOf(instance)?.orders.length ?? 0);
   const coalitions = coalitionsOf(instance).length;
-  return { method, adversary: { traitors, coalitions, menu, strategies } };
+  const confined = confinement && { roles: confinedRoles(instance, confinement) };
+  const flaws = instance.signatures.flaws.map(({ text }) => text);
+  const flawed = flaws.length > 0 && { flaws };
+  return { method, adversary: { traitors, coalitions, menu, strategies, ...confined, ...flawed } };
 };
+
+const confinedRoles = ({ setting }: Instance, confinement: ReadonlyMap<string, number>) =>
+  [...confinement].map(([role, traitors]) => ({
+    role,
+    traitors,
+    nodes: setting.nodes[role]!.length,
+  }));
 
 /**
  * Estimates whether a state search would be too slow. Called only if compositional checking is an
@@ -76,8 +86,7 @@ const strategiesOf = (instance: Instance): number | null => {
     largestMenu(instance);
     return hasCountedStrategies(instance) ? strategiesOfRun(instance) : null;
   }
-  const { relays, lieutenants } = rolesOf(instance);
+  const roles = rolesOf(instance);
   const orders = recursion.orders.length;
-  const { traitors } = instance;
-  return strategiesOfRecursion({ nodes: lieutenants.length + 1, traitors, relays, orders });
+  return strategiesOfRecursion({ ...roles, nodes: roles.lieutenants.length + 1, orders });
 };

@@ -4,10 +4,17 @@ import { host } from "../../base/host/host.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
-import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
+import {
+  type CheckedProperty,
+  propertyScope,
+  readsHistory,
+} from "../../model/properties/checked-property.ts";
+import { singlesOutNode } from "../../model/for-each.ts";
+import { NotReducible } from "../../model/reductions.ts";
 import type { CheckOptions, Progress } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { Saver } from "../../engine/search/saver.ts";
 import type { Watching } from "../../engine/search/search.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
@@ -34,6 +41,10 @@ export const search = async (task: CheckTask): Promise<Explored> => {
   };
 };
 
+const UNSAVED_REDUCTION =
+  "no checkpoints are written: partial-order reduction starts again whenever it learns more; " +
+  "--no-reduce searches in full, with checkpoints";
+
 const searches = ({
   instance,
   properties,
@@ -50,12 +61,19 @@ const searches = ({
     const tables = tablesOf(plain, readsHistory(plain, properties), isSymmetric);
     const { symmetry } = tables;
     if (symmetry !== null) symmetry.verification.isExhaustive = options.verifyReductions === true;
-    const run = (search: CheckingSearch): Promise<void> =>
-      search.run(watching(search, options), startFor(plain, properties, search, options));
-    if (wantsReduction(plain, options))
+    const run = (search: CheckingSearch, saver?: Saver): Promise<void> =>
+      search.run(watching(search, options), startFor(plain, properties, search, options), saver);
+    if (wantsReduction(plain, options)) {
+      options.checkpoints?.note(UNSAVED_REDUCTION);
       return searchReduced(tables, properties, { limits, host }, run);
+    }
     const search = new CheckingSearch(plain, properties, limits, host, [], tables);
-    await run(search);
+    if (options.checkpoints === undefined) await run(search);
+    else {
+      const { withCheckpoints } = await import("../../engine/checkpoint/checkpointer.ts");
+      const setting = { checkpoints: options.checkpoints, properties, limits, host };
+      await withCheckpoints(search, setting, (saver) => run(search, saver));
+    }
     return search;
   };
   return (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
@@ -63,6 +81,18 @@ const searches = ({
     known.set(reductions.join(), search);
     return search;
   };
+};
+
+/** @throws NotReducible if the search must evaluate a property of one symmetric node. */
+export const assertSymmetric = (
+  { model, scenario }: Instance,
+  properties: readonly CheckedProperty[],
+): void => {
+  const single = properties.find(
+    (one) => propertyScope(one) !== "run" && singlesOutNode(model, one.definition),
+  );
+  if (scenario.symmetric === true && single !== undefined)
+    throw new NotReducible("symmetric", `property ${single.name} is about one node`);
 };
 
 /**

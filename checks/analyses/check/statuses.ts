@@ -26,6 +26,8 @@ export const propertyReport = (
   if (depth !== null) return { ...seen, status: isViolation(property) ? "violated" : "met" };
   if (!isComplete) return { ...seen, status: "unknown" };
   if (property.outOfReach) return { ...seen, status: "out-of-reach" };
+  if (property.refinement !== undefined)
+    return { ...seen, status: "holds", refinement: property.refinement.report };
   return { ...seen, status: isWitness(property) ? "not-met" : "holds" };
 };
 

@@ -21,7 +21,10 @@ export const findUnboundedChannel = (search: Search): UnboundedChannel | null =>
   const [tag, most] = peakInFlight(search, size);
   const [, before] = peakInFlight(search, levels[Math.ceil(levels.length / 2)] ?? 0);
   if (tag === null || most < MIN_IN_FLIGHT || most <= before) return null;
-  return { tag, most, ...sourceOf(tables, tag) };
+  const source = sourceOf(tables, tag);
+  const { time, scenario } = tables.instance;
+  const needsDelay = time !== null && scenario.delay === undefined && source.limits === null;
+  return { tag, most, ...source, ...(needsDelay && { needsDelay }) };
 };
 
 /**

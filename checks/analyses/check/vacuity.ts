@@ -26,12 +26,27 @@ export const vacuityOf = (
   return [
     ...missedWitnesses(properties, (property) => monitor.settled.has(property)),
     ...unchecked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
+    ...properties.flatMap((property) =>
+      monitor.settled.has(property) ? [] : idleMapping(property),
+    ),
     ...unused.map(({ name }) => `${name} is never used`),
     ...stoppedSteps(instance).map(
       (tag) => `${tag} never happens: it needs a node that is down, cut off or a traitor`,
     ),
     ...(instance.inRounds ? [] : inactivityReasons(instance, properties, search)),
   ];
+};
+
+/**
+ * A mapping under which every step stutters refines any specification with that initial state. A
+ * scenario that expects this lists the property in `outOfReach`.
+ */
+const idleMapping = ({ name, decides, outOfReach, refinement }: CheckedProperty) => {
+  if (!decides || refinement === undefined || refinement.hasMoved !== outOfReach) return [];
+  const { model } = refinement.report;
+  return outOfReach
+    ? [`${name} takes steps of ${model}, although the scenario lists it in outOfReach`]
+    : [`${name} only stutters: no step changes the state of ${model}`];
 };
 
 /**

@@ -3,17 +3,26 @@ import { View } from "../../engine/evaluation/view.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
+import { declaredName } from "../../model/for-each.ts";
 import { warn, modelWarningsOf } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { emptyRolesOfViolation } from "./empty-roles.ts";
 import { locateProperty } from "../../base/host/host.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 
 /** Collects all warnings. Call it last, since running the model's functions can add warnings. */
-export const warningsOf = (instance: Instance): Pick<CheckReport, "misread" | "warnings"> => {
+export const warningsOf = (
+  instance: Instance,
+  result: Partial<CheckReport>,
+): Pick<CheckReport, "misread" | "warnings"> => {
   warnOfIgnoredObsolete(instance);
   warnOfHiddenFields(instance);
   const misread = [...misspeltReadsOf(instance.parameters)];
-  return { misread, warnings: [...misread, ...modelWarningsOf(instance.parameters)] };
+  const others = [
+    ...modelWarningsOf(instance.parameters),
+    ...emptyRolesOfViolation(instance, result),
+  ];
+  return { misread, warnings: [...misread, ...others] };
 };
 
 /**
@@ -70,7 +79,8 @@ export const warnOfTrivialGoals = (liveness: readonly LivenessOutcome[]): void =
     if (row < rows) continue;
     const { model, parameters } = tables.instance;
     const why = isResponse ? TRUE_WHEN_TRIGGERED : TRUE_INITIALLY;
-    warn(parameters, locateProperty(model, name), `property ${name} holds trivially: ${why}`);
+    const place = locateProperty(model, declaredName(model, name));
+    warn(parameters, place, `property ${name} holds trivially: ${why}`);
   }
 };
 

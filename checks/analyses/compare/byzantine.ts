@@ -1,5 +1,6 @@
 /** Finds how many Byzantine servers a protocol tolerates before two loyal servers disagree. */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { type RunCheck, assertValid, withoutSource } from "./run-check.ts";
@@ -26,6 +27,10 @@ export const toleratedTraitors = async (
 ): Promise<ByzantineTolerance> => {
   const { scenario, lies } = agreement;
   if (model.traitors === undefined) return { mayLie: "not-modelled", betrayal: null };
+  if (typeof model.traitors !== "string")
+    throw new UsageError(
+      `${model.name} confines traitors to roles, but compare lets any server lie`,
+    );
   // Keep the quorum sizes of the traitor-free scenario. Disagreement needs two loyal servers.
   const { parameters } = instanceOf(model, {});
   const assumed = new Set<string>();

@@ -4,9 +4,8 @@
  */
 import { match } from "ts-pattern";
 import type { Loss } from "../../../impl/adapter.ts";
-import { InvalidModel } from "../../base/errors.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
 import type { Action } from "../../semantics/actions.ts";
-import { attempt } from "../../engine/transitions/offers.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
@@ -232,4 +231,5 @@ export const eventOfAction = ({ kind, subject }: Action): number | null =>
     .with("timer", "request", "suspect", "restart", () => inputEvent(subject))
     .with("drop", "duplicate", "crash", "power-loss", () => null)
     .with("turn", "joint", "partition", "one-way", "heal", () => null)
+    .with("disconnect", "elapse", "stabilise", "drift", "pause", "resume", () => null)
     .exhaustive();

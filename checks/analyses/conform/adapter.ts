@@ -22,7 +22,8 @@ import { isPromise } from "../../base/thenable.ts";
 import { described } from "../../model/schema/print.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
-import { undeclaredAsync } from "./call-results.ts";
+import { callUser } from "../../base/host/host.ts";
+import { IMPLEMENTATION, undeclaredAsync } from "./call-results.ts";
 import { durableOf, restartsIn } from "./disks.ts";
 import { implementationOf, startNode } from "./start-node.ts";
 
@@ -162,7 +163,7 @@ const startOf = (player: StartNode, node: Node, initial: object): unknown => {
   const bytes = insideSchema("state", { rule: `initial.${role}` }, () => state.encode(initial));
   const frozen = deepFreeze(state.decode(bytes) as object);
   try {
-    return startNode(player, node, frozen);
+    return callUser(() => startNode(player, node, frozen), IMPLEMENTATION);
   } catch {
     return FAILED;
   }

@@ -4,7 +4,7 @@ import { OutsideSchema, UsageError } from "../../base/errors.ts";
 import { firstDifference } from "../../model/difference.ts";
 import type { Node } from "../../model/instance.ts";
 import { isPromise } from "../../base/thenable.ts";
-import { throwLocation } from "../../base/host/host.ts";
+import { callUser, throwLocation } from "../../base/host/host.ts";
 import { described } from "../../model/schema/print.ts";
 
 /**
@@ -27,6 +27,8 @@ export const undeclaredAsync = (sign: string): UsageError =>
       'with asyncAdapter from "strategos/sim"',
   );
 
+export const IMPLEMENTATION = { rule: "the implementation" };
+
 /**
  * Calls into the implementation under test.
  * @param field the field to report an error under; null if the caller validates the result.
@@ -36,7 +38,7 @@ export const undeclaredAsync = (sign: string): UsageError =>
 export const callImplementation = <T>(field: string | null, call: () => T): T => {
   let result: T;
   try {
-    result = call();
+    result = callUser(call, IMPLEMENTATION);
   } catch (error) {
     if (!(error instanceof Error)) throw new InvalidResult(`it throws: ${String(error)}`, field);
     const place = throwLocation(error);

@@ -5,10 +5,11 @@
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { problemOf } from "../check/problem.ts";
+import { defectOf } from "../check/problem.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
+import { refuseTimeAndBreaks } from "../../model/unsupported.ts";
 import { validateParts } from "../../model/parts.ts";
 import { UNSTOPPED, type CheckOptions } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
@@ -18,6 +19,7 @@ import { exhaustive } from "./exhaustive.ts";
 import { type Implementation, isFound, resolved } from "./implementation.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import { startDifference } from "./starts.ts";
+import { unlessStuck } from "../../model/stuck.ts";
 
 export type ConformOptions = Pick<
   CheckOptions,
@@ -55,16 +57,20 @@ export const conform = async (
   validateParts(model);
   const { scenario = Object.keys(model.scenarios)[0] ?? "", parameters } = options;
   let chosen = {};
-  try {
+  const conformed = async (): Promise<ConformResult> => {
     const tested = options.random === undefined ? model : withoutReductions(model, scenario);
     const instance = instanceOf(tested, { scenario, ...(parameters && { parameters }) });
+    refuseTimeAndBreaks("conform", instance);
     chosen = { parameters: toJsonRecord(instance.parameters) };
     const outcome = await compared(instance, adapter, options);
     return { ...blank, ...chosen, ...outcome, scenario, seconds: host.now() - since };
+  };
+  try {
+    return await unlessStuck(options.timeout, conformed);
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
-    const problem = problemOf(model, undefined, error);
-    return { ...blank, ...chosen, scenario, seconds: host.now() - since, problem };
+    const defect = defectOf(model, undefined, error);
+    return { ...blank, ...chosen, scenario, seconds: host.now() - since, ...defect };
   }
 };
 

@@ -4,8 +4,7 @@
  * crash at the first send must find the event's durable fields on the disk.
  */
 import type { NodeEvent } from "../../../impl/adapter.ts";
-import { InvalidModel } from "../../base/errors.ts";
-import { attempt } from "../../engine/transitions/offers.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { deliverable, discardsDeclined, type Inbox, leave } from "../../semantics/network/inbox.ts";

@@ -36,6 +36,6 @@ export const startDifference = (instance: Instance, adapter: Adapter): Differenc
  * sent yet.
  */
 const emptyTrace = (instance: Instance, outcomes: ReturnType<typeof initialOutcomes>[number]) => {
-  const tables = tablesOf({ ...instance, traitors: 0 }, false);
+  const tables = tablesOf({ ...instance, traitors: 0, confinement: null }, false);
   return replayerOf(tables, []).traceOf(pathFrom(startFrom(tables, 0, outcomes), 0, []));
 };

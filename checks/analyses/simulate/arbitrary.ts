@@ -6,6 +6,7 @@ import { instanceOf } from "../../model/instance.ts";
 import {
   propertyScope,
   propertiesOf,
+  selectedProperties,
   isViolation,
 } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
@@ -81,6 +82,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
   readonly #stateChecker: StateChecker;
   readonly #steps: number;
   readonly #liveness: readonly LivenessChecker[];
+  readonly #names: readonly string[];
   #violated: readonly string[] = [];
 
   constructor(walker: PathWalker, stateChecker: StateChecker, steps: number) {
@@ -88,6 +90,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
     this.#walker = walker;
     this.#stateChecker = stateChecker;
     this.#steps = steps;
+    this.#names = selectedProperties(walker.instance).map(({ name }) => name);
     this.#liveness = walker.properties
       .filter(isLiveness)
       .map((property) => new LivenessChecker(walker, stateChecker, property));
@@ -118,7 +121,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
   };
 
   #valueOf(walked: WalkedPath): fc.Value<Schedule> {
-    const { instance, properties, tables } = this.#walker;
+    const { properties, tables } = this.#walker;
     const { columns, moves } = walked.moments.at(-1)!;
     const isQuiescent = mayEndIn(tables, columns, moves) && !this.#stateChecker.isOutside(columns);
     const safety = properties.filter(
@@ -130,9 +133,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
       if (result !== null) checked.push(checker.property.name);
       if (result === "violated") violated.push(checker.property.name);
     }
-    const notChecked = Object.keys(instance.model.properties).filter(
-      (name) => !checked.includes(name),
-    );
+    const notChecked = this.#names.filter((name) => !checked.includes(name));
     return new fc.Value(
       new LazySchedule(this.#walker, walked, { violated, notChecked }),
       undefined,
@@ -183,11 +184,14 @@ class LazySchedule implements Schedule {
 
   /** The text that fast-check prints when a property fails. */
   [fc.toStringMethod](): string {
-    const steps = this.trace.steps.map(({ action, node, from, message }) =>
-      [node ?? "network", action, message?.tag ?? "", from === null ? "" : `from ${from}`]
+    const steps = this.trace.steps.map((step) => {
+      const { action, node, from, message, duration, drift, partners } = step;
+      if (action === "elapse") return `elapse ${duration}`;
+      const subject = action === "disconnect" ? partners[0]!.node : (drift ?? message?.tag ?? "");
+      return [node ?? "network", action, subject, from === null ? "" : `from ${from}`]
         .filter((word) => word !== "")
-        .join(" "),
-    );
+        .join(" ");
+    });
     return `schedule ${this.path}: ${steps.join("; ")}`;
   }
 }

@@ -7,6 +7,7 @@
 import { isFault, type Action } from "../../semantics/actions.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Random } from "../../base/random.ts";
+import { shareOfElapse } from "./timing.ts";
 import type { Move } from "./walker.ts";
 
 /** The random scheduler's weights for rules, nodes and lies are drawn between 2^-bits and 1. */
@@ -54,8 +55,11 @@ export class BiasedPicker {
     const counts = new Map<string, number>();
     const kinds = moves.map((move) => this.#kindOf(move));
     for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    const longest = kinds.indexOf("elapse");
     const weights = moves.map((move, at) => {
-      const weight = this.#weightOfMove(move, kinds[at]!, counts.get(kinds[at]!)!);
+      const count = counts.get(kinds[at]!)!;
+      const share = move.action.kind === "elapse" ? shareOfElapse(at === longest, count) : 1;
+      const weight = share * this.#weightOfMove(move, kinds[at]!, count);
       return this.#isKnown(move.columns) ? weight : weight * this.#noveltyWeight;
     });
     const move = moves[this.#draw(weights)]!;

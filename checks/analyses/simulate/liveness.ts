@@ -33,7 +33,7 @@ export class LivenessChecker {
   readonly #stateChecker: StateChecker;
   readonly #interpreter: Interpreter;
   readonly #goal: StatePredicate;
-  /** The trigger predicate of a `leadsTo` property; null for other kinds. */
+  /** The trigger predicate of a property; null if it has none. */
   readonly #trigger: StatePredicate | null;
   /**
    * Memo of whether replaying the run in the interpreter confirms a liveness violation, keyed by
@@ -55,7 +55,7 @@ export class LivenessChecker {
     );
     this.#goal = new StatePredicate(tables, `property ${name}`, definition);
     this.#trigger =
-      definition.kind === "leadsTo"
+      "due" in definition
         ? new StatePredicate(tables, `property ${name}`, {
             observation,
             holds: (...seen) => definition.due(...seen),

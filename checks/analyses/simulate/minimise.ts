@@ -5,6 +5,7 @@ import { isViolation, type CheckedProperty } from "../../model/properties/checke
 import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import type { LivenessChecker } from "./liveness.ts";
 import { shrinkCandidates } from "./shrink.ts";
+import { withMergedElapses } from "./timing.ts";
 import { sameAction, walk, type PickMove, type StopWhen } from "./walk.ts";
 import type { WalkedPath, PathWalker } from "./walker.ts";
 
@@ -20,7 +21,7 @@ export const minimised = (
 ): WalkedPath =>
   walker.instance.inRounds
     ? withFewerLies(walker, stateChecker, path, property)
-    : withFewerActions(path, (picks) => {
+    : withFewerActions(walker, path, (picks) => {
         let isViolated = false;
         const taken = walk(walker, stateChecker, { initial: path.initial, picks }, (moment) => {
           isViolated = stateChecker.settled(moment).includes(property);
@@ -39,7 +40,7 @@ export const minimisedForLiveness = (
   path: WalkedPath,
   checker: LivenessChecker,
 ): WalkedPath =>
-  withFewerActions(path, (picks) => {
+  withFewerActions(walker, path, (picks) => {
     let isUnsafe = false;
     const taken = walk(walker, stateChecker, { initial: path.initial, picks }, (moment) => {
       isUnsafe = stateChecker.settled(moment).some((one) => one.decides && isViolation(one));
@@ -63,15 +64,22 @@ const withFewerLies = (
 };
 
 /**
- * Minimises a path by delta debugging (ddmin).
+ * Minimises a path by delta debugging (ddmin), and by merging its elapses.
  * @param play executes the chosen actions that are enabled, up to the violation; returns null if
  * there is none.
  */
 const withFewerActions = (
+  walker: PathWalker,
   path: WalkedPath,
   play: (picks: readonly PickMove[]) => WalkedPath | null,
 ): WalkedPath => {
-  const violating = (actions: readonly Action[]) => play(actions.map(sameAction));
+  const violating = (actions: readonly Action[]) =>
+    play(actions.map((action) => sameAction(walker, action)));
   const shortest = ddmin(path.actions, (actions) => violating(actions)?.actions ?? null);
-  return violating(shortest) ?? path;
+  const shrunk = violating(shortest) ?? path;
+  for (const moves of withMergedElapses(shrunk.moves)) {
+    const merged = violating(moves.map(({ action }) => action));
+    if (merged !== null) return withFewerActions(walker, merged, play);
+  }
+  return shrunk;
 };

@@ -3,8 +3,10 @@ import type { Instance } from "../../model/instance.ts";
 import {
   isWitness,
   propertiesOf,
+  selectedProperties,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
+import { isNamed } from "../../model/for-each.ts";
 import type { NotChecked, SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { isLiveness } from "./liveness.ts";
 
@@ -19,24 +21,26 @@ export class SimulatedProperties {
     instance: Instance,
     { properties, parameters }: Pick<SimulateOptions, "properties" | "parameters">,
   ) {
-    const { model, scenario, bug } = instance;
+    const { scenario, bug } = instance;
     const isPlain = bug === null && properties === undefined && parameters === undefined;
     const pinned = isPlain && scenario.expect?.verdict === "violated" ? scenario.expect : null;
     // `check` reports liveness last. In simulation a liveness violation could come first and hide
     // the violation that the scenario expects.
     this.all = propertiesOf(instance, properties, parameters !== undefined).map((property) =>
       pinned !== null && isLiveness(property)
-        ? { ...property, decides: property.name === pinned.property }
+        ? { ...property, decides: isNamed(property.name, pinned.property) }
         : property,
     );
-    this.#selected = Object.keys(model.properties).filter(
-      (name) => properties?.includes(name) ?? true,
-    );
+    this.#selected = selectedProperties(instance, properties).map(({ name }) => name);
   }
 
-  /** @param gapOf why the schedules say nothing about a property; null if they do. */
-  checked(gapOf: (property: CheckedProperty) => NotChecked["reason"] | null): Checked {
+  /** @param gapOf why the schedules say nothing about a property that none violates, or null. */
+  checked(
+    violated: string | null,
+    gapOf: (property: CheckedProperty) => NotChecked["reason"] | null,
+  ): Checked {
     const whyNotChecked = (name: string): NotChecked["reason"] | null => {
+      if (name === violated) return null;
       const property = this.all.find((one) => one.name === name);
       if (property === undefined) return "rounds";
       return property.decides || isWitness(property) ? gapOf(property) : "other-expected";

@@ -4,6 +4,7 @@
  */
 import type { Action } from "../../semantics/actions.ts";
 import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
+import { withMergedElapses } from "./timing.ts";
 import { sameAction, similarAction, walk, type StopWhen, type PickMove } from "./walk.ts";
 import type { Move, WalkedPath, PathWalker } from "./walker.ts";
 
@@ -18,7 +19,7 @@ export function* shrinkCandidates(
   stopWhen: StopWhen,
 ): Generator<WalkedPath> {
   const { initial } = path;
-  const tries = walker.instance.inRounds ? inRounds(path) : byActions(path);
+  const tries = walker.instance.inRounds ? inRounds(path) : byActions(walker, path);
   for (const picks of tries) {
     const shorter = walk(walker, stateChecker, { initial, picks }, stopWhen);
     if (isLess(shorter, path)) yield shorter;
@@ -42,22 +43,25 @@ export const countFaultsAndLies = ({ moves }: WalkedPath): number =>
 
 /**
  * Shrink candidates for asynchronous models: remove all faults; remove one block of actions, with
- * halving block sizes and from the end; replace one action by the first enabled action. Actions
- * that become disabled are dropped in a first pass, and replaced by similar actions in a second.
+ * halving block sizes and from the end; merge two elapses; replace one action by the first enabled
+ * action. Actions that become disabled are dropped in a first pass, and replaced by similar
+ * actions in a second.
  */
-function* byActions({ moves }: WalkedPath): Generator<readonly PickMove[]> {
+function* byActions(walker: PathWalker, { moves }: WalkedPath): Generator<readonly PickMove[]> {
   if (moves.some(({ faultsAndLies }) => faultsAndLies > 0))
     yield moves
       .filter(({ faultsAndLies }) => faultsAndLies === 0)
-      .map(({ action }) => sameAction(action));
+      .map(({ action }) => sameAction(walker, action));
   for (const instead of [sameAction, similarAction])
     for (let size = moves.length; size >= 1; size >>= 1)
       for (let end = moves.length; end > 0; end -= size)
         yield moves
           .toSpliced(Math.max(0, end - size), Math.min(size, end))
-          .map(({ action }) => instead(action));
+          .map(({ action }) => instead(walker, action));
+  for (const merged of withMergedElapses(moves))
+    yield merged.map(({ action }) => sameAction(walker, action));
   for (const at of moves.keys())
-    yield moves.map(({ action }, other) => (other === at ? first : similarAction(action)));
+    yield moves.map(({ action }, other) => (other === at ? first : similarAction(walker, action)));
 }
 
 const first: PickMove = (possible) => possible[0] ?? null;

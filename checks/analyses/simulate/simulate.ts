@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { selectionOf, identityOf } from "../check/identity.ts";
-import { problemOf } from "../check/problem.ts";
+import { defectOf } from "../check/problem.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { instanceOf } from "../../model/instance.ts";
@@ -16,8 +16,9 @@ import { inThisProcess, simulateGuided, type SearchRunner } from "./guided/guide
 import { pausedFor } from "./limits.ts";
 import { Simulation, type Outcome, type ViolatingSchedule } from "./simulation.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
+import { unlessStuck } from "../../model/stuck.ts";
 
-const BUDGET = { runs: 1_000, steps: 200 };
+export const BUDGET = { runs: 1_000, steps: 200 };
 const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
 const EMPTY_COVERAGE: RunCoverage = {
   steps: 0,
@@ -63,7 +64,7 @@ export const simulateWith = async (
     counterexample: null,
     problem: null,
   };
-  try {
+  const simulated = async (): Promise<SimulateReport> => {
     const instance = instanceOf(model, selectionOf(options));
     const searches = { ...selectionOf(options), ...(properties && { properties }), ...random };
     const { done, ...outcome } = await (guided
@@ -81,11 +82,13 @@ export const simulateWith = async (
       ...(assumptions.length > 0 && { assumptions }),
       seconds: host.now() - since,
     };
+  };
+  try {
+    return await unlessStuck(options.timeout, simulated);
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
-    const problem = problemOf(model, options.bug, error);
     const seconds = host.now() - since;
-    return { ...named, verdict: "invalid-model", seconds, problem };
+    return { ...named, ...defectOf(model, options.bug, error), seconds };
   }
 };
 
@@ -104,9 +107,10 @@ const runSchedules = async (
     if (stopped !== null) break;
     found = simulation.play();
   }
+  const property = found?.property.name ?? null;
   return {
-    ...simulation.checked,
-    property: found?.property.name ?? null,
+    ...simulation.checked(property),
+    property,
     done: simulation.done,
     coverage: simulation.coverage,
     stopped,

@@ -63,8 +63,8 @@ export class Simulation {
   }
 
   /** Reports which of the selected properties the schedules so far have checked. */
-  get checked(): Checked {
-    return this.#properties.checked((property) => this.#gapOf(property));
+  checked(violated: string | null): Checked {
+    return this.#properties.checked(violated, (property) => this.#gapOf(property));
   }
 
   get coverage(): RunCoverage {
@@ -113,6 +113,7 @@ export class Simulation {
   }
 
   #gapOf(property: CheckedProperty): NotChecked["reason"] | null {
+    if (property.refinement?.hasMoved === false) return "stutters";
     if (isLiveness(property)) return this.#evaluated.has(property) ? null : "not-quiescent";
     return propertyScope(property) === "final" && !this.#tally.hasSeenQuiescence
       ? "not-quiescent"

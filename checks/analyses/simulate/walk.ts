@@ -1,6 +1,7 @@
 /** Executes one path through a model, choosing each step with a callback. */
 import { isSameAction, type Action } from "../../semantics/actions.ts";
 import type { StateChecker, RunState } from "../../engine/evaluation/state-checker.ts";
+import { nearestInTime } from "./timing.ts";
 import type { Move, WalkedPath, PathWalker } from "./walker.ts";
 
 /**
@@ -41,19 +42,23 @@ export const walk = (
   return walker.pathOf(initial, moves, moments);
 };
 
-/** Picks a given action if it is enabled. */
+/** Picks a given action if it is enabled, if need be with another duration or age. */
 export const sameAction =
-  (action: Action): PickMove =>
-  (possible) =>
-    possible.find((one) => isSameAction(one.action, action)) ?? null;
+  ({ instance, tables }: PathWalker, action: Action): PickMove =>
+  (possible) => {
+    if (instance.time === null)
+      return possible.find((one) => isSameAction(one.action, action)) ?? null;
+    const enabled = possible.map((one) => one.action);
+    return possible[nearestInTime(tables.envelopes, action, enabled)] ?? null;
+  };
 
 /**
  * Picks the given action if enabled, or else the first action of the same kind at the same node.
  */
 export const similarAction =
-  (action: Action): PickMove =>
+  (walker: PathWalker, action: Action): PickMove =>
   (possible, columns) =>
-    sameAction(action)(possible, columns) ??
+    sameAction(walker, action)(possible, columns) ??
     possible.find((one) => isSimilar(one.action, action)) ??
     null;
 

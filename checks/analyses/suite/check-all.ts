@@ -3,6 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { validateParts } from "../../model/parts.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
+import { traitorParametersOf } from "../../model/traitors.ts";
 import type {
   CheckAllReport,
   CheckResult,
@@ -214,7 +215,7 @@ const resultsOf = async (
 const resultOf = (
   { model, module }: Subject,
   selection: CheckOptions,
-  { report, memory }: CheckOutcome,
+  { report, memory, marks }: CheckOutcome,
 ): CheckResult => {
   const expected = expectationOf(model, { options: selection }, report.scenario);
   const differences = differencesOf(expected, report);
@@ -226,6 +227,7 @@ const resultOf = (
     ok: differences.length === 0,
     differences,
     ...predictionFor(model, report),
+    ...marks,
   };
 };
 
@@ -235,8 +237,8 @@ const predictionFor = (
   { bug, parameters, verdict }: CheckReport,
 ): Pick<CheckResult, "predicted"> => {
   const hasAxes = "nodes" in parameters && "traitors" in parameters;
-  if (model.traitors !== "traitors" || !hasAxes || bug !== null || verdict === "invalid-model")
-    return {};
+  const countsTraitors = traitorParametersOf(model).includes("traitors");
+  if (!countsTraitors || !hasAxes || bug !== null || verdict === "invalid-model") return {};
   try {
     return { predicted: predictedOf(model, parametersFromJson(model, parameters)) };
   } catch {

@@ -2,6 +2,7 @@
  * Derives the expected result of a check from the model, and compares the actual result with it.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { isNamed } from "../../model/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport, Progress, Verdict } from "../../results/report.ts";
@@ -46,7 +47,7 @@ export const expectationOf = (
       : ofBug(model, options.bug, scenarioName);
   const selected = options.properties;
   const settled = expected.property ?? expected.missed;
-  if (settled !== undefined && selected?.includes(settled) === false)
+  if (settled !== undefined && selected?.some((name) => isNamed(name, settled)) === false)
     return { verdict: "holds-within-bounds", counts: {}, of: "" };
   if (overridden || (selected ?? []).length > 0) return { ...expected, counts: {} };
   const isReduced = model.scenarios[scenarioName]?.reduce === true;
@@ -99,6 +100,9 @@ export const differencesOf = (expected: Expectation, report: CheckReport): reado
     `${what}: expected ${wanted}, actual ${found}`;
   if (report.verdict !== expected.verdict)
     return [difference("verdict", expected.verdict, report.verdict)];
+  // A rule that never returns is no result, even where a limit is expected to stop the search.
+  if (report.verdict === "budget-exceeded" && report.problem !== null)
+    return [`${report.problem.rule} does not return`];
   const { missed } = expected;
   if (missed !== undefined && !isMissed(report, missed))
     return [difference(missed, "not-met", statusIn(report, missed))];
@@ -152,11 +156,11 @@ export const changedCounts = (model: Model, result: CheckReport): readonly Chang
 /** Whether the verdict and the violated property are as expected, ignoring counts. */
 const isExpectedVerdict = (expected: Expectation, report: CheckReport): boolean =>
   report.verdict === expected.verdict &&
-  (expected.property === undefined || report.property === expected.property) &&
+  (expected.property === undefined || isNamed(report.property, expected.property)) &&
   (expected.missed === undefined || isMissed(report, expected.missed));
 
-const isMissed = (report: CheckReport, witness: string): boolean =>
-  statusIn(report, witness) === "not-met";
+const isMissed = ({ properties }: CheckReport, witness: string): boolean =>
+  properties.some(({ name, status }) => isNamed(name, witness) && status === "not-met");
 
 const statusIn = ({ properties }: CheckReport, property: string): string =>
-  properties.find(({ name }) => name === property)?.status ?? "not checked";
+  properties.find(({ name }) => isNamed(name, property))?.status ?? "not checked";

@@ -39,10 +39,14 @@ export const namesReadBy = (model: Model, rule: "predicts" | "population"): read
   return rangesOf(model).flatMap(({ name }) => (read.has(name) ? [name] : []));
 };
 
-/** The total number of nodes across all roles. */
-export const populationOf = (model: Model, parameters: Values): number => {
+/** The total number of nodes of some roles; by default, of all. */
+export const populationOf = (
+  model: Model,
+  parameters: Values,
+  roles: readonly string[] = Object.keys(model.vocabulary.roles),
+): number => {
   const counts = callModel(() => model.population(parameters), { rule: "population" });
-  return Object.keys(model.vocabulary.roles).reduce((sum, role) => sum + (counts?.[role] ?? 0), 0);
+  return roles.reduce((sum, role) => sum + (counts?.[role] ?? 0), 0);
 };
 
 /**

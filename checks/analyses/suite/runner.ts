@@ -4,7 +4,9 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { check } from "../check/check.ts";
 import { collectGarbage, host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
 import { partOfMemory } from "../../engine/search/limits.ts";
+import type { CacheMarks } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 
 /** One check in a suite: a model and the options to check it with. */
@@ -17,6 +19,9 @@ export interface CheckOutcome {
   readonly report: CheckReport;
   /** The peak resident memory of the process during the check, in bytes. */
   readonly memory: number;
+  /** Whether neither time, memory nor an interrupt has shaped the report. */
+  readonly isReproducible?: boolean;
+  readonly marks?: CacheMarks;
 }
 
 /**
@@ -58,6 +63,7 @@ export const runSuiteCheck = async (
 ): Promise<CheckOutcome> => {
   collectIfNeeded();
   let memory = 0;
+  const { exhaustions } = Pacer;
   const report = await check(model, {
     ...options,
     ...(signal && { signal }),
@@ -70,6 +76,10 @@ export const runSuiteCheck = async (
   return {
     report: isInterrupted ? { ...report, stopped: "interrupt" } : report,
     memory: Math.max(memory, host.memory()),
+    isReproducible:
+      signal?.aborted !== true &&
+      Pacer.exhaustions === exhaustions &&
+      [null, "states", "depth"].includes(report.stopped),
   };
 };
 
@@ -86,7 +96,8 @@ export const runWithMemoryShare = async (
   jobs: number,
   signal: AbortSignal | undefined,
 ): Promise<CheckOutcome | null> => {
-  if (options.maxMemory !== undefined) return runSuiteCheck({ model, options }, signal);
+  if (jobs === 1 || options.maxMemory !== undefined)
+    return runSuiteCheck({ model, options }, signal);
   const maxMemory = partOfMemory(jobs, host);
   const outcome = await runSuiteCheck({ model, options: { ...options, maxMemory } }, signal);
   return outcome.report.stopped === "memory" ? null : outcome;

@@ -9,7 +9,7 @@ import type { LogSource } from "../../results/log.ts";
 import { type Stop, UNSTOPPED } from "../../results/report.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import { identityOf } from "../check/identity.ts";
-import { problemOf } from "../check/problem.ts";
+import { defectOf } from "../check/problem.ts";
 import { Coverage } from "./coverage.ts";
 import { assumptionsOf } from "./explanation/assumptions.ts";
 import { rejectionOf } from "./explanation/rejection.ts";
@@ -18,6 +18,7 @@ import { Feed } from "./lines/feed.ts";
 import { boundsOf, logNameOf, type Setup, setupOf } from "./lines/setup.ts";
 import { Invariants } from "./search/invariants.ts";
 import { Search } from "./search/search.ts";
+import { unlessStuck } from "../../model/stuck.ts";
 
 /** The seconds between two looks at growing logs that have nothing new. */
 const POLL = 0.02;
@@ -32,17 +33,19 @@ export const validateSources = async (
   const { scenario = options.mapping?.scenario, bug } = options;
   const identity = identityOf(model, { ...(scenario && { scenario }), ...(bug && { bug }) });
   const named = { ...identity, bounds: boundsOf(options), warnings: [] };
-  try {
+  const validated = async (): Promise<ValidateReport> => {
     const setup = setupOf(model, identity.scenario, options);
     const parameters = toJsonRecord(setup.instance.parameters);
     const result = await new Validation(setup, sources, options).run();
     return { ...named, parameters, ...result, problem: null, seconds: host.now() - since };
+  };
+  try {
+    return await unlessStuck(options.timeout, validated);
   } catch (error) {
     if (!(error instanceof InvalidModel)) throw error;
     return {
       ...named,
       parameters: {},
-      verdict: "invalid-model",
       assumptions: [],
       lines: { read: 0, explained: 0, undone: 0, skipped: 0 },
       nodes: [],
@@ -52,7 +55,7 @@ export const validateSources = async (
       rejection: null,
       excerpt: null,
       ...UNSTOPPED,
-      problem: problemOf(model, bug, error),
+      ...defectOf(model, bug, error),
       seconds: host.now() - since,
     };
   }

@@ -1,7 +1,6 @@
 /** Finds the line that a function is running, from inside a callback that it triggers. */
-import { locateFrame } from "./locate.ts";
-import { shownPath } from "./paths.ts";
-import { pathOf, sitesBelow } from "./stack.ts";
+import { locateSite } from "./locate.ts";
+import { sitesBelow } from "./stack.ts";
 
 /**
  * For a callback such as a getter: notes where the function is that the callback's own module has
@@ -12,5 +11,5 @@ export const captureCallee = (): (() => string | null) => {
   const site = outer[outer.findIndex((one) => one.getFileName() === own!.getFileName()) - 1];
   const file = site?.getFileName();
   if (site === undefined || typeof file !== "string") return () => null;
-  return () => locateFrame(site) ?? `${shownPath(pathOf(file))}:${site.getLineNumber()}`;
+  return () => locateSite(site);
 };

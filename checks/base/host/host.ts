@@ -3,8 +3,11 @@
  * `test/browser/browser-host.ts` is such a replacement.
  */
 export { captureCallee } from "./callee.ts";
+export { beginCall, callUser, endCall, onTermination } from "./calls.ts";
 export { locateRules } from "./locate.ts";
 export { collectGarbage, digestOf, host, type Host } from "./machine.ts";
 export { fileOf } from "./model-file.ts";
 export { locateProperty } from "./property.ts";
 export { throwLocation } from "./stack.ts";
+export { borrowThread, type Thread } from "./threads.ts";
+export { GRACE_SECONDS, type StuckCall, watchCalls } from "./watchdog.ts";

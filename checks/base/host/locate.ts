@@ -7,7 +7,7 @@ import { Session, type Debugger, type Runtime } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "./paths.ts";
-import type { CallSite } from "./stack.ts";
+import { type CallSite, pathOf } from "./stack.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
@@ -69,6 +69,10 @@ export const locateFrame = (frame: CallSite): string | null => {
   const [line, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
   return formatLocation(script, { lineNumber: line - 1, columnNumber: column - 1 });
 };
+
+/** Like `locateFrame`, but a script without a source map is its own source. */
+export const locateSite = (site: CallSite): string =>
+  locateFrame(site) ?? `${shownPath(pathOf(site.getFileName() ?? ""))}:${site.getLineNumber()}`;
 
 interface Script {
   /** The script's file URL, against which its source map is resolved. */

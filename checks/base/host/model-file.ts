@@ -7,10 +7,12 @@ import { fileNamed, packageRoot } from "./paths.ts";
 
 /**
  * The model's name if it is in the built-in catalogue, otherwise its file; null if unknown. Locates
- * `population`, because the rules may be in a file shared with other models.
+ * `population`, because the rules may be in a file shared with other models; or a refinement
+ * mapping, which is often added to an imported model.
  */
-export const fileOf = ({ name, population }: Model): string | null => {
-  const [place = null] = locateRules([population]);
+export const fileOf = ({ name, population, properties }: Model): string | null => {
+  const refinement = Object.values(properties).find((one) => one.kind === "refines");
+  const [place = null] = locateRules([refinement?.mapping ?? population]);
   if (place === null) return null;
   const file = place.replace(/:\d+$/, "");
   const found = [process.cwd(), packageRoot]

@@ -56,6 +56,20 @@ export const implFiles = (): Readonly<Record<string, string>> => {
   return Object.fromEntries(all);
 };
 
+/** All that users' modules can import from this package, with its files. */
+export const providedFiles = (): Readonly<Record<string, string>> => ({
+  ...modelFiles(),
+  ...implFiles(),
+  "strategos/model": moduleFile("models/language/protocol"),
+  "strategos/adapter": moduleFile("impl/adapter"),
+  "strategos/sim": moduleFile("checks/sim"),
+  "strategos/harness": moduleFile("checks/harness"),
+  "strategos/vitest": moduleFile("checks/vitest"),
+  "strategos/schemas": join(packageRoot, "docs/schemas"),
+  "strategos/package.json": join(packageRoot, "package.json"),
+  strategos: moduleFile("checks/index"),
+});
+
 /**
  * Finds a file by name in a folder, recursively. Falls back to `folder/name` if there is no match.
  */

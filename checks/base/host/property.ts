@@ -10,9 +10,11 @@ import { fileShownAs, packageRoot } from "./paths.ts";
  * predicate such as `linearizable`, returns the line of the property's name in the model.
  */
 export const locateProperty = ({ properties, population }: Model, name: string): string | null => {
+  const property = properties[name];
   // The method is only located, never called, so it need not be bound.
   // oxlint-disable-next-line unbound-method
-  const [predicate = null, model = null] = locateRules([properties[name]?.holds ?? {}, population]);
+  const written = property?.kind === "refines" ? property.mapping : property?.holds;
+  const [predicate = null, model = null] = locateRules([written ?? {}, population]);
   if (predicate === null || model === null || !isBuiltIn(predicate)) return predicate;
   const path = pathOf(model);
   const line = lineOfEntry(textAt(path), name);

@@ -4,6 +4,7 @@
  * each.
  */
 import { OutOfMemory } from "../errors.ts";
+import { alike, type Numbers } from "./sharing.ts";
 
 export class ByteTable {
   #bytes = new Uint8Array(1 << 10);
@@ -97,15 +98,13 @@ const hashBytes = (bytes: Uint8Array, from: number, to: number): number => {
   return hash ^ (hash >>> 13);
 };
 
-type Numbers = Uint8Array | Uint32Array | Int32Array;
-
 /**
  * Grows a typed array: returns a copy of at least `length` elements and at least double the size.
  * @throws OutOfMemory
  */
 export const grown = <T extends Numbers>(numbers: T, length: number, fill = 0): T => {
   const capacity = Math.max(length, 2 * numbers.length);
-  const copy = allocated(() => new (numbers.constructor as new (length: number) => T)(capacity));
+  const copy = allocated(() => alike(numbers, capacity));
   copy.set(numbers);
   if (fill !== 0) copy.fill(fill, numbers.length);
   return copy;

@@ -3,10 +3,13 @@
  * on first write. Copying is costly: the old array stays until the next garbage collection.
  */
 import { allocated } from "./byte-table.ts";
+import { alike } from "./sharing.ts";
 
 /** Arrays of at least this size grow straight to `AMPLE`, so that they are rarely copied again. */
 const SMALL = 2 ** 16;
 const AMPLE = 2 ** 26;
+/** Beyond that they take what address space they can get: a later copy might not fit in memory. */
+const VAST = [2 ** 31, 2 ** 30, 2 ** 29, 2 ** 28];
 
 /**
  * Allocates a much larger array, or falls back to doubling if memory is short.
@@ -20,12 +23,14 @@ export const withCapacity = <T>(
   make: (capacity: number) => T,
 ): T => {
   const twice = Math.max(needed, 2 * before);
-  try {
-    return make(before < SMALL ? Math.max(twice, 8 * before) : Math.max(twice, AMPLE));
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    return allocated(() => make(twice));
-  }
+  const wanted = before < AMPLE ? [before < SMALL ? 8 * before : AMPLE] : VAST;
+  for (const capacity of wanted.filter((one) => one > twice))
+    try {
+      return make(capacity);
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+    }
+  return allocated(() => make(twice));
 };
 
 /** Copies the first `kept` elements to a new array of the given length. */
@@ -34,7 +39,7 @@ export const resized = <T extends Uint8Array | Int32Array>(
   kept: number,
   length: number,
 ): T => {
-  const copy = new (numbers.constructor as new (length: number) => T)(length);
+  const copy = alike(numbers, length);
   copy.set(numbers.subarray(0, kept));
   return copy;
 };

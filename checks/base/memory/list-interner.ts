@@ -18,6 +18,10 @@ export class ListInterner {
   #size = 0;
   #scratch = new Int32Array(1 << 4);
 
+  get size(): number {
+    return this.#size;
+  }
+
   /** @throws OutOfMemory */
   intern(list: readonly number[]): number {
     if (list.length > this.#scratch.length) this.#scratch = grown(this.#scratch, list.length);

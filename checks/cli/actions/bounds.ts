@@ -26,7 +26,8 @@ import { chosenParameters, inModelNames } from "../input/assignments.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel } from "../input/load-model.ts";
-import { runnerFor } from "../jobs/pool.ts";
+import type { QueueFlags } from "../input/queue-option.ts";
+import { runnerFor, type CoreFlags } from "../jobs/pool.ts";
 import { checkErrorText } from "../output/check-errors.ts";
 import { problemLine } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
@@ -41,12 +42,11 @@ import { writtenText } from "../output/trace-folder.ts";
 type Format = "text" | "json" | "markdown";
 
 /** The flags of `bounds`, as parsed by `commander`. */
-export interface BoundsFlags extends LimitOptions, OutFlags {
+export interface BoundsFlags extends LimitOptions, OutFlags, QueueFlags, CoreFlags {
   readonly nodes?: string;
   readonly traitors?: string;
   readonly param?: readonly Assignment[];
   readonly bug?: string;
-  readonly jobs?: number;
   readonly format?: Format;
   readonly json?: true;
 }
@@ -61,7 +61,9 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
   // Validate the options before creating the output folder.
   const { axes } = planGrid(model, options);
   const destination = destinationOf("bounds", flags);
-  const runner = runnerFor(flags.jobs, [loaded]);
+  const runner = flags.queue
+    ? (await import("../queue/runners.ts")).checkRunnerOn(flags.queue, [loaded])
+    : runnerFor(flags, [loaded]);
   const outcome = await discardingOnError(destination, () =>
     checkGrid(runner, model, options, { name, axes, listsCases: destination !== null }),
   );
@@ -175,11 +177,12 @@ const checkGrid = async (
   const onReport = (found: CheckReport): void => {
     progress.clear();
     reports.set(placeOf(found.parameters), found);
+    const what = `${model.name}, ${placeOf(found.parameters)}`;
+    if (found.problem !== null && found.verdict === "budget-exceeded")
+      process.stderr.write(checkErrorText(found, problemLine(found.problem), what));
     for (const text of found.warnings.filter((one) => !warned.has(one))) {
       warned.add(text);
-      process.stderr.write(
-        checkErrorText(found, `warning: ${text}`, `${model.name}, ${placeOf(found.parameters)}`),
-      );
+      process.stderr.write(checkErrorText(found, `warning: ${text}`, what));
     }
   };
   try {

@@ -12,10 +12,12 @@ import type { ShardChoice } from "../../analyses/suite/shards.ts";
 import { statusOfAll, type ExitStatus } from "../exit-status.ts";
 import { onInterrupt, progressOf } from "../explore.ts";
 import { loadCatalogue } from "../input/catalogue.ts";
+import type { CheckpointFlags } from "../input/checkpoint-flags.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { type LimitOptions } from "../../results/report.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
-import { runnerFor } from "../jobs/pool.ts";
+import type { QueueFlags } from "../input/queue-option.ts";
+import { runnerFor, type CoreFlags } from "../jobs/pool.ts";
 import { reporterIn, type ReporterFlags } from "../input/reporter-flags.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { outputIn, type Output } from "../output/outputs.ts";
@@ -23,11 +25,12 @@ import { updatesOf } from "../pins/updates.ts";
 import { checkCommand } from "../../reports/text/command-lines.ts";
 
 /** The flags of `check --all`. Search limits apply to each check separately. */
-export interface AllFlags extends ReporterFlags, LimitOptions {
+export interface AllFlags
+  extends ReporterFlags, CheckpointFlags, LimitOptions, QueueFlags, CoreFlags {
   readonly update?: true;
   readonly shard?: ShardChoice;
-  readonly jobs?: number;
   readonly nightly?: true;
+  readonly cache?: string;
 }
 
 /** @param name the model to check; null for the whole catalogue. */
@@ -44,6 +47,10 @@ const checked = async (
   flags: AllFlags,
   output: Output,
 ): Promise<CheckAllReport> => {
+  const cache =
+    flags.cache === undefined
+      ? null
+      : new (await import("../cache/check-cache.ts")).CheckCache(flags.cache, name);
   const subjects = await loadedBy(name);
   const updates = flags.update ? updatesOf(subjects) : null;
   const { signal, stopListening } = onInterrupt();
@@ -69,7 +76,16 @@ const checked = async (
         if (output.hasLines) output.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
       },
     };
-    const runner = runnerFor(flags.jobs, subjects);
+    let runner = flags.queue
+      ? (await import("../queue/runners.ts")).checkRunnerOn(flags.queue, subjects)
+      : runnerFor(flags, subjects);
+    if (flags.checkpoint !== undefined)
+      runner = (await import("../checkpoint/checkpoints.ts")).withSubfolders(
+        runner,
+        subjects,
+        flags,
+      );
+    runner = cache?.around(runner, flags.queue !== undefined) ?? runner;
     const report = await checkSubjects(subjects, options, listener, runner);
     return updates === null ? report : { ...report, updated: updates.all() };
   } finally {
@@ -77,6 +93,7 @@ const checked = async (
     stopListening();
   }
 };
+
 /**
  * Rejects options that conflict with `--update`, which needs the results of all checks and a
  * reporter that can show the changes.

@@ -36,18 +36,21 @@ import { statusOf, type ExitStatus } from "../exit-status.ts";
 import { famousBugsOf } from "../famous-bugs.ts";
 import { explore, onInterrupt } from "../explore.ts";
 import { drawingIn } from "../output/drawing.ts";
+import type { CheckpointFlags } from "../input/checkpoint-flags.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel, type Loaded } from "../input/load-model.ts";
+import { withThreads } from "../input/workers.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
 
 /** The flags of `check`, as parsed by `commander`. */
-export interface CheckFlags extends ParameterFlags, LimitOptions {
+export interface CheckFlags extends ParameterFlags, CheckpointFlags, LimitOptions {
   readonly scenario?: string;
   readonly bug?: string;
   readonly property?: readonly string[];
   readonly continue?: true;
   readonly verifyReductions?: true;
   readonly reduce?: boolean;
+  readonly workers?: number;
   readonly from?: string;
   readonly dump?: string;
   readonly coverage?: true;
@@ -114,11 +117,19 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
 const searched = async (name: string, flags: CheckFlags) => {
   const loaded = await loadModel(name);
   const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!flags.force);
-  const options = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
+  let options: CheckOptions = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
+  if (flags.checkpoint !== undefined)
+    options = (await import("../checkpoint/checkpoints.ts")).withFolder(loaded, options, flags);
   const { signal, stopListening } = onInterrupt();
-  const report = await explore(loaded.model, options, signal, loaded.model.name, () => {
-    if (flags.from === undefined) warnIfNightly(loaded.model, name, flags);
-  });
+  const report = await explore(
+    loaded.model,
+    withThreads({ ...options, ...(flags.workers && { workers: flags.workers }) }),
+    signal,
+    loaded.model.name,
+    () => {
+      if (flags.from === undefined) warnIfNightly(loaded.model, name, flags);
+    },
+  );
   stopListening();
   return { loaded, drawing, options, report };
 };
@@ -168,7 +179,7 @@ const textOptionsOf = (result: CheckResult): CheckTextOptions => {
   const replay = result.trace === null ? [] : [commandLine("replay", result.trace)];
   return {
     bounds: [
-      ...boundsOf(model, report.scenario, report.fallbacks),
+      ...boundsOf(model, report),
       ...(flags.from === undefined ? [] : [`starting from the end of ${flags.from}`]),
     ],
     inRounds: model.vocabulary.synchronous === true,

@@ -17,7 +17,7 @@ export const runCompare = async (
   const reason = leftOut.find(({ names }) => name !== undefined && names.includes(name));
   if (reason !== undefined)
     throw new UsageError(`compare does not cover ${name}: ${reason.because}`);
-  const selected = selectEntries(agreements, name, "protocol");
+  const selected = selectEntries(agreements, name, "protocol", [capAndBase.model]);
   const protocols = await analyseEach(selected, comparedProtocol);
   const text = (): string =>
     name === undefined ? comparisonText(protocols) : protocols.map(comparedText).join("");

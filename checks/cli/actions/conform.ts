@@ -3,6 +3,8 @@ import type { Model } from "../../../models/language/protocol.ts";
 import type { ConformOptions } from "../../analyses/conform/conform.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import { UsageError } from "../../base/errors.ts";
+import { traitorRolesOf } from "../../model/traitors.ts";
+import { confinementText } from "../../reports/text/adversary-text.ts";
 import { boundsText, networkOf } from "../../reports/text/bounds-text.ts";
 import {
   conformEnd,
@@ -191,7 +193,10 @@ const surroundingsOf = (
   const { model, flags } = request;
   const declared = model.scenarios[scenario]!;
   return {
-    bounds: boundsText({ ...declared, network: networkOf(model, declared) }),
+    bounds: [
+      ...boundsText({ ...declared, network: networkOf(model, declared) }),
+      ...confinementText(traitorRolesOf(model)),
+    ],
     inRounds: model.vocabulary.synchronous === true,
     width: Math.max(...scenarios.map(({ length }) => length)),
     limits: limitsGiven(flags),

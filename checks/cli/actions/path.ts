@@ -42,7 +42,7 @@ export const runPath = async (
   );
   const followed = namingOption(() => follow(model, path, options));
   const inRounds = model.vocabulary.synchronous === true;
-  const bounds = boundsOf(model, followed.scenario);
+  const bounds = boundsOf(model, followed);
   const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
   const written = writtenOf(followed, loaded, found, flags);
   const text = (): string => pathText(followed, { inRounds, bounds }) + written;

@@ -7,6 +7,7 @@ import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { withFaults } from "../input/fault-flags.ts";
 import type { LoadedWorld } from "../input/load-world.ts";
+import type { QueueFlags } from "../input/queue-option.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { worldDocumentOf, worldFolder, writeWorld } from "../output/world-files.ts";
@@ -14,7 +15,7 @@ import { worldProblemLines } from "../output/world-problem.ts";
 import { searchWorld } from "../search-world.ts";
 
 /** The flags of `simulate` for a world, as parsed by `commander`. */
-export interface WorldFlags extends OutFlags {
+export interface WorldFlags extends OutFlags, QueueFlags {
   readonly world?: string;
   readonly fault?: readonly string[];
   readonly property?: readonly string[];
@@ -53,7 +54,7 @@ export const runSimulateWorld = async (
   const options = optionsOf(loaded, flags);
   const destination = worldFolder(flags);
   const report = await discardingOnError(destination, () =>
-    searchWorld(loaded, options, flags.jobs).catch((error: unknown) => {
+    searchWorld(loaded, options, flags).catch((error: unknown) => {
       throw inTermsOfFlags(error, flags);
     }),
   );
@@ -99,7 +100,9 @@ const OF_A_SEARCH = ["seed", "deviations", "runs"] as const;
 
 const flagOf = (option: string): string => `--${option.replace(/[A-Z]/, "-$&").toLowerCase()}`;
 
-const wordsOf = (flags: WorldFlags, names: readonly (keyof WorldFlags)[]): readonly string[] =>
+type Repeated = (typeof OF_A_RUN | typeof OF_A_SEARCH)[number];
+
+const wordsOf = (flags: WorldFlags, names: readonly Repeated[]): readonly string[] =>
   names.flatMap((name) =>
     [flags[name] ?? []].flat().flatMap((value) => [flagOf(name), String(value)]),
   );

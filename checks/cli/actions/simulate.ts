@@ -1,5 +1,6 @@
 /** `strategos simulate MODEL`: runs random schedules of models that are too large to explore. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { isNamed } from "../../model/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
@@ -23,12 +24,13 @@ import type { ExitStatus } from "../exit-status.ts";
 import { discardingOnError } from "../output/destination.ts";
 import { onInterrupt } from "../explore.ts";
 import type { Loaded } from "../input/load-model.ts";
+import type { QueueFlags } from "../input/queue-option.ts";
 import { randomGiven } from "../input/random-flags.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
 
 /** The flags of `simulate`, as parsed by `commander`. */
-export interface SimulateFlags extends ParameterFlags, OutFlags {
+export interface SimulateFlags extends ParameterFlags, OutFlags, QueueFlags {
   readonly scenario?: string;
   readonly bug?: string;
   readonly property?: readonly string[];
@@ -62,7 +64,7 @@ export const runSimulate = async (
   if (flags.json) process.stdout.write(jsonText(documentOf(report, loaded, "")));
   if (report.problem !== null) {
     process.stderr.write(checkErrorText(report, problemLine(report.problem)));
-    return 2;
+    return report.verdict === "invalid-model" ? 2 : 3;
   }
   const { model } = loaded;
   const { counterexample } = report;
@@ -72,7 +74,7 @@ export const runSimulate = async (
     inRounds: model.vocabulary.synchronous === true,
     isBounded: isBounded(model, report),
     hasOtherParameters,
-    bounds: boundsOf(model, report.scenario, [{ reduction: "symmetric", property: null }]),
+    bounds: boundsOf(model, { ...report, fallbacks: [{ reduction: "symmetric", property: null }] }),
     limits: flags.maxMemory === undefined ? {} : { maxMemory: flags.maxMemory },
     expected,
     again: [
@@ -97,7 +99,7 @@ const searched = async (loaded: Loaded, flags: SimulateFlags): Promise<SimulateR
   const options = Object.fromEntries(
     Object.entries(given).filter(([, value]) => value !== undefined),
   );
-  return simulated(loaded, options, flags.jobs);
+  return simulated(loaded, options, flags);
 };
 
 const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {
@@ -120,7 +122,7 @@ const expectedOf = (
     return isPlain && expect?.verdict === "violated" ? expect.property : null;
   }
   const { breaks } = model.bugs[bug]!;
-  const isSelected = flags.property?.includes(breaks) ?? true;
+  const isSelected = flags.property?.some((name) => isNamed(name, breaks)) ?? true;
   return isSelected && !isWitnessIn(model, breaks, scenario) ? breaks : null;
 };
 
@@ -128,7 +130,7 @@ const statusOf = (report: SimulateReport, expected: string | null): ExitStatus =
   const { verdict, property, properties, notChecked } = report;
   if (verdict === "budget-exceeded") return 3;
   const isVacuous = properties.length === 0 && notChecked.length > 0;
-  return property === expected && !isVacuous ? 0 : 1;
+  return isNamed(property, expected) && !isVacuous ? 0 : 1;
 };
 
 const choicesOf = (
@@ -144,7 +146,7 @@ const choicesOf = (
 const simulated = async (
   loaded: Loaded,
   options: SimulateOptions,
-  jobs: number | undefined,
+  { jobs, queue }: SimulateFlags,
 ): Promise<SimulateReport> => {
   const { model } = loaded;
   const { simulateWith } = await import("../../analyses/simulate/simulate.ts");
@@ -152,6 +154,8 @@ const simulated = async (
   const { signal, stopListening } = onInterrupt();
   const { showText, clear } = progressLine(model.name);
   try {
+    if (queue !== undefined)
+      return await (await import("../queue/runners.ts")).simulateOn(queue, loaded, options, signal);
     return await simulateWith(searchRunnerFor(jobs, loaded, signal), model, {
       ...options,
       signal,

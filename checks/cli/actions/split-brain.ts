@@ -13,7 +13,7 @@ export const runSplitBrain = async (
   const selected = selectEntries(elections, name, "election");
   const results = await analyseEach(selected, checkSplitBrain);
   const text = (): string =>
-    name === undefined ? splitBrainText(results) : results.map(dividedElectionText).join("");
+    name === undefined ? splitBrainText(results) : results.map(dividedElectionText).join("\n");
   process.stdout.write(json ? jsonText({ version: 1, elections: results }) : text());
   const isUnknown = results.some(({ divisions }) =>
     divisions.some(({ leaders }) => leaders === null),

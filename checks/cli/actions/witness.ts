@@ -46,9 +46,11 @@ export const runWitness = async (
   const { out, force } = flags;
   const destination = out === undefined ? null : witnessFolder(out, !!force);
   const report = await discardingOnError(destination, () => searched(model, name, property, flags));
-  if (report.problem !== null) {
+  if (report.problem !== null)
+    process.stderr.write(checkErrorText(report, problemLine(report.problem)));
+  if (report.verdict === "invalid-model") {
     destination?.discard();
-    return reportInvalidModel(report);
+    return 2;
   }
   const found = witnessOf(report, property);
   const command = commandLine("witness", name, property, ...choiceWords(flags));
@@ -60,7 +62,7 @@ export const runWitness = async (
       : writeWitness(destination, found, model, { found: command, again });
   const textOptions = {
     inRounds: model.vocabulary.synchronous === true,
-    bounds: boundsOf(model, report.scenario, report.fallbacks),
+    bounds: boundsOf(model, report),
     limits: limitsGiven(flags),
     again: [command, ...(found.witness === null ? [] : again(found.witness))],
   };
@@ -93,9 +95,4 @@ const optionsOf = async (
   const parameters = await parametersOf(model, flags);
   const given = { scenario, bug, parameters, seek, ...limitsGiven(flags) };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
-};
-
-const reportInvalidModel = (report: CheckReport): ExitStatus => {
-  process.stderr.write(checkErrorText(report, problemLine(report.problem!)));
-  return 2;
 };

@@ -60,7 +60,9 @@ export const loadService = async (argument: string): Promise<Service> => {
   if (isBundled(argument)) return BUNDLED[argument]!();
   const { isPath } = await import("../input/load-model.ts");
   if (isPath(argument)) return (await import("./own-service.ts")).ownService(argument);
-  const unknown = unknownName("protocol", argument, Object.keys(BUNDLED));
+  const known = Object.keys(BUNDLED);
+  const meant = (await import("../input/topics.ts")).modelsMeant(argument, known);
+  const unknown = unknownName("protocol", argument, known, { meant });
   throw new UsageError(`${unknown}; any other runs from a module, as in ./my-core.ts`);
 };
 

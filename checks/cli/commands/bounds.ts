@@ -1,7 +1,16 @@
 /** The command-line options of `bounds`. */
 import type { Command } from "commander";
 import type { BoundsFlags } from "../actions/bounds.ts";
-import { addLimits, addPage, assigned, exampleText, jobs, modelHelp } from "../input/options.ts";
+import {
+  addLimits,
+  addPage,
+  assigned,
+  exampleText,
+  jobs,
+  modelHelp,
+  workers,
+} from "../input/options.ts";
+import { coordinatorOption } from "../input/queue-option.ts";
 import { asTyped, once, oneOf } from "../input/values.ts";
 
 const formats: readonly NonNullable<BoundsFlags["format"]>[] = ["text", "json", "markdown"];
@@ -44,7 +53,11 @@ export const addBounds = (program: Command, done: (status: number) => void): voi
       assigned,
     )
     .option("--bug <B>", "enable this bug in the model", once("--bug", asTyped));
-  addPage(addLimits(command).option(...jobs("")), "bounds")
+  addLimits(command)
+    .option(...jobs(""))
+    .option(...workers)
+    .addOption(coordinatorOption("hand the cells"));
+  addPage(command, "bounds")
     .option(
       "--format <FORMAT>",
       `${formats.join(", ")} (default: text)`,

@@ -6,6 +6,11 @@ import type { CheckFlags } from "../actions/check.ts";
 import type { AllFlags } from "../actions/check-all.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import {
+  addCheckpoints,
+  assertCheckpointFlags,
+  CHECKPOINT_FLAGS,
+} from "../input/checkpoint-flags.ts";
+import {
   addLimits,
   addParameters,
   exampleText,
@@ -14,7 +19,9 @@ import {
   scenarioOption,
   traceOption,
   wholeOnce,
+  workers,
 } from "../input/options.ts";
+import { coordinatorOption } from "../input/queue-option.ts";
 import { addReporter } from "../input/reporter-flags.ts";
 import { parseShard } from "../../analyses/suite/shards.ts";
 import { asTyped, collected, once, oneOf } from "../input/values.ts";
@@ -52,7 +59,8 @@ export const addCheck = (program: Command, done: (status: number) => void): void
       "--verify-reductions",
       "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
     );
-  addLimits(command);
+  addLimits(command).option(...workers);
+  addCheckpoints(command);
   addOutputs(command);
   addReporter(command, "with --all: ")
     .option(
@@ -61,6 +69,12 @@ export const addCheck = (program: Command, done: (status: number) => void): void
       once("--shard", parseShard),
     )
     .option(...jobs("with --all: "))
+    .addOption(coordinatorOption("with --all: hand the checks"))
+    .option(
+      "--cache <DIR>",
+      "with --all: keep results in DIR, and skip checks whose inputs are unchanged",
+      once("--cache", asTyped),
+    )
     .option(
       "--watch",
       "check again whenever the MODEL file, or a file that it imports by path, changes",
@@ -71,6 +85,7 @@ export const addCheck = (program: Command, done: (status: number) => void): void
         exampleText("strategos check two-phase-commit --bug decides-on-first-vote --out trace"),
     )
     .action(async (model: string | undefined, flags: CheckOrAllFlags) => {
+      assertCheckpointFlags(flags);
       done(await (flags.watch ? watched(model, flags) : runCheckOrAll(model, flags)));
     });
 };
@@ -124,9 +139,26 @@ const addOutputs = (command: Command): Command =>
 type CheckOrAllFlags = CheckFlags & AllFlags & { readonly all?: true; readonly watch?: true };
 
 /** Options that are valid only with `--all`. */
-const ALL_ONLY = ["nightly", "update", "shard", "jobs", "reporter", "outputFile"] as const;
+const ALL_ONLY = [
+  "nightly",
+  "update",
+  "shard",
+  "jobs",
+  "queue",
+  "cache",
+  "reporter",
+  "outputFile",
+] as const;
 const LIMITS = ["maxStates", "maxDepth", "maxMemory", "timeout"] as const;
-const TAKEN_BY_ALL: ReadonlySet<string> = new Set([...ALL_ONLY, ...LIMITS, "all", "force", "json"]);
+const TAKEN_BY_ALL: ReadonlySet<string> = new Set([
+  ...ALL_ONLY,
+  ...LIMITS,
+  ...CHECKPOINT_FLAGS,
+  "all",
+  "workers",
+  "force",
+  "json",
+]);
 
 /**
  * Runs `check --watch`.

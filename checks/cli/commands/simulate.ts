@@ -4,6 +4,7 @@ import { UsageError } from "../../base/errors.ts";
 import { addParameters, scenarioOption, wholeOnce } from "../input/options.ts";
 import type { SimulateFlags } from "../actions/simulate.ts";
 import type { WorldFlags } from "../actions/simulate-world.ts";
+import { coordinatorOption } from "../input/queue-option.ts";
 import { asTyped, collected, once, seconds } from "../input/values.ts";
 
 const note = `
@@ -83,6 +84,7 @@ const addShared = (command: Command): Command =>
       "run guided schedules, or those of a world, in N processes (default: the number of cores)",
       wholeOnce("--jobs", 1),
     )
+    .addOption(coordinatorOption("hand the schedules"))
     .option(
       "--out <DIR>",
       "write the trace to DIR: trace.html, .json, .mmd and .test.ts; for a model also .itf.json " +

@@ -10,6 +10,8 @@ import { commandLine } from "../../base/command-line.ts";
 import { unknownName } from "../../base/names.ts";
 import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
+import { watchLoading } from "../../base/host/watchdog.ts";
+import { keepListening } from "../watchdog.ts";
 import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
 import { encodingOf } from "./text-file.ts";
 
@@ -26,7 +28,9 @@ export const loadModel = async (name: string): Promise<Loaded> => {
     const famous = (await import("../famous-bugs.ts")).famousBugAsModelText(name);
     if (famous !== null && fileOf(name) === null) throw new UsageError(famous);
     const list = (): string => commandLine("list");
-    const unknown = unknownName("model", name, await catalogueNames(), { list });
+    const names = await catalogueNames();
+    const meant = (await import("./topics.ts")).modelsMeant(name, names);
+    const unknown = unknownName("model", name, names, { list, meant });
     const file = fileOf(name);
     const hint = file === null ? "" : `: did you mean ${file}?`;
     throw new UsageError(`${unknown}; a path must contain "/" or end in .ts or .js${hint}`);
@@ -83,8 +87,9 @@ export const exportsAt = async (path: string): Promise<unknown> => {
   // Standard output is reserved for the report, so redirect modules' logging to standard error.
   console.log = console.info = console.debug = console.error;
   const { importModule } = await import("./module-loader.ts");
+  keepListening();
   try {
-    return await importModule(file);
+    return await watchLoading(() => importModule(file));
   } catch (error) {
     throw new UsageError(await loadFailure(error, path));
   }

@@ -4,6 +4,7 @@
  */
 import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { orNull } from "../../base/or-null.ts";
 import { isModule } from "./load-model.ts";
 import { textAt } from "./text-at.ts";
 
@@ -32,6 +33,15 @@ export const stampOf = (file: string): string => {
   } catch {
     return ABSENT;
   }
+};
+
+/** The time of a file's last status change, which programs cannot set back; null if it is absent. */
+export const changeTimeOf = (file: string): number | null => orNull(() => statSync(file).ctimeMs);
+
+/** Whether this process may have loaded another version of the file. */
+export const wasSavedSinceStart = (file: string): boolean => {
+  const time = changeTimeOf(file) ?? 0;
+  return time >= performance.timeOrigin && time < Date.now() + 1;
 };
 
 /** The files that an import path may resolve to. */

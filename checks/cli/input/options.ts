@@ -18,6 +18,12 @@ export const jobs = (before: string) =>
     wholeOnce("--jobs", 1),
   ] as const;
 
+export const workers = [
+  "--workers <N>",
+  "use N threads in a search (default: its share of the cores, at most 16, once it has lasted a second)",
+  once("--workers", whole("--workers", 1, 256)),
+] as const;
+
 export const assigned = (text: string, before: CheckFlags["param"]): CheckFlags["param"] => [
   ...(before ?? []),
   assignment(text),

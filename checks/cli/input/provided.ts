@@ -3,10 +3,9 @@
  * libraries that models are written with. All modules share our copy of each.
  */
 import { createRequire } from "node:module";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as used from "../../effect.ts";
-import { implFiles, modelFiles, moduleFile, packageRoot } from "../../base/host/paths.ts";
+import { providedFiles } from "../../base/host/paths.ts";
 
 interface Provided {
   readonly alias: Record<string, string>;
@@ -15,21 +14,22 @@ interface Provided {
 
 /** Options that make the module loader `jiti` resolve `strategos` and its bundled libraries. */
 export const provided = (): Provided => ({
-  alias: {
-    ...modelFiles(),
-    ...implFiles(),
-    "strategos/model": moduleFile("models/language/protocol"),
-    "strategos/adapter": moduleFile("impl/adapter"),
-    "strategos/sim": moduleFile("checks/sim"),
-    "strategos/harness": moduleFile("checks/harness"),
-    "strategos/vitest": moduleFile("checks/vitest"),
-    "strategos/schemas": join(packageRoot, "docs/schemas"),
-    "strategos/package.json": join(packageRoot, "package.json"),
-    strategos: moduleFile("checks/index"),
+  alias: normalised({
+    ...providedFiles(),
     "ts-pattern": fileURLToPath(import.meta.resolve("ts-pattern")),
-  },
+  }),
   virtualModules: schemaModules(schemaLibrary()),
 });
+
+/**
+ * Puts longer paths first, and marks the aliases as normalised. Otherwise `jiti` compares all pairs
+ * of them again for every module that it loads, which takes longer than the loading.
+ */
+const normalised = (aliases: Readonly<Record<string, string>>): Record<string, string> => {
+  const depthOf = ([name]: readonly [string, string]): number => name.split("/").length;
+  const sorted = Object.entries(aliases).toSorted((a, b) => depthOf(b) - depthOf(a));
+  return { ...Object.fromEntries(sorted), [Symbol.for("pathe:normalizedAlias")]: true };
+};
 
 const SCHEMA = "@effect/schema";
 

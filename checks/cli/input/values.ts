@@ -24,12 +24,13 @@ export const size =
     return whole(option, 0)(text);
   };
 
-/** Parses an integer that is at least `least`. */
+/** Parses an integer that is at least `min`, and at most `max`. */
 export const whole =
-  (option: string, min: number) =>
+  (option: string, min: number, max = Infinity) =>
   (text: string): number => {
     const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
     if (value < min) throw wrong(option, `a whole number of at least ${min}`, text);
+    if (value > max) throw wrong(option, `at most ${max}`, text);
     return value;
   };
 

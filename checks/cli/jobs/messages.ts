@@ -1,5 +1,6 @@
 /** IPC messages between the main process and its workers. They must be serialisable. */
 import type { CheckOptions, UnboundedChannel, Progress } from "../../results/report.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import type { Searched, SearchOptions } from "../../analyses/simulate/guided/searcher.ts";
 import type { CheckOutcome } from "../../analyses/suite/runner.ts";
 import type { Job } from "../../sim/search/searcher.ts";
@@ -26,8 +27,17 @@ export interface SearchRequest {
   readonly maxMemory: number;
 }
 
-/** A message to a worker: a check or search to run, or an interrupt from the user. */
-export type ToWorker = CheckRequest | SearchRequest | { readonly kind: "interrupt" };
+/** A whole simulation whose schedules are not guided. */
+export interface SimulateRequest {
+  readonly kind: "simulate";
+  readonly model: string;
+  readonly options: Omit<SimulateOptions, "signal" | "onRuns">;
+}
+
+export type ModelRequest = CheckRequest | SearchRequest | SimulateRequest;
+
+/** A message to a worker: a request, or an interrupt from the user. */
+export type ToWorker = ModelRequest | { readonly kind: "interrupt" };
 
 /** The first message to the worker of a world. All further ones are jobs. */
 export interface PrepareRequest {
@@ -49,7 +59,8 @@ type ShownFiles = readonly (readonly [path: string, file: string])[];
 export type Reply =
   | { readonly kind: "ready" }
   | { readonly kind: "searched"; readonly searched: Searched; readonly digest: string }
-  | { readonly kind: "prepared"; readonly fingerprint: string }
+  | { readonly kind: "simulated"; readonly report: SimulateReport; readonly files: ShownFiles }
+  | { readonly kind: "prepared"; readonly fingerprint: string; readonly stamps: string }
   | { readonly kind: "tallied"; readonly tally: Tally; readonly files: ShownFiles }
   | {
       readonly kind: "answer";

@@ -21,6 +21,7 @@ import {
 } from "../../analyses/suite/runner.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { Loaded } from "../input/load-model.ts";
+import { coresForEach, withThreads } from "../input/workers.ts";
 import type { Reply } from "./messages.ts";
 import { jobsOf, startWorker, type Worker } from "./start-worker.ts";
 
@@ -29,23 +30,38 @@ import { jobsOf, startWorker, type Worker } from "./start-worker.ts";
  */
 const WORKER_DELAY_MS = 1_000;
 
-/**
- * Returns a check runner for these models: a process pool, or sequential if there is one job.
- * @param requested the number of parallel checks; by default, the number of cores.
- */
+/** How many checks run in parallel, and on how many threads each. By default they fill the cores. */
+export interface CoreFlags {
+  readonly jobs?: number;
+  readonly workers?: number;
+}
+
+/** Returns a check runner for these models: a process pool, or sequential if there is one job. */
 export const runnerFor = (
-  requested: number | undefined,
+  { jobs: requested, workers }: CoreFlags,
   subjects: readonly Loaded[],
 ): CheckRunner => {
-  const jobs = jobsOf(requested);
+  const jobs = jobsOf(requested ?? coresForEach(workers ?? 1));
   const names = new Map(subjects.map(({ model, module }) => [model, module ?? model.name]));
-  return (checks, signal) => {
+  return (given, signal) => {
+    const checks = given.map(({ model, options }) => ({
+      model,
+      options: { ...options, ...(workers && { workers }) },
+    }));
     const parallel = Math.min(jobs, checks.length);
     return parallel < 2
-      ? runSequentially(checks, signal)
+      ? runSequentially(
+          checks.map((check) => oneOf(1, check)),
+          signal,
+        )
       : new Pool(checks, { jobs: parallel, names, signal }).outcomes();
   };
 };
+
+const oneOf = (searches: number, { model, options }: SuiteCheck): SuiteCheck => ({
+  model,
+  options: withThreads(options, searches),
+});
 
 interface PoolOptions {
   /** The number of parallel checks; at least 2. */
@@ -121,9 +137,10 @@ class Pool {
   }
 
   async #work(): Promise<void> {
+    const { jobs } = this.#conditions;
     for (let at = this.#take(); at !== null; at = this.#take()) {
       await this.#runHere(at, () =>
-        runWithMemoryShare(this.#watched(at), this.#conditions.jobs, this.#signal),
+        runWithMemoryShare(oneOf(jobs, this.#watched(at)), jobs, this.#signal),
       );
       // Small checks never yield to the event loop; yield here so that idle workers get work.
       await host.pause();
@@ -132,7 +149,7 @@ class Pool {
     this.#endWorkers();
     const left = this.#closed.signal.aborted ? [] : [...this.#retries, ...this.#oversized];
     for (const at of left)
-      await this.#runHere(at, () => runSuiteCheck(this.#watched(at), this.#signal));
+      await this.#runHere(at, () => runSuiteCheck(oneOf(1, this.#watched(at)), this.#signal));
     for (const { resolve } of this.#slots) resolve(null);
   }
 
@@ -217,16 +234,16 @@ class Pool {
     const check = this.#checks[at]!;
     const outcome = await interruptedOutcome(check);
     progressLine("").clear();
-    printError(killedText(check, outcome, signal));
+    printError(
+      `${nameOfCheck(check, outcome)}: no result: its worker process was killed by ${signal}; ` +
+        "--jobs 1 needs less memory",
+    );
     this.#slots[at]!.resolve(outcome);
   }
 }
 
-const killedText = ({ options }: SuiteCheck, { report }: CheckOutcome, signal: string): string => {
+/** Names a check in a message, with the parameters that tell the cells of a grid apart. */
+export const nameOfCheck = ({ options }: SuiteCheck, { report }: CheckOutcome): string => {
   const values = Object.entries(options.parameters ?? {});
-  const name = [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)];
-  return (
-    `${name.join(", ")}: no result: its worker process was killed by ${signal}; ` +
-    "--jobs 1 needs less memory"
-  );
+  return [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)].join(", ");
 };

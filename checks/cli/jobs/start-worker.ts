@@ -3,16 +3,10 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { realpathSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import type { Writable } from "node:stream";
 import type { CheckOptions } from "../../results/report.ts";
 import { cacheFolder, moduleFile } from "../../base/host/paths.ts";
-import type {
-  FromWorker,
-  CheckRequest,
-  Reply,
-  SearchRequest,
-  ToWorker,
-  ToWorldWorker,
-} from "./messages.ts";
+import type { FromWorker, ModelRequest, Reply, ToWorker, ToWorldWorker } from "./messages.ts";
 
 /** The worker exited before replying; `signal` is null unless it was killed. */
 interface Ended {
@@ -24,7 +18,7 @@ export interface Worker {
   /** Resolves once the worker is ready for a check, or has exited. */
   readonly started: Promise<Reply | Ended>;
   readonly run: (
-    request: CheckRequest | SearchRequest | ToWorldWorker,
+    request: ModelRequest | ToWorldWorker,
     listener?: Pick<CheckOptions, "onProgress" | "onPile">,
   ) => Promise<Reply | Ended>;
   /** Makes the worker stop its check and reply with the partial result. */
@@ -84,7 +78,11 @@ export const startWorker = (entry: "worker" | "world-worker", ...args: string[])
       send(request);
       return reply();
     },
-    interrupt: () => send({ kind: "interrupt" }),
+    interrupt: () => {
+      send({ kind: "interrupt" });
+      // A worker in a rule that never returns reads no message, but its thread reads the pipe.
+      (child.stdio[4] as Writable | null)?.on("error", () => {}).write("!");
+    },
     end: () => void child.kill("SIGKILL"),
   };
 };

@@ -1,18 +1,23 @@
 /** What all worker processes have in common. */
 import { Worker } from "node:worker_threads";
+import { shared } from "../../base/host/watchdog.ts";
 import type { FromWorker } from "./messages.ts";
 
 /**
- * Kills this worker when the parent exits and so closes the pipe. It runs in a separate thread, to
- * work even if the user's code loops forever.
+ * Kills this worker when the parent exits and so closes the pipe. Data on the pipe means Ctrl-C.
+ * It runs in a separate thread, to work even if the user's code loops forever.
  */
 const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
   .on("close", () => process.kill(process.pid, "SIGKILL"))
-  .resume();`;
+  .on("data", () => Atomics.store(require("node:worker_threads").workerData, 0, 1));`;
 
 /** Leaves the end of this process, Ctrl-C and the reporting of errors to the parent. */
 export const attachToParent = (): void => {
-  new Worker(UNTIL_PARENT_ENDS, { eval: true, execArgv: [] }).unref();
+  new Worker(UNTIL_PARENT_ENDS, {
+    eval: true,
+    execArgv: [],
+    workerData: shared.interrupted,
+  }).unref();
   // Ignore SIGINT: the terminal sends Ctrl-C to all processes, and the parent forwards it over IPC.
   process.on("SIGINT", () => {});
   // Exit silently: the parent reruns the failed request and reports the error itself.

@@ -2,15 +2,18 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import type { UnboundedChannel, Progress } from "../../results/report.ts";
 import { shownFiles } from "../../base/host/paths.ts";
+import { startWatchdog } from "../../base/host/watchdog.ts";
 import { runWithMemoryShare } from "../../analyses/suite/runner.ts";
 import { modelDigest, selectionOf } from "../../analyses/check/identity.ts";
 import type { Searcher } from "../../analyses/simulate/guided/searcher.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { loadModel } from "../input/load-model.ts";
-import type { CheckRequest, SearchRequest, ToWorker } from "./messages.ts";
+import { withThreads } from "../input/workers.ts";
+import type { CheckRequest, SearchRequest, SimulateRequest, ToWorker } from "./messages.ts";
 import { attachToParent, quietly, send } from "./worker-process.ts";
 
 attachToParent();
+startWatchdog();
 
 const models = new Map<string, Promise<Model>>();
 const modelNamed = (name: string): Promise<Model> => {
@@ -23,11 +26,15 @@ const interrupt = new AbortController();
 
 const handleRequest = async ({ model, options, jobs }: CheckRequest): Promise<void> => {
   const watched = {
-    ...options,
+    ...withThreads(options, jobs),
     onProgress: (progress: Progress) => send({ kind: "progress", progress }),
     onPile: (pile: UnboundedChannel) => send({ kind: "pile", pile }),
   };
   const check = { model: await modelNamed(model), options: watched };
+  if (options.checkpoints !== undefined) {
+    const { receivedCheckpoints } = await import("../checkpoint/checkpoints.ts");
+    watched.checkpoints = receivedCheckpoints(options.checkpoints, model);
+  }
   const found = await runWithMemoryShare(check, jobs, interrupt.signal);
   send({ kind: "answer", outcome: found, files: [...shownFiles] });
 };
@@ -43,9 +50,16 @@ const handleSearch = async (request: SearchRequest): Promise<void> => {
   send({ kind: "searched", searched, digest: modelDigest(model) });
 };
 
+const handleSimulate = async ({ model, options }: SimulateRequest): Promise<void> => {
+  const { simulate } = await import("../../analyses/simulate/simulate.ts");
+  const report = await simulate(await modelNamed(model), options);
+  send({ kind: "simulated", report, files: [...shownFiles] });
+};
+
 process.on("message", (message: ToWorker) => {
   if (message.kind === "interrupt") interrupt.abort();
   else if (message.kind === "search") void handleSearch(message);
+  else if (message.kind === "simulate") void handleSimulate(message);
   else void handleRequest(message);
 });
 

@@ -1,11 +1,12 @@
 import type { Searcher } from "../../sim/search/searcher.ts";
+import { sourcesOf } from "../input/module-files.ts";
 
 /**
- * Identifies the world that a process searches, by its calm run and the stamps of its source files.
- * A worker's differs if a file was saved meanwhile, or if the world depends on its process.
+ * Identifies the world that a process searches, by its calm run. A worker's differs if the world
+ * depends on its process.
  */
-export const fingerprintOf = (
-  { calm, singles, subject, tally }: Searcher,
-  sources: ReadonlyMap<string, string>,
-): string =>
-  JSON.stringify([calm.run.digest, singles, subject.menus, tally.found === null, [...sources]]);
+export const fingerprintOf = ({ calm, singles, subject, tally }: Searcher): string =>
+  JSON.stringify([calm.run.digest, singles, subject.menus, tally.found === null]);
+
+/** Differs between two processes of one machine if a source file was saved meanwhile. */
+export const stampsOf = (module: string): string => JSON.stringify([...sourcesOf(module)]);

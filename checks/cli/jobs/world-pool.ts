@@ -4,10 +4,9 @@ import { shownFiles } from "../../base/host/paths.ts";
 import type { JobRunner } from "../../sim/search/simulate.ts";
 import type { Tally } from "../../sim/search/tally.ts";
 import type { LoadedWorld } from "../input/load-world.ts";
-import { sourcesOf } from "../input/module-files.ts";
 import { OrderedPool, type TaskStatus } from "./ordered-pool.ts";
 import { jobsOf, startWorker, type Worker } from "./start-worker.ts";
-import { fingerprintOf } from "./world-fingerprint.ts";
+import { fingerprintOf, stampsOf } from "./world-fingerprint.ts";
 
 /** The seconds after which workers are forked. A shorter search would end before they start. */
 const WORKER_DELAY = 1;
@@ -17,14 +16,14 @@ export const worldRunnerFor = (
   requested: number | undefined,
   { module, exported }: LoadedWorld,
 ): JobRunner => {
-  const [forkAt, sources] = [host.now() + WORKER_DELAY, sourcesOf(module)];
+  const [forkAt, stamps] = [host.now() + WORKER_DELAY, stampsOf(module)];
   return (jobs, searcher, afterRun) => {
     const { settings } = searcher.subject;
-    const expected = fingerprintOf(searcher, sources);
+    const expected = fingerprintOf(searcher);
     const prepare = async (worker: Worker): Promise<boolean> => {
       if ((await worker.started).kind !== "ready") return false;
       const reply = await worker.run({ kind: "prepare", settings });
-      return reply.kind === "prepared" && reply.fingerprint === expected;
+      return reply.kind === "prepared" && reply.fingerprint === expected && reply.stamps === stamps;
     };
     const pool = new OrderedPool<Tally>({
       count: jobs.length,

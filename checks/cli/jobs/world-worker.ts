@@ -4,10 +4,9 @@ import { shownFiles } from "../../base/host/paths.ts";
 import { Searcher } from "../../sim/search/searcher.ts";
 import { inSession } from "../../sim/session.ts";
 import { loadWorld } from "../input/load-world.ts";
-import { sourcesOf } from "../input/module-files.ts";
 import type { JobRequest, PrepareRequest } from "./messages.ts";
 import { attachToParent, quietly, send } from "./worker-process.ts";
-import { fingerprintOf } from "./world-fingerprint.ts";
+import { fingerprintOf, stampsOf } from "./world-fingerprint.ts";
 
 attachToParent();
 const [, , module = "", exported] = process.argv;
@@ -18,7 +17,7 @@ const [{ settings }] = (await once(process, "message")) as [PrepareRequest];
 const requests = on(process, "message") as AsyncIterable<[JobRequest]>;
 await inSession(async () => {
   const searcher = await Searcher.start(world, settings);
-  send({ kind: "prepared", fingerprint: fingerprintOf(searcher, sourcesOf(module)) });
+  send({ kind: "prepared", fingerprint: fingerprintOf(searcher), stamps: stampsOf(module) });
   for await (const [{ job }] of requests) {
     // The parent kills a worker whose job it no longer needs.
     const tally = await searcher.run(job, () => null);

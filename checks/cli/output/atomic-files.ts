@@ -14,7 +14,7 @@ import {
 import { basename, dirname, join } from "node:path";
 
 /** Creates a file. @throws Error if it exists, or cannot be written completely */
-export const createFile = (file: string, text: string): void => {
+export const createFile = (file: string, text: string | Uint8Array): void => {
   const opened = openSync(file, "wx");
   try {
     try {

@@ -35,8 +35,9 @@ export const drawingIn = (file: string, force: boolean): Drawing => {
   };
 };
 
-const whyNotDrawn = ({ problem, method, states }: CheckReport): string => {
-  if (problem !== null) return "no state graph: the model is invalid";
+const whyNotDrawn = ({ verdict, problem, method, states }: CheckReport): string => {
+  if (verdict === "invalid-model") return "no state graph: the model is invalid";
+  if (problem !== null) return `no state graph: ${problem.rule} does not return`;
   if (method === "composition")
     return "no state graph: composition builds none; use --method search";
   if (states === 0) return "no state graph: no state was explored";

@@ -110,10 +110,12 @@ export const compose = async (
  * Lists the top-level calls of OM(m): each command (attack, retreat), with a loyal and a traitorous
  * commander.
  */
-const partsOf = ({ lieutenants, traitors, relays }: Roles, starts: Starts): readonly Part[] => {
+const partsOf = (roles: Roles, starts: Starts): readonly Part[] => {
+  const { lieutenants, traitors, relays, commanderIs } = roles;
   const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {
     const part = (commander: Part["commander"], below: number): readonly Part[] => {
+      if (commander !== (commanderIs ?? commander)) return [];
       const loyal = lieutenants.length - below;
       return loyal < 0 || below < 0 ? [] : [{ commander, loyal, traitors: below, relays, order }];
     };

@@ -18,7 +18,9 @@ import type { Setup } from "./strategy.ts";
  */
 export const rejectUnsupported = (properties: readonly CheckedProperty[]): void => {
   for (const { name, definition } of properties)
-    if (
+    if (definition.forEach !== undefined)
+      throw new UsageError(`property "${name}" cannot be checked by composition: it names a node`);
+    else if (
       !IS_SUPPORTED[KINDS[definition.kind].scope] ||
       definition.observation["history"] !== undefined
     )

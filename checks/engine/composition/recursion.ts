@@ -4,6 +4,7 @@ import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
+import { mayBetray } from "../../model/traitors.ts";
 import { numbers, type Voting } from "./vote-automaton.ts";
 
 /** Returns the model's `recursion` with the selected bug's overrides, or null if it has none. */
@@ -17,6 +18,8 @@ export const refusalOf = (instance: Instance): string | null => {
   const isReplaced = bug?.rules !== undefined || bug?.quorum !== undefined;
   if (isReplaced && bug.recursion === undefined)
     return `the bug ${bugName} replaces rules, but declares no matching recursion`;
+  if (bug?.signatures !== undefined)
+    return `the bug ${bugName} weakens signatures, which composition cannot apply`;
   if (!inRounds) return `${model.name} does not run in synchronous rounds`;
   if (scenario.within !== undefined || scenario.caps !== undefined)
     return `the scenario ${scenarioName} has a state constraint, which composition cannot apply`;
@@ -29,6 +32,8 @@ export interface Roles {
   readonly commander: Node;
   readonly lieutenants: readonly Node[];
   readonly traitors: number;
+  /** Whether the commander is a traitor, if the model confines traitors to roles. */
+  readonly commanderIs?: "loyal" | "traitor";
   readonly relays: number;
 }
 
@@ -49,8 +54,10 @@ export const rolesOf = (instance: Instance): Roles => {
     throw mismatch("lieutenants", "no nodes but these and the commander", stranger.id);
   const relays = callRecursion("relays", () => recursion.relays(instance.parameters));
   if (!isCount(relays)) throw mismatch("relays", "a whole number from 0 on", print(relays));
-  const { traitors } = instance;
-  return { recursion, commander: commanders[0]!, lieutenants, traitors, relays };
+  const { traitors, confinement } = instance;
+  const roles = { recursion, commander: commanders[0]!, lieutenants, traitors, relays };
+  if (confinement === null) return roles;
+  return { ...roles, commanderIs: mayBetray(instance, recursion.commander) ? "traitor" : "loyal" };
 };
 
 const validateNames = ({ model }: Instance, recursion: Recursion): void => {

@@ -3,6 +3,8 @@
 interface Size {
   readonly nodes: number;
   readonly traitors: number;
+  /** Whether the commander is a traitor. By default both cases count. */
+  readonly commanderIs?: "loyal" | "traitor";
   readonly relays: number;
   /** The number of distinct orders that a commander can give. */
   readonly orders: number;
@@ -12,9 +14,10 @@ interface Size {
  * Returns the number of assignments of orders to the traitors' messages to loyal nodes, over all
  * sets of traitors and all orders of a loyal commander. `Infinity` beyond the range of a double.
  */
-export const strategiesOf = ({ nodes, traitors, relays, orders }: Size): number => {
+export const strategiesOf = ({ nodes, traitors, commanderIs, relays, orders }: Size): number => {
   const lieutenants = nodes - 1;
   const count = (commander: "loyal" | "traitor", below: number): number => {
+    if (commander !== (commanderIs ?? commander)) return 0;
     const coalitions = choose(lieutenants, below);
     if (coalitions === 0) return 0;
     return coalitions * orders ** slotsOf(commander, lieutenants - below, below, relays);

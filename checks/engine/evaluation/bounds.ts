@@ -1,8 +1,12 @@
 /** The state constraint (`within` and `caps`): states that violate it are not expanded. */
+import { OutOfMemory } from "../../base/errors.ts";
 import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { InFlightLimits } from "./in-flight-limits.ts";
 import { View } from "./view.ts";
+
+/** V8 aborts the process when an array grows much beyond this length. */
+const MAX_OUTSIDE = 10 ** 8;
 
 export class Bounds {
   /** The indices of the states that violate the state constraint, ascending. */
@@ -28,6 +32,8 @@ export class Bounds {
     const recalled = this.#within?.recall(store, first, store.size);
     for (let row = first; row < store.size; row++)
       if (!this.#isInside(store, row, recalled?.[row - first] ?? -1)) this.outside.push(row);
+    if (this.outside.length > MAX_OUTSIDE)
+      throw new OutOfMemory("too many states outside the bounds");
   }
 
   /** @param known the memoised result of `within`; negative if there is none. */

@@ -47,7 +47,12 @@ export class InFlightLimits {
     return this.#count(all.filter((envelope) => !traitors.has(envelopes.sender(envelope))));
   }
 
-  #count(envelopes: Int32Array): number {
+  /** Copies of a message may differ in age. A notice of a broken connection is not in flight. */
+  #count(inbox: Int32Array): number {
+    const table = this.#tables.envelopes;
+    const envelopes = inbox
+      .filter((one) => !table.isNotice(one))
+      .map((one) => (table.age(one) === 0 ? one : table.aged(one, 0)));
     const copies = new Map<number, number>();
     for (const envelope of envelopes) copies.set(envelope, (copies.get(envelope) ?? 0) + 1);
     return Math.max(0, ...copies.values()) > this.#copies ? Infinity : envelopes.length;

@@ -28,6 +28,8 @@ export class ObservedClasses {
   readonly moves: readonly (readonly number[])[];
   /** By projection and class: the id of the observed value. */
   readonly values: readonly number[][];
+  /** By projection and class: one of its inputs. */
+  readonly inputs: readonly number[][];
   /** By generator, projection and class: the class of the image, or `UNKNOWN`. */
   readonly images: readonly (readonly number[][])[];
   /**
@@ -51,6 +53,7 @@ export class ObservedClasses {
       columns.map((column) => columns.indexOf(permutation[column] ?? column)),
     );
     this.values = columns.map(() => []);
+    this.inputs = columns.map(() => []);
     this.placements = columns.map(() => []);
     this.images = symmetry.generators.map(() => columns.map(() => []));
     this.#ofInput = columns.map(() => new Map());
@@ -122,6 +125,7 @@ export class ObservedClasses {
     const [classes, key] = [this.#ofName[at]!, name ?? `${value}`];
     if (!classes.has(key)) {
       classes.set(key, this.values[at]!.push(value) - 1);
+      this.inputs[at]!.push(input);
       this.placements[at]!.push(null);
       for (const images of this.images) images[at]!.push(UNKNOWN);
     }

@@ -4,6 +4,7 @@
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { rearrange } from "../../base/arrangements.ts";
+import type { Entry } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";
 import { colouringOf, type Permutation } from "../../model/permutations.ts";
@@ -30,13 +31,13 @@ export const observedIn = (
   const plain = projectObservation(tables, observation, predicates, symmetry !== null);
   if (symmetry === null) return plain;
   const classes = new ObservedClasses(symmetry, plain.projections);
+  const orbits = new Orbits({ instance, symmetry, classes, plain, predicates });
   const projections = plain.projections.map(
     ({ column }, at) =>
       new Projection(column, (_, id) =>
-        classes.classOf(at, column < cells.length ? standingOf(tables, column, id) : id),
+        orbits.classOf(at, column < cells.length ? standingOf(tables, column, id) : id),
       ),
   );
-  const orbits = new Orbits({ instance, symmetry, classes, plain, predicates });
   return { projections, holding: (...states) => orbits.holding(states) };
 };
 
@@ -61,15 +62,43 @@ class Orbits {
 
   /** For each projection, the first of those whose nodes are interchangeable with its own. */
   readonly #starts: readonly number[];
+  /** The index of `#repeat` among the verification's `evaluations`. */
+  readonly #number: number;
 
   constructor(sources: Sources) {
     const ofNodes = colouringOf(sources.instance);
     const colours = sources.plain.projections.map(({ column }) => ofNodes[column] ?? column);
     this.#sources = sources;
     this.#starts = colours.map((colour) => colours.indexOf(colour));
+    this.#number = sources.symmetry.verification.evaluations.push((one) => this.#repeat(one)) - 1;
+  }
+
+  classOf(at: number, input: number): number {
+    const { symmetry, classes } = this.#sources;
+    return symmetry.verification.charged(
+      () => classes.classOf(at, input),
+      () => [this.#number, 0, at, input],
+    );
   }
 
   holding(states: readonly (readonly number[])[]): number {
+    const { symmetry, classes } = this.#sources;
+    const inputsOf = (ids: readonly number[]) => ids.map((id, at) => classes.inputs[at]![id]!);
+    return symmetry.verification.charged(
+      () => this.#holding(states),
+      () => [this.#number, states.length, ...states.flatMap(inputsOf)],
+    );
+  }
+
+  /** @param entry the number of states, then their inputs; or 0, then the arguments of `classOf`. */
+  #repeat([count, ...inputs]: Entry): void {
+    const { classes } = this.#sources;
+    if (count === 0) return void classes.classOf(inputs[0]!, inputs[1]!);
+    const next = () => this.#starts.map((_, at) => classes.classOf(at, inputs.shift()!));
+    this.#holding(Array.from({ length: count! }, next));
+  }
+
+  #holding(states: readonly (readonly number[])[]): number {
     const tuple = states.length === 1 ? states[0]! : states.flat();
     if (this.#values.length !== states.length) {
       [this.#tuple, this.#image] = [Int32Array.from(tuple), Int32Array.from(tuple)];

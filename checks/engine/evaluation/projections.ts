@@ -6,13 +6,12 @@ import type {
   Standing,
 } from "../../../models/language/protocol.ts";
 import { guardedContext } from "../../model/misspelt-reads.ts";
-import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
+import { attempt, InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Tables } from "../states/tables.ts";
 import { evaluateOnce, evaluatePredicate, type ObserveFunction } from "../../model/predicate.ts";
 import { readBy, textOf, type Seen } from "../../model/observed.ts";
-import { attempt } from "../transitions/offers.ts";
 
 /** The placeholder for a traitor's observed value, which is hidden from properties. */
 export const ABSENT: Observed = Object.freeze({ absent: true });
@@ -21,7 +20,7 @@ export class Projection {
   /** The index of the state-vector component that is observed: a node or the history variable. */
   readonly column: number;
   /** Memo: id of a state component -> id of the value that properties see; -1 if not computed. */
-  ids = new Int32Array(64).fill(-1);
+  ids: Int32Array = new Int32Array(64).fill(-1);
   /** The values that properties see of this state component, by intern id. */
   readonly values: Observed[] = [];
   readonly #numbers = new Map<string, number>();

@@ -49,6 +49,11 @@ export class PropertyChecker {
     }
   }
 
+  /** Whether an initial state violates a refinement. */
+  byStart(columns: readonly number[]): boolean {
+    return this.property.refinement !== undefined && !this.#predicate.holds(columns);
+  }
+
   /** Whether a transition violates the property. */
   byStep(before: readonly number[], after: readonly number[]): boolean {
     return this.isActionProperty && !this.#predicate.holds(before, after);

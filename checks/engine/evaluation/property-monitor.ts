@@ -2,7 +2,7 @@
 import type { Observation } from "../../../models/language/protocol.ts";
 import { BATCH } from "../store/batch.ts";
 import { columnsAt } from "../store/layout.ts";
-import type { Observer } from "../memos/observer.ts";
+import type { Observer, SharedProjection } from "../memos/observer.ts";
 import type { Arrivals, Store } from "../store/store.ts";
 import { isDeadlock } from "../states/deadlock.ts";
 import type { Tables } from "../states/tables.ts";
@@ -13,6 +13,7 @@ import {
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
 import type { Predicate } from "./projections.ts";
+import { PropertyChecker } from "./property-checker.ts";
 import { StepView } from "./step-view.ts";
 import { MAX_PREDICATES, View } from "./view.ts";
 
@@ -22,6 +23,10 @@ export interface Settlement {
   /** For an action property, the target state of the violating transition; otherwise null. */
   readonly after: readonly number[] | null;
 }
+
+/** Whether a refinement is violated by an initial state, rather than by a step. */
+export const isAtStart = ({ refinement }: CheckedProperty, { after }: Settlement): boolean =>
+  refinement !== undefined && after === null;
 
 /**
  * Properties that read the same projection of the state, with bit masks of those that have no
@@ -81,6 +86,24 @@ export class PropertyMonitor implements Observer {
   /** Whether a property that determines the verdict is violated, so that the search may stop. */
   get hasSeenEnough(): boolean {
     return [...this.settled.keys()].some((property) => property.decides && isViolation(property));
+  }
+
+  shareSteps(): readonly (readonly SharedProjection[])[] {
+    return this.#steps.map(({ view }) => view.share());
+  }
+
+  /** Checks the initial states against refinements. */
+  started(store: Store): void {
+    for (const group of this.#steps)
+      for (const [bit, property] of group.properties.entries()) {
+        if (property.refinement === undefined) continue;
+        const checker = new PropertyChecker(this.#tables, property);
+        let row = 0;
+        while (row < store.size && !checker.byStart(store.columns(row))) row++;
+        if (row === store.size) continue;
+        group.violable &= ~(1 << bit);
+        this.settled.set(property, { row, after: null });
+      }
   }
 
   /**
@@ -177,7 +200,18 @@ export class PropertyMonitor implements Observer {
   retracted(row: number): void {
     for (const [property, settled] of this.settled)
       if (BY_EXPANSION[propertyScope(property)] && settled.row >= row)
-        this.settled.delete(property);
+        if (!isAtStart(property, settled)) this.settled.delete(property);
+  }
+
+  /** Settles a property as it was at a checkpoint. */
+  restore(property: CheckedProperty, settlement: Settlement): void {
+    for (const group of [...this.#groups, ...this.#steps]) {
+      const bit = group.properties.indexOf(property);
+      if (bit < 0) continue;
+      if ("meetable" in group) this.#settle(group, 1 << bit, settlement.row);
+      else group.violable &= ~(1 << bit);
+    }
+    this.settled.set(property, settlement);
   }
 
   #settle(group: Group, bits: number, row: number): void {

@@ -52,7 +52,7 @@ export class StateChecker {
       .filter(
         (one) =>
           one.byState(columns, isOutside, () => mayEndIn(this.#tables, columns, moves)) ||
-          (before !== null && one.byStep(before, columns)),
+          (before === null ? one.byStart(columns) : one.byStep(before, columns)),
       )
       .map(({ property }) => property);
   }

@@ -5,6 +5,8 @@
 import type { Observation } from "../../../models/language/protocol.ts";
 import type { Layout } from "../store/layout.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import { shared } from "../../base/memory/sharing.ts";
+import type { SharedProjection } from "../memos/observer.ts";
 import type { Arrivals, Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
 import { observedIn } from "./orbits.ts";
@@ -49,6 +51,13 @@ export class StepView {
         changes[at]! |= (one ^ other) | (one >> 31);
       }
     }
+  }
+
+  share(): readonly SharedProjection[] {
+    return this.#projections.map((one) => ({
+      column: one.column,
+      ids: (one.ids = shared(one.ids)),
+    }));
   }
 
   /** Interns the tuple of values that the predicates read in the packed state at offset `base`. */

@@ -2,11 +2,13 @@
  * Expands stored states in BFS order, and inserts their successors in batches. Repacks all states
  * when a state component outgrows its bit width, and stops at limits.
  */
-import type { Batch } from "../store/batch.ts";
+import { BATCH, type Batch } from "../store/batch.ts";
 import { Columns } from "../states/columns.ts";
 import { hashRow } from "../../base/memory/hash.ts";
-import { packInto } from "../store/layout.ts";
+import { packInto, type Layout } from "../store/layout.ts";
+import type { Lookahead } from "./lookahead.ts";
 import type { Observer } from "../memos/observer.ts";
+import type { RowCounts } from "./row-counts.ts";
 import type { RowStepper } from "./row-stepper.ts";
 import { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
@@ -41,6 +43,7 @@ export class Expander {
   continuesAtLimit = false;
   /** Whether the state limit has rejected a new state. */
   refused = false;
+  lookahead: Lookahead | null = null;
 
   readonly #columns: Columns;
   readonly #observers: readonly Observer[];
@@ -60,6 +63,7 @@ export class Expander {
     },
     flush: (row: number): boolean => {
       if (!this.#flush(row)) return false;
+      if (this.#isNearLimit) this.#pace.shouldPause = true;
       this.#mustRetry = !this.#walker.canResume();
       return !this.#mustRetry;
     },
@@ -86,6 +90,21 @@ export class Expander {
     return this.#batch.generated;
   }
 
+  get counts(): RowCounts {
+    return this.#walker.counts;
+  }
+
+  get stepper(): RowStepper {
+    return this.#stepper;
+  }
+
+  /** Prepares the empty store for the states of a checkpoint. */
+  restore(layout: Layout, generated: number): void {
+    this.store.repack(layout);
+    this.#walker.adopt();
+    this.#batch.generated = generated;
+  }
+
   /** Stores an initial state, which has no parent. */
   addInitial(columns: readonly number[]): void {
     this.widen();
@@ -101,8 +120,7 @@ export class Expander {
 
   /**
    * Expands the states `from..to - 1`. Returns the first unexpanded state, and the reason for
-   * stopping. The batch is flushed when it is full or `to` is reached, never on a timer, so the
-   * counts at a limit are deterministic.
+   * stopping.
    */
   expand(from: number, to: number): { row: number; stop: Stop } {
     this.#row = from;
@@ -110,17 +128,37 @@ export class Expander {
     this.#pace.shouldPause = false;
     this.#stepper.reserve();
     while (this.#row < to && this.#stop === null && !this.#pace.shouldPause) {
-      const stretch = Math.min(to, (this.#row | (ROWS_APART - 1)) + 1);
-      const row = this.#walker.rows(this.#row, stretch);
-      if (this.#stop !== "limit") this.#row = row;
-      if ((this.#stepper.hasOverflowed || this.#mustRetry) && this.#stop === null) this.#retry();
-      else if (this.#row < to) this.#isInterrupted();
+      if (!this.#isNearLimit) this.#advance(to);
+      else if (this.#batch.pending > 0) this.#flush(this.#row);
+      else this.#advance(this.#row + 1);
     }
     // A half-expanded state's transitions count as generated, but not towards rule coverage.
     if (this.#stop === "interrupted" && this.#stepper.hasAbandonedRow)
       this.#stepper.retract(this.#row);
     if (this.#row >= to || this.#stop !== null) this.#flush(this.#row);
     return { row: this.#row, stop: this.#stop };
+  }
+
+  /** Expands some states below `to`, or takes their successors from a worker thread. */
+  #advance(to: number): void {
+    const from = this.#row;
+    const own = this.lookahead?.ownUntil(from) ?? (from | (ROWS_APART - 1)) + 1;
+    const row =
+      own > from
+        ? this.#walker.rows(from, Math.min(to, own))
+        : this.lookahead!.take(from, to, this.#batch, this.#pace);
+    if (this.#stop !== "limit") this.#row = row;
+    if (own === row && row === from) this.#flush(row);
+    else if ((this.#stepper.hasOverflowed || this.#mustRetry) && this.#stop === null) this.#retry();
+    else if (row % ROWS_APART === 0) this.#isInterrupted();
+  }
+
+  /**
+   * Whether the next batch could exceed the state limit. Each state then gets a batch to itself, so
+   * that no rule runs beyond the limit, and the result does not depend on where batches end.
+   */
+  get #isNearLimit(): boolean {
+    return this.store.size + BATCH > this.limit && !this.continuesAtLimit;
   }
 
   /** Flushes the pending batch of successors when the search ends between two states. */
@@ -130,6 +168,7 @@ export class Expander {
 
   /** Adds the action counts since the last call to the coverage statistics. */
   addToCoverage(): void {
+    this.lookahead?.recall();
     this.#walker.counts.addToCoverage();
   }
 
@@ -174,15 +213,15 @@ export class Expander {
 
   /**
    * Ends the search at the state whose successor exceeds the state limit, and rolls back the counts
-   * of that state and all later ones.
+   * of that state.
    */
   #refuse(place: number, walked: number): void {
     this.refused = true;
     if (this.continuesAtLimit) return;
     this.#stop = "limit";
     this.#row = this.#batch.origin(place);
-    this.#batch.endBefore(place);
-    for (let row = this.#row; row < walked; row++) this.#stepper.uncount(row);
+    this.#batch.rollBackRow();
+    if (this.#row >= 0 && this.#row < walked) this.#stepper.uncount(this.#row);
     for (const observer of this.#observers) observer.retracted?.(this.#row);
   }
 
@@ -191,7 +230,7 @@ export class Expander {
    */
   #isInterrupted(): boolean {
     if (this.#pacing.interrupted()) this.#stop ??= "interrupted";
-    this.#pace.shouldPause = this.#pacing.sliceOver();
+    this.#pace.shouldPause ||= this.#pacing.sliceOver();
     return this.#stop !== null;
   }
 
@@ -204,6 +243,7 @@ export class Expander {
 
   #repack(): void {
     if (!this.#walker.needsWiderRows) return;
+    this.lookahead?.recall();
     this.store.repack(this.#columns.widerLayout(this.store.layout));
     this.#walker.adopt();
   }

@@ -7,19 +7,13 @@ import { grown } from "../../base/memory/byte-table.ts";
 import { isEnabled } from "../states/enabled.ts";
 import { COUNTER, entriesOf, GATE_COUNTER } from "../store/entries.ts";
 import type { Tables } from "../states/tables.ts";
+import { Counters } from "./counters.ts";
 
-export class RowCounts {
+export class RowCounts extends Counters {
   readonly #tables: Tables;
-  /**
-   * Coverage counters: the number of states that used each memoised list of a node's transitions
-   * (incremented by the search's inner loop) or satisfied each guard.
-   */
-  rows = new Int32Array(64);
-  /** The coverage counters of the guards that hold in the current state, and their number. */
-  #passes = new Int32Array(64);
-  passed = 0;
 
   constructor(tables: Tables) {
+    super();
     this.#tables = tables;
   }
 
@@ -27,22 +21,6 @@ export class RowCounts {
   reserve(): void {
     const { counters } = this.#tables.lists.pool;
     if (counters > this.rows.length) this.rows = grown(this.rows, counters);
-  }
-
-  /**
-   * Records that an action's guard holds; counted for coverage once the state is fully expanded.
-   */
-  pass(counter: number): void {
-    if (this.passed === this.#passes.length) this.#passes = grown(this.#passes, this.passed + 1);
-    this.#passes[this.passed++] = counter;
-  }
-
-  /**
-   * Counts the guards that held in a state for coverage. Call it when the state is fully expanded.
-   */
-  countPasses(): void {
-    for (let at = 0; at < this.passed; at++) this.rows[this.#passes[at]!]!++;
-    this.passed = 0;
   }
 
   /**
@@ -73,6 +51,7 @@ export class RowCounts {
   /** Adds the counters to the coverage statistics, and resets them. */
   addToCoverage(): void {
     const { lists, steps } = this.#tables;
+    this.reserve();
     steps.coverage.add(lists.pool, this.rows, (step) => steps.rule(step));
     this.rows.fill(0);
   }

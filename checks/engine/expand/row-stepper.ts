@@ -1,64 +1,40 @@
 /**
- * What the inner loop delegates: computing transitions that are not memoised yet, and applying an
- * action's effects outside the acting node: on shared state such as fault budgets, the history
- * variable and other inboxes.
+ * The main thread's `Stepper`: it derives what is not memoised yet, and takes joint and global steps.
  */
-import { FORBIDDEN } from "../memos/environment.ts";
+import { FORBIDDEN } from "../memos/gate-memo.ts";
 import type { Batch } from "../store/batch.ts";
 import type { Columns } from "../states/columns.ts";
 import type { RowCounts } from "./row-counts.ts";
 import type { Store } from "../store/store.ts";
+import { isGlobalStepEnabled, takeGlobalStep } from "../states/global-steps.ts";
 import type { Tables } from "../states/tables.ts";
-import {
-  entryLength,
-  GATE,
-  GATE_COUNTER,
-  GATED,
-  JOINT,
-  RECORDED,
-  SENDS_SHIFT,
-} from "../store/entries.ts";
+import { GATE, JOINT } from "../store/entries.ts";
 import { subjectOf } from "../../semantics/actions.ts";
-import { NONE } from "../../semantics/network/events.ts";
-
-/** Sentinel returned instead of an id that does not fit its bit field in the packed state. */
-export const OVERFLOW = -1;
-
-/**
- * The result of applying an action: done, disabled by its guard, or an id outgrew its bit field.
- */
-export const Change = { done: 0, forbidden: 1, overflow: 2 } as const;
-export type Change = (typeof Change)[keyof typeof Change];
+import { Change, OVERFLOW, Stepper, type WalkerParts } from "./stepper.ts";
 
 /** The most transition lists that are derived between two polls of the limits. */
 const LISTS_APART = 64;
 
-interface WalkerParts {
-  readonly store: Store;
-  readonly batch: Batch;
-  readonly counts: RowCounts;
-}
-
-export class RowStepper {
+export class RowStepper extends Stepper {
   readonly #tables: Tables;
   readonly #columns: Columns;
   readonly #store: Store;
   readonly #batch: Batch;
-  /**
-   * Whether an id has outgrown its bit field in the packed states since they were last repacked.
-   */
-  hasOverflowed = false;
   readonly #counts: RowCounts;
   /** Cache of the nodes' local states in the state `#unpacked`, for multi-node atomic steps. */
   readonly #locals: Int32Array;
   #unpacked = -1;
+  /** Cache of one stored state as a vector, for global steps. */
+  #vector: { readonly row: number; readonly columns: readonly number[] } = { row: -1, columns: [] };
   /** Whether the expansion of the latest state was aborted half-way. */
   hasAbandonedRow = false;
   /** The number of rule calls before the latest poll of the limits, and of lists derived since. */
   #runsAtPoll = 0;
   #listsSincePoll = 0;
 
-  constructor(tables: Tables, columns: Columns, { store, batch, counts }: WalkerParts) {
+  constructor(tables: Tables, columns: Columns, parts: WalkerParts<RowCounts>) {
+    super(tables, parts);
+    const { store, batch, counts } = parts;
     this.#tables = tables;
     this.#columns = columns;
     this.#store = store;
@@ -93,7 +69,6 @@ export class RowStepper {
     return true;
   }
 
-  /** Returns the id of the list of messages that traitors can forge for a node in a state. */
   forgeryListNumber(place: number, row: number): number {
     const { lists } = this.#tables;
     const node = lists.columnOf(place);
@@ -115,41 +90,16 @@ export class RowStepper {
     return error;
   }
 
-  /**
-   * Completes the successor state at offset `to` of the batch, in which only the acting node has
-   * changed so far: applies the guarded update of shared state, the history update and the sends.
-   */
-  follow(pool: Int32Array, entry: number, to: number, row: number): Change {
-    // phase: successors
-    const flags = pool[entry]!;
-    if ((flags & JOINT) !== 0) return this.#followJoint(pool, entry, to, row);
-    const { environment, history, steps, sending } = this.#tables;
-    const step = pool[entry + 2]!;
-    if ((flags & GATED) !== 0) {
-      const column = this.#columns.environment;
-      const next = environment.pass(this.#read(to, column), pool[entry + GATE]!);
-      if (next === FORBIDDEN) return Change.forbidden;
-      if (!this.#write(to, column, next)) return Change.overflow;
-      this.#countPass(pool, entry);
-      if (step !== NONE) steps.coverage.fires(steps.rule(step), row);
-    }
-    if ((flags & RECORDED) !== 0) {
-      const column = this.#columns.history;
-      const next = history.after(this.#read(to, column), step);
-      if (!this.#write(to, column, next)) return Change.overflow;
-    }
-    const end = entry + entryLength(flags);
-    for (let at = end - 2 * (flags >>> SENDS_SHIFT); at < end; at += 2) {
-      const receiver = pool[at]!;
-      const next = sending.send(pool[at + 1]!, this.#read(to, receiver));
-      if (!this.#write(to, receiver, next)) return Change.overflow;
-    }
-    return Change.done;
+  protected fires(step: number, row: number): boolean {
+    const { steps } = this.#tables;
+    steps.coverage.fires(steps.rule(step), row);
+    return true;
   }
 
-  #countPass(pool: Int32Array, entry: number): void {
-    this.#batch.generated++;
-    this.#counts.pass(pool[entry + GATE_COUNTER]!);
+  protected followShared(pool: Int32Array, entry: number, to: number, row: number): Change {
+    return (pool[entry]! & JOINT) === 0
+      ? this.#followGlobal(pool, entry, to, row)
+      : this.#followJoint(pool, entry, to, row);
   }
 
   /** Applies a joint (multi-node atomic) step to its nodes and to the receivers of its messages. */
@@ -160,27 +110,43 @@ export class RowStepper {
     // A multi-node atomic step consumes its budget only if all its nodes can take the step.
     const effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
     if (effect === null) return Change.forbidden;
-    const passed = environment.pass(this.#read(to, shared), pool[entry + GATE]!);
+    const passed = environment.pass(this.read(to, shared), pool[entry + GATE]!);
     if (passed === FORBIDDEN) return Change.forbidden;
-    const traitors = coalitions[cells[0]!.coalition(this.#read(to, 0))]!;
+    const traitors = coalitions[cells[0]!.coalition(this.read(to, 0))]!;
     const { nodes } = effect.step;
     for (let at = 0; at < nodes.length; at++) {
       const table = cells[nodes[at]!]!;
-      const cell = this.#read(to, nodes[at]!);
+      const cell = this.read(to, nodes[at]!);
       const next = table.next(cell, effect.after[at]!, table.inbox(cell));
-      if (!this.#write(to, nodes[at]!, next)) return Change.overflow;
+      if (!this.write(to, nodes[at]!, next)) return Change.overflow;
     }
     const learnt = environment.learn(passed, learning.from(traitors, effect.sends));
-    if (!this.#write(to, shared, learnt)) return Change.overflow;
+    if (!this.write(to, shared, learnt)) return Change.overflow;
     for (const envelope of effect.sends) {
       const receiver = this.#tables.envelopes.receiver(envelope);
-      const next = sending.send(envelope, this.#read(to, receiver));
-      if (!this.#write(to, receiver, next)) return Change.overflow;
+      const next = sending.send(envelope, this.read(to, receiver));
+      if (!this.write(to, receiver, next)) return Change.overflow;
     }
-    const recorded = history.afterJoint(this.#read(to, past), effect);
-    if (!this.#write(to, past, recorded)) return Change.overflow;
-    this.#countPass(pool, entry);
+    const recorded = history.afterJoint(this.read(to, past), effect);
+    if (!this.write(to, past, recorded)) return Change.overflow;
+    this.countPass(pool, entry);
     steps.coverage.firesJointly(subjectOf(pool[entry + 3]!), row);
+    return Change.done;
+  }
+
+  /** Applies an action that changes several nodes but runs no rule. */
+  #followGlobal(pool: Int32Array, entry: number, to: number, row: number): Change {
+    // phase: other
+    const tables = this.#tables;
+    const [action, gate] = [pool[entry + 3]!, pool[entry + GATE]!];
+    const shared = this.#columns.environment;
+    if (this.#vector.row !== row) this.#vector = { row, columns: this.#store.columns(row) };
+    const from = this.#vector.columns;
+    if (!isGlobalStepEnabled(tables, from, action)) return Change.forbidden;
+    const next = from.with(shared, tables.environment.pass(from[shared]!, gate));
+    takeGlobalStep(tables, next, action);
+    if (!next.every((id, column) => this.write(to, column, id))) return Change.overflow;
+    this.countPass(pool, entry);
     return Change.done;
   }
 
@@ -194,7 +160,7 @@ export class RowStepper {
     return this.#locals;
   }
 
-  /** Begins the expansion of a state. Memoised transitions may be evicted only at this point. */
+  /** Transition lists may be evicted only at this point. */
   begin(row: number): void {
     // phase: successors
     this.#batch.begin();
@@ -203,10 +169,6 @@ export class RowStepper {
     if (pool.top > pool.softLimit) pool.growOrEvict(row);
   }
 
-  /**
-   * Rolls back the action coverage counts of a half-expanded state, and returns its index.
-   * @param places how many of the state's memoised lists of transitions were already counted.
-   */
   abandon(row: number, places: number): number {
     this.hasAbandonedRow = true;
     this.#counts.abandon(this.#store.columns(row), places);
@@ -231,23 +193,5 @@ export class RowStepper {
   /** Rolls back the coverage of rules that were first enabled in state `row` or later. */
   retract(row: number): void {
     this.#tables.steps.coverage.retracted(row);
-  }
-
-  #read(to: number, column: number): number {
-    const { word, shift, mask } = this.#store.layout;
-    return (this.#batch.items[to + word[column]!]! >>> shift[column]!) & mask[column]!;
-  }
-
-  /** Sets one bit field of a packed successor state; returns false on overflow. */
-  #write(to: number, column: number, id: number): boolean {
-    const { word, shift, mask } = this.#store.layout;
-    if (id >= mask[column]!) {
-      this.hasOverflowed = true;
-      return false;
-    }
-    const { items } = this.#batch;
-    const place = to + word[column]!;
-    items[place] = (items[place]! & ~(mask[column]! << shift[column]!)) | (id << shift[column]!);
-    return true;
   }
 }

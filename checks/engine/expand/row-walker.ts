@@ -43,7 +43,7 @@ export class RowWalker implements Walk {
     this.stepper = new RowStepper(tables, this.#columns, { store, batch, counts: this.counts });
     const sources: WalkSources = {
       lists: tables.lists,
-      environment: tables.environment,
+      gates: tables.environment.passes,
       store,
       batch,
       counts: this.counts,

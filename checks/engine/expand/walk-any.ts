@@ -2,9 +2,10 @@
  * Generates successors for packed states of any width, directly in the output buffer. It behaves
  * exactly like the two-word version, `walk-two.ts`, and also handles traitors' forged messages.
  */
-import { BATCH, FILTER_BITS } from "../store/batch.ts";
+import { BATCH } from "../store/batch.ts";
 import { hashRow } from "../../base/memory/hash.ts";
-import { Change, OVERFLOW } from "./row-stepper.ts";
+import { FORBIDDEN } from "../memos/gate-memo.ts";
+import { Change, OVERFLOW } from "./stepper.ts";
 import { COUNTER, entryLength, FAULT, GATE, GATED, HEADER } from "../store/entries.ts";
 import type { Walk, WalkSources } from "./walk.ts";
 
@@ -37,7 +38,7 @@ export class WalkAny implements Walk {
    * finished.
    */
   #row(row: number): number {
-    const { lists: memo, environment, store, batch, counts, stepper, pace } = this.#sources;
+    const { lists: memo, gates, store, batch, counts, stepper, pace } = this.#sources;
     const { pool: lists, firstForgeryPlace } = memo;
     const { firsts } = lists;
     const { words, word, shift, mask } = store.layout;
@@ -66,7 +67,7 @@ export class WalkAny implements Walk {
         const entry = at;
         const flags = pool[entry]!;
         at += entryLength(flags);
-        if ((flags & GATED) !== 0 && environment.isKnownShut(now, pool[entry + GATE]!)) continue;
+        if ((flags & GATED) !== 0 && gates.get(now, pool[entry + GATE]!) === FORBIDDEN) continue;
         const to = batch.pending * (words + 2);
         for (let w = 0; w < words; w++) items[to + w] = parent[w]!;
         items[to + word[column]!]! += pool[entry + 1]! << shift[column]!;
@@ -94,9 +95,9 @@ export class WalkAny implements Walk {
   /** Whether a successor hits the cache of recent states. Stores its hash, and caches it. */
   #isRecent(to: number, words: number): boolean {
     // phase: hashing
-    const { items, filter } = this.#sources.batch;
+    const { items, filter, filterBits } = this.#sources.batch;
     const hash = hashRow(items, to, words);
-    const at = (hash >>> (32 - FILTER_BITS)) * words;
+    const at = (hash >>> (32 - filterBits)) * words;
     // Store the hash even for a recently seen state: unless `isFiltering`, it stays in the batch.
     items[to + words] = hash;
     if (isSame(filter, at, items, to, words)) return true;

@@ -3,9 +3,10 @@
  * words stay in local variables; helper functions would force them through memory, so the loop is
  * deliberately long. It behaves exactly like `walk-any.ts`.
  */
-import { BATCH, FILTER_BITS } from "../store/batch.ts";
+import { BATCH } from "../store/batch.ts";
 import { hashTwo } from "../../base/memory/hash.ts";
-import { Change, OVERFLOW } from "./row-stepper.ts";
+import { FORBIDDEN } from "../memos/gate-memo.ts";
+import { Change, OVERFLOW } from "./stepper.ts";
 import { COUNTER, entryLength, FAULT, GATE, GATED, HEADER } from "../store/entries.ts";
 import type { Walk, WalkSources } from "./walk.ts";
 
@@ -18,10 +19,11 @@ export class WalkTwo implements Walk {
 
   rows(from: number, to: number): number {
     // phase: successors
-    const { lists, environment, store, batch, counts, stepper, pace } = this.#sources;
+    const { lists, gates, store, batch, counts, stepper, pace } = this.#sources;
     const { firsts } = lists.pool;
     const { word, shift, mask } = store.layout;
     const { items, filter, isFiltering, dropsLoops, isRecent, flags: entryFlags } = batch;
+    const filterShift = 32 - batch.filterBits;
     const places = firsts.length;
     const shared = word.length - 2;
     let { starts, words: pool } = lists.pool;
@@ -60,7 +62,7 @@ export class WalkTwo implements Walk {
           let n1 = (w1 + (delta & inSecond)) | 0;
           at += entryLength(flags);
           if (flags !== 0) {
-            if ((flags & GATED) !== 0 && environment.isKnownShut(now, pool[entry + GATE]!))
+            if ((flags & GATED) !== 0 && gates.get(now, pool[entry + GATE]!) === FORBIDDEN)
               continue;
             items[item] = n0;
             items[item + 1] = n1;
@@ -75,7 +77,7 @@ export class WalkTwo implements Walk {
           } else quiet = false;
           // phase: hashing
           const hash = hashTwo(n0, n1);
-          const recent = (hash >>> (32 - FILTER_BITS)) << 1;
+          const recent = (hash >>> filterShift) << 1;
           const isSeen = filter[recent] === n0 && filter[recent + 1] === n1;
           if (!isFiltering) {
             entryFlags[pending] = flags;

@@ -1,6 +1,6 @@
 /**
  * The inner loop of successor generation: iterates over a state's memoised transition lists, and
- * appends the successors to the batch. It runs no protocol code and allocates nothing; `RowStepper`
+ * appends the successors to the batch. It runs no protocol code and allocates nothing; a `Stepper`
  * handles memo misses.
  *
  * Comments such as `phase: hashing` assign lines to phases for the profile of `npm run bench`.
@@ -9,11 +9,11 @@
  * nearly all models have, and `walk-any.ts` for any width, and for traitors with signatures.
  */
 import type { Batch } from "../store/batch.ts";
-import type { Environment } from "../memos/environment.ts";
-import type { RowCounts } from "./row-counts.ts";
-import type { RowStepper } from "./row-stepper.ts";
+import type { GateMemo } from "../memos/gate-memo.ts";
+import type { Counters } from "./counters.ts";
+import type { Stepper } from "./stepper.ts";
+import type { ListPool } from "../store/list-pool.ts";
 import type { Store } from "../store/store.ts";
-import type { TransitionMemo } from "../transitions/transitions.ts";
 
 export interface Walk {
   /**
@@ -24,12 +24,15 @@ export interface Walk {
 }
 
 export interface WalkSources {
-  readonly lists: TransitionMemo;
-  readonly environment: Environment;
+  readonly lists: {
+    readonly pool: Pick<ListPool, "words" | "starts" | "firsts">;
+    readonly firstForgeryPlace: number;
+  };
+  readonly gates: GateMemo;
   readonly store: Store;
   readonly batch: Batch;
-  readonly counts: RowCounts;
-  readonly stepper: RowStepper;
+  readonly counts: Counters;
+  readonly stepper: Stepper;
   readonly pace: Pace;
 }
 

@@ -1,12 +1,13 @@
 /**
  * Checks `alwaysPossible` (AG EF goal in CTL) by backward reachability from the goal states, over
- * all actions except faults. A state that is never reached violates the property.
+ * all actions except faults. A state that is never reached violates the property, unless the
+ * property has a premise that is false there.
  */
 import { FAULT, UNFAIR } from "../store/entries.ts";
-import { View } from "../evaluation/view.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Search } from "../search/search.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
+import { goalAndTrigger } from "./marks.ts";
 import { truncationReason, type LivenessResult } from "./result.ts";
 import { sweep, type IsOver } from "./sweeps.ts";
 import type { FoundStates } from "../search/found.ts";
@@ -20,18 +21,25 @@ const TRUNCATED = 2;
 
 export const checkAlwaysPossible = async (
   { found, tables }: Search,
-  { name, definition }: CheckedProperty,
+  property: CheckedProperty,
   isOver: IsOver,
 ): Promise<LivenessResult> => {
-  const predicate = {
-    name: `property ${name}`,
-    holds: (...seen: readonly object[]) => definition.holds(...seen),
-  };
-  const view = new View(tables, definition.observation, [predicate]);
+  const view = goalAndTrigger(tables, property);
   const marks = new Uint8Array(found.size).fill(TRUNCATED, found.expanded);
+  const hasPremise = "due" in property.definition;
+  let isEverDue = !hasPremise;
   found.eachHolding(view, found.expanded, (row, bits) => {
-    marks[row] = bits * REACHES_GOAL;
+    marks[row] = (bits & 1) * REACHES_GOAL;
+    isEverDue ||= bits > 1 && !found.isOutside(row);
   });
+  if (!isEverDue) return { status: "never-due" };
+  /** The first state that must reach the goal, and is not marked; -1 if there is none. */
+  const firstStuck = (): number => {
+    let row = marks.indexOf(0);
+    if (!hasPremise) return row;
+    while (row >= 0 && found.holding(view, row) <= 1) row = marks.indexOf(0, row + 1);
+    return row;
+  };
   for (const row of found.outside) marks[row] = TRUNCATED;
   const propagateBackwards = (mark: number): Promise<void> =>
     sweep(
@@ -54,7 +62,7 @@ export const checkAlwaysPossible = async (
     );
   await propagateBackwards(REACHES_GOAL);
   // States outside the bounds are marked as truncated, so they never violate the property.
-  if (!marks.includes(0)) return { status: "holds" };
+  if (firstStuck() < 0) return { status: "holds" };
   const blocked = new LimitBlockedActions(tables, false);
   let firstBlocked = -1;
   for (let row = marks.indexOf(0); row >= 0; row = marks.indexOf(0, row + 1))
@@ -65,10 +73,13 @@ export const checkAlwaysPossible = async (
   // Propagate even if no state is marked `TRUNCATED` yet: a search that stopped at a limit leaves
   // edges to states that it never stored.
   await propagateBackwards(TRUNCATED);
-  const row = marks.indexOf(0);
+  const row = firstStuck();
   if (row < 0)
-    return { status: "undecided", reason: truncationReason(found, blocked, firstBlocked) };
-  assertGoalUnreachable(found, row, (one) => found.holding(view, one) === 1);
+    return {
+      status: "undecided",
+      reason: truncationReason(found, blocked, firstBlocked, property),
+    };
+  assertGoalUnreachable(found, row, (one) => (found.holding(view, one) & 1) === 1);
   return { status: "violated", row };
 };
 

@@ -1,8 +1,9 @@
 /** Checks liveness properties and `alwaysPossible` on the state graph, after the search. */
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { singlesOutNode } from "../../model/for-each.ts";
 import type { Search } from "../search/search.ts";
 import { truncationReason, limitedCycleReason, type LivenessResult } from "./result.ts";
-import { findFairComponents } from "./fair-cycles.ts";
+import { Cycles } from "./fair-cycles.ts";
 import { buildLasso } from "./lasso.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
 import { Mark, LivenessMarks } from "./marks.ts";
@@ -18,7 +19,10 @@ export const checkLivenessProperty = async (
   property: CheckedProperty,
   isOver: IsOver,
 ): Promise<LivenessResult> => {
-  const { lossy, countsVotes } = search.tables.instance.scenario;
+  const { instance, symmetry } = search.tables;
+  const { lossy, countsVotes } = instance.scenario;
+  if (symmetry !== null && singlesOutNode(instance.model, property.definition))
+    return inconclusive("symmetric", property, "it is about one node");
   const isPossibility = property.definition.kind === "alwaysPossible";
   const result = await (isPossibility ? checkAlwaysPossible : checkFairRuns)(
     search,
@@ -36,10 +40,8 @@ export const checkLivenessProperty = async (
 const inconclusive = (
   reduction: keyof typeof DEPENDS_ON,
   { name }: CheckedProperty,
-): LivenessResult => {
-  const fallback = { reduction, property: name, reason: DEPENDS_ON[reduction] };
-  return { status: "inconclusive", fallback };
-};
+  reason: string = DEPENDS_ON[reduction],
+): LivenessResult => ({ status: "inconclusive", fallback: { reduction, property: name, reason } });
 
 const DEPENDS_ON = {
   symmetric: "fairness distinguishes symmetric nodes",
@@ -62,11 +64,11 @@ const isPendingAfterTrace = (
 };
 
 /**
- * Checks a liveness property under weak fairness. It is violated if a fair run keeps an obligation
- * pending forever: by stuttering in a state in which no fair action is enabled, or on a fair cycle.
+ * Checks a liveness property. It is violated if a fair run keeps an obligation pending forever: by
+ * stuttering in a state in which no fair action is enabled, or on a fair cycle.
  *
- * The properties have fixed forms (<>P, []<>P, P ~> Q), so marks on states replace the product with
- * a tableau that TLC builds.
+ * The properties have fixed forms (<>P, []<>P, <>[]P, P ~> Q), so marks on states replace the
+ * product with a tableau that TLC builds.
  */
 const checkFairRuns = async (
   search: Search,
@@ -92,28 +94,32 @@ const checkFairRuns = async (
       : { status: "holds" };
 
   const limited = new LimitBlockedActions(tables, true);
-  const components = await findFairComponents(search, marks, limited, isOver);
+  const isBlocked = (row: number): boolean => limited.actions(found.columns(row)).length > 0;
+  const isFailing = (row: number): boolean => !marks.has(row, Mark.holdsForNow);
   const canStutter = (row: number): boolean =>
-    marks.has(row, Mark.canStutter | Mark.obligated) &&
-    limited.actions(found.columns(row)).length === 0;
-  if (marks.find(Mark.canStutter | Mark.obligated, canStutter) >= 0 || components.fair.length > 0) {
-    const lasso = await buildLasso(
-      search,
-      marks,
-      { canStutter, components: components.fair, limited },
-      isOver,
-    );
+    marks.has(row, Mark.canStutter | Mark.obligated) && isFailing(row) && !isBlocked(row);
+  const cycles = new Cycles(
+    search,
+    [...marks.rowsWith(Mark.reachesCycle | Mark.obligated)],
+    isOver,
+  );
+  // An action that only its limit disables counts as enabled: the cycle must not rely on a bound.
+  const components = await cycles.fairComponents({
+    isAccepting: isFailing,
+    alsoEnabled: (row) => limited.classes(found.columns(row)),
+  });
+  if (marks.find(Mark.canStutter | Mark.obligated, canStutter) >= 0 || components.length > 0) {
+    const targets = { canStutter, components, isFailing, limited };
+    const lasso = await buildLasso(search, marks, targets, isOver);
     return { status: "violated", row: lasso.prefix.at(-1)!, lasso };
   }
-  const [loop] = components.limited;
+  const [loop] = await cycles.fairComponents({ isAccepting: isBlocked, alsoEnabled: () => [] }, 1);
   if (loop !== undefined)
     return { status: "undecided", reason: limitedCycleReason(search, limited, loop) };
-  const truncation = [Mark.truncated, Mark.canStutter].find(hasPending);
-  if (truncation !== undefined)
-    return {
-      status: "undecided",
-      reason: truncationReason(found, limited, marks.find(truncation | Mark.obligated)),
-    };
+  const outside = marks.find(Mark.truncated | Mark.obligated);
+  const end = outside >= 0 ? outside : marks.find(Mark.canStutter | Mark.obligated, isBlocked);
+  if (end >= 0)
+    return { status: "undecided", reason: truncationReason(found, limited, end, property) };
   // The `countsVotes` reduction delivers a quorum of votes in one action. A cycle that is unfair to
   // that action may still be fair to each single delivery.
   return tables.instance.scenario.countsVotes === true && hasPending(Mark.reachesCycle)

@@ -3,6 +3,7 @@
  * state in which the obligation stays pending, and a short fair cycle from there.
  */
 import { Interrupted } from "../../base/errors.ts";
+import { isStrong, Starvation } from "../../semantics/fairness.ts";
 import type { NumberedAction } from "../states/path.ts";
 import type { Search } from "../search/search.ts";
 import type { Lasso } from "./result.ts";
@@ -21,19 +22,21 @@ const MAX_STARTS = 16;
 interface LassoTargets {
   /** Whether a fair run may stutter forever in a state. */
   readonly canStutter: (row: number) => boolean;
-  /** The SCCs that contain a fair cycle. */
+  /** Strongly connected sets of states that starve no fairness class. */
   readonly components: readonly (readonly number[])[];
+  /** Whether the goal is false in a state, as it must be in the first state of the cycle. */
+  readonly isFailing: (row: number) => boolean;
   readonly limited: LimitBlockedActions;
 }
 
 export const buildLasso = async (
   search: Search,
   marks: LivenessMarks,
-  { canStutter, components: fair, limited }: LassoTargets,
+  { canStutter, components: fair, isFailing, limited }: LassoTargets,
   isOver: IsOver,
 ): Promise<Lasso> => {
   const loopAt = new Map(fair.flatMap((rows) => rows.map((row) => [row, rows] as const)));
-  const isEnd = (row: number): boolean => loopAt.has(row) || canStutter(row);
+  const isEnd = (row: number): boolean => (loopAt.has(row) && isFailing(row)) || canStutter(row);
   const { ends, parents } = await nearestEnds(search, marks, isEnd, isOver);
   const stuttering = ends.find(canStutter);
   const loops =
@@ -100,8 +103,9 @@ const nearestEnds = async (
 };
 
 /**
- * Builds a weakly fair cycle inside an SCC, greedily: takes the shortest path to a step that serves
- * or disables a starved fairness class until none is starved, then returns to the first state.
+ * Builds a fair cycle inside an SCC, greedily: takes the shortest path to a step that serves a
+ * starved class or disables a weak one, until none is starved, then returns to the first state. The
+ * way back may enable further strong classes.
  */
 const fairCycleFrom = (
   search: Search,
@@ -116,31 +120,29 @@ const fairCycleFrom = (
     known.set(row, steps);
     return steps;
   };
-  const enabledAt = (row: number): ReadonlySet<string> =>
-    new Set([
-      ...stepsAt(row).flatMap(({ enables }) => enables),
-      ...limited.classes(search.found.columns(row)),
-    ]);
+  const enabledAt = (row: number): readonly string[] => [
+    ...stepsAt(row).flatMap(({ enables }) => enables),
+    ...limited.classes(search.found.columns(row)),
+  ];
   const loop: ClassifiedStep[] = [];
-  let starved = [...enabledAt(origin)];
-  let at = origin;
-  const go = (steps: readonly ClassifiedStep[]): void => {
-    for (const step of steps) {
-      const here = enabledAt(step.to);
-      starved = starved.filter((name) => here.has(name) && !step.serves.includes(name));
-      at = step.to;
+  const starvation = new Starvation();
+  starvation.visit({ enabled: enabledAt(origin), served: [] });
+  const go = (gainOf: (step: ClassifiedStep) => number): void => {
+    const stepsInside = (row: number) => stepsAt(row).filter(({ to }) => inside.has(to));
+    for (const step of shortestPath(loop.at(-1)?.to ?? origin, stepsInside, gainOf)) {
+      starvation.visit({ enabled: enabledAt(step.to), served: step.serves });
+      loop.push(step);
     }
-    loop.push(...steps);
   };
-  /** Counts the fairness classes that are still starved after a step. */
-  const starvedAfter = ({ to, serves }: ClassifiedStep): number => {
-    const here = enabledAt(to);
-    return starved.filter((name) => here.has(name) && !serves.includes(name)).length;
+  /** Counts the starved classes that are no longer starved after a step. */
+  const relievedBy = ({ to, serves }: ClassifiedStep): number => {
+    const enabled = enabledAt(to);
+    return starvation.starved.filter(
+      (name) => serves.includes(name) || !(isStrong(name) || enabled.includes(name)),
+    ).length;
   };
-  const pathTo = (gainOf: (step: ClassifiedStep) => number): readonly ClassifiedStep[] =>
-    shortestPath(at, (row) => stepsAt(row).filter(({ to }) => inside.has(to)), gainOf);
-  while (starved.length > 0) go(pathTo((step) => starved.length - starvedAfter(step)));
-  if (at !== origin || loop.length === 0) go(pathTo(({ to }) => (to === origin ? 1 : 0)));
+  while (!starvation.isFair || loop.at(-1)?.to !== origin)
+    go(starvation.isFair ? ({ to }) => Number(to === origin) : relievedBy);
   return loop.map(({ action, number }) => ({ action, number }));
 };
 

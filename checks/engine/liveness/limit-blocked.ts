@@ -2,10 +2,10 @@
  * Finds the timers and multi-node steps that are disabled only by an exhausted action limit. A run
  * that stutters or cycles only for that reason is no counterexample to a liveness property.
  */
-import { InvalidModel } from "../../base/errors.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
 import { actionOf, kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
 import { entriesOf, type ReadEntry } from "../store/entries.ts";
-import { attempt } from "../transitions/offers.ts";
+import { jointGate } from "../transitions/environment-lists.ts";
 import { afterEntry, sendsOf } from "../states/path.ts";
 import { isSame } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
@@ -79,8 +79,9 @@ export class LimitBlockedActions {
   *#jointSteps(columns: readonly number[]): Generator<Action> {
     const { cells, environment, instance } = this.#tables;
     const env = cells.length;
-    for (const [subject, { node, links, budget }] of instance.joint.entries()) {
-      const gate = environment.gate({ open: links, ...(budget >= 0 && { spends: [budget] }) });
+    for (const [subject, step] of instance.joint.entries()) {
+      const { node } = step;
+      const gate = jointGate(environment, step);
       if (!environment.isShutBy(columns[env]!, gate, this.#pools)) continue;
       if (this.#changes(columns, env, { ...JOINT_ENTRY, action: actionOf("joint", subject) }))
         yield { kind: "joint", node, subject };
@@ -118,5 +119,6 @@ const JOINT_ENTRY = {
   gate: null,
   isRecorded: false,
   isJoint: true,
+  isGlobal: false,
   sends: [],
 };

@@ -1,11 +1,13 @@
 /**
  * Marks the states in which the goal of a liveness property is false: whether an obligation is
  * pending in each, and whether a run can cycle or stutter from there without reaching the goal.
+ * No single state meets the goal of `eventuallyAlways`, so for it all states are marked.
  */
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import { View } from "../evaluation/view.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { FoundStates } from "../search/found.ts";
+import type { Tables } from "../states/tables.ts";
 import { sweep, type IsOver } from "./sweeps.ts";
 
 /** Bit flags for a state in which the liveness goal is false. */
@@ -23,7 +25,17 @@ export const Mark = {
   canStutter: 32,
   /** Some successors are unexplored, because of the scenario's bounds or a search limit. */
   truncated: 64,
+  /** For <>[]P: P holds in this state. A violating run must also visit others forever. */
+  holdsForNow: 128,
 } as const;
+
+/** Evaluates a property's goal as bit 0 and, if it has one, its trigger as bit 1. */
+export const goalAndTrigger = (tables: Tables, { name, definition }: CheckedProperty): View => {
+  const predicates = [(...seen: readonly object[]) => definition.holds(...seen)];
+  if ("due" in definition) predicates.push((...seen) => definition.due(...seen));
+  const named = predicates.map((holds) => ({ name: `property ${name}`, holds }));
+  return new View(tables, definition.observation, named);
+};
 
 export class LivenessMarks {
   /** Whether any state triggers the liveness property; if none does, it holds vacuously. */
@@ -40,34 +52,29 @@ export class LivenessMarks {
    */
   constructor(
     found: FoundStates,
-    tables: ConstructorParameters<typeof View>[0],
+    tables: Tables,
     checked: CheckedProperty,
     isPendingAtStart?: boolean,
   ) {
-    const { definition, name } = checked;
+    const { definition } = checked;
     this.#found = found;
     const { traitors, scenario } = tables.instance;
     this.#isSymmetric = tables.symmetry !== null;
     this.#countsSelfLoops = this.#isSymmetric || traitors > 0 || scenario.countsVotes === true;
     this.#marks = new Uint8Array(found.size);
-    const predicates = [(...seen: readonly object[]) => definition.holds(...seen)];
-    if (definition.kind === "leadsTo") predicates.push((...seen) => definition.due(...seen));
-    const view = new View(
-      tables,
-      definition.observation,
-      predicates.map((holds) => ({ name: `property ${name}`, holds })),
-    );
+    const view = goalAndTrigger(tables, checked);
     const triggers = (row: number, bits: number): boolean => {
       if (row < found.starts.length && (isPendingAtStart ?? definition.kind === "eventually"))
         return true;
       if (definition.kind === "eventually") return false;
-      return definition.kind === "infinitelyOften" || (bits & 2) !== 0;
+      return definition.kind !== "leadsTo" || (bits & 2) !== 0;
     };
     found.eachHolding(view, found.size, (row, bits) => {
       const isTrigger = triggers(row, bits);
       this.isEverTriggered ||= isTrigger;
-      if ((bits & 1) === 0)
-        this.#marks[row] = Mark.unmet | Mark.reachesCycle | (isTrigger ? Mark.triggered : 0);
+      const marks = Mark.unmet | Mark.reachesCycle | (isTrigger ? Mark.triggered : 0);
+      if ((bits & 1) === 0) this.#marks[row] = marks;
+      else if (definition.kind === "eventuallyAlways") this.#marks[row] = marks | Mark.holdsForNow;
     });
     for (const row of found.outside) this.#truncate(row);
     for (let row = found.expanded; row < found.size; row++) this.#truncate(row);

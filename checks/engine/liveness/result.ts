@@ -1,4 +1,5 @@
 /** The result of checking one liveness property on the state graph. */
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { NumberedAction } from "../states/path.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { LimitBlockedActions } from "./limit-blocked.ts";
@@ -44,10 +45,16 @@ export const truncationReason = (
   found: FoundStates,
   blocked: LimitBlockedActions,
   row: number,
-): string =>
-  row < 0 || row >= found.expanded || found.isOutside(row)
-    ? "some runs leave the scenario's bounds before reaching the goal"
-    : `some runs end at ${limitsText(blocked.tags(found.columns(row)))} before reaching the goal`;
+  { definition }: CheckedProperty,
+): string => {
+  const end =
+    row < 0 || row >= found.expanded || found.isOutside(row)
+      ? "leave the scenario's bounds"
+      : `end at ${limitsText(blocked.tags(found.columns(row)))}`;
+  return definition.kind === "eventuallyAlways"
+    ? `some runs ${end}, after which the goal may fail again`
+    : `some runs ${end} before reaching the goal`;
+};
 
 /** Explains an undecided result: a cycle is fair only because an action limit is exhausted. */
 export const limitedCycleReason = (

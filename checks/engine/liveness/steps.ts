@@ -1,4 +1,4 @@
-/** Lists the outgoing transitions of a state, labelled with their weak-fairness classes. */
+/** Lists the outgoing transitions of a state, labelled with their fairness classes. */
 import type { Action } from "../../semantics/actions.ts";
 import type { Classes } from "../../semantics/fairness.ts";
 import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
@@ -50,8 +50,9 @@ const idleLieTo = (tables: Tables, columns: readonly number[], node: Node): Acti
   const traitors = traitorsOf(tables, columns);
   const { known } = environment.value(environmentId);
   for (const sender of traitors) {
-    const link = environment.gate({ open: [sender * instance.nodes.length + node.index] });
-    if (!environment.isOpen(environmentId, link)) continue;
+    const open = [sender * instance.nodes.length + node.index];
+    const gate = environment.gate({ open, running: [node.index] });
+    if (!environment.isOpen(environmentId, gate)) continue;
     for (const [tag, { votes, network }] of node.receives.entries()) {
       if (votes !== null) continue;
       const { offers } = adversary.menuOf(node, tag, { sender, round: 0, traitors, known });

@@ -6,6 +6,8 @@
 import { OutOfMemory } from "../../base/errors.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { Inbox } from "../../semantics/network/inbox.ts";
+import { afterBreak, isBroken } from "../../semantics/network/connections.ts";
+import type { Node } from "../../model/instance.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { InboxTable, type ObsoleteFilter } from "./inboxes.ts";
@@ -72,17 +74,17 @@ export class CellTable {
     const packedState = 2 * (local * this.#coalitions + coalition) + (up ? 1 : 0);
     if (packedState > 0x7fff_ffff)
       throw new OutOfMemory("a node has too many states for its table");
-    if (this.#isObsolete === null || inbox === 0) return this.#internAsIs(packedState, inbox);
+    if (this.#isObsolete === null || inbox === 0) return this.internAsIs(packedState, inbox);
     const known = this.#cells.get(packedState, inbox);
     if (known >= 0) return known;
     const kept = this.inboxes.withoutObsolete(inbox, local, this.#isObsolete);
-    const cell = this.#internAsIs(packedState, kept);
+    const cell = this.internAsIs(packedState, kept);
     if (kept !== inbox) this.#cells.set(packedState, inbox, cell);
     return cell;
   }
 
   /** Interns a cell whose inbox has no obsolete message. */
-  #internAsIs(packedState: number, inbox: number): number {
+  internAsIs(packedState: number, inbox: number): number {
     const cell = this.#cells.intern(packedState, inbox, this.#size);
     if (cell < this.#size) return cell;
     this.#size++;
@@ -125,7 +127,19 @@ export class CellTable {
     if (isObsolete && this.#envelopes.kind(envelope) !== "latest") return cell;
     const inbox = this.inboxes.entered(this.inbox(cell), envelope);
     if (isObsolete) return this.next(cell, this.local(cell), inbox, this.isUp(cell));
-    return inbox === this.inbox(cell) ? cell : this.#internAsIs(this.packedState(cell), inbox);
+    return inbox === this.inbox(cell) ? cell : this.internAsIs(this.packedState(cell), inbox);
+  }
+
+  /** Whether the node has yet to reconnect to a peer. */
+  isBroken(cell: number, peer: number): boolean {
+    return isBroken(this.envelopesIn(this.inbox(cell)), peer, this.#envelopes);
+  }
+
+  /** Returns the cell of a node after its connection to a peer breaks. */
+  disconnected(cell: number, node: Node, peer: number): number {
+    if (!this.isUp(cell) && this.#resetsLinks) return cell;
+    const inbox = afterBreak(this.envelopesIn(this.inbox(cell)), node, peer, this.#envelopes);
+    return this.next(cell, this.local(cell), this.internInbox(inbox), this.isUp(cell));
   }
 
   /** Returns the inbox after the message at index `at` is delivered. */

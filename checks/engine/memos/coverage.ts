@@ -27,9 +27,8 @@ export class Coverage implements Observer {
   readonly #times: number[] = [];
   readonly #first: number[] = [];
   readonly #declined: number[] = [];
-  /** Action counts by node and `kindIndexOf`, and each node's kinds in order of first count. */
-  readonly #taken: Float64Array;
-  readonly #firstTaken: readonly number[][];
+  /** Action counts by node and `kindIndexOf`. */
+  readonly #taken: readonly Float64Array[];
   readonly #joint: readonly number[];
 
   constructor({ model, nodes, joint }: Instance) {
@@ -37,8 +36,7 @@ export class Coverage implements Observer {
       for (const tag of Object.keys(table))
         if (!isPreceding(model.vocabulary.roles[role]!, tag)) this.rule(`${role}.${tag}`);
     for (const name of Object.keys(model.joint ?? {})) this.rule(`joint.${name}`);
-    this.#taken = new Float64Array((nodes.length + 1) * ALL_KINDS.length);
-    this.#firstTaken = Array.from({ length: nodes.length + 1 }, () => []);
+    this.#taken = [...nodes, null].map(() => new Float64Array(ALL_KINDS.length));
     this.#joint = joint.map(({ name }) => this.rule(name));
   }
 
@@ -67,8 +65,20 @@ export class Coverage implements Observer {
   /** Resets the counts, before a search is repeated on the same memos. */
   clear(): void {
     this.#times.fill(0);
-    this.#taken.fill(0);
-    for (const kinds of this.#firstTaken) kinds.length = 0;
+    for (const taken of this.#taken) taken.fill(0);
+  }
+
+  /** Sets the counts to what `rules` and `kinds` were at a checkpoint. */
+  restore(
+    rules: readonly RuleCoverage[],
+    kinds: readonly Iterable<readonly [Kind, number]>[],
+  ): void {
+    for (const { rule, times, first, declined } of rules) {
+      const at = this.rule(rule);
+      [this.#times[at], this.#first[at], this.#declined[at]] = [times, first, declined];
+    }
+    for (const [node, taken] of this.#taken.entries())
+      for (const [kind, times] of kinds[node]!) taken[ALL_KINDS.indexOf(kind)] = times;
   }
 
   /** Records that a joint (multi-node) step is enabled in an expanded state. */
@@ -92,11 +102,11 @@ export class Coverage implements Observer {
 
   /** Action counts by kind, for each node; the last entry counts actions that belong to no node. */
   get kinds(): readonly ReadonlyMap<Kind, number>[] {
-    return this.#firstTaken.map((indices, node) => {
+    return this.#taken.map((taken) => {
       const kinds = new Map<Kind, number>();
-      for (const index of indices) {
+      for (const [index, times] of taken.entries()) {
         const kind = ALL_KINDS[index] === "induced" ? "timer" : ALL_KINDS[index]!;
-        kinds.set(kind, (kinds.get(kind) ?? 0) + this.#taken[node * ALL_KINDS.length + index]!);
+        if (times !== 0) kinds.set(kind, (kinds.get(kind) ?? 0) + times);
       }
       return kinds;
     });
@@ -139,9 +149,6 @@ export class Coverage implements Observer {
 
   #count(node: number, action: number, rule: number, times: number): void {
     if (rule >= 0) this.#times[rule]! += times;
-    if (action < 0) return;
-    const at = node * ALL_KINDS.length + kindIndexOf(action);
-    if (this.#taken[at] === 0) this.#firstTaken[node]!.push(kindIndexOf(action));
-    this.#taken[at]! += times;
+    if (action >= 0) this.#taken[node]![kindIndexOf(action)]! += times;
   }
 }

@@ -1,22 +1,15 @@
 /**
  * The environment, or shared state: the part of a global state that belongs to no node. It holds
- * the remaining budgets, the partitioned links, the crashed nodes (if another node's rule can
+ * the remaining budgets, the partitioned links, the paused and crashed nodes (if another node's rule can
  * depend on them), and the signatures that traitors know. Actions test and update it only through
  * gates (guarded updates), so a node's transition list does not depend on it.
  */
 import type { InvalidModel } from "../../base/errors.ts";
-import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import { FORBIDDEN, GateMemo, OPEN, UNKNOWN } from "./gate-memo.ts";
 
 /** Stands for the id of a gate where an action has none. */
 export const NO_GATE = -1;
-
-/** Sentinel returned instead of the next shared state's id when an action's guard is false. */
-export const FORBIDDEN = -1;
-/** Sentinel in the memo table: not computed yet. */
-const UNKNOWN = -2;
-/** Sentinel in the memo table: the guard holds, but the resulting shared state has no id yet. */
-const OPEN = -3;
 
 /**
  * An action's guard on the shared state (budgets, links, crashes), and its update of that state.
@@ -33,6 +26,11 @@ export interface Gate {
   readonly isCut?: number;
   readonly goesDown?: number;
   readonly comesUp?: number;
+  /** Nodes that must not be paused. */
+  readonly running?: readonly number[];
+  readonly pauses?: number;
+  /** A node that must be paused, and no longer is. */
+  readonly resumes?: number;
   /** Links that the action partitions. At least one of them must still be connected. */
   readonly cuts?: readonly number[];
   /** Heals the network partition. At least one link must be partitioned. */
@@ -43,8 +41,9 @@ export interface Gate {
 
 export interface EnvironmentState {
   readonly left: readonly number[];
-  /** Bit sets of the crashed nodes and of the partitioned links. */
+  /** Bit sets of the crashed nodes, the paused nodes and the partitioned links. */
   readonly down: bigint;
+  readonly paused: bigint;
   readonly cut: bigint;
   /** The values signed by loyal nodes that traitors have learnt; see `Knowledge`. */
   readonly known: readonly number[];
@@ -60,11 +59,7 @@ export class Environment {
   /** For each guard, the deferred error of the rule behind it, thrown if the guard ever holds. */
   readonly #errors: (InvalidModel | undefined)[] = [];
   readonly #gateNumbers = new Map<string, number>();
-  /**
-   * Memo for each guarded update: id of the shared state (budgets, links, crashes) -> its next id,
-   * or the sentinel `FORBIDDEN`, `OPEN` or `UNKNOWN`.
-   */
-  readonly #next: Int32Array[] = [];
+  readonly passes: GateMemo = new GateMemo();
   /** Memo of `both`. */
   readonly #combined = new PairMap();
   readonly #spent = new Set<number>();
@@ -81,7 +76,7 @@ export class Environment {
   }
 
   /** The indices of the budgets that some action has consumed at least once. */
-  get spent(): ReadonlySet<number> {
+  get spent(): Set<number> {
     return this.#spent;
   }
 
@@ -123,7 +118,6 @@ export class Environment {
 
   #add(gate: Gate, error: InvalidModel | undefined): number {
     this.#errors.push(error);
-    this.#next.push(new Int32Array(4).fill(UNKNOWN));
     return this.#gates.push(gate) - 1;
   }
 
@@ -138,7 +132,7 @@ export class Environment {
     const { learns = [] } = this.#gates[gate]!;
     const through = throughGate(this.#known[environment]!, this.#gates[gate]!)!;
     const next = this.intern({ ...through, known: learns.reduce(this.#learn, through.known) });
-    this.#next[gate]![environment] = next;
+    this.passes.set(environment, gate, next);
     return next;
   }
 
@@ -152,12 +146,6 @@ export class Environment {
     return this.#lookUp(environment, gate) !== FORBIDDEN;
   }
 
-  /** Whether an action's guard is already known to be false. Only reads the memo. */
-  isKnownShut(environment: number, gate: number): boolean {
-    const table = this.#next[gate]!;
-    return environment < table.length && table[environment] === FORBIDDEN;
-  }
-
   /** Whether an action's guard is false only because one of the given budgets is exhausted. */
   isShutBy(environment: number, gate: number, pools: ReadonlySet<number>): boolean {
     if (this.isOpen(environment, gate)) return false;
@@ -167,8 +155,7 @@ export class Environment {
   }
 
   #lookUp(environment: number, gate: number): number {
-    const table = this.#next[gate]!;
-    const known = environment < table.length ? table[environment]! : UNKNOWN;
+    const known = this.passes.get(environment, gate);
     return known === UNKNOWN ? this.#derive(environment, gate) : known;
   }
 
@@ -176,14 +163,14 @@ export class Environment {
     const isShut = throughGate(this.#known[environment]!, this.#gates[gate]!) === null;
     const error = this.#errors[gate];
     if (!isShut && error !== undefined) throw error;
-    const table = this.#next[gate]!;
-    if (environment >= table.length) this.#next[gate] = grown(table, environment + 1, UNKNOWN);
-    return (this.#next[gate]![environment] = isShut ? FORBIDDEN : OPEN);
+    const next = isShut ? FORBIDDEN : OPEN;
+    this.passes.set(environment, gate, next);
+    return next;
   }
 
   intern(state: EnvironmentState): number {
-    const { left, down, cut, known: signed } = state;
-    const key = `${left.join()} ${down} ${cut} ${signed.join()}`;
+    const { left, down, paused, cut, known: signed } = state;
+    const key = `${left.join()} ${down} ${paused} ${cut} ${signed.join()}`;
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
     this.#numbers.set(key, this.#known.length);
@@ -194,7 +181,8 @@ export class Environment {
 /** Applies a guarded update to budgets, links and crashes; returns null if its guard is false. */
 const throughGate = (now: EnvironmentState, gate: Gate): EnvironmentState | null => {
   const { spends = [], open = [], isUp, goesDown, comesUp, cuts, heals } = gate;
-  if (!hasReason(now, gate)) return null;
+  const paused = pausedAfter(now.paused, gate);
+  if (paused === null || !hasReason(now, gate)) return null;
   if (isUp !== undefined && (now.down & bit(isUp)) !== 0n) return null;
   if ((now.cut & bits(open)) !== 0n) return null;
   if (cuts !== undefined && (now.cut | bits(cuts)) === now.cut) return null;
@@ -204,7 +192,19 @@ const throughGate = (now: EnvironmentState, gate: Gate): EnvironmentState | null
   let { down } = now;
   if (goesDown !== undefined) down |= bit(goesDown);
   if (comesUp !== undefined) down &= ~bit(comesUp);
-  return { ...now, left, down, cut: heals === true ? 0n : now.cut | bits(cuts ?? []) };
+  return { ...now, left, down, paused, cut: heals === true ? 0n : now.cut | bits(cuts ?? []) };
+};
+
+/** Returns null if the guard is false. A crash ends a pause. */
+const pausedAfter = (
+  paused: bigint,
+  { running = [], pauses, resumes, goesDown }: Gate,
+): bigint | null => {
+  if ((paused & bits(running)) !== 0n) return null;
+  if (resumes !== undefined && (paused & bit(resumes)) === 0n) return null;
+  const ends = resumes ?? goesDown;
+  if (ends !== undefined) return paused & ~bit(ends);
+  return pauses === undefined ? paused : paused | bit(pauses);
 };
 
 const hasReason = ({ down, cut }: EnvironmentState, { isDown, isCut }: Gate): boolean => {

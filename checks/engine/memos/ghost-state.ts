@@ -4,6 +4,7 @@
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
+import type { Entry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { SAMPLE_SIZE, Sample } from "./sample.ts";
@@ -32,7 +33,9 @@ interface Recording {
 }
 
 /** Interns history values; id 0 is the initial value, and the only one if nothing is recorded. */
-export class History {
+export class History implements Journalled {
+  /** An entry has the old value, a step or the complement of a joint effect, and the new value. */
+  onEntry: Journalled["onEntry"] = null;
   /**
    * Called when an update of the history variable is first memoised, with the id of the old value,
    * the step, and the id of the new value.
@@ -41,7 +44,8 @@ export class History {
   readonly #instance: Instance;
   readonly #steps: StepMemo;
   readonly #codec: Codec | null;
-  readonly #known = new ByteTable();
+  /** The canonical bytes of the values. */
+  readonly known = new ByteTable();
   /**
    * Cache of the history variable's decoded values, since updates often start from the same one.
    */
@@ -72,7 +76,7 @@ export class History {
       kept ? instance.joint.filter((step) => isJointStepRecorded(instance, step)) : [],
     );
     const initial = instance.model.history?.initial;
-    this.#known.intern(
+    this.known.intern(
       this.#codec === null || initial === undefined
         ? new Uint8Array(0)
         : insideSchema("initial", { rule: "history" }, () => this.#codec!.encode(initial)),
@@ -85,7 +89,7 @@ export class History {
   }
 
   get size(): number {
-    return this.#known.size;
+    return this.known.size;
   }
 
   /** Whether a step may change the history variable. */
@@ -98,7 +102,7 @@ export class History {
   value(history: number): object {
     const known = this.#values.get(history);
     if (known !== undefined) return known;
-    const value = deepFreeze(this.#codec!.decode(this.#known.get(history)) as object);
+    const value = deepFreeze(this.#codec!.decode(this.known.get(history)) as object);
     if (this.#values.size === KEPT_VALUES) this.#values.clear();
     this.#values.set(history, value);
     return value;
@@ -106,13 +110,13 @@ export class History {
 
   /** Interns a value of the history variable, such as that at the end of a replayed trace. */
   intern(value: object): number {
-    return this.#known.intern(this.#codec!.encode(value));
+    return this.known.intern(this.#codec!.encode(value));
   }
 
   /** Interns the image of a value of the history variable under a permutation of the nodes. */
   internPermuted(history: number, to: readonly number[]): number {
     if (this.#codec === null) return history;
-    return this.#known.intern(this.#codec.permuted(this.#known.get(history), to));
+    return this.known.intern(this.#codec.permuted(this.known.get(history), to));
   }
 
   /** Returns the id of the history variable's value after a step. @throws InvalidModel */
@@ -121,13 +125,28 @@ export class History {
     return known >= 0 ? known : this.#memoise(history, step);
   }
 
+  /** Returns the memo of `after` for other threads. */
+  share(): Int32Array {
+    return this.#next.share();
+  }
+
   #memoise(history: number, step: number): number {
     const next = this.#record(history, step);
     if (this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
-    this.#next.set(history, step, next);
-    if (this.#sample.takesNext()) this.#sample.keep({ history, step, next });
+    this.#add(history, step, next);
     this.onInput?.(history, step, next);
     return next;
+  }
+
+  restore([history, step, next]: Entry): void {
+    this.#add(history!, step!, next!);
+  }
+
+  #add(history: number, step: number, next: number): void {
+    this.onEntry?.([history, step, next]);
+    if (step < 0) return this.#nextJoint.set(history, ~step, next);
+    this.#next.set(history, step, next);
+    if (this.#sample.takesNext()) this.#sample.keep({ history, step, next });
   }
 
   /** Returns the history variable's value id after a multi-node step. @throws InvalidModel */
@@ -136,7 +155,7 @@ export class History {
     const known = this.#nextJoint.get(history, effect.id);
     if (known >= 0) return known;
     const next = this.#recordJointly(history, effect);
-    this.#nextJoint.set(history, effect.id, next);
+    this.#add(history, ~effect.id, next);
     this.onInput?.(history, effect, next);
     return next;
   }
@@ -188,7 +207,7 @@ export class History {
     const past = this.value(history);
     const next = callModel(() => record(past), place);
     if (next === past) return history;
-    return insideSchema("history", place, () => this.#known.intern(this.#codec!.encode(next)));
+    return insideSchema("history", place, () => this.known.intern(this.#codec!.encode(next)));
   }
 
   #recorder(step: number): { name: string; tag: string; recorder: Recorder | undefined } {

@@ -36,6 +36,10 @@ export class InboxTable {
     return this.#internScratch(messages.length, length);
   }
 
+  get size(): number {
+    return this.#lists.size;
+  }
+
   /** Returns the number of messages in an inbox. */
   lengthOf(inbox: number): number {
     return this.#lengths[inbox]!;

@@ -1,5 +1,6 @@
 /** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
 import { InvalidModel } from "../../base/errors.ts";
+import type { Entry, Journalled } from "../../base/journal.ts";
 import { ProjectionMap } from "../../base/memory/projection-map.ts";
 import type { Instance } from "../../model/instance.ts";
 import { applyJointRule } from "../../model/joint-rule.ts";
@@ -43,7 +44,9 @@ interface SampledRun {
   readonly result: JointEffect | null;
 }
 
-export class JointMemo {
+export class JointMemo implements Journalled {
+  /** An entry has a step and local states; if it is enabled, the effect's id, states and sends. */
+  onEntry: Journalled["onEntry"] = null;
   readonly #sources: Sources;
   readonly guards: JointGuards;
   /** The messages sent by multi-node steps that change no local state. */
@@ -86,19 +89,42 @@ export class JointMemo {
     const { nodes } = step;
     for (const node of nodes) if (locals[node]! < 0) return null;
     if (this.guards.isShut(number, locals[step.node]!)) return null;
-    const map = (this.#known[nodes.length] ??= new ProjectionMap(nodes.length));
-    const known = map.get(number, nodes, locals);
+    const known = this.#known[nodes.length]?.get(number, nodes, locals) ?? -1;
     if (known >= 0) return this.#effects[known]!;
     const states = nodes.map((node) => locals[node]!);
     const result = this.#derive(step, states);
-    map.add(number, nodes, locals, result === null ? 0 : this.#effects.push(result) - 1);
+    this.#memoise(number, locals, { step, locals: states, result });
+    this.onInput?.(number, states, result);
+    return result;
+  }
+
+  restore([number, ...rest]: Entry): void {
+    const step = this.#sources.instance.joint[number!]!;
+    const before = rest.splice(0, step.nodes.length);
+    const [id, ...after] = rest.splice(0, 1 + step.nodes.length);
+    const result = id === undefined ? null : { id, step, before, after, sends: rest };
+    const locals = new Int32Array(this.#sources.cells.length);
+    for (const [at, node] of step.nodes.entries()) locals[node] = before[at]!;
+    this.#made = Math.max(this.#made, (id ?? -1) + 1);
+    this.#memoise(number!, locals, { step, locals: before, result });
+  }
+
+  /** @param all the local states of all nodes. */
+  #memoise(number: number, all: Int32Array, run: SampledRun): void {
+    const { step, locals, result } = run;
+    const { nodes } = step;
+    if (result !== null && isEqual(result.after, locals))
+      for (const sent of result.sends) this.bareSends.add(sent);
+    if (this.#sample.takesNext()) this.#sample.keep(run);
+    const map = (this.#known[nodes.length] ??= new ProjectionMap(nodes.length));
+    map.add(number, nodes, all, result === null ? 0 : this.#effects.push(result) - 1);
     if (++this.#size > MAX_KEPT) {
       this.#known = [];
       this.#effects = [null];
       this.#size = 0;
     }
-    this.onInput?.(number, states, result);
-    return result;
+    if (result === null) this.onEntry?.([number, ...locals]);
+    else this.onEntry?.([number, ...locals, result.id, ...result.after, ...result.sends]);
   }
 
   /** Reruns a sample of the memoised calls, to detect nondeterminism. @throws InvalidModel */
@@ -119,9 +145,6 @@ export class JointMemo {
         rule: step.name,
       }),
     );
-    if (result !== null && isEqual(result.after, locals))
-      for (const sent of result.sends) this.bareSends.add(sent);
-    if (this.#sample.takesNext()) this.#sample.keep({ step, locals, result });
     return result;
   }
 

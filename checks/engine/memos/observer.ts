@@ -1,6 +1,12 @@
 /** Callbacks of a search. An observer can end the search, but never affects what is explored. */
 import type { Arrivals, Store } from "../store/store.ts";
 
+/** A memo that another thread can read: id of a state component -> id of what is observed of it. */
+export interface SharedProjection {
+  readonly column: number;
+  readonly ids: Int32Array;
+}
+
 export interface Observer {
   /**
    * Called with each batch of successors before it is stored, including visited states; self-loops
@@ -8,10 +14,17 @@ export interface Observer {
    */
   readonly stepping?: ((store: Store, arrivals: Arrivals) => void) | null;
   /**
+   * Lets worker threads withhold transitions from `stepping`. For each list of projections, it needs
+   * only the first transition between any two different tuples of their values.
+   */
+  shareSteps?(): readonly (readonly SharedProjection[])[];
+  /**
    * Called after new states are stored, from `first` to the end of the store.
    * @param outside all states that violate the scenario's bounds, ascending.
    */
   found?(store: Store, first: number, outside: readonly number[]): void;
+  /** Called when the store holds the initial states; not if the search continues a trace. */
+  started?(store: Store): void;
   /** Called for a quiescent state, which only faults can change. */
   quiescent?(store: Store, row: number): void;
   /**

@@ -4,6 +4,7 @@
  * all local states and messages that the search has seen.
  */
 import { InvalidModel } from "../../base/errors.ts";
+import type { Entry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
 import type { Instance, Message, Node } from "../../model/instance.ts";
@@ -44,7 +45,9 @@ interface Change {
   readonly rule: string;
 }
 
-export class ObsoleteMessages {
+export class ObsoleteMessages implements Journalled {
+  /** An entry has a node, its states before and after a change, and the characters of the rule. */
+  onEntry: Journalled["onEntry"] = null;
   /** Whether any message was dropped as obsolete. */
   hasDropped = false;
   readonly #sources: Sources;
@@ -85,8 +88,16 @@ export class ObsoleteMessages {
    * needs all steps of a node.
    */
   noteJoint(node: number, change: Change): void {
-    if (this.#declarations.length > 0)
-      this.#joint[node]!.set(`${change.before},${change.after}`, change);
+    if (this.filters[node] === null) return;
+    const { before, after, rule } = change;
+    const [changes, key] = [this.#joint[node]!, `${before},${after}`];
+    if (changes.get(key)?.rule === rule) return;
+    changes.set(key, change);
+    this.onEntry?.([node, before, after, ...Array.from(rule, (letter) => letter.codePointAt(0)!)]);
+  }
+
+  restore([node, before, after, ...rule]: Entry): void {
+    this.noteJoint(node!, { before: before!, after: after!, rule: String.fromCodePoint(...rule) });
   }
 
   /**

@@ -47,7 +47,7 @@ const REPEATED_EACH = 2 ** 4;
 export class Repeats {
   runs = 0;
   repeated = 0;
-  #numerous = 0;
+  numerous = 0;
 
   /**
    * Whether to rerun the next call of protocol code, to detect nondeterminism.
@@ -57,7 +57,7 @@ export class Repeats {
    */
   takesNext(isNumerous: boolean): boolean {
     const takes =
-      !isNumerous || this.#numerous++ < ALL_REPEATED || this.#numerous % REPEATED_EACH === 0;
+      !isNumerous || this.numerous++ < ALL_REPEATED || this.numerous % REPEATED_EACH === 0;
     this.runs++;
     if (takes) this.repeated++;
     return takes;

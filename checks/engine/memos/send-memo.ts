@@ -1,15 +1,13 @@
 /** Memo of sends: (message, receiver's state and inbox) -> receiver's next state and inbox. */
 import type { Instance } from "../../model/instance.ts";
-import { grown } from "../../base/memory/byte-table.ts";
+import { SparseTable } from "../../base/memory/sparse-table.ts";
 import type { CellTable } from "./cells.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 
-/**
- * The arrays that memoise sends are indexed by the receiver's (state, inbox) id, up to this bound.
- */
-const DIRECT_CELLS = 2 ** 17;
-/** The maximum total size of the arrays that memoise sends, in words. Other sends use a cache. */
-const DIRECT_WORDS = 2 ** 25;
+/** A node with more cells than this uses most of them only once, so that a cache serves as well. */
+const TABLE_CELLS = 2 ** 17;
+/** The size in words up to which the table of sends grows. */
+const TABLE_WORDS = 2 ** 25 - 2 ** 22;
 const CACHE_BITS = 18;
 
 interface Sources {
@@ -19,11 +17,11 @@ interface Sources {
 }
 
 export class SendMemo {
-  /** Memo of sends, by message and receiver's (state, inbox) id: the next id, or -1 if unknown. */
-  readonly #direct: Int32Array[] = [];
-  #directWords = 0;
+  /** By message and receiver's cell: the next cell. */
+  readonly #table = new SparseTable();
+  #tableCells = TABLE_CELLS;
   /**
-   * Direct-mapped cache for sends that do not fit the per-message memo arrays. Each entry holds
+   * Direct-mapped cache for sends that do not fit the table. Each entry holds
    * message id + 1, then the receiver's (state, inbox) id before and after.
    */
   #cache: Int32Array | null = null;
@@ -35,11 +33,14 @@ export class SendMemo {
 
   /** Returns the id of the receiver's state and inbox after a message is sent to it. */
   send(envelope: number, cell: number): number {
-    if (envelope < this.#direct.length) {
-      const table = this.#direct[envelope]!;
-      if (cell < table.length && table[cell]! >= 0) return table[cell]!;
-    }
-    return this.#memoise(envelope, cell);
+    const known = this.#table.get(envelope, cell);
+    return known >= 0 ? known : this.#memoise(envelope, cell);
+  }
+
+  /** Other threads cannot read the cache, so from now on the table takes the sends to all cells. */
+  share(): Int32Array {
+    this.#tableCells = Infinity;
+    return this.#table.share();
   }
 
   #memoise(envelope: number, cell: number): number {
@@ -47,22 +48,11 @@ export class SendMemo {
     const cells = this.#sources.cells[envelopes.receiver(envelope)]!;
     // Skip the memo in synchronous rounds: with many short-lived messages it would be too sparse.
     if (instance.inRounds) return cells.send(cell, envelope);
-    while (this.#direct.length <= envelope) this.#direct.push(new Int32Array(1 << 4).fill(-1));
-    if (!this.#hasTable(envelope, cell)) return this.#cachedSend(cells, envelope, cell);
-    return (this.#direct[envelope]![cell] = cells.send(cell, envelope));
-  }
-
-  /**
-   * Whether a message's memo table covers a receiver's state id, growing it if the limits allow.
-   */
-  #hasTable(envelope: number, cell: number): boolean {
-    const table = this.#direct[envelope]!;
-    if (cell < table.length) return true;
-    const longer = Math.max(2 * table.length, cell + 1);
-    if (cell >= DIRECT_CELLS || this.#directWords + longer > DIRECT_WORDS) return false;
-    this.#directWords += longer - table.length;
-    this.#direct[envelope] = grown(table, longer, -1);
-    return true;
+    if (cell >= this.#tableCells || this.#table.size > TABLE_WORDS)
+      return this.#cachedSend(cells, envelope, cell);
+    const next = cells.send(cell, envelope);
+    this.#table.set(envelope, cell, next);
+    return next;
   }
 
   #cachedSend(cells: CellTable, envelope: number, cell: number): number {

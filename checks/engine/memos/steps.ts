@@ -4,6 +4,7 @@
  * again after the search.
  */
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
+import type { Entry, Journalled } from "../../base/journal.ts";
 import { callModel, applyRule, type RuleResult } from "../../model/apply.ts";
 import { firstDifference } from "../../model/difference.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -26,7 +27,12 @@ import { charge, RULE_COST } from "./work-meter.ts";
 /** The capacity of each node's cache of decoded local states. */
 const KEPT_STATES = 1 << 12;
 
-export class StepMemo {
+/** In a journal entry, in place of the next state: the rejection of a lie was generalised. */
+const GENERALISED = -2;
+
+export class StepMemo implements Journalled {
+  /** An entry has a node, a local state and an event; then the next state or `NONE`, and sends. */
+  onEntry: Journalled["onEntry"] = null;
   /** Called whenever a rule's result is memoised for a new local state and event. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
   readonly #instance: Instance;
@@ -79,9 +85,24 @@ export class StepMemo {
     const known = this.#memo[node]!.get(local, event);
     if (known >= 0) return known - 1;
     const step = this.#run(this.#instance.nodes[node]!, local, event);
-    this.#memo[node]!.set(local, event, step + 1);
+    this.#memoise(node, local, event, step);
     this.onInput?.(node, local, event);
     return step;
+  }
+
+  #memoise(node: number, local: number, event: number, step: number): void {
+    this.#memo[node]!.set(local, event, step + 1);
+    if (step === NONE) this.onEntry?.([node, local, event, NONE]);
+    else this.onEntry?.([node, local, event, this.after(step), ...this.sends(step)]);
+  }
+
+  restore(entry: Entry): void {
+    const [index, local, event, after] = entry as readonly [number, number, number, number];
+    const node = this.#instance.nodes[index]!;
+    if (after === GENERALISED)
+      return this.#declinedBy(node, this.#envelopes.tag(event >> 1)).add(local, event >> 1);
+    const run = after === NONE ? null : { after, sends: entry.slice(4) };
+    this.#memoise(index, local, event, this.#add(node, local, event, run));
   }
 
   /** All memoised inputs of a node, as pairs of a local state and an event. */
@@ -101,13 +122,15 @@ export class StepMemo {
     if (declined.has(local, envelope)) {
       const { name } = this.handler(this.#instance.nodes[node]!, event);
       this.coverage.declines(this.coverage.rule(name));
-      this.#memo[node]!.set(local, event, NONE + 1);
+      this.#memoise(node, local, event, NONE);
       this.onInput?.(node, local, event);
       return NONE;
     }
     const step = this.step(node, local, event);
-    if (step === NONE) declined.add(local, envelope);
-    return step;
+    if (step !== NONE) return step;
+    declined.add(local, envelope);
+    this.onEntry?.([node, local, event, GENERALISED]);
+    return NONE;
   }
 
   #declinedBy(node: Node, tag: number): RejectionCache {
@@ -127,7 +150,7 @@ export class StepMemo {
     const known = this.#memo[node]!.get(local, event);
     if (known >= 0) return known - 1;
     const step = this.#run(this.#instance.nodes[node]!, local, event);
-    if (step !== NONE) this.#memo[node]!.set(local, event, step + 1);
+    if (step !== NONE) this.#memoise(node, local, event, step);
     return step;
   }
 
@@ -139,6 +162,11 @@ export class StepMemo {
   /** Interns a local state, and returns its id. @throws OutsideSchema */
   internState(node: number, state: unknown): number {
     return this.#locals[node]!.intern(this.#instance.nodes[node]!.state.encode(state));
+  }
+
+  /** Interns a local state by its canonical bytes. */
+  internBytes(node: number, bytes: Uint8Array): number {
+    return this.#locals[node]!.intern(bytes);
   }
 
   /** Interns the image of a local state under a permutation, as a state of the node's image. */
@@ -222,7 +250,12 @@ export class StepMemo {
       if (!equal(result, again))
         this.#expectSame(node, run, this.#interned(node, event, again, place), place);
     }
-    const rule = this.coverage.rule(place.rule);
+    return this.#add(node, local, event, run);
+  }
+
+  /** Numbers the result of a rule as a step, or returns `NONE` if the rule is disabled. */
+  #add(node: Node, local: number, event: number, run: Run): number {
+    const rule = this.coverage.rule(this.handler(node, event).name);
     if (run === null) this.coverage.declines(rule);
     else {
       this.#rules.push(rule);

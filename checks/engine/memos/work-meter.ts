@@ -4,6 +4,7 @@
  * reference to a search.
  */
 import { Interrupted } from "../../base/errors.ts";
+import { onTermination } from "../../base/host/host.ts";
 
 /**
  * The work units charged for a rule call. Processing one intermediate state of a node within a
@@ -21,6 +22,7 @@ export interface WorkMeter {
 }
 
 let running: WorkMeter | null = null;
+onTermination(() => (running = null));
 
 /** Runs synchronous code, and charges its work to a meter that checks the search limits. */
 export const metered = <T>(meter: WorkMeter | null, run: () => T): T => {

@@ -50,11 +50,12 @@ export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
  * individual signatures as votes or in another certificate. The checker does not explore that.
  */
 const hasOpaqueCertificates = ({ instance, learning }: Tables): boolean => {
-  const { certificates } = instance.signatures;
+  const { certificates, flaws } = instance.signatures;
   return certificates.some(
     ({ schema, votes, needed, isMixed }) =>
       learning.schemas.has(schema) &&
       (isSentSingly(instance, votes) ||
+        flaws.length > 0 ||
         isMixed ||
         certificates.some(
           (other) => other.votes === votes && (other.isMixed || other.needed > needed),

@@ -6,6 +6,7 @@ import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
+import { mayBetray } from "../../model/traitors.ts";
 
 /** Names the multi-node steps that are never enabled, except those declared as `unused`. */
 export const stoppedSteps = (instance: Instance): readonly string[] => {
@@ -24,12 +25,12 @@ export const stoppedSteps = (instance: Instance): readonly string[] => {
  * Names the atomic multi-node steps that a crash, a partition or a Byzantine participant can block.
  */
 export const stoppableSteps = (instance: Instance): readonly string[] => {
-  const { nodes, apart, partitions, traitors } = instance;
+  const { nodes, apart, partitions } = instance;
   const mayBeDown = ({ startsDown, faults: { crash, crashMidStep, powerLoss } }: Node): boolean =>
     startsDown || Math.max(crash, crashMidStep, powerLoss) >= 0;
   const cuts = new Set([apart, ...partitions].flatMap(({ links }) => links));
   const mayStop = (step: JointStep): boolean =>
-    traitors > 0 ||
+    step.nodes.some((at) => mayBetray(instance, nodes[at]!.role)) ||
     step.nodes.some((at) => mayBeDown(nodes[at]!)) ||
     step.links.some((link) => cuts.has(link));
   const isOfAll = ({ tag }: JointStep): boolean =>

@@ -4,9 +4,8 @@
  * represents; each concrete step must be invisible, or match a sequence of reduced steps.
  */
 import type { Counted } from "../transitions/counted-votes.ts";
-import { attempt } from "../transitions/offers.ts";
 import type { Tables } from "../states/tables.ts";
-import { InvalidModel } from "../../base/errors.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Node } from "../../model/instance.ts";
 import { NotReducible } from "../../model/reductions.ts";

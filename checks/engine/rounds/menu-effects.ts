@@ -3,12 +3,18 @@
  * messages) -> the step that each message causes.
  */
 import type { Menu } from "../../semantics/adversary/menus.ts";
+import type { Entry, Journalled } from "../../base/journal.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import type { Steps } from "./tables.ts";
 
-export class MenuEffects {
+/** Stands for the index of a restored list, which is rebuilt on demand without running a rule. */
+const RESTORED = 2 ** 31 - 1;
+
+export class MenuEffects implements Journalled {
+  /** An entry has a node, its local state, and the key of a menu. */
+  onEntry: Journalled["onEntry"] = null;
   readonly #steps: Steps;
   /**
    * Memo per node: (local state, list of forgeable messages) -> index of their effects in `#lists`.
@@ -24,14 +30,21 @@ export class MenuEffects {
   /** Returns the step that each forgeable message causes, or `NONE` if it has no effect. */
   of({ index }: Node, local: number, { key, offers }: Menu): Int32Array {
     const known = this.#known[index]!.get(local, key);
-    if (known >= 0) return this.#lists[known]!;
+    if (known >= 0 && known !== RESTORED) return this.#lists[known]!;
     const steps = this.#steps;
     const list = Int32Array.from(offers, ({ envelope }) => {
-      const step = steps.stepUncached(index, local, messageEvent(envelope));
+      const event = messageEvent(envelope);
+      const step =
+        known < 0 ? steps.stepUncached(index, local, event) : steps.cachedStep(index, local, event);
       if (step === NONE) return NONE;
       return steps.after(step) !== local || steps.sends(step).length > 0 ? step : NONE;
     });
     this.#known[index]!.set(local, key, this.#lists.push(list) - 1);
+    if (known < 0) this.onEntry?.([index, local, key]);
     return list;
+  }
+
+  restore([node, local, key]: Entry): void {
+    this.#known[node!]!.set(local!, key!, RESTORED);
   }
 }

@@ -6,6 +6,8 @@ export interface Steps {
   step(node: number, local: number, event: number): number;
   /** Like `step`, but does not memoise that no rule is enabled: the caller caches that. */
   stepUncached(node: number, local: number, event: number): number;
+  /** Returns the memoised step, or `NONE`. Never runs the rule. */
+  cachedStep(node: number, local: number, event: number): number;
   /** The local state that a step leads to. */
   after(step: number): number;
   sends(step: number): readonly number[];

@@ -24,13 +24,13 @@ export class FoundStates {
   /** All states below this index are expanded, except those outside the scenario's bounds. */
   expanded = 0;
   /** The indices of the states that violate the scenario's bounds, ascending. */
-  readonly outside: readonly number[];
+  readonly outside: number[];
   readonly #tables: Tables;
   readonly #expander: Expander;
   #reader: EdgeReader | null = null;
   readonly #kept = new EdgeCache();
 
-  constructor(tables: Tables, expander: Expander, outside: readonly number[]) {
+  constructor(tables: Tables, expander: Expander, outside: number[]) {
     this.#tables = tables;
     this.#expander = expander;
     this.outside = outside;

@@ -12,14 +12,20 @@ import { Expander } from "../expand/expander.ts";
 import type { Observer } from "../memos/observer.ts";
 import { ESTIMATED_FROM, estimateSize } from "./estimate.ts";
 import { FoundStates } from "./found.ts";
+import type { Position, Saver } from "./saver.ts";
 import { lowerBound, statesByLevel } from "./levels.ts";
 import type { Limits } from "./limits.ts";
 import { metered, type WorkMeter } from "../memos/work-meter.ts";
+import { Threading } from "../parallel/threading.ts";
+import { MAX_STATES, type Store } from "../store/store.ts";
 import { inOrder, startsOf, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import type { Path } from "../states/path.ts";
 
-export type Watching = Pick<CheckOptions, "onProgress" | "signal" | "goOn">;
+export type Watching = Pick<
+  CheckOptions,
+  "onProgress" | "signal" | "goOn" | "workers" | "workersAfter"
+>;
 
 type Yield = () => Promise<void>;
 
@@ -33,11 +39,16 @@ export class Search {
 
   readonly #observers: readonly Observer[];
   readonly #expander: Expander;
+  readonly #threading: Threading;
   readonly #limits: Limits;
   readonly #pacer: Pacer;
   readonly #meter: WorkMeter = { isOver: () => this.#isExhausted(), work: 0 };
   /** The index after the last state of the BFS level that is being expanded. */
   #levelEnd = 0;
+  /** Writes checkpoints. Null if there are none, or the search could no longer be resumed. */
+  #saver: Saver | null = null;
+  /** The seconds of search before the checkpoint from which this one has resumed. */
+  #secondsBefore = 0;
 
   /** @param observers may end the search, but never affect what is explored. */
   constructor(tables: Tables, observers: readonly Observer[], limits: Limits, host: Host) {
@@ -49,9 +60,15 @@ export class Search {
     const bounds = new Bounds(tables);
     this.#expander = new Expander(tables, bounds, this.#observers, {
       interrupted: () => this.#isExhausted(),
-      sliceOver: () => this.#pacer.isSliceOver,
+      sliceOver: () => this.#pacer.isSliceOver || this.stopped !== null,
     });
-    this.#expander.limit = limits.maxStates;
+    this.#expander.limit = Math.min(limits.maxStates, MAX_STATES);
+    this.#threading = new Threading({
+      tables,
+      expander: this.#expander,
+      observers: this.#observers,
+      outside: bounds.outside,
+    });
     this.found = new FoundStates(tables, this.#expander, bounds.outside);
   }
 
@@ -77,7 +94,18 @@ export class Search {
   }
 
   get seconds(): number {
-    return this.#pacer.seconds;
+    return this.#secondsBefore + this.#pacer.seconds;
+  }
+
+  get store(): Store {
+    return this.#expander.store;
+  }
+
+  /** Moves to the position of a checkpoint. `run` then restores its states. */
+  restore({ layout, generated, levels, levelEnd, expanded, seconds }: Position): void {
+    this.#expander.restore(layout, generated);
+    for (const first of levels) this.found.levels.push(first);
+    [this.#levelEnd, this.found.expanded, this.#secondsBefore] = [levelEnd, expanded, seconds];
   }
 
   /** Returns a path from an initial state to a stored state. */
@@ -89,39 +117,47 @@ export class Search {
    * Searches until all states are explored, a BFS level has a violation, or a limit is reached.
    * @param from replaces the initial states.
    */
-  async run(watching: Watching, from?: Start): Promise<void> {
+  async run(watching: Watching, from?: Start, saver: Saver | null = null): Promise<void> {
     const isOver = (): boolean =>
       watching.goOn !== true && this.#observers.some(({ hasSeenEnough }) => hasSeenEnough);
     await this.#work(watching, async (yieldNow) => {
-      await this.#begin(yieldNow, from);
+      if (saver?.isResumed === true) await this.#resume(yieldNow, from, saver);
+      else {
+        await this.#begin(yieldNow, from);
+        if (this.stopped === null) this.#saver = saver;
+      }
       while (this.#canContinue && !isOver()) await this.#expandLevel(yieldNow);
+      if (this.stopped === null) this.#save(true);
+      this.#saver = null;
     });
   }
 
   /** Expands one more BFS level after a violation has ended the search; false if none is left. */
   async deepen(watching: Watching): Promise<boolean> {
     if (!this.#canContinue) return false;
-    // Code that read the state graph may have interned ids that need more bits in packed states.
-    this.#withinLimits(() => this.#expander.widen());
+    this.#widen();
     await this.#work(watching, (yieldNow) => this.#expandLevel(yieldNow));
     return true;
+  }
+
+  /** Code that read the state graph may have interned ids that need more bits in packed states. */
+  #widen(): void {
+    this.#withinLimits(() => this.#expander.widen());
   }
 
   /**
    * Runs a part of the search. Afterwards it reruns a sample of the memoised calls, to detect
    * nondeterministic rules.
    */
-  async #work(
-    { onProgress, signal }: Watching,
-    body: (yieldNow: Yield) => Promise<void>,
-  ): Promise<void> {
+  async #work(watching: Watching, body: (yieldNow: Yield) => Promise<void>): Promise<void> {
+    const { onProgress, signal } = watching;
     const yieldNow = async (): Promise<void> => {
       onProgress?.(this.#progress());
       await this.#pacer.host.pause();
       if (signal?.aborted === true) this.stopped ??= "interrupt";
     };
     const { steps, joint, history, obsolete } = this.tables;
-    await body(yieldNow);
+    await this.#threading.during(watching, () => body(yieldNow));
     // Check the model's determinism and `obsolete` declarations after a state or depth limit too,
     // since a violation found before the limit is reported.
     if (this.stopped === null || this.stopped === "states" || this.stopped === "depth") {
@@ -138,9 +174,45 @@ export class Search {
     this.found.levels.push(0);
     this.#withinLimits(() => {
       for (const { columns } of this.found.starts) this.#expander.addInitial(columns);
+      if (!this.continuesTrace)
+        for (const one of this.#observers) one.started?.(this.#expander.store);
     });
     if (this.found.size < this.found.starts.length) this.stopped ??= "states";
     await this.#nextSlice(yieldNow);
+  }
+
+  /** Finishes the BFS level in which a restored search was saved. */
+  async #resume(yieldNow: Yield, from: Start | undefined, saver: Saver): Promise<void> {
+    // Only now is the store in shared memory, if threads need it there; moving it would copy it.
+    await saver.restoreStates();
+    if (from === undefined) await this.#findStarts(yieldNow);
+    else this.found.starts = [from];
+    saver.verify();
+    this.#saver = saver;
+    this.#widen();
+    await this.#nextSlice(yieldNow);
+    await this.#expandLevel(yieldNow, this.#levelEnd);
+  }
+
+  /** Stores the pending successors, and writes a checkpoint. Call it only between two states. */
+  #save(isFinished = false): void {
+    const [saver, { found }] = [this.#saver, this];
+    if (saver === null) return;
+    try {
+      this.#expand(found.expanded);
+    } catch (error) {
+      return this.#endedBy(error);
+    }
+    this.#expander.addToCoverage();
+    const position = {
+      layout: this.store.layout,
+      generated: this.#expander.generated,
+      levels: found.levels.filter((first) => first < this.#levelEnd),
+      levelEnd: this.#levelEnd,
+      expanded: found.expanded,
+      seconds: this.seconds,
+    };
+    saver.save(position, isFinished);
   }
 
   /** Whether unexpanded states are left, and no limit has been reached. */
@@ -148,12 +220,14 @@ export class Search {
     return this.stopped === null && this.found.expanded < this.found.size;
   }
 
-  async #expandLevel(yieldNow: Yield): Promise<void> {
-    const to = (this.#levelEnd = this.found.size);
+  async #expandLevel(yieldNow: Yield, to = this.found.size): Promise<void> {
+    this.#levelEnd = to;
     if (this.found.levels.length >= this.#limits.maxDepth) this.#closeFrontier(to);
     while (this.found.expanded < to && this.stopped === null) {
+      this.#withinLimits(() => this.#threading.startIfDue(this.seconds));
       this.#withinLimits(() => this.#expandSlice(to));
       if (this.#pacer.wasSliceOver) await this.#nextSlice(yieldNow);
+      if (this.stopped !== null || this.#saver?.isDue === true) this.#save();
     }
     if (this.stopped !== null) this.#withinLimits(() => this.#expander.finish());
     if (this.#expander.continuesAtLimit && this.#expander.refused) this.stopped ??= "depth";
@@ -205,6 +279,7 @@ export class Search {
   }
 
   #endedBy(error: unknown): void {
+    this.#saver = null;
     if (error instanceof OutOfMemory) this.stopped = "memory";
     else if (!(error instanceof Interrupted)) throw error;
   }
@@ -221,28 +296,34 @@ export class Search {
         this.found.expanded++;
         continue;
       }
-      const { row, stop } = this.#expander.expand(
-        this.found.expanded,
-        Math.min(to, outside[at] ?? to),
-      );
-      this.found.expanded = row;
-      if (stop === "limit") this.stopped ??= "states";
+      this.#expand(Math.min(to, outside[at] ?? to));
     } while (this.found.expanded < to && this.stopped === null && !this.#pacer.wasSliceOver);
+  }
+
+  #expand(to: number): void {
+    const { row, stop } = this.#expander.expand(this.found.expanded, to);
+    this.found.expanded = row;
+    if (stop === "limit") this.stopped ??= "states";
   }
 
   /**
    * Whether a limit is reached. Also polled within a state, which may have very many successors.
+   * A search with checkpoints tries to finish that state, since it cannot be saved half-way.
    */
   #isExhausted(): boolean {
     this.stopped ??= this.#pacer.exhausted();
-    return this.stopped !== null;
+    if (this.stopped === null || this.#saver?.mayFinishState() === true) return false;
+    this.#saver = null;
+    return true;
   }
 
   /**
    * Applies the depth limit: states with an index below `to` are expanded and checked, but no new
-   * states are stored.
+   * states are stored. A deeper search has to resume from before that.
    */
   #closeFrontier(to: number): void {
+    this.#save();
+    this.#saver = null;
     this.#expander.limit = to;
     this.#expander.continuesAtLimit = true;
   }
@@ -260,10 +341,11 @@ export class Search {
       frontier: this.found.size - this.found.expanded,
       seconds: this.seconds,
       memory: this.#pacer.host.memory(),
+      ...(this.#threading.usage !== null && { workers: this.#threading.usage }),
     };
   }
 
-  /** Finds all distinct initial states, as far as the limits allow. */
+  /** Finds all distinct initial states, as far as the limits allow; in a resumed search, all. */
   async #findStarts(yieldNow: Yield): Promise<void> {
     const found = new Map<string, Start>();
     const { symmetry } = this.tables;
@@ -272,7 +354,8 @@ export class Search {
       for (const start of startsOf(this.tables)) {
         const name = (symmetry?.canonical(start.columns) ?? start.columns).join();
         if (!found.has(name)) found.set(name, start);
-        if (found.size > this.#limits.maxStates || this.#isExhausted()) break;
+        const isResumed = this.found.size > 0;
+        if (!isResumed && (found.size > this.#limits.maxStates || this.#isExhausted())) break;
         if (this.#pacer.shouldYield) await this.#nextSlice(yieldNow);
       }
     } catch (error) {

@@ -12,15 +12,17 @@ import { areSameSends } from "../../semantics/network/same-sends.ts";
 import type { ImageSources, Images } from "./images.ts";
 import type { Symmetry } from "./symmetry.ts";
 import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
+import type { TimeMemo } from "../memos/time-memo.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import { textOf } from "../../model/observed.ts";
-import type { Observed } from "../../../models/language/protocol.ts";
+import { equal, type Observed } from "../../../models/language/protocol.ts";
 import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { Node } from "../../model/instance.ts";
 
 type Sources = ImageSources & {
   readonly joint: JointMemo;
+  readonly time: TimeMemo;
   readonly voteGroups: VoteGroups;
   readonly lists: { readonly votes: CountedVotes };
 };
@@ -43,16 +45,16 @@ const SAMPLED_EACH = 2 ** 4;
 
 /** Hooks the memos, to throw `NotReducible` for a function that distinguishes symmetric nodes. */
 export const verifyEquivariance = (sources: Sources, symmetry: Symmetry): void => {
-  const { instance, steps, joint, history } = sources;
+  const { instance, steps, joint, time, history } = sources;
   const { verification } = symmetry;
   const generators = symmetry.generators.map((one) => new GroupGenerator(sources, one));
   const worklist: UnverifiedCall[] = [];
   const maxExact = verification.isGroupSmall ? MAX_EXACT : MAX_EXACT_IN_LARGE_GROUP;
-  let [isBusy, inputs, skipped] = [false, 0, 0];
+  let isBusy = false;
   const verify = (name: UnverifiedCall["name"], commutes: UnverifiedCall["commutes"]): void => {
-    if (++inputs > maxExact && !verification.isExhaustive) {
+    if (++verification.work.inputs > maxExact && !verification.isExhaustive) {
       verification.sampled.add("rules");
-      if (isBusy || ++skipped % SAMPLED_EACH > 0) return;
+      if (isBusy || ++verification.work.skipped % SAMPLED_EACH > 0) return;
     }
     worklist.push({ name, commutes });
     if (isBusy) return;
@@ -88,6 +90,15 @@ export const verifyEquivariance = (sources: Sources, symmetry: Symmetry): void =
     verify(
       () => instance.joint[number]!.name,
       (generator) => generator.keepsJoint(instance.joint[number]!, locals, effect),
+    );
+  time.onInput = (node, local) =>
+    verify(
+      () => `a deadline or an observed countdown of ${instance.nodes[node]!.role}`,
+      ({ images }) =>
+        equal(
+          time.clock(node, local),
+          time.clock(images.permutation[node]!, images.localOf(node, local)),
+        ),
     );
   history.onInput = (before, step, after) =>
     verify(

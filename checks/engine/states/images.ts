@@ -2,7 +2,6 @@
  * Applies permutations of the nodes to interned states and messages. An image is interned only when
  * it is asked for, and is then memoised.
  */
-import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
@@ -15,6 +14,7 @@ import type { CellTable } from "../memos/cells.ts";
 import { bits, membersOf, type Environment } from "../memos/environment.ts";
 import type { History } from "../memos/ghost-state.ts";
 import type { StepMemo } from "../memos/steps.ts";
+import { Mapping } from "./group.ts";
 
 export interface ImageSources {
   readonly instance: Instance;
@@ -26,79 +26,19 @@ export interface ImageSources {
   readonly history: History;
 }
 
-/** The permutations that have been used so far. */
-export class Group {
-  readonly identity: Images;
-  readonly #sources: ImageSources;
-  readonly #memos: Memos;
-  readonly #elements: Images[] = [];
-  /**
-   * A trie over the nodes in their new order. An entry is the offset of the next level or, on the
-   * last level, an index into `#elements` plus 1; 0 if it is absent.
-   */
-  #trie: Int32Array;
-  #top: number;
-  readonly #transpositions: (Images | undefined)[];
-
-  constructor(sources: ImageSources) {
-    const { nodes } = sources.instance;
-    this.#sources = sources;
-    this.#memos = {
-      columns: Array.from({ length: nodes.length + 2 }, () => new PairMap()),
-      locals: nodes.map(() => new PairMap()),
-      envelopes: new PairMap(),
-      namesNodes: nodes.map(({ shape, receives }) => ({
-        state: holdsNode(shape),
-        payloads: receives.map((message) => holdsNode(message.shape)),
-      })),
-      coalitions: new Map(sources.coalitions.map((traitors, at) => [[...traitors].join(), at])),
-    };
-    this.#trie = new Int32Array(nodes.length);
-    this.#top = nodes.length;
-    this.#transpositions = Array.from({ length: nodes.length ** 2 });
-    this.identity = this.sorting(Int32Array.from(nodes.keys()));
-  }
-
-  of(permutation: Permutation): Images {
-    return this.sorting(Int32Array.from(permutation, (_, to) => permutation.indexOf(to)));
-  }
-
-  /** Returns the permutation that moves the nodes into the given order. */
-  sorting(order: Int32Array): Images {
-    // phase: symmetry
-    let entry = 0;
-    for (let at = 0; at < order.length; at++) {
-      const slot = entry + order[at]!;
-      entry = this.#trie[slot]!;
-      if (entry === 0) entry = this.#add(slot, at === order.length - 1 ? order : null);
-    }
-    return this.#elements[entry - 1]!;
-  }
-
-  /** Returns the transposition of two nodes. */
-  exchanging(one: number, other: number): Images {
-    const { permutation } = this.identity;
-    return (this.#transpositions[one * permutation.length + other] ??= this.of(
-      permutation.with(one, other).with(other, one),
-    ));
-  }
-
-  /** Fills a slot of the trie with a new level or, given a complete order, with its permutation. */
-  #add(slot: number, order: Int32Array | null): number {
-    if (order !== null) {
-      const permutation = Array.from(order, (_, node) => order.indexOf(node));
-      const images = new Images(this.#sources, this.#memos, permutation, this.#elements.length);
-      return (this.#trie[slot] = this.#elements.push(images));
-    }
-    const level = this.#top;
-    this.#top += this.#sources.cells.length;
-    if (this.#top > this.#trie.length) this.#trie = grown(this.#trie, this.#top);
-    return (this.#trie[slot] = level);
-  }
-}
+export const memosFor = ({ instance: { nodes }, coalitions }: ImageSources): Memos => ({
+  columns: Array.from({ length: nodes.length + 2 }, () => new PairMap()),
+  locals: nodes.map(() => new PairMap()),
+  envelopes: new PairMap(),
+  namesNodes: nodes.map(({ shape, receives }) => ({
+    state: holdsNode(shape),
+    payloads: receives.map((message) => holdsNode(message.shape)),
+  })),
+  coalitions: new Map(coalitions.map((traitors, at) => [[...traitors].join(), at])),
+});
 
 /** Memos that all permutations share: (id, number of the permutation) -> id of the image. */
-interface Memos {
+export interface Memos {
   readonly columns: readonly PairMap[];
   readonly locals: readonly PairMap[];
   readonly envelopes: PairMap;
@@ -115,60 +55,36 @@ interface Memos {
 }
 
 /** One permutation of the nodes, as a mapping on interned ids. */
-export class Images {
-  readonly permutation: Permutation;
+export class Images extends Mapping {
   readonly #sources: ImageSources;
   readonly #memos: Memos;
-  readonly #number: number;
-  /** For each component of the state vector, the one that it moves to. */
-  readonly #targets: readonly number[];
   /** For each set of traitors, the index of its image. */
   readonly #coalitions: number[] = [];
 
   constructor(sources: ImageSources, memos: Memos, permutation: Permutation, number: number) {
+    super(memos.columns, permutation, number);
     this.#sources = sources;
     this.#memos = memos;
-    this.permutation = permutation;
-    this.#number = number;
-    this.#targets = [...permutation, permutation.length, permutation.length + 1];
-  }
-
-  /** Writes the image of a state vector into another vector. */
-  apply(columns: Int32Array, image: Int32Array): void {
-    // phase: symmetry
-    for (let column = 0; column < columns.length; column++)
-      image[this.#targets[column]!] = this.of(column, columns[column]!);
-  }
-
-  /** Whether a state is its own image. */
-  fixes(columns: Int32Array): boolean {
-    // phase: symmetry
-    for (let column = 0; column < columns.length; column++)
-      if (columns[this.#targets[column]!] !== this.of(column, columns[column]!)) return false;
-    return true;
   }
 
   historyOf(id: number): number {
     return this.of(this.permutation.length + 1, id);
   }
 
-  /** Returns the image of one component of a state vector, as an id of the one that it moves to. */
-  of(column: number, id: number): number {
-    const memo = this.#memos.columns[column]!;
-    const known = memo.get(id, this.#number);
-    if (known >= 0) return known;
+  protected missing(column: number, id: number): number {
     const image = this.#derive(column, id);
-    memo.set(id, this.#number, image);
+    this.#memos.columns[column]!.set(id, this.number, image);
     return image;
   }
 
   #derive(column: number, id: number): number {
     const { cells, environment, history } = this.#sources;
     if (column === cells.length) {
-      const { left, down, cut, known } = environment.value(id);
+      const { left, down, paused, cut, known } = environment.value(id);
       return environment.intern({
         left,
         down: bits(membersOf(down).map((node) => this.permutation[node]!)),
+        paused: bits(membersOf(paused).map((node) => this.permutation[node]!)),
         cut: bits(membersOf(cut).map((link) => permutedLink(link, this.permutation))),
         known: known.map((signed) => this.#signedOf(signed)).toSorted((a, b) => a - b),
       });
@@ -203,7 +119,7 @@ export class Images {
 
   localOf(node: number, local: number): number {
     const memo = this.#memos.locals[node]!;
-    const key = this.#memos.namesNodes[node]!.state ? this.#number : this.permutation[node]!;
+    const key = this.#memos.namesNodes[node]!.state ? this.number : this.permutation[node]!;
     const known = memo.get(local, key);
     if (known >= 0) return known;
     const image = this.#sources.steps.internPermuted(node, local, this.permutation);
@@ -239,12 +155,12 @@ export class Images {
     const sender = permutation[envelopes.sender(envelope)]!;
     const receiver = permutation[envelopes.receiver(envelope)]!;
     const namesNodes = this.#memos.namesNodes[receiver]!.payloads[tag]!;
-    const key = namesNodes ? this.#number : sender * permutation.length + receiver;
+    const key = namesNodes ? this.number : sender * permutation.length + receiver;
     const known = this.#memos.envelopes.get(envelope, key);
     if (known >= 0) return known;
     const { shape } = instance.nodes[receiver]!.receives[tag]!;
     const payload = this.renamed(shape, envelopes.payload(envelope));
-    const image = envelopes.intern(sender, receiver, tag, payload);
+    const image = envelopes.intern(sender, receiver, tag, payload, envelopes.age(envelope));
     this.#memos.envelopes.set(envelope, key, image);
     return image;
   }

@@ -4,12 +4,14 @@
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import { mix } from "../../base/memory/hash.ts";
+import { shared } from "../../base/memory/sharing.ts";
 import { isInOrder } from "../../model/network-kinds.ts";
 import { colouringOf } from "../../model/permutations.ts";
 import { outlineOf } from "../../model/schema/outline.ts";
 import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { membersOf } from "../memos/environment.ts";
+import { addArcs } from "./arcs.ts";
 import type { ImageSources } from "./images.ts";
 
 /** A value's hash, and how it relates nodes: triples of two node indices and a hash. */
@@ -23,19 +25,26 @@ const INBOX_BITS = 13;
 /** The owner of a value that belongs to no node. */
 const NOBODY = -1;
 
+/** The memos of `Invariants`, for other threads. */
+export interface SharedInvariants {
+  readonly keys: readonly Int32Array[];
+  readonly starts: readonly Int32Array[];
+  readonly arcs: Int32Array;
+}
+
 export class Invariants {
   readonly #sources: ImageSources;
   readonly #colours: readonly number[];
   /** By node and cell: the sort key; 0 if it is not computed yet. */
   readonly #keys: Int32Array[];
   /** Numbers the hashes of local states in order of first appearance. */
-  readonly #ranks = new Map<number, number>();
+  readonly ranks = new Map<number, number>();
   readonly #locals: Invariant[][];
   readonly #envelopes: Invariant[] = [];
   /** By state component and id: the offset of its arcs in `#arcs`; 0 if not computed yet. */
   readonly #starts: Int32Array[];
-  /** Lists of arcs. Each has its end offset, then for each arc `from << 16 | to` and a hash. */
-  #arcs = new Int32Array(1 << 8);
+  /** Lists of arcs; see `addArcs`. */
+  #arcs: Int32Array = new Int32Array(1 << 8);
   #top = 1;
   /** Scratch matrix that merges the arcs between the same two nodes. */
   readonly #merged: Int32Array;
@@ -66,13 +75,19 @@ export class Invariants {
     const starts = this.#starts[column]!;
     const known = id < starts.length ? starts[id]! : 0;
     const start = known === 0 ? this.#deriveArcs(column, id) : known;
-    const arcs = this.#arcs;
-    for (let at = start + 1, end = arcs[start]!; at < end; at += 2) {
-      const from = arcs[at]! >>> 16;
-      const to = arcs[at]! & 0xffff;
-      sums[from]! += mix(arcs[at + 1]!, colours[to]!);
-      sums[to]! += mix(arcs[at + 1]!, ~colours[from]!);
-    }
+    addArcs(this.#arcs, start, colours, sums);
+  }
+
+  share(): SharedInvariants {
+    for (const arrays of [this.#keys, this.#starts])
+      for (const [at, array] of arrays.entries()) arrays[at] = shared(array);
+    this.#arcs = shared(this.#arcs);
+    return { keys: [...this.#keys], starts: [...this.#starts], arcs: this.#arcs };
+  }
+
+  /** Other threads may read the lists of arcs below this offset. */
+  get complete(): number {
+    return this.#top;
   }
 
   #deriveKey(node: number, cell: number): number {
@@ -80,8 +95,8 @@ export class Invariants {
     let [rank, rest] = [0, (cells.isUp(cell) ? 1 : 0) + (cells.isLoyal(cell) ? 2 : 0)];
     if (!cells.isStateless(cells.coalition(cell))) {
       const { hash } = this.#ofLocal(node, cells.local(cell));
-      if (!this.#ranks.has(hash)) this.#ranks.set(hash, this.#ranks.size);
-      rank = this.#ranks.get(hash)!;
+      if (!this.ranks.has(hash)) this.ranks.set(hash, this.ranks.size);
+      rank = this.ranks.get(hash)!;
       this.#visitInbox(node, cell, (envelope, position) => {
         rest = (rest + mix(envelope.hash, position)) | 0;
       });
@@ -150,9 +165,10 @@ export class Invariants {
     const { envelopes, instance } = this.#sources;
     const [receiver, tag] = [envelopes.receiver(envelope), envelopes.tag(envelope)];
     const { shape } = instance.nodes[receiver]!.receives[tag]!;
-    const items: readonly Shape[] = [{ kind: "literal", values: [tag] }, { kind: "node" }, shape];
+    const kind = tag + envelopes.age(envelope) * instance.nodes[receiver]!.receives.length;
+    const items: readonly Shape[] = [{ kind: "int", min: 0, max: kind }, { kind: "node" }, shape];
     const message = [
-      tag,
+      kind,
       instance.nodes[envelopes.sender(envelope)]!.id,
       envelopes.payload(envelope),
     ];
@@ -162,9 +178,10 @@ export class Invariants {
   #arcsOfEnvironment(id: number): readonly number[] {
     const { environment, envelopes, instance } = this.#sources;
     const { length } = instance.nodes;
-    const { cut, known } = environment.value(id);
+    const { cut, paused, known } = environment.value(id);
     return [
       ...membersOf(cut).flatMap((link) => [Math.floor(link / length), link % length, 1]),
+      ...membersOf(paused).flatMap((node) => [node, node, 2]),
       ...known.flatMap((signed) => {
         const { schema, value } = envelopes.known(signed);
         const item = instance.signatures.shape(schema);

@@ -8,35 +8,41 @@
  * Every choice depends only on the orbit, so equal orbits get equal results. The result is always
  * an image of the state, so different orbits never do.
  */
-import { colouringOf } from "../../model/permutations.ts";
-import type { Group, Images, ImageSources } from "./images.ts";
-import { Invariants } from "./invariants.ts";
+import type { Group, Mapping } from "./group.ts";
+import type { Invariants } from "./invariants.ts";
 import { Partition } from "./partition.ts";
 
 /** The search among orders of tied nodes. A branch is a list of the nodes that were put first. */
 interface TieBreak {
   /** For each image found so far, the branch that led to it. */
   readonly leaves: Map<string, readonly number[]>;
-  best: { readonly images: Images; readonly image: Int32Array } | null;
+  best: { readonly images: Mapping; readonly image: Int32Array } | null;
 }
+
+export type NodeHashes = Pick<Invariants, "keyOf" | "addRelations">;
 
 export class Labelling {
   /** After `of`, the representative; until then, the state with its nodes in the current order. */
   readonly image: Int32Array;
-  readonly #group: Group;
-  readonly #invariants: Invariants;
+  readonly #group: Group<Mapping>;
+  readonly #invariants: NodeHashes;
   /** The partition into classes of interchangeable nodes, and the nodes in classes of several. */
   readonly #classes: Partition;
   readonly #movable: readonly number[];
   readonly #partition: Partition;
   readonly #keys: Int32Array;
   /** The permutation that maps the state to `image`. */
-  #sorting: Images;
+  #sorting: Mapping;
+  /**
+   * By state component: numbers its ids in the order in which they were first compared. The ids
+   * themselves depend on where batches are flushed, which must not change a representative.
+   */
+  readonly ranks: readonly Map<number, number>[];
 
-  constructor(sources: ImageSources, group: Group) {
-    const colours = colouringOf(sources.instance);
+  /** @param colours for each node, the first that is interchangeable with it. */
+  constructor(colours: readonly number[], invariants: NodeHashes, group: Group<Mapping>) {
     this.#group = group;
-    this.#invariants = new Invariants(sources);
+    this.#invariants = invariants;
     this.#classes = new Partition(colours);
     this.#movable = [...colours.keys()].filter(
       (node) => colours[node] !== node || colours[node + 1] === node,
@@ -45,10 +51,25 @@ export class Labelling {
     this.#keys = new Int32Array(colours.length);
     this.image = new Int32Array(colours.length + 2);
     this.#sorting = group.identity;
+    this.ranks = Array.from(this.image, () => new Map());
   }
 
   /** Returns a permutation that maps a state to the representative of its orbit, see `image`. */
-  of(columns: Int32Array): Images {
+  of(columns: Int32Array): Mapping {
+    // phase: symmetry
+    const tied = this.firstTie(columns);
+    if (tied < 0) return this.#sorting;
+    const search: TieBreak = { leaves: new Map(), best: null };
+    this.#branch(columns, tied, [], search);
+    this.image.set(search.best!.image);
+    return search.best!.images;
+  }
+
+  /**
+   * Sorts and refines the nodes of a state. Returns the position of the first tie that has to be
+   * tried; -1 if there is none, and `image` is the representative.
+   */
+  firstTie(columns: Int32Array): number {
     // phase: symmetry
     const partition = this.#partition;
     const movable = this.#movable;
@@ -58,12 +79,7 @@ export class Labelling {
     }
     partition.assign(this.#classes);
     partition.split(this.#keys);
-    const tied = this.#refine(columns);
-    if (tied < 0) return this.#sorting;
-    const search: TieBreak = { leaves: new Map(), best: null };
-    this.#branch(columns, tied, [], search);
-    this.image.set(search.best!.image);
-    return search.best!.images;
+    return this.#refine(columns);
   }
 
   /**
@@ -137,12 +153,15 @@ export class Labelling {
     const earlier = search.leaves.get(image.join());
     if (earlier !== undefined) return branch.findIndex((node, at) => node !== earlier[at]);
     search.leaves.set(image.join(), branch);
-    if (search.best === null || isBefore(image, search.best.image)) search.best = { images, image };
+    if (search.best === null || this.#isBefore(image, search.best.image))
+      search.best = { images, image };
     return branch.length;
   }
-}
 
-const isBefore = (one: Int32Array, other: Int32Array): boolean => {
-  const at = one.findIndex((id, column) => id !== other[column]);
-  return one[at]! < other[at]!;
-};
+  #isBefore(one: Int32Array, other: Int32Array): boolean {
+    const at = one.findIndex((id, column) => id !== other[column]);
+    const ranks = this.ranks[at]!;
+    for (const id of [other[at]!, one[at]!]) if (!ranks.has(id)) ranks.set(id, ranks.size);
+    return ranks.get(one[at]!)! < ranks.get(other[at]!)!;
+  }
+}

@@ -1,5 +1,6 @@
 /** Paths: an initial state, and the actions that lead from it to a state. */
-import { subjectOf, type Action } from "../../semantics/actions.ts";
+import { driftingNode, subjectOf, type Action } from "../../semantics/actions.ts";
+import { isGlobalStepEnabled, takeGlobalStep } from "./global-steps.ts";
 import type { Start } from "./starts.ts";
 import { type Tables, traitorsOf } from "./tables.ts";
 import { entriesOf, type ReadEntry } from "../store/entries.ts";
@@ -99,9 +100,10 @@ export const decodedAction = (
   code: number,
 ): Action => {
   const action = midSteps.read(column === instance.nodes.length ? -1 : column, code);
-  return action.kind === "joint"
-    ? { ...action, node: instance.joint[action.subject]!.node }
-    : action;
+  const { kind, subject } = action;
+  if (kind === "joint") return { ...action, node: instance.joint[subject]!.node };
+  if (kind === "disconnect") return { ...action, node: instance.connections[subject]!.ends[0] };
+  return kind === "drift" ? { ...action, node: driftingNode(subject) } : action;
 };
 
 /** Returns the state vector after an action; null if the action is not enabled. */
@@ -109,7 +111,7 @@ export const afterEntry = (
   tables: Tables,
   from: readonly number[],
   node: number,
-  { delta, step, action, gate, isRecorded, isJoint, sends }: ReadEntry,
+  { delta, step, action, gate, isRecorded, isJoint, isGlobal, sends }: ReadEntry,
 ): readonly number[] | null => {
   const { environment, history, sending } = tables;
   const columns = [...from];
@@ -117,6 +119,8 @@ export const afterEntry = (
   columns[node]! += delta;
   if (gate !== null && !environment.isOpen(from[environmentColumn]!, gate)) return null;
   if (isJoint && !afterJoint(tables, columns, subjectOf(action))) return null;
+  if (isGlobal && !isGlobalStepEnabled(tables, from, action)) return null;
+  if (isGlobal) takeGlobalStep(tables, columns, action);
   if (gate !== null)
     columns[environmentColumn] = environment.pass(columns[environmentColumn]!, gate);
   if (isRecorded) columns[past] = history.after(from[past]!, step);

@@ -3,10 +3,9 @@
  * path is rerun alongside a shadow of each traitor (a loyal node in its place), scheduled to send
  * as many of those messages as possible.
  */
-import { InvalidModel } from "../../base/errors.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import { isSameAction, type Action } from "../../semantics/actions.ts";
-import { attempt } from "../transitions/offers.ts";
 import { continued, pathFrom, type Path } from "./path.ts";
 import { distinctStarts } from "./starts.ts";
 import { countingTables, type Tables } from "./tables.ts";

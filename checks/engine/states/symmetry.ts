@@ -3,15 +3,25 @@
  * orbit, of which the search stores one representative. The group is never enumerated.
  */
 import {
+  colouringOf,
   countPermutations,
   expectSymmetric,
   generatorsOf,
   symmetryClasses,
   type Permutation,
 } from "../../model/permutations.ts";
-import { Group, type Images, type ImageSources } from "./images.ts";
+import { Group } from "./group.ts";
+import { Images, memosFor, type ImageSources, type Memos } from "./images.ts";
+import { Invariants, type SharedInvariants } from "./invariants.ts";
 import { Labelling } from "./labelling.ts";
 import { RENAMING, Verification } from "./verification.ts";
+
+/** The memos with which other threads find representatives. */
+export interface SharedSymmetry extends SharedInvariants {
+  readonly colours: readonly number[];
+  readonly trie: Int32Array;
+  readonly images: readonly Int32Array[];
+}
 
 export class Symmetry {
   /** The number of permutations. */
@@ -19,8 +29,11 @@ export class Symmetry {
   /** The generators of the symmetry group, as mappings on interned ids. */
   readonly generators: readonly Images[];
   readonly verification: Verification;
+  readonly invariants: Invariants;
   readonly #sources: ImageSources;
-  readonly #group: Group;
+  readonly #colours: readonly number[];
+  readonly #memos: Memos;
+  readonly #group: Group<Images>;
   readonly #labelling: Labelling;
 
   /** @throws UsageError if the scenario has no symmetry. */
@@ -30,9 +43,30 @@ export class Symmetry {
     this.#sources = sources;
     this.order = countPermutations(symmetryClasses(instance));
     this.verification = new Verification(this.order);
-    this.#group = new Group(sources);
+    this.#colours = colouringOf(instance);
+    this.#memos = memosFor(sources);
+    this.#group = new Group(
+      instance.nodes.length,
+      (permutation, number) => new Images(sources, this.#memos, permutation, number),
+    );
     this.generators = generatorsOf(instance).map((generator) => this.#group.of(generator));
-    this.#labelling = new Labelling(sources, this.#group);
+    this.invariants = new Invariants(sources);
+    this.#labelling = new Labelling(this.#colours, this.invariants, this.#group);
+  }
+
+  share(): SharedSymmetry {
+    const images = this.#memos.columns.map((memo) => memo.share());
+    return {
+      ...this.invariants.share(),
+      colours: this.#colours,
+      trie: this.#group.share(),
+      images,
+    };
+  }
+
+  /** All numberings in order of first appearance on which the representatives depend. */
+  get ranks(): Labelling["ranks"] {
+    return [this.invariants.ranks, ...this.#labelling.ranks];
   }
 
   /**

@@ -16,6 +16,7 @@ import { JointMemo } from "../memos/joint-memo.ts";
 import { ObsoleteMessages } from "../memos/obsolete.ts";
 import { SendMemo } from "../memos/send-memo.ts";
 import { StepMemo } from "../memos/steps.ts";
+import { TimeMemo } from "../memos/time-memo.ts";
 import { Symmetry } from "./symmetry.ts";
 import { TransitionMemo } from "../transitions/transitions.ts";
 import { MenuEffects } from "../rounds/menu-effects.ts";
@@ -40,6 +41,7 @@ export interface Tables {
   readonly effects: MenuEffects;
   readonly turns: Turns;
   readonly joint: JointMemo;
+  readonly time: TimeMemo;
   readonly midSteps: MidSteps;
   readonly lies: Lies;
   readonly learning: Learning;
@@ -115,7 +117,7 @@ const tablesOver = (
   const down = bits(instance.nodes.flatMap(({ startsDown, index }) => (startsDown ? [index] : [])));
   const { learn } = new SignatureLearner(instance, envelopes);
   const cut = bits(instance.apart.links);
-  const environment = new Environment({ left, down, cut, known: [] }, learn);
+  const environment = new Environment({ left, down, paused: 0n, cut, known: [] }, learn);
   const history = new History(instance, steps, keepsHistory);
   const learning = new Learning(base);
   const turns = new Turns({ ...base, cells, coalitions, counting, learning });
@@ -148,6 +150,7 @@ const tablesOver = (
     lists,
     sending,
     joint,
+    time: new TimeMemo(parts),
     observed: { dependsOnInbox: false },
     urgent: null,
     symmetry: null,

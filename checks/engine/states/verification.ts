@@ -2,6 +2,7 @@
  * Limits the verification that a model is symmetric. Its functions are opaque, so only running them
  * on whole orbits verifies it, and a large group has orbits that are too large for that.
  */
+import type { Entry, Journalled } from "../../base/journal.ts";
 
 /** The model functions whose symmetry is verified. */
 export type Subject = "rules" | "properties";
@@ -15,13 +16,18 @@ const MAX_WORK = 2 ** 20;
 /** The work of permuting a local state or a message, in calls of a predicate. */
 export const RENAMING = 2 ** 3;
 
-export class Verification {
+export class Verification implements Journalled {
+  /** Logs the evaluations of properties that were charged as work; see `charged`. */
+  onEntry: Journalled["onEntry"] = null;
+  /** For each observation, the function that repeats such an evaluation. */
+  readonly evaluations: ((entry: Entry) => void)[] = [];
   /** Set to verify symmetry on all inputs, however many there are. */
   isExhaustive = false;
   /** The functions that were verified only on some inputs, which a verdict has to say. */
   readonly sampled = new Set<Subject>();
   readonly isGroupSmall: boolean;
-  readonly #work = { rules: 0, properties: 0 };
+  /** The work spent on large orbits; the rule inputs seen, and those skipped beyond the limit. */
+  readonly work = { rules: 0, properties: 0, inputs: 0, skipped: 0 };
 
   constructor(order: number) {
     this.isGroupSmall = order <= SMALL_GROUP;
@@ -30,8 +36,24 @@ export class Verification {
   /** Whether to enumerate one more member of an orbit that has `size` members so far. */
   admits(subject: Subject, size: number, work = 1): boolean {
     if (this.isExhaustive || this.isGroupSmall || size < SMALL_ORBIT) return true;
-    if ((this.#work[subject] += work) <= MAX_WORK) return true;
+    if ((this.work[subject] += work) <= MAX_WORK) return true;
     this.sampled.add(subject);
     return false;
+  }
+
+  /**
+   * Runs a memoised evaluation, and logs it if it was charged as work. A resumed search repeats it
+   * at once, so that it is not charged twice.
+   * @param entry returns an index into `evaluations`, then the argument of that function.
+   */
+  charged(evaluate: () => number, entry: () => Entry): number {
+    const before = this.work.properties;
+    const result = evaluate();
+    if (before < this.work.properties && before <= MAX_WORK) this.onEntry?.(entry());
+    return result;
+  }
+
+  restore([number, ...entry]: Entry): void {
+    this.evaluations[number!]?.(entry);
   }
 }

@@ -6,8 +6,6 @@ import type { Layout } from "./layout.ts";
 
 /** The capacity of a batch of successors, in states. */
 export const BATCH = 1024;
-/** The filter of recent duplicates has 2^12 entries. */
-export const FILTER_BITS = 12;
 
 export class Batch {
   /** The buffered successors. Each item holds a packed state, its hash, and its parent's index. */
@@ -18,8 +16,6 @@ export class Batch {
   readonly flags = new Uint8Array(BATCH);
   /** While filtering is off: 1 for each buffered successor that `filter` would have dropped. */
   readonly isRecent = new Uint8Array(BATCH);
-  /** The transition count before each state's first buffered successor, kept for rollback. */
-  readonly #counts = new Float64Array(BATCH);
   pending = 0;
   /** Whether recently seen successors are dropped early. Off if every transition is needed. */
   isFiltering = true;
@@ -30,6 +26,15 @@ export class Batch {
   generated = 0;
   /** The index in the batch of the current state's first successor. */
   #rowBegins = 0;
+  /** The number of transitions before those of the current state. */
+  #generatedBefore = 0;
+
+  /** The filter has 2^filterBits entries. */
+  readonly filterBits: number;
+
+  constructor(filterBits = 12) {
+    this.filterBits = filterBits;
+  }
 
   /**
    * Resets the successor buffer for a new bit layout of states. The duplicate filter starts with
@@ -38,13 +43,13 @@ export class Batch {
   adopt({ words }: Layout): void {
     this.#stride = words + 2;
     this.items = new Int32Array(BATCH * this.#stride);
-    this.filter = new Int32Array(words << FILTER_BITS).fill(-1);
+    this.filter = new Int32Array(words << this.filterBits).fill(-1);
   }
 
   /** Marks the start of a state's successors in the batch. Call it before expanding the state. */
   begin(): void {
     this.#rowBegins = this.pending;
-    this.#counts[this.pending] = this.generated;
+    this.#generatedBefore = this.generated;
   }
 
   /** Writes back the counters that the inner loop keeps in local variables. */
@@ -56,7 +61,7 @@ export class Batch {
   /** Drops the current state's successors from the batch, and rolls back their count. */
   rollBackRow(): void {
     this.pending = this.#rowBegins;
-    this.generated = this.#counts[this.pending]!;
+    this.generated = this.#generatedBefore;
   }
 
   /**
@@ -65,39 +70,20 @@ export class Batch {
    */
   dropRecent(): void {
     const { items, isRecent, pending } = this;
-    const counts = this.#counts;
     const stride = this.#stride;
-    const current = counts[this.#rowBegins]!;
     let kept = 0;
-    let keptBeforeRow = 0;
-    let parent = -1;
     for (let at = 0; at < pending; at++) {
-      if (this.origin(at) !== parent) counts[kept] = counts[at]!;
-      parent = this.origin(at);
       for (let w = 0; w < stride; w++) items[kept * stride + w] = items[at * stride + w]!;
       kept += isRecent[at]! ^ 1;
-      if (at < this.#rowBegins) keptBeforeRow = kept;
     }
     isRecent.fill(0, 0, pending);
     this.pending = kept;
-    this.#rowBegins = keptBeforeRow;
-    counts[keptBeforeRow] = current;
   }
 
   /** Empties the batch after a flush, which may happen in the middle of a state's expansion. */
   clear(): void {
-    this.#counts[0] = this.#counts[this.#rowBegins]!;
     this.#rowBegins = 0;
     this.pending = 0;
-  }
-
-  /**
-   * Rolls back the transition counts of the parent of successor `place`, and of all later states.
-   */
-  endBefore(place: number): void {
-    let first = place;
-    while (first > 0 && this.origin(first - 1) === this.origin(place)) first--;
-    this.generated = this.#counts[first]!;
   }
 
   /** Returns the parent of the buffered successor at index `place`. */

@@ -26,6 +26,8 @@ export const FAULT = 4;
 export const JOINT = 8;
 /** Flags a non-fault action without fairness: a lossy delivery, or one listed in `unfair`. */
 export const UNFAIR = 16;
+/** Flags an action that changes several nodes but runs no rule, such as time passing. */
+export const GLOBAL = 128;
 export const SENDS_SHIFT = 8;
 /** The offsets of the guard's id and of its coverage counter in an encoded guarded transition. */
 export const GATE = 4;
@@ -49,6 +51,7 @@ export interface ReadEntry {
   readonly isRecorded: boolean;
   /** Whether the action is an atomic step of several nodes, and so depends on all their states. */
   readonly isJoint: boolean;
+  readonly isGlobal: boolean;
   readonly sends: readonly { readonly receiver: number; readonly envelope: number }[];
 }
 
@@ -69,6 +72,7 @@ export function* entriesOf(pool: Int32Array, start: number): Generator<ReadEntry
       gate: (flags & GATED) === 0 ? null : pool[at + GATE]!,
       isRecorded: (flags & RECORDED) !== 0,
       isJoint: (flags & JOINT) !== 0,
+      isGlobal: (flags & GLOBAL) !== 0,
       sends,
     };
     at = next;

@@ -134,12 +134,14 @@ export const repackRows = (
   const next = new Int32Array(to.words);
   for (let row = 0; row < size; row++) {
     const base = row * from.words;
-    next.fill(0);
     for (let column = 0; column < columns; column++) {
       const word = source[base + from.word[column]!]!;
       const number = (word >>> from.shift[column]!) & from.mask[column]!;
       next[to.word[column]!]! |= number << to.shift[column]!;
     }
-    for (let word = 0; word < to.words; word++) target[row * to.words + word] = next[word]!;
+    for (let word = 0; word < to.words; word++) {
+      target[row * to.words + word] = next[word]!;
+      next[word] = 0;
+    }
   }
 };

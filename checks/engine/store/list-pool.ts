@@ -4,6 +4,7 @@
  * states. Complete lists are read-only, so several readers may share them.
  */
 import { grown } from "../../base/memory/byte-table.ts";
+import { alike, shared } from "../../base/memory/sharing.ts";
 
 /**
  * The arena size in words at which all transition lists are evicted, to be recomputed on demand. If
@@ -17,7 +18,7 @@ const USED_AGAIN = 2;
 const FIRST_CELLS = 2 ** 6;
 
 export class ListPool {
-  words = new Int32Array(2 ** 10);
+  words: Int32Array = new Int32Array(2 ** 10);
   /**
    * The offset in `words` of the transition list for each node and (state, inbox) id, or -1.
    * Indexed by `firsts[node] + cell`.
@@ -62,7 +63,10 @@ export class ListPool {
     const before = this.#cells[node]!;
     if (cells <= before) return;
     this.#cells[node] = Math.max(cells, 2 * before);
-    const longer = new Int32Array(this.#cells.reduce((sum, some) => sum + some, 0)).fill(-1);
+    const longer = alike(
+      this.starts,
+      this.#cells.reduce((sum, some) => sum + some, 0),
+    ).fill(-1);
     let first = 0;
     for (const [at, some] of this.#cells.entries()) {
       const from = this.firsts[at]!;
@@ -97,6 +101,13 @@ export class ListPool {
     this.top += words;
     if (this.top > this.words.length) this.words = grown(this.words, this.top);
     return at;
+  }
+
+  /** Returns the arrays for other threads, which may read the lists below `complete`. */
+  share(): Pick<ListPool, "words" | "starts" | "firsts"> {
+    this.words = shared(this.words, this.top);
+    this.starts = shared(this.starts);
+    return { words: this.words, starts: this.starts, firsts: this.firsts };
   }
 
   /** Allocates a coverage counter, and returns its index. */

@@ -17,6 +17,7 @@ export class Parents {
   #last = -1;
 
   reserve(rows: number): void {
+    if (rows <= this.#steps.length) return;
     this.#steps = resized(this.#steps, this.#steps.length, rows);
     this.#firsts = resized(this.#firsts, this.#firsts.length, (rows >> BLOCK_BITS) + 1);
   }
@@ -40,6 +41,12 @@ export class Parents {
       sum += step;
     }
     return sum + this.#firsts[row >> BLOCK_BITS]!;
+  }
+
+  /** Like `of`, but faster, given the parent of the state before. */
+  after(row: number, previous: number): number {
+    const step = this.#steps[row]!;
+    return step === ESCAPE || (row & IN_BLOCK) === 0 ? this.of(row) : previous + step;
   }
 
   #setEscaped(row: number, parent: number): void {

@@ -68,8 +68,9 @@ export class Detector {
   /** Returns the guards in the cell whose list is being written. */
   suspicions({ traitors, messages, messageCount }: OfferWriter): Suspicions {
     if (traitors.has(this.#peer)) return this.#ofTraitor;
+    const { sender, isNotice } = this.#sources.envelopes;
     for (let at = 0; at < messageCount; at++)
-      if (this.#sources.envelopes.sender(messages[at]!) === this.#peer) return this.#ofHeard;
+      if (sender(messages[at]!) === this.#peer && !isNotice(messages[at]!)) return this.#ofHeard;
     return this.#ofSilent;
   }
 }

@@ -1,10 +1,10 @@
 /** Adds the faults that can occur at a running node to its memoised list of transitions. */
 import { isDeliverable } from "../../semantics/network/inbox.ts";
-import { InvalidModel } from "../../base/errors.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import { NO_GATE, type Gate } from "../memos/environment.ts";
 import { Detector } from "./detection.ts";
-import { attempt, type Offer, type OfferWriter } from "./offers.ts";
+import type { Offer, OfferWriter } from "./offers.ts";
 import { inputEvent, NONE } from "../../semantics/network/events.ts";
 import type { ListSources } from "./list-sources.ts";
 
@@ -25,7 +25,7 @@ export class NodeFaults {
   readonly #sources: ListSources;
   readonly #writer: OfferWriter;
   /** The gates that charge each fault to its budget; `NO_GATE` where it cannot occur. */
-  readonly #gates: Readonly<Record<"crash" | "powerLoss" | "crashMidStep", number>>;
+  readonly #gates: Readonly<Record<"crash" | "powerLoss" | "crashMidStep" | "pause", number>>;
   /** The same for faults of messages, by message type; empty if no message can have the fault. */
   readonly #messageGates: Readonly<Record<"drop" | "duplicate", readonly number[]>>;
   readonly #suspecting: readonly Suspecting[];
@@ -48,6 +48,7 @@ export class NodeFaults {
       crash: spending(node.faults.crash, down),
       powerLoss: spending(node.faults.powerLoss, down),
       crashMidStep: spending(node.faults.crashMidStep, down),
+      pause: spending(node.faults.pause, { running: [node.index], pauses: node.index }),
     };
     this.#messageGates = { drop: ofMessages("drop"), duplicate: ofMessages("duplicate") };
     this.#suspecting = node.inputs.flatMap(({ detects, budget: limit }, number) => {
@@ -64,6 +65,8 @@ export class NodeFaults {
     this.#ofMessages("duplicate", this.#messageGates.duplicate);
     this.#suspicions();
     this.#crashes();
+    if (this.#gates.pause !== NO_GATE)
+      this.#writer.list.write(actionOf("pause", 0), this.#writer.cell, NONE, this.#gates.pause);
     this.midSteps(length);
   }
 
@@ -80,7 +83,7 @@ export class NodeFaults {
       const envelope = messages[at]!;
       const gate = gates[envelopes.tag(envelope)]!;
       if (gate === NO_GATE || traitors.has(envelopes.sender(envelope))) continue;
-      if (!isDeliverable(messages, at, envelopes)) continue;
+      if (!isDeliverable(messages, at, envelopes, messageCount)) continue;
       const after =
         kind === "drop" ? table.inboxes.without(inbox, at) : table.inboxes.twice(inbox, at);
       list.write(actionOf(kind, envelope), table.next(cell, local, after), NONE, gate);
@@ -137,7 +140,7 @@ export class NodeFaults {
     const next = table.next(cell, local, table.inboxWhenDown(inbox), false);
     for (let leaving = 0; leaving < 2 ** sent.length; leaving++) {
       const left = sent.filter((_, at) => (leaving & (1 << at)) !== 0);
-      const { sends, learns } = this.#writer.sending(left);
+      const { sends, learns } = this.#writer.sending(this.#writer.connected(left, inbox));
       list.write(
         midSteps.intern(action, leaving),
         next,

@@ -15,6 +15,7 @@ import {
   entryLength,
   FAULT,
   GATED,
+  GLOBAL,
   HEADER,
   JOINT,
   RECORDED,
@@ -131,6 +132,11 @@ export class ListWriter {
   /** Encodes a multi-node atomic step, whose effect depends on the states of all its nodes. */
   writeJoint(action: number, gate: number): void {
     this.#put(GATED | JOINT | this.#fairnessOf(action), 0, NONE, action, gate, NOTHING);
+  }
+
+  /** Encodes an action that changes several nodes but runs no rule. Its gate must be open. */
+  writeGlobal(action: number, gate: number): void {
+    this.#put(GATED | GLOBAL | this.#fairnessOf(action), 0, NONE, action, gate, NOTHING);
   }
 
   #addIdle(action: number, rule: number): void {

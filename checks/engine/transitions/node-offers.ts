@@ -1,5 +1,6 @@
 /** Writes the candidate actions of a node, given its state and inbox, excluding faults. */
 import { hasPartitions } from "../../model/partitions.ts";
+import { needsLink } from "../../semantics/network/connections.ts";
 import { discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { actionOf } from "../../semantics/actions.ts";
@@ -28,6 +29,7 @@ export class NodeOffers {
   readonly #inputs: readonly Input[];
   readonly #restarts: readonly number[];
   readonly #comesUp: number;
+  readonly #resumes: number;
   readonly #restartBudget: number;
 
   constructor(sources: ListSources, votes: CountedVotes, writer: OfferWriter) {
@@ -51,6 +53,7 @@ export class NodeOffers {
       kind === "restart" && node.faults.restart >= 0 ? [number] : [],
     );
     this.#comesUp = environment.gate({ comesUp: node.index });
+    this.#resumes = node.faults.pause < 0 ? NO_GATE : environment.gate({ resumes: node.index });
     this.#restartBudget = spending(node.faults.restart);
   }
 
@@ -61,9 +64,11 @@ export class NodeOffers {
     const { node, table, inbox, messages, messageCount } = writer;
     for (let at = 0; at < messageCount; at++) {
       const envelope = messages[at]!;
-      if (!isDeliverable(messages, at, envelopes)) continue;
+      if (!isDeliverable(messages, at, envelopes, messageCount)) continue;
       if (node.receives[envelopes.tag(envelope)]!.votes !== null) continue;
-      const gate = this.#links[envelopes.sender(envelope)]!;
+      const gate = needsLink(envelope, envelopes)
+        ? this.#links[envelopes.sender(envelope)]!
+        : NO_GATE;
       const step = writer.run(messageEvent(envelope), gate);
       if (step === NONE && !discardsDeclined(envelopes.kind(envelope))) continue;
       const action = actionOf(step < 0 ? "discard" : "deliver", envelope);
@@ -71,7 +76,7 @@ export class NodeOffers {
     }
   }
 
-  /** Writes the enabled timers and client requests. */
+  /** Writes the enabled timers and client requests, and the end of a pause. */
   inputs(): void {
     const { environment } = this.#sources;
     const writer = this.#writer;
@@ -83,6 +88,8 @@ export class NodeOffers {
         for (const { kind, gate } of detector.suspicions(writer).reasons)
           this.#input(actionOf(kind, number), number, environment.both(charged, gate));
     }
+    if (this.#resumes !== NO_GATE)
+      writer.list.write(actionOf("resume", 0), writer.cell, NONE, this.#resumes);
   }
 
   /** Writes the restart actions of a crashed node. */
@@ -136,7 +143,8 @@ export class NodeOffers {
   #canDeliver(envelope: number): boolean {
     const { messages, messageCount } = this.#writer;
     for (let at = 0; at < messageCount; at++)
-      if (messages[at] === envelope) return isDeliverable(messages, at, this.#sources.envelopes);
+      if (messages[at] === envelope)
+        return isDeliverable(messages, at, this.#sources.envelopes, messageCount);
     return false;
   }
 }

@@ -2,6 +2,7 @@
 import { InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
+import { connectedSends } from "../../semantics/network/connections.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { NO_GATE } from "../memos/environment.ts";
@@ -44,6 +45,8 @@ export class OfferWriter {
   written: Offer[] = [];
   readonly #sources: ListSources;
   readonly #hasLearners: boolean;
+  /** The gate that is shut while the node is paused. */
+  readonly #running: number;
   /** The error behind the latest `FAILED`. */
   #error: InvalidModel | null = null;
   /** Memo: (step, set of traitors) -> index into `#sendings`. */
@@ -55,6 +58,8 @@ export class OfferWriter {
     this.list = list;
     this.node = node;
     this.table = sources.cells[node.index]!;
+    this.#running =
+      node.faults.pause < 0 ? NO_GATE : sources.environment.gate({ running: [node.index] });
     this.#hasLearners = sources.instance.traitors > 0 && !sources.instance.signatures.isEmpty;
   }
 
@@ -96,18 +101,29 @@ export class OfferWriter {
   write(action: number, step: number, gate: number, inbox = this.inbox): void {
     const { steps, environment } = this.#sources;
     if (step >= 0) return this.writeStep(action, step, gate, steps.after(step), inbox);
-    const guard = step === FAILED ? environment.failing(gate, this.#error!) : gate;
+    const running = environment.both(gate, this.#running);
+    const guard = step === FAILED ? environment.failing(running, this.#error!) : running;
     this.list.write(action, this.table.next(this.cell, this.local, inbox), NONE, guard);
   }
 
   /** Like `write`, with a next local state that may differ from the step's. */
-  writeStep(action: number, step: number, gate: number, local: number, inbox: number): void {
+  writeStep(action: number, step: number, guard: number, local: number, inbox: number): void {
     const { steps, environment } = this.#sources;
+    const gate = environment.both(guard, this.#running);
     const next = this.table.next(this.cell, local, inbox);
     if (this.node.faults.crashMidStep >= 0) this.written.push({ action, step, gate, local, inbox });
-    if (!this.#hasLearners) return this.list.write(action, next, step, gate, steps.sends(step));
+    if (!this.#hasLearners)
+      return this.list.write(action, next, step, gate, this.connected(steps.sends(step), inbox));
     const { sends, learns } = this.#sendingOf(step);
     this.list.write(action, next, step, environment.both(gate, learns), sends);
+  }
+
+  /** Returns the sends that are not lost on a broken connection, given the node's inbox. */
+  connected(sends: readonly number[], inbox: number): readonly number[] {
+    const { envelopes } = this.#sources;
+    return envelopes.hasNotices
+      ? connectedSends(sends, this.table.envelopesIn(inbox), envelopes)
+      : sends;
   }
 
   /** Adds to a node's sends the copies that traitors may forward, and what they learn from them. */
@@ -127,13 +143,3 @@ export class OfferWriter {
     return sending;
   }
 }
-
-/** Returns the result of `run`, or the `InvalidModel` error that it throws. */
-export const attempt = <T>(run: () => T): T | InvalidModel => {
-  try {
-    return run();
-  } catch (error) {
-    if (error instanceof InvalidModel) return error;
-    throw error;
-  }
-};

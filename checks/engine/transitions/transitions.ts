@@ -52,7 +52,9 @@ export class TransitionMemo {
     this.#forgeries = new ForgeryTable({ ...sources, votes });
     const { joint, partitions, nodes, traitors, signatures, inRounds } = sources.instance;
     this.hasForgeryLists = traitors > 0 && !signatures.isEmpty && !inRounds;
-    this.firstForgeryPlace = nodes.length + (joint.length + partitions.length > 0 ? 1 : 0);
+    const { connections, time } = sources.instance;
+    const hasShared = joint.length + partitions.length + connections.length > 0 || time !== null;
+    this.firstForgeryPlace = nodes.length + (hasShared ? 1 : 0);
     this.pool = new ListPool(this.firstForgeryPlace + (this.hasForgeryLists ? nodes.length : 0));
     this.#writer = new ListWriter(this.pool, sources);
   }

@@ -1,5 +1,6 @@
 /** Adapts a sequential specification written by the user, of which nothing can be assumed. */
 import { UsageError } from "../../base/errors.ts";
+import { callUser } from "../../base/host/host.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call, Operation, OwnObject } from "./history.ts";
@@ -62,7 +63,10 @@ const guarded = <T>(
   run: () => T,
 ): T => {
   try {
-    return run();
+    return callUser(run, {
+      rule: `the object's ${name}`,
+      event: () => `${call.do} of line ${line}`,
+    });
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     throw new UsageError(`line ${line}: the object's ${name}, for ${call.do}, threw: ${message}`);

@@ -1,20 +1,59 @@
 /** Selects the properties to check, and how each affects the verdict. */
-import type { Property } from "../../../models/language/protocol.ts";
 import type { Instance } from "../instance.ts";
 import { checkableProperties } from "../checkable.ts";
-import { named } from "../named.ts";
+import { named, unknownPart } from "../named.ts";
 import { KINDS, type PropertyScope } from "../kinds.ts";
+import { declaredName, forEachNode, type NamedProperty } from "../for-each.ts";
+import { RefinementChecker } from "./refinement.ts";
 
-export interface CheckedProperty {
-  readonly name: string;
-  readonly definition: Property;
+export interface CheckedProperty extends NamedProperty {
   /** Whether the scenario declares this goal unreachable, so that reaching it is a violation. */
   readonly outOfReach: boolean;
   /**
    * Whether the property affects the verdict: by a violation, or as a goal that is never reached.
    */
   readonly decides: boolean;
+  /** Set for a refinement. It supplies the predicate of `definition`. */
+  readonly refinement?: RefinementChecker;
 }
+
+export type PreparedProperty = Pick<CheckedProperty, "name" | "definition" | "refinement">;
+
+/**
+ * Prepares a property for evaluation with the parameters of an instance.
+ * @throws UsageError for a refinement of an unsuitable model.
+ */
+export const prepared = (
+  { parameters }: Instance,
+  { name, definition }: NamedProperty,
+): PreparedProperty => {
+  if (definition.kind !== "refines") return { name, definition };
+  const refinement = new RefinementChecker(name, definition, parameters);
+  return { name, definition: { ...definition, holds: refinement.holds }, refinement };
+};
+
+/**
+ * The chosen properties, or all, with each `forEach` expanded.
+ * @throws UsageError for an unknown property or node.
+ */
+export const selectedProperties = (
+  { model, setting }: Instance,
+  chosen?: readonly string[],
+): readonly NamedProperty[] => {
+  const all = Object.entries(model.properties).flatMap(([name, definition]) =>
+    forEachNode(setting.nodes, { name, definition }),
+  );
+  const names = all.map(({ name }) => name);
+  for (const name of chosen ?? []) {
+    const declared = declaredName(model, name);
+    named("property", model.properties, declared, model);
+    if (name !== declared && !names.includes(name))
+      throw unknownPart("property", name, names, model);
+  }
+  return all.filter(
+    ({ name }) => chosen?.some((one) => one === name || one === declaredName(model, name)) ?? true,
+  );
+};
 
 /**
  * The properties to check: the selected ones, or all. With an injected bug, only the property that
@@ -23,18 +62,19 @@ export interface CheckedProperty {
  * unreachable goals (`outOfReach`) is ignored.
  */
 export const propertiesOf = (
-  { model, scenario, bug }: Instance,
+  instance: Instance,
   chosen: readonly string[] | undefined,
   replaced: boolean,
 ): readonly CheckedProperty[] => {
-  for (const name of chosen ?? []) named("property", model.properties, name, model);
+  const { model, scenario, bug } = instance;
   const beyond = new Set(replaced ? [] : scenario.outOfReach);
-  return checkableProperties(model, chosen).map(([name, definition]) => ({
-    name,
-    definition,
-    outOfReach: beyond.has(name),
-    decides: chosen !== undefined || bug === null || bug.breaks === name,
-  }));
+  return checkableProperties(model, selectedProperties(instance, chosen)).map(
+    ({ name, definition }) => ({
+      ...prepared(instance, { name, definition }),
+      outOfReach: beyond.has(declaredName(model, name)),
+      decides: chosen !== undefined || bug === null || bug.breaks === declaredName(model, name),
+    }),
+  );
 };
 
 /** Where a property is evaluated: on every state, on steps, on quiescent states, and so on. */

@@ -36,7 +36,8 @@ export const settles = (
   const { scope, isWitness } = KINDS[definition.kind];
   const of = `property ${checked.name}`;
   const seen = observe(snapshot, checked);
-  if (scope === "step") {
+  // A refinement also constrains the initial state.
+  if (scope === "step" && (before !== undefined || checked.refinement === undefined)) {
     if (before === undefined) return false;
     const earlier = observe(before, checked);
     return (
@@ -56,7 +57,7 @@ export const isTriggered = (
   isFirst: boolean,
 ): boolean => {
   const { definition, name } = checked;
-  if (definition.kind !== "leadsTo") return definition.kind !== "eventually" || isFirst;
+  if (!("due" in definition)) return definition.kind !== "eventually" || isFirst;
   const seen = observe(snapshot, checked);
   return evaluatePredicate((...it) => definition.due(...it), [seen], `property ${name}`);
 };
@@ -78,7 +79,8 @@ const isInScope = (snapshot: Snapshot, scope: PropertyScope): boolean => {
   }
 };
 
-const observe = (snapshot: Snapshot, { definition }: CheckedProperty): object =>
+/** Returns the argument of a property's predicate in a state. */
+export const observe = (snapshot: Snapshot, { definition }: CheckedProperty): object =>
   predicateInput(definition.observation, observedValues(snapshot, definition.observation));
 
 /** The value that a property observes of one node, or of the history variable. */

@@ -6,6 +6,7 @@ import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { named } from "../named.ts";
 import { isWitnessKind } from "../kinds.ts";
+import { declaredName } from "../for-each.ts";
 
 /** Whether a property is a witness (reachability goal) that the scenario must reach. */
 export const isWitnessIn = (model: Model, property: string, scenario: string): boolean =>
@@ -14,7 +15,13 @@ export const isWitnessIn = (model: Model, property: string, scenario: string): b
 
 /** @throws UsageError unless the name is that of a witness (a `sometimes` property). */
 export const assertWitness = (model: Model, property: string): void => {
-  const { kind } = named("property", model.properties, property, model);
+  const declared = declaredName(model, property);
+  const { kind, forEach } = named("property", model.properties, declared, model);
+  if (isWitnessKind(kind) && forEach !== undefined && declared === property)
+    throw new UsageError(
+      `${property} of ${model.name} is a witness for each node: name one, as in ` +
+        [property, ...forEach.map((role) => `${role}1`)].join("@"),
+    );
   if (isWitnessKind(kind)) return;
   const witnesses = Object.entries(model.properties).flatMap(([name, other]) =>
     isWitnessKind(other.kind) ? [name] : [],
@@ -29,9 +36,10 @@ export const assertNotWitness = (
   property: string,
   { scenario, bug }: Pick<CheckOptions, "scenario" | "bug">,
 ): void => {
-  named("property", model.properties, property, model);
+  const declared = declaredName(model, property);
+  named("property", model.properties, declared, model);
   const name = scenario ?? model.bugs[bug ?? ""]?.in ?? Object.keys(model.scenarios)[0] ?? "";
-  if (!isWitnessIn(model, property, name)) return;
+  if (!isWitnessIn(model, declared, name)) return;
   throw new UsageError(
     `${property} of ${model.name} is a witness: it is reached or not, and never violated`,
   );

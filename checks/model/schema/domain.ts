@@ -131,15 +131,15 @@ const wholeNumbers = (min: number, max: number, path: string): readonly number[]
 };
 
 /** The Cartesian product in lexicographic order: the last factor varies fastest. */
-const products = (
-  factors: readonly (readonly unknown[])[],
+export const products = <T>(
+  factors: readonly (readonly T[])[],
   path: string,
-): readonly (readonly unknown[])[] => {
+): readonly (readonly T[])[] => {
   refuseTooMany(
     factors.reduce((product, factor) => product * factor.length, 1),
     path,
   );
-  return factors.reduce<readonly (readonly unknown[])[]>(
+  return factors.reduce<readonly (readonly T[])[]>(
     (heads, factor) => heads.flatMap((head) => factor.map((item) => [...head, item])),
     [[]],
   );

@@ -3,7 +3,7 @@
  * depend on the schema library.
  */
 import { Option, Schema as S, SchemaAST as AST } from "@effect/schema";
-import { PeerId, SignedId } from "../../../models/language/protocol.ts";
+import { CountdownId, PeerId, SignedId } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import {
   ANY,
@@ -18,6 +18,7 @@ import {
 import type { Field, Literal, Shape, StructShape } from "./shape.ts";
 import { unionOf } from "./union-shape.ts";
 import { fieldPath, itemPath } from "./wording.ts";
+import { callUser } from "../../base/host/host.ts";
 
 /** @throws UsageError for types that a state cannot contain, and for non-integer bounds. */
 export const shapeOf = (schema: S.Schema.AnyNoContext, parameters: object): Shape =>
@@ -220,7 +221,10 @@ const constructorOf = (ast: AST.Declaration): string => {
 const refined = (outermost: AST.Refinement, place: ReadContext): Shape => {
   const [base, steps] = unwound(outermost);
   const whole = !isNode(base) && base._tag === "NumberKeyword" && steps.some(isWhole);
-  const plain: Shape = whole ? { kind: "int", ...ANY } : read(base, place);
+  const isCountdown = steps.some(({ annotations }) => annotations[CountdownId] === true);
+  const plain: Shape = whole
+    ? { kind: "int", ...ANY, ...(isCountdown && { countdown: true }) }
+    : read(base, place);
   if (plain.kind !== "int" && plain.kind !== "list") return steps.reduce(filtered, plain);
   const rangeOf = plain.kind === "int" ? rangeOfNumber : rangeOfLength;
   const bounds = steps.flatMap((step) => {
@@ -247,10 +251,13 @@ const bounded = (shape: Shape, range: Range, { path }: ReadContext): Shape => {
   throw new UsageError(`${where}there is no whole number from ${min} to ${max}`);
 };
 
+const FILTER = { rule: "the filter of a schema" };
+
 const filtered = (of: Shape, step: AST.Refinement): Shape => ({
   kind: "refined",
   of,
-  holds: (value) => Option.isNone(step.filter(value, AST.defaultParseOption, step)),
+  holds: (value) =>
+    Option.isNone(callUser(() => step.filter(value, AST.defaultParseOption, step), FILTER)),
   expected: describe(step),
 });
 

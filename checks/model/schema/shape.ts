@@ -8,7 +8,8 @@ export type Shape =
   | { readonly kind: "literal"; readonly values: readonly Literal[] }
   /** A node id. `peer` restricts it to the other nodes of the same role, where that is known. */
   | { readonly kind: "node"; readonly peer?: true }
-  | { readonly kind: "int"; readonly min: number; readonly max: number }
+  /** A whole number. `countdown` marks one that runs down as time passes. */
+  | { readonly kind: "int"; readonly min: number; readonly max: number; readonly countdown?: true }
   | { readonly kind: "string" }
   | StructShape
   | { readonly kind: "tuple"; readonly items: readonly Shape[] }
@@ -69,6 +70,19 @@ export type SignedShape = (StructShape | SetShape) & { readonly signed: symbol }
  */
 export const hasSignatures = (shape: Shape): shape is SignedShape =>
   (shape.kind === "struct" || shape.kind === "set") && shape.signed !== undefined;
+
+/** Whether the values of a signed schema stand for any number of signatures, not for one. */
+export const isCertificate = (shape: SignedShape): boolean =>
+  shape.kind === "set" ||
+  shape.needed !== undefined ||
+  shape.fields.some(({ name, shape: { kind } }) => name === "by" && kind === "set");
+
+/** Whether two schemas are the same signed value, or the same kind of certificate of it. */
+export const isSameSigned = (a: SignedShape, b: SignedShape): boolean =>
+  a.signed === b.signed &&
+  a.kind === b.kind &&
+  a.needed === b.needed &&
+  isCertificate(a) === isCertificate(b);
 
 /** The schemas directly nested in a schema. */
 export const partsOf = (shape: Shape): readonly Shape[] => {

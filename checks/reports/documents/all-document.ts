@@ -89,6 +89,16 @@ export const AllDocument = S.Struct({
         }),
         left,
       ),
+      cached: S.optionalWith(
+        S.Literal(true).annotations({
+          description: "Set if the result is from --cache; time and memory are the original ones.",
+        }),
+        left,
+      ),
+      notCached: S.optionalWith(
+        S.String.annotations({ description: "With --cache: why the result was not stored." }),
+        left,
+      ),
     }),
   ),
   updated: S.optionalWith(

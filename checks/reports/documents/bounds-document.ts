@@ -12,6 +12,12 @@ const Cell = S.Struct({
   parameters: S.Record({ key: S.String, value: JsonValue }),
   verdict: S.Literal("holds-within-bounds", "violated", "budget-exceeded", "vacuous", "n/a"),
   assumptions: caveatFields.assumptions,
+  surplus: S.optionalWith(
+    S.Literal(true).annotations({
+      description: "The verdict is n/a because a role has fewer nodes than traitors.",
+    }),
+    { exact: true },
+  ),
   interrupted: S.optionalWith(
     S.Literal(true).annotations({
       description:

@@ -19,7 +19,13 @@ export const Method = S.Literal("search", "composition").annotations({ identifie
 
 const Adversary = S.Struct({
   traitors: count,
+  roles: S.optionalWith(S.Array(S.Struct({ role: S.String, traitors: count, nodes: count })), {
+    exact: true,
+  }).annotations({ description: "The only roles that have traitors, if the model confines them." }),
   coalitions: S.NonNegative,
+  flaws: S.optionalWith(S.Array(S.String), { exact: true }).annotations({
+    description: "What a signature also passes for, because of the injected bug.",
+  }),
   menu: S.NullOr(S.NonNegative),
   strategies: S.NullOr(S.NonNegative).annotations({
     description:
@@ -38,6 +44,16 @@ const Property = S.Struct({
     }),
     { exact: true },
   ),
+  refinement: S.optionalWith(
+    S.Struct({
+      model: S.String,
+      parameters: S.Record({ key: S.String, value: JsonValue }),
+      untaken: S.Array(S.String),
+    }).annotations({
+      description: "For a refinement that holds: the specification, and its rules that never fire.",
+    }),
+    { exact: true },
+  ),
 }).annotations({ identifier: "Property" });
 
 export const Problem = S.Struct({
@@ -53,7 +69,15 @@ const Coverage = S.Struct({
   levels: S.Array(count),
   fields: S.Array(S.Struct({ role: S.String, field: S.String, values: count })),
   pile: S.optionalWith(
-    S.NullOr(S.Struct({ tag: S.String, most: count, rule: Text, limits: Text })).annotations({
+    S.NullOr(
+      S.Struct({
+        tag: S.String,
+        most: count,
+        rule: Text,
+        limits: Text,
+        needsDelay: S.optionalWith(S.Literal(true), { exact: true }),
+      }),
+    ).annotations({
       description:
         "An unbounded channel: messages whose number grows with the depth, and their sender.",
     }),

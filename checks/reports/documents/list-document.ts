@@ -1,24 +1,26 @@
 /** Schema of the JSON document that `list` prints. */
 import { Schema as S } from "@effect/schema";
 import { UNLIMITED } from "../text/terminal.ts";
-import { count, JsonValue } from "./trace-document.ts";
+import { count, JsonValue, optional } from "./trace-document.ts";
 import { NETWORKS } from "../../model/network-kinds.ts";
 
 const Amount = S.Union(count, S.Literal(UNLIMITED));
 const Sides = S.Struct({ times: Amount, sides: S.Array(S.Array(S.String)) });
+const Parameter = S.String.annotations({ description: "The parameter that bounds the drift." });
 const Limits = S.Record({ key: S.String, value: Amount });
 
 const nightly = S.optional(
   S.Literal(true).annotations({ description: "Skipped by check --all unless --nightly is given." }),
 );
 
-/** JSON output of `list`, for one model or for all. */
+/** JSON output of `list`, for one model, for those that match a word, or for all. */
 export const ListDocument = S.Struct({
   version: S.Literal(1),
   models: S.Array(
     S.Struct({
       name: S.String,
       source: S.String,
+      summary: optional(S.String, "The first sentence of the model's header comment, if any."),
       group: S.optionalWith(S.String, { exact: true }).annotations({
         description: "The title of this family of protocols; absent if a single model is listed.",
       }),
@@ -45,12 +47,17 @@ export const ListDocument = S.Struct({
             S.Record({ key: S.String, value: S.Literal(...NETWORKS) }),
           ),
           lossy: S.optionalWith(S.Literal(true), { exact: true }),
-          faults: S.Record({ key: S.String, value: S.Union(Amount, Limits, Sides) }),
+          delay: optional(S.Union(count, S.String), "The longest message delay, or its parameter."),
+          timely: optional(S.Literal("eventually"), "The delay holds only from some time on."),
+          resolution: optional(count, "The unit in which time passes; absent without time."),
+          faults: S.Record({ key: S.String, value: S.Union(Amount, Limits, Sides, Parameter) }),
           down: S.optionalWith(S.Array(S.String), { exact: true }),
           apart: S.optionalWith(S.Array(S.String), { exact: true }),
           resetsLinks: S.Boolean,
           perfect: S.Array(S.String),
           silence: S.Array(S.String),
+          unfair: optional(S.Array(S.String), "The actions that need never happen."),
+          stronglyFair: optional(S.Array(S.String), "The actions that are strongly fair."),
           caps: Limits,
           limits: Limits,
           outOfReach: S.Array(S.String),
@@ -71,7 +78,13 @@ export const ListDocument = S.Struct({
           ),
         }),
       ),
-      properties: S.Array(S.Struct({ name: S.String, kind: S.String })),
+      properties: S.Array(
+        S.Struct({
+          name: S.String,
+          kind: S.String,
+          forEach: optional(S.Array(S.String), "The roles for each of whose nodes it is checked."),
+        }),
+      ),
       bugs: S.Array(
         S.Struct({ name: S.String, breaks: S.String, in: S.String, length: count, nightly }),
       ),

@@ -1,6 +1,6 @@
 /** Schema of a trace in JSON documents, and the schemas of its parts. */
 import { Schema as S } from "@effect/schema";
-import { ACTION_KINDS, REDUCTIONS, type Json } from "../../results/trace.ts";
+import { ACTION_KINDS, CLIENT_EVENTS, REDUCTIONS, type Json } from "../../results/trace.ts";
 
 export const count = S.NonNegativeInt.annotations({ identifier: "Count", title: "a whole number" });
 export const Text = S.NullOr(S.String);
@@ -35,13 +35,27 @@ const Sent = S.Struct({ to: S.String, tag: S.String, payload: JsonValue });
 const Vanished = S.Struct({
   from: S.String,
   ...Sent.fields,
-  reason: S.Literal("replaced", "obsolete", "reset"),
+  reason: S.Literal("replaced", "obsolete", "reset", "disconnected"),
 });
+
+export const optional = <A>(schema: S.Schema<A>, description: string) =>
+  S.optionalWith(schema.annotations({ description }), { exact: true });
+
+const ClientEvent = S.Struct({
+  client: S.String,
+  event: S.Literal(...CLIENT_EVENTS),
+  call: S.optionalWith(JsonValue, { exact: true }),
+  answer: S.optionalWith(JsonValue, { exact: true }),
+  version: optional(S.Int, "The version that a session reads or writes."),
+  expected: S.optionalWith(JsonValue, { exact: true }).annotations({
+    description: "At a violation: the answers, or the oldest version, allowed.",
+  }),
+}).annotations({ identifier: "ClientEvent" });
 
 export const Step = S.Struct({
   action: S.Literal(...ACTION_KINDS),
   node: Text.annotations({
-    description: "The node that acts or is affected; null for partitions and heals.",
+    description: "The node that acts or is affected; null if the step concerns all.",
   }),
   from: Text,
   message: MessageOrNull,
@@ -72,6 +86,7 @@ export const Step = S.Struct({
     }),
     { exact: true },
   ),
+  clients: optional(S.Array(ClientEvent), "What the step records of clients; absent if nothing."),
   unsent: S.optionalWith(
     S.NullOr(S.Array(Sent)).annotations({
       description: "Messages not sent because the node crashed mid-step; null if it did not crash.",
@@ -82,7 +97,43 @@ export const Step = S.Struct({
   partners: S.optionalWith(S.Array(S.Struct({ node: S.String, state: JsonValue })), {
     default: () => [],
   }),
+  duration: optional(count, "The time that passes in the step; absent if none does."),
+  drift: optional(S.Int, "The time that the node's clock gains; negative if it loses time."),
+  age: optional(count, "How long the message has been in flight, up to the delay; absent if 0."),
+  notice: optional(S.Literal(true), "The node learns of a broken or restored connection."),
 }).annotations({ identifier: "Step" });
+
+const Arrays = S.Record({
+  key: S.String,
+  value: S.Record({ key: S.String, value: S.Literal("list", "map") }),
+}).annotations({
+  description:
+    "For each node, which arrays in its state are lists or maps, by path; all others are sets.",
+});
+
+const AbstractStep = S.Struct({
+  action: S.NullOr(
+    S.Struct({ rule: S.String, nodes: S.Array(S.String), tag: S.String, payload: JsonValue }),
+  ).annotations({ description: "Null initially, for stuttering, and if no action matches." }),
+  state: S.NullOr(S.Record({ key: S.String, value: JsonValue })).annotations({
+    description: "The state of each node; null if it is outside the specification's schemas.",
+  }),
+});
+
+const AbstractRun = S.Struct({
+  model: S.String,
+  parameters: S.Record({ key: S.String, value: JsonValue }),
+  arrays: Arrays,
+  steps: S.Array(S.Struct({ step: count, ...AbstractStep.fields })),
+  outside: Text,
+  instead: S.Array(AbstractStep).annotations({
+    description: "What the specification allows in place of the last step, nearest first.",
+  }),
+  unlisted: count,
+}).annotations({
+  identifier: "AbstractRun",
+  description: "For a violated refinement: the run of the specification that the trace maps to.",
+});
 
 const Why = S.Struct({
   property: S.String,
@@ -103,6 +154,7 @@ const Why = S.Struct({
     description:
       "Vector clocks: for each node, the last step of every other node in its causal past.",
   }),
+  refinement: S.optionalWith(AbstractRun, { exact: true }),
 }).annotations({ identifier: "Why" });
 
 const Message = S.Struct({
@@ -167,16 +219,7 @@ export const Counterexample = S.Struct({
     }),
     { exact: true },
   ),
-  arrays: S.optionalWith(
-    S.Record({
-      key: S.String,
-      value: S.Record({ key: S.String, value: S.Literal("list", "map") }),
-    }).annotations({
-      description:
-        "For each node, which arrays in its state are lists or maps, by path; all others are sets.",
-    }),
-    { exact: true },
-  ),
+  arrays: S.optionalWith(Arrays, { exact: true }),
   sent: S.Array(Message),
   steps: S.Array(Step),
   pending: S.optionalWith(
@@ -185,6 +228,7 @@ export const Counterexample = S.Struct({
       default: () => [],
     },
   ),
+  notices: optional(S.Array(Message), "Notices of broken connections that are yet to be taken."),
   path: S.optionalWith(
     S.NullOr(S.String).annotations({
       description:

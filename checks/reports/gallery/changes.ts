@@ -105,7 +105,10 @@ const scenarioText = (
   const own = [...parametersIn(model, name)].filter(
     ([parameter, value]) => others.has(parameter) && print(others.get(parameter)) !== print(value),
   );
-  const lines = [...parametersText(Object.fromEntries(own)), ...boundsOf(model, name)];
+  const lines = [
+    ...parametersText(Object.fromEntries(own)),
+    ...boundsOf(model, { scenario: name }),
+  ];
   return plain([`${name}:`, ...lines.map((line) => `  ${line}`)].join("\n"));
 };
 

@@ -7,7 +7,7 @@ import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import { boundsOf } from "../text/bounds-text.ts";
 import { liesText, secondsText } from "../text/numbers.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
@@ -47,6 +47,7 @@ export const gridOf = (
   commandOf: Grid["commandOf"],
 ): Grid => {
   const [first = ""] = Object.keys(model.scenarios);
+  const scenario = model.bugs[bug ?? ""]?.in ?? first;
   const timeout = defaultTimeout(model, options);
   const limit = `${timeout} s per cell, since this bug rules out compositional checking`;
   return {
@@ -55,13 +56,21 @@ export const gridOf = (
     axes,
     cells,
     bounds: [
-      ...boundsOf(model, model.bugs[bug ?? ""]?.in ?? first),
+      ...boundsOf(model, { scenario, parameters: constantIn(cells) }),
       ...(timeout === null ? [] : [limit]),
     ],
     unit: model.vocabulary.synchronous ? "message" : "action",
     commandOf,
   };
 };
+
+/** The parameters that have the same value in all cells. */
+const constantIn = (cells: readonly Cell[]): object =>
+  Object.fromEntries(
+    Object.entries(cells[0]?.parameters ?? {}).filter(([name, value]) =>
+      cells.every(({ parameters }) => parameters[name] === value),
+    ),
+  );
 
 /**
  * Layout and legend of a table of verdicts by parameter values, and its comparison with the
@@ -196,6 +205,7 @@ const parameterText = ({ axes, cells }: Grid, name: string): string => {
 };
 
 const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly string[] => {
+  const skipped = axes.join() === "nodes,traitors" ? TOO_FEW_LOYAL : NOT_ALLOWED;
   const has = (verdict: Cell["verdict"]): boolean =>
     cells.some((it) => it.verdict === verdict && !it.interrupted);
   const composed = cells.filter(({ method }) => method === "composition");
@@ -216,7 +226,8 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
     ...(has("holds-within-bounds")
       ? ["holds: no violation at this size; larger sizes are not covered"]
       : []),
-    ...(has("n/a") ? [axes.join() === "nodes,traitors" ? TOO_FEW_LOYAL : NOT_ALLOWED] : []),
+    ...(cells.some(({ verdict, surplus }) => verdict === "n/a" && !surplus) ? [skipped] : []),
+    ...(cells.some(({ surplus }) => surplus) ? [SURPLUS] : []),
     ...(has("vacuous")
       ? ["vacuous: no property is violated, but only because too little happens in the model"]
       : []),
@@ -232,6 +243,7 @@ const assumedIn = (mark: string, cells: readonly Cell[]): readonly string[] =>
 
 const TOO_FEW_LOYAL = "n/a: fewer than two loyal nodes, so agreement is trivial";
 const NOT_ALLOWED = "n/a: the model does not allow these values together";
+const SURPLUS = "n/a: traitors are confined to a role that has too few nodes for them";
 const INTERRUPTED = "interrupted: not started or not finished; a counterexample may not be minimal";
 const UNKNOWN =
   "unknown: stopped at a limit, or skipped since traitors have more than " +

@@ -4,7 +4,7 @@
 import { groupedBy } from "../../base/grouped.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { metricText } from "../text/numbers.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import { groupedOn, type Layout, layoutOf } from "./layout.ts";
 
 export interface MetricTable extends Layout<string> {

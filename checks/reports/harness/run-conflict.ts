@@ -6,7 +6,7 @@ import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
 import { drawingText } from "../histories/history-report.ts";
 import { timeAxisOf, type TimeAxis } from "../histories/time-axis.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { excerpt, historyOf, type AnyRun } from "./run-summary.ts";
 

@@ -13,7 +13,7 @@ import {
   verdictText,
   type HistoryReport,
 } from "../histories/history-report.ts";
-import { capitalised, listed } from "../text/listed.ts";
+import { capitalised, listed } from "../../base/listed.ts";
 import { sanitize } from "../text/terminal.ts";
 
 /** The run of a program, or that of the library, which sees no messages and no logs. */

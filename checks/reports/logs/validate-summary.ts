@@ -6,7 +6,7 @@ import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/va
 import type { Row } from "../harness/run-summary.ts";
 import { parametersText } from "../text/bounds-text.ts";
 import { stopText } from "../text/limits.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import { secondsText } from "../text/numbers.ts";
 import { problemLine } from "../text/problem-text.ts";
 import { NO_BREAK_SPACE, sanitizeDeep } from "../text/terminal.ts";
@@ -106,6 +106,7 @@ const verdictOf = (
         "doubtful",
         "budget exceeded",
         `${stopSentence(report, limits)} The logs are neither explained nor rejected.`,
+        ...(problem === null ? [] : [problemLine(problem)]),
         ...(rejection === null
           ? []
           : [
@@ -140,7 +141,7 @@ const adviceOf = (report: ValidateReport): readonly string[] => {
       ? ["The model ignored every message that was received. Log the timers and requests too."]
       : ['Name the message, timer or request of each line in its field "on", or in the mapping.'];
   }
-  const option = stopped === null ? undefined : OPTIONS[stopped];
+  const option = stopped === null || report.problem !== null ? undefined : OPTIONS[stopped];
   const narrower =
     stopped === "states" || stopped === "depth"
       ? ", or log more fields and allow fewer unlogged steps, which leaves less to search"
@@ -223,7 +224,8 @@ const propertyRows = ({ properties, verdict }: ValidateReport): readonly Row[] =
     .filter(({ status }) => status !== "holds")
     .map(({ name, kind }) => {
       const isInvariant = kind === "always" || kind === "alwaysStep";
-      return `${name}${NO_BREAK_SPACE}(${isInvariant ? "reads inboxEmpty" : kind})`;
+      const other = kind === "refines" ? "only stutters, or reads inboxEmpty" : kind;
+      return `${name}${NO_BREAK_SPACE}(${isInvariant ? "reads inboxEmpty" : other})`;
     });
   return [
     ["holds", held.length === 0 ? "no invariant was checked" : `after every step: ${listed(held)}`],

@@ -14,6 +14,8 @@ import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
 import type { RunSummary } from "../harness/run-summary.ts";
 import type { ValidateSummary } from "../logs/validate-summary.ts";
+import type { Description } from "./stage/description.ts";
+import type { OwnView } from "./stage/own-view.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 
 export type PageDocument =
@@ -333,12 +335,36 @@ export interface TraceView {
   readonly heard: readonly string[];
   /** Command lines that reproduce the trace. */
   readonly commands: readonly string[];
-  /** For a world whose history violates its guarantee, the calls that cannot be ordered. */
+  /** If the history of clients violates its guarantee, the calls that cannot be ordered. */
   readonly conflict?: NonNullable<HistoryView["conflict"]>;
+  /** Set if the trace violates a refinement. */
+  readonly refinement?: RefinementView;
+  /** Absent for worlds and logs, whose stage is derived from the trace alone. */
+  readonly description?: Description;
+  /** Set if the model has a `view`. */
+  readonly ownView?: OwnView;
+}
+
+/** A trace beside the run of the specification that it maps to. */
+export interface RefinementView {
+  /** The name of the specification, with its parameters. */
+  readonly specification: string;
+  readonly rows: readonly {
+    readonly step: number;
+    readonly concrete: string;
+    /** The abstract action, `stutters`, or that there is none; empty in the first row. */
+    readonly action: string;
+    /** How the abstract nodes change; in the first row, their states. */
+    readonly changes: readonly string[];
+    readonly isUnmatched: boolean;
+  }[];
+  /** Introduces `instead`: what the specification allows in place of the last step. */
+  readonly heading: string;
+  readonly instead: readonly string[];
 }
 
 export interface StepView {
-  /** In a world, the virtual time: `12 ms`. In an excerpt of logs, the file and line. */
+  /** The time: `t=3`, or in a world `12 ms`. In an excerpt of logs, the file and line. */
   readonly time?: string;
   /** Description of the step; null if the node does nothing in this synchronous round. */
   readonly sentence: string | null;

@@ -50,7 +50,7 @@ const pageOf = (
   kind: "trace",
   title: sanitize(titleOf(instance)),
   bounds: boundsTexts(subject.parameters, [
-    ...boundsOf(instance.model, subject.scenario, subject.fallbacks),
+    ...boundsOf(instance.model, subject),
     ...caveatNotes(subject),
   ]),
   excerpts: excerptsIn(traces),

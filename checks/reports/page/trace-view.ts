@@ -4,17 +4,22 @@ import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json, Why } from "../../results/report.ts";
+import { clientConflictOf } from "../trace/client-conflict.ts";
 import { livenessTexts } from "../trace/liveness-text.ts";
 import { headlineOf } from "../trace/counterexample-text.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { changesText, placesOfRules } from "../trace/phrases.ts";
+import { refinementView } from "../trace/refinement-view.ts";
 import { describeAction } from "../trace/steps-text.ts";
 import { sanitize, plain, breakable } from "../text/terminal.ts";
+import { timeTexts } from "../trace/time-text.ts";
 import { turnDescriber } from "../trace/turns-text.ts";
-import { listed } from "../text/listed.ts";
+import { capitalised, listed } from "../../base/listed.ts";
 import { timelineText, faultTexts, causalPastTexts, lieTexts } from "../trace/why-sentences.ts";
 import { propertyComment } from "./excerpts.ts";
+import { descriptionOf } from "./stage/description.ts";
+import { ownViewOf } from "./stage/own-view.ts";
 import type { StepView, TraceView } from "./document.ts";
 
 /** Captions of a trace: its title, and how it ends, such as `violates exclusive`. */
@@ -36,6 +41,7 @@ export const traceView = (
   const trace = sanitizeReport(found);
   const { why } = trace;
   const { inRounds } = instance;
+  const conflict = clientConflictOf(trace);
   return {
     heading: `${title}: ${headlineOf(trace, inRounds)}`,
     end: sanitize(end),
@@ -58,6 +64,12 @@ export const traceView = (
     lies: inRounds ? lieTexts(trace.steps).map(bare) : [],
     heard: why === null ? [] : causalPastTexts(trace, why).map(bare),
     commands: commands.map(sanitize),
+    ...(conflict !== null && {
+      conflict: { ...conflict, sentence: capitalised(conflict.sentence) },
+    }),
+    ...(why?.refinement && { refinement: refinementView(why.refinement, trace.steps) }),
+    description: descriptionOf(instance),
+    ...(instance.model.view && { ownView: ownViewOf(instance, found) }),
   };
 };
 
@@ -72,7 +84,8 @@ const stepsOf = (
   const states: Record<string, Json> = { ...initial };
   // The HTML report lists traitors' lies separately, so the step text does not mark them.
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
-  return steps.map((step) => {
+  const times = timeTexts(steps);
+  return steps.map((step, at) => {
     const description = describe(step, states, arrays);
     // Collect state changes to filter them from the step's details: the HTML page renders them
     // itself. In an atomic step of several nodes they are prefixed with the node name.
@@ -87,6 +100,7 @@ const stepsOf = (
       sentence: description === null ? null : bare(description.sentence),
       details: (description?.details ?? []).filter((detail) => !changes.has(detail)).map(bare),
       places: placesOfRules([...step.reads, step]),
+      ...(times !== null && { time: times[at]! }),
     };
   });
 };

@@ -13,6 +13,7 @@ import { summaryOf } from "../logs/validate-summary.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { breakable, sanitize } from "../text/terminal.ts";
 import { placesOfRules } from "../trace/phrases.ts";
+import { refinementView } from "../trace/refinement-view.ts";
 import { timelineText } from "../trace/why-sentences.ts";
 import type { StepView, TraceView, ValidatePage } from "./document.ts";
 import { surroundingsOf } from "./excerpts.ts";
@@ -59,6 +60,7 @@ const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceVie
   lies: [],
   heard: [],
   commands: [],
+  ...(trace.why?.refinement && { refinement: refinementView(trace.why.refinement, trace.steps) }),
 });
 
 /** Omits the folders that all files of the excerpt share. */

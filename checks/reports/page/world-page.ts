@@ -4,7 +4,7 @@ import { isFault, type WorldTrace } from "../../results/world-trace.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";
 import { worldBoundsText } from "../text/bounds-text.ts";
 import { assumingText } from "../text/caveats.ts";
-import { capitalised } from "../text/listed.ts";
+import { capitalised } from "../../base/listed.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { breakable, sanitize } from "../text/terminal.ts";
 import { timelineText } from "../trace/why-sentences.ts";

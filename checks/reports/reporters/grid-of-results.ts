@@ -2,6 +2,7 @@
 import type { Cell } from "../../results/bounds-report.ts";
 import { tableTexts, wordOf } from "../grid/grid.ts";
 import { cellFieldsOf } from "../../analyses/bounds/cells.ts";
+import { confinementText } from "../text/adversary-text.ts";
 import { cellCode, code, escaped } from "../text/markdown.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 
@@ -20,6 +21,8 @@ export const gridOfResults = (results: readonly CheckResult[]): readonly string[
   const grid = tableTexts(cells, ["nodes", "traitors"], null);
   const columns = grid.columns.toSorted((a, b) => Number(a) - Number(b));
   if (grid.rows.length * columns.length < 2) return [];
+  const roles = results.find(({ adversary }) => adversary?.roles)?.adversary?.roles;
+  const legend = [...confinementText(roles?.map(({ role }) => role) ?? null), ...grid.legend];
   return [
     `| nodes |${columns.map((traitors) => ` traitors ${traitors} |`).join("")}`,
     `| ---: |${columns.map(() => " --- |").join("")}`,
@@ -30,7 +33,7 @@ export const gridOfResults = (results: readonly CheckResult[]): readonly string[
       return `| ${row.values.join()} | ${texts.join(" | ")} |`;
     }),
     "",
-    ...grid.legend.map((line) => `- ${escaped(line)}`),
+    ...legend.map((line) => `- ${escaped(line)}`),
     `- ${escaped(grid.agreement)}`,
     ...grid.differing.map(
       ({ scenario, expected, verdict }) =>

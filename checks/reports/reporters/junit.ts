@@ -5,6 +5,7 @@ import { sanitizeReport } from "../text/sanitize-report.ts";
 import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import {
+  CACHED,
   verdictTextOf,
   failureReasonsOf,
   INTERRUPTED,
@@ -97,13 +98,14 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): read
   const place = ok || folder === null ? null : placeFrom(sourceOf(result), folder);
   const time = seconds.toFixed(3);
   const names = attributes({ classname: model, name: labelOf(result), time, ...place });
-  if (ok && qualifiersOf(result) === "") return [`    <testcase${names}/>`];
-  if (ok)
-    return [
-      `    <testcase${names}>`,
-      `      <system-out>${escaped(verdictTextOf(result))}</system-out>`,
-      "    </testcase>",
-    ];
+  const notes = [
+    ...(ok && qualifiersOf(result) !== "" ? [verdictTextOf(result)] : []),
+    ...(result.cached ? [CACHED] : []),
+    ...(result.notCached === undefined ? [] : [`not cached: ${result.notCached}`]),
+  ].join("; ");
+  const output = notes === "" ? [] : [`      <system-out>${escaped(notes)}</system-out>`];
+  if (ok && notes === "") return [`    <testcase${names}/>`];
+  if (ok) return [`    <testcase${names}>`, ...output, "    </testcase>"];
   const faults = failureReasonsOf(result);
   const picture = counterexampleLines(result);
   const body = [
@@ -119,6 +121,7 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): read
   return [
     `    <testcase${names}>`,
     `      <${kind}${about}>${escaped(body)}</${kind}>`,
+    ...output,
     "    </testcase>",
   ];
 };

@@ -10,6 +10,7 @@ import { sanitizeReport } from "../text/sanitize-report.ts";
 import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
 import {
+  CACHED,
   failureReasonsOf,
   hasFailed,
   isInterrupted,
@@ -112,8 +113,8 @@ const rowOf = (result: CheckResult): string => {
       escaped(qualifiersOf(result)),
     method === "search" ? grouped(states) : statesText(states, method),
     counterexample === null ? "" : grouped(counterexample.length),
-    secondsText(seconds),
-    memory === undefined ? "" : memoryText(memory),
+    result.cached ? CACHED : secondsText(seconds),
+    memory === undefined || result.cached ? "" : memoryText(memory),
     isInterrupted(result) ? "interrupted" : ok ? "yes" : "**no**",
   ];
   return `| ${cells.join(" | ")} |`;

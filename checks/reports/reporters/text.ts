@@ -6,6 +6,7 @@ import { sanitizeReport } from "../text/sanitize-report.ts";
 import type { RerunCommand, UpdateStatus, Reporter } from "./reporter.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import {
+  CACHED,
   verdictTextOf,
   failureReasonsOf,
   statisticsOf,
@@ -15,6 +16,7 @@ import {
 } from "./wording.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { labelOf, nameOf } from "../../analyses/suite/names.ts";
+import { problemLine } from "../text/problem-text.ts";
 
 export const textReporter = (again: RerunCommand): Reporter => ({
   onResult: (result, status) => resultText(sanitizeReport(result), sanitize(again(result)), status),
@@ -32,8 +34,10 @@ const resultText = (result: CheckResult, again: string, status: UpdateStatus): s
   const what = `${result.model} ${labelOf(result)}`;
   if (status === "new")
     return `${paint("doubtful", "new")}   ${what}  ${result.differences.join("; ")}\n`;
-  if (isInterrupted(result))
-    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${statisticsOf(result)}\n`;
+  if (isInterrupted(result)) {
+    const stuck = result.problem === null ? "" : `      ${problemLine(result.problem)}\n`;
+    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${statisticsOf(result)}\n${stuck}`;
+  }
   if (!result.ok) return failureText(result, again, status);
   const details = paint("faint", `${verdictTextOf(result)}, ${statisticsOf(result)}`);
   return `${paint("good", "ok")}    ${what}  ${details}\n`;
@@ -48,8 +52,9 @@ export const failureText = (result: CheckResult, again: string, status: UpdateSt
       : []),
     `try ${again}`,
   ];
+  const mark = result.cached ? `  ${CACHED}` : "";
   return [
-    `${paint("bad", "FAIL")}  ${result.model} ${labelOf(result)}`,
+    `${paint("bad", "FAIL")}  ${result.model} ${labelOf(result)}${mark}`,
     ...faults.map((fault) => wrapped("      ", fault)),
   ]
     .map((line) => `${line}\n`)

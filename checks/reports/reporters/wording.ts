@@ -5,6 +5,7 @@ import { memoryText, secondsText, statesText } from "../text/numbers.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
+import { problemLine } from "../text/problem-text.ts";
 import { sanitize, plain } from "../text/terminal.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 import { caveatNotes, qualifiersOf } from "../text/caveats.ts";
@@ -17,7 +18,11 @@ export const verdictTextOf = (result: CheckResult): string => {
   return (property === null ? verdict : `${verdict}: ${property}`) + qualifiersOf(result);
 };
 
-export const statisticsOf = ({ states, method, seconds, memory }: CheckResult): string => {
+/** Marks a result that is from the cache. */
+export const CACHED = "cached";
+
+export const statisticsOf = ({ states, method, seconds, memory, cached }: CheckResult): string => {
+  if (cached) return `${statesText(states, method)}, ${CACHED}`;
   const statistics = `${statesText(states, method)}, ${secondsText(seconds)}`;
   return memory === undefined ? statistics : `${statistics}, ${memoryText(memory)}`;
 };
@@ -25,19 +30,15 @@ export const statisticsOf = ({ states, method, seconds, memory }: CheckResult): 
 /** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
 export const failureReasonsOf = (result: CheckResult): readonly string[] => {
   const { differences, vacuity, problem } = result;
-  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${statisticsOf(result)}`];
+  const defects = problem === null ? [] : [problemLine(problem)];
+  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${statisticsOf(result)}`, ...defects];
   const violation = violationOf(result);
-  return [
-    ...differences,
-    ...(violation === null ? [] : [violation]),
-    ...vacuity,
-    ...(problem === null ? [] : [problem.message]),
-  ];
+  return [...differences, ...(violation === null ? [] : [violation]), ...vacuity, ...defects];
 };
 
 /**
  * Returns the warnings and disabled reductions of all checks: escaped, deduplicated per model, and
- * prefixed with the first check that has them.
+ * prefixed with the first check that has them. Then the reasons why results were not cached.
  */
 export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
   const all = results.flatMap((result) => {
@@ -45,8 +46,19 @@ export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
     return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
   });
   const groups = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
-  return [...groups.values()].map(([first]) =>
-    sanitize(`${nameOf(first!.result)}  ${first!.text}`),
+  const warnings = [...groups.values()].map(
+    ([first]) => `${nameOf(first!.result)}  ${first!.text}`,
+  );
+  return [...warnings, ...notCachedTexts(results)].map((text) => sanitize(text));
+};
+
+const notCachedTexts = (results: readonly CheckResult[]): readonly string[] => {
+  const missed = results.filter((one) => one.notCached !== undefined && !isInterrupted(one));
+  return [...groupedBy(missed, ({ notCached = "" }) => notCached)].map(
+    ([why, [first, ...rest]]) => {
+      const others = rest.length === 0 ? "" : ` and ${counted(rest.length, "other check")}`;
+      return `${nameOf(first!)}${others}  not cached: ${why}`;
+    },
   );
 };
 
@@ -119,7 +131,9 @@ export const summaryOf = (run: CheckAllReport): string => {
       : `${part}: ${grouped(results.length)} of ${counted(shard.checks, "check")}`;
   const written = (updated ?? []).filter(({ line }) => line !== null).length;
   const news = written === 0 ? "" : `; ${counted(written, "pinned count")} updated`;
-  return `${checks}, ${tallyOf(results)}${news}${end}`;
+  const hits = results.filter(({ cached }) => cached).length;
+  const reused = hits === 0 ? "" : `; ${grouped(hits)} from the cache`;
+  return `${checks}, ${tallyOf(results)}${reused}${news}${end}`;
 };
 
 /** Summarises results: `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */

@@ -7,7 +7,7 @@ import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import type { LimitOptions, Json } from "../../results/report.ts";
 import type { Case, Scene, ScenesReport, ReportedLie } from "../../results/scenes-report.ts";
 import { print } from "../../model/schema/print.ts";
-import { strategiesText } from "../text/adversary-text.ts";
+import { confinementText, strategiesText } from "../text/adversary-text.ts";
 import { isRecord } from "../../base/records.ts";
 import { secondsText } from "../text/numbers.ts";
 import { stopText } from "../text/limits.ts";
@@ -21,9 +21,10 @@ export const subjectOf = ({ cases }: ScenesReport): string =>
 
 export const NOT_MINIMAL = "the number of lies may not be minimal";
 
-export const boundsOf = ({ parameters }: ScenesReport): readonly string[] => [
+export const boundsOf = ({ parameters, adversary }: ScenesReport): readonly string[] => [
   ...parametersText(parameters),
   "synchronous rounds",
+  ...confinementText(adversary?.roles?.map(({ role }) => role) ?? null),
 ];
 
 /**

@@ -4,6 +4,7 @@ import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import type { LimitOptions, CheckReport, PropertyReport } from "../../results/report.ts";
 import { adversaryText, hasTooFewLoyal } from "../text/adversary-text.ts";
 import { tracesText } from "../trace/counterexample-text.ts";
+import { specificationText } from "../trace/refinement-view.ts";
 import { adviceText, type Remedies } from "./advice-text.ts";
 import { coverageText } from "./coverage-text.ts";
 import { liesText, statesText } from "../text/numbers.ts";
@@ -59,6 +60,7 @@ export const checkText = (reported: CheckReport, surroundings: CheckTextOptions)
     [
       ...verdictOf(report, options),
       ...caveatNotes(report).map((text) => wrapped("  note: ", text, 4)),
+      ...report.properties.flatMap(refinementNote).map((text) => wrapped("  note: ", text, 4)),
       ...report.warnings.map((text) => wrapped("  warning: ", text, 4)),
     ],
     report.problem === null ? coverageText(report, options) : problemOf(report),
@@ -93,7 +95,7 @@ const verdictOf = (report: CheckReport, options: CheckTextOptions): readonly str
     paint(style, wrapped("", headline + qualifiersOf(report), 2)),
     wrapped("  ", sentence),
   ];
-  const witnessed = report.properties.some(({ kind }) => isWitnessKind(kind));
+  const witnessed = report.properties.some(({ kind }) => isWitnessKind(kind) || kind === "refines");
   const [visited, computed] = [
     report.cut > 0
       ? "Every state within the scenario's bound was visited."
@@ -138,6 +140,13 @@ const verdictOf = (report: CheckReport, options: CheckTextOptions): readonly str
     .exhaustive();
 };
 
+const refinementNote = ({ name, refinement }: PropertyReport): readonly string[] => {
+  if (refinement === undefined) return [];
+  const { untaken } = refinement;
+  const never = untaken.length === 0 ? "" : `; no step implements ${untaken.join(", ")}`;
+  return [`${name} refines ${specificationText(refinement)} in safety only${never}`];
+};
+
 const idle = "No property is violated, but only because too little happens in the model:";
 const reasonText = (reason: string): string => wrapped("    ", reason);
 const tooFewLoyal =
@@ -146,6 +155,7 @@ const tooFewLoyal =
 /** Names a kind of property by its usual term: invariant, liveness property. */
 const kindText = (kind: string): string => {
   if (kind === "always") return "invariant";
+  if (kind === "refines") return "refinement";
   return isLiveness(kind) ? "liveness property" : `${kind} property`;
 };
 
@@ -161,7 +171,9 @@ const violationOf = (
   const steps = length === null ? `some ${unit}s` : counted(length, unit);
   if (counterexample?.loop !== undefined) {
     const loop = loopText(counterexample.length, counterexample.loop) || ", followed by stuttering";
-    const prefix = continuesTrace || counterexample.loop === 0 ? "" : " Its prefix is minimal.";
+    // The cycle of `eventuallyAlways` begins where the goal fails, and may have an earlier entry.
+    const isMinimal = !continuesTrace && counterexample.loop > 0 && kind !== "eventuallyAlways";
+    const prefix = isMinimal ? " Its prefix is minimal." : "";
     return `${fails} in a fair infinite run: a lasso of ${steps}${loop}.${prefix}`;
   }
   if (counterexample?.trap !== undefined && minimal)
@@ -189,7 +201,9 @@ const NOT_MINIMAL = {
 };
 
 const stopOf = (report: CheckReport, limits: CheckTextOptions["limits"]): string => {
-  const { depth, states, method } = report;
+  const { depth, states, method, problem } = report;
+  if (problem !== null)
+    return `Stopped by ${stopText(report, limits)} in a function that did not return.`;
   const left =
     method === "search"
       ? `at depth ${depth}, before the check was complete`

@@ -3,11 +3,13 @@ import type { Scenario } from "../../../models/language/protocol.ts";
 import { boundsText, parametersText, type Network } from "../text/bounds-text.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
-import { aligned, sanitizeDeep, paint, wrapped } from "../text/terminal.ts";
+import { aligned, lengthOf, sanitizeDeep, paint, widthMax, wrapped } from "../text/terminal.ts";
 
 export interface ModelEntry {
   readonly name: string;
   readonly source: string;
+  /** The first sentence of the model's header comment; absent if there is none. */
+  readonly summary?: string;
   /** The title and the purpose of this family of protocols; absent if a single model is listed. */
   readonly group?: string;
   readonly purpose?: string;
@@ -29,6 +31,10 @@ export interface ModelEntry {
     readonly parameters: object;
     readonly network: Network;
     readonly lossy?: true;
+    readonly delay?: number | string;
+    readonly timely?: "eventually";
+    /** The unit in which time passes; absent if the scenario has no time. */
+    readonly resolution?: number;
     readonly faults: NonNullable<Scenario["faults"]>;
     /** Nodes that are down at the start; absent if there are none. */
     readonly down?: readonly string[];
@@ -37,6 +43,8 @@ export interface ModelEntry {
     readonly resetsLinks: boolean;
     readonly perfect: readonly string[];
     readonly silence: readonly string[];
+    readonly unfair?: readonly string[];
+    readonly stronglyFair?: readonly string[];
     readonly caps: NonNullable<Scenario["caps"]>;
     readonly limits: NonNullable<Scenario["limits"]>;
     readonly outOfReach: readonly string[];
@@ -45,7 +53,11 @@ export interface ModelEntry {
     readonly pinned: boolean;
     readonly expect: NonNullable<Scenario["expect"]>;
   }[];
-  readonly properties: readonly { readonly name: string; readonly kind: string }[];
+  readonly properties: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly forEach?: readonly string[];
+  }[];
   readonly bugs: readonly {
     readonly name: string;
     readonly breaks: string;
@@ -57,14 +69,20 @@ export interface ModelEntry {
 
 export const listText = (entries: readonly ModelEntry[]): string => {
   const listed = sanitizeDeep(entries);
-  const rows = aligned(
-    listed.map((entry) => [
-      paint("strong", entry.name),
-      counted(entry.scenarios.length, "scenario"),
-      counted(entry.bugs.length, "bug"),
-      paint("faint", entry.source),
+  const starts = startsOf(
+    listed.map(({ name, scenarios, bugs }) => [
+      paint("strong", name),
+      counted(scenarios.length, "scenario"),
+      counted(bugs.length, "bug"),
     ]),
   );
+  // In a pipe, a row stays on one line for scripts that read it.
+  const width = process.stdout.isTTY ? widthMax : Infinity;
+  const rows = listed.map((entry, at) => {
+    const start = starts[at]!;
+    const row = wrapped(start, paint("faint", entry.source), lengthOf(start), width);
+    return [row, ...summaryLines(entry)].join("\n");
+  });
   const groups = groupedBy([...rows.keys()], (at) => listed[at]!.group ?? "");
   const blocks = [...groups].map(([title, places]) =>
     [paint("faint", `${title}:`), ...places.map((at) => rows[at])].join("\n"),
@@ -75,7 +93,7 @@ export const listText = (entries: readonly ModelEntry[]): string => {
 export const modelText = (listed: ModelEntry): string => {
   const entry = sanitizeDeep(listed);
   const parts = [
-    [paint("strong", entry.name), `  ${entry.source}`],
+    [paint("strong", entry.name), `  ${entry.source}`, ...summaryLines(entry)],
     section("parameters", entry.parameters.map(parameterRow)),
     section(
       "roles",
@@ -84,7 +102,10 @@ export const modelText = (listed: ModelEntry): string => {
     section("scenarios", entry.scenarios.map(scenarioRow)),
     section(
       "properties",
-      entry.properties.map(({ name, kind }) => [name, kind]),
+      entry.properties.map(({ name, kind, forEach = [] }) => [
+        name,
+        [kind, ...forEach].join(", for each "),
+      ]),
     ),
     section(
       "bugs",
@@ -95,13 +116,18 @@ export const modelText = (listed: ModelEntry): string => {
   return `${filled.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
+const summaryLines = ({ summary }: ModelEntry): readonly string[] =>
+  summary === undefined ? [] : [wrapped("  ", summary)];
+
+/** Aligns rows, and pads each to where one more column would start. */
+const startsOf = (rows: readonly (readonly string[])[]): readonly string[] =>
+  aligned(rows.map((row) => [...row, "|"])).map((line) => line.slice(0, -1));
+
 /** Renders rows under a title. The last cell of a row may wrap within its column. */
 const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] => {
   if (rows.length === 0) return [];
-  const starts = aligned(rows.map((row) => [...row.slice(0, -1), "|"]));
-  const lines = rows.map((row, index) =>
-    wrapped(`  ${starts[index]!.slice(0, -1)}`, row.at(-1) ?? "").trimEnd(),
-  );
+  const starts = startsOf(rows.map((row) => row.slice(0, -1)));
+  const lines = rows.map((row, index) => wrapped(`  ${starts[index]}`, row.at(-1) ?? "").trimEnd());
   return [paint("faint", title), ...lines];
 };
 

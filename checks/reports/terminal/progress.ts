@@ -44,13 +44,14 @@ export const progressLine = (
 };
 
 export const progressText = (progress: Progress): string => {
-  const { states, estimate, depth, frontier, memory, seconds } = progress;
+  const { states, estimate, depth, frontier, memory, seconds, workers } = progress;
   return [
     estimate ? `${grouped(states)} of ${estimateText(estimate)}` : counted(states, "state"),
     rateText(states, seconds),
     `depth ${depth}`,
     `frontier ${grouped(frontier)}`,
     memoryText(memory),
+    workers ? counted(workers.threads, "thread") : "",
     secondsText(seconds),
   ]
     .filter((part) => part !== "")

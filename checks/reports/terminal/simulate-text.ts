@@ -6,6 +6,7 @@ import {
   type NotChecked,
   type SimulateReport,
 } from "../../results/simulate-report.ts";
+import { isNamed } from "../../model/for-each.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import { stopText } from "../text/limits.ts";
 import { traceText } from "../trace/counterexample-text.ts";
@@ -65,7 +66,7 @@ const expectationOf = (
 ): readonly string[] => {
   if (expected === null && property === null) return [];
   const subject = bug === null ? `scenario ${scenario}` : `the bug ${bug}`;
-  if (expected === property) return [paint("good", sanitize(`as expected of ${subject}`))];
+  if (isNamed(property, expected)) return [paint("good", sanitize(`as expected of ${subject}`))];
   const reason = `property: expected ${expected ?? "none"}, actual ${property ?? "none"}`;
   return [paint("bad", "not as expected"), wrapped("  ", sanitize(reason))];
 };
@@ -128,6 +129,7 @@ const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
   "other-expected": "another property is expected to be violated (--property selects one)",
   rounds: "this is not supported in synchronous rounds",
   "open-search": "a search for the goal met a limit, a bound or too many states",
+  stutters: "no step changed the state of the specification",
 };
 
 /** Names the properties that were checked only in part, or not at all. */

@@ -17,17 +17,14 @@ const sidesText = ({ sides }: PartitionResult): string => sides.join(" | ");
 
 export const splitBrainText = (elections: readonly PartitionedElection[]): string => {
   const [first] = elections;
-  const rows = elections.map(({ model, divisions }) => [
-    paint("strong", model),
+  const rows = elections.map(({ model, setting, divisions }) => [
+    paint("strong", model) + (setting === undefined ? "" : paint("faint", `, ${setting}`)),
     ...divisions.map((division) => paint(styleOf(division), leadersText(division))),
   ]);
   return `${[
     "simultaneous leaders if the network is partitioned before the election:",
     "",
     ...aligned([["nodes on each side", ...first!.divisions.map(sidesText)], ...rows]),
-    ...elections.flatMap(({ model, setting }) =>
-      setting === undefined ? [] : [paint("faint", `${model}: with ${setting}`)],
-    ),
     "",
     "to see why, with the shortest runs:",
     `  ${commandLine("split-brain", first!.model)}`,

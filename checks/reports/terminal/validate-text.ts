@@ -15,6 +15,7 @@ import { surroundingsOf } from "../page/excerpts.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
 import { folded, paint, widthMax, wrapped } from "../text/terminal.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
+import { refinementText } from "../trace/refinement-text.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { paragraphs } from "./world-text.ts";
 
@@ -76,6 +77,11 @@ const excerptParts = ({ excerpt, verdict }: ValidateReport): readonly (readonly 
       paint("strong", excerptHeading(trace)),
       ...swimlane(trace, (step) => describe(step as ExcerptStep)),
     ],
-    why === null ? [] : outcomeText(why, paint("bad", `violates ${why.property}`), widthMax),
+    why === null
+      ? []
+      : [
+          ...outcomeText(why, paint("bad", `violates ${why.property}`), widthMax),
+          ...refinementText(trace, widthMax),
+        ],
   ];
 };

@@ -5,6 +5,7 @@
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
 import { counted, grouped } from "../../base/counted.ts";
+import { listed } from "../../base/listed.ts";
 import { wrapped } from "./terminal.ts";
 
 /** Returns the "adversary" and "method" lines of a report; none for a search without traitors. */
@@ -22,11 +23,17 @@ export const adversaryText = (report: CheckReport): readonly string[] => {
 };
 
 const traitorsText = (report: CheckReport, adversary: Adversary): string => {
-  const { traitors, coalitions, menu, strategies } = adversary;
+  const { traitors, roles, coalitions, flaws, menu, strategies } = adversary;
   const { method } = report;
-  const among = ` among ${counted(nodesOf(adversary), "node")}`;
-  const all = `${counted(traitors, "traitor")}${among}, in ${counted(coalitions, "coalition")}`;
-  if (menu === null) return `${all}; they cannot forge the signatures of loyal nodes`;
+  const among = (some: number, nodes: number): string =>
+    `${counted(some, "traitor")} among ${counted(nodes, "node")}`;
+  const who =
+    roles
+      ?.map((one) => `${among(one.traitors, one.nodes)} of the role ${one.role}`)
+      .join(" and ") ?? among(traitors, nodesOf(adversary));
+  const all = `${who}, in ${counted(coalitions, "coalition")}`;
+  const but = flaws === undefined ? "" : `, but ${listed(flaws)}`;
+  if (menu === null) return `${all}; they cannot forge the signatures of loyal nodes${but}`;
   const covered = report.verdict === "holds-within-bounds" ? ", all covered" : "";
   return [
     all,
@@ -47,6 +54,12 @@ export const strategiesText = (strategies: number | null): string => {
   if (!Number.isFinite(strategies)) return "more than 2^1000 strategies";
   return `about 2^${Math.round(Math.log2(strategies))} strategies`;
 };
+
+/** The clause of the bounds that names the roles to which traitors are confined, if they are. */
+export const confinementText = (roles: readonly string[] | null): readonly string[] =>
+  roles === null
+    ? []
+    : [`traitors only in the role${roles.length > 1 ? "s" : ""} ${listed(roles)}`];
 
 /** Whether fewer than two loyal nodes remain, which makes agreement properties vacuous. */
 export const hasTooFewLoyal = ({ vacuity }: CheckReport): boolean =>

@@ -1,8 +1,11 @@
 /** Describes the bounds of a scenario in a few words. */
 import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
 import { counted, grouped } from "../../base/counted.ts";
+import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
 import { unreduced } from "../../model/reductions.ts";
+import { durationOf, withDurations } from "../../model/time.ts";
+import { traitorRolesOf } from "../../model/traitors.ts";
 import type { Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
 import {
@@ -12,6 +15,7 @@ import {
   type WorldReport,
 } from "../../results/world-report.ts";
 import { rangesOf } from "../trace/swimlane/lanes.ts";
+import { confinementText } from "./adversary-text.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
 export type Network = NonNullable<Scenario["network"]> | "rounds";
@@ -19,14 +23,18 @@ export type Network = NonNullable<Scenario["network"]> | "rounds";
 export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario): Network =>
   vocabulary.synchronous ? "rounds" : network;
 
-/**
- * Returns the bounds of a scenario, one clause each; none if the model has no such scenario.
- * @param fallbacks reductions that the check had to disable; they are not listed.
- */
+interface Checked {
+  readonly scenario: string;
+  /** The values of the parameters that durations name. Default: those that the scenario gives. */
+  readonly parameters?: object;
+  /** Reductions that the check had to disable; they are not listed. */
+  readonly fallbacks?: readonly Pick<Fallback, "reduction" | "property">[] | undefined;
+}
+
+/** Returns the bounds of a scenario, one clause each; none if the model has no such scenario. */
 export const boundsOf = (
   model: Model,
-  name: string,
-  fallbacks: readonly Pick<Fallback, "reduction" | "property">[] = [],
+  { scenario: name, parameters, fallbacks = [] }: Checked,
 ): readonly string[] => {
   const scenario = model.scenarios[name];
   if (scenario === undefined) return [];
@@ -39,8 +47,24 @@ export const boundsOf = (
     (name) =>
       name !== "lossy" && fallbacks.some((one) => one.reduction === name && one.property === null),
   );
-  return boundsText({ ...unreduced(model, scenario, unused), network });
+  const bounds = boundsText({
+    ...unreduced(model, scenario, unused),
+    ...resolutionOf(model, scenario),
+    ...(parameters !== undefined && { parameters }),
+    network,
+  });
+  return [...bounds, ...confinementText(traitorRolesOf(model))];
 };
+
+/** The unit in which time passes; absent if neither the model nor the scenario measures time. */
+export const resolutionOf = (
+  { vocabulary }: Model,
+  { delay, resolution = 1 }: Scenario,
+): Pick<Scenario, "resolution"> =>
+  delay !== undefined ||
+  Object.values(vocabulary.roles).some(({ state }) => declaresCountdown(state.ast))
+    ? { resolution }
+    : {};
 
 /** Formats each parameter as `nodes = 3`. */
 export const parametersText = (parameters: object): readonly string[] =>
@@ -60,7 +84,19 @@ type Bounds = Omit<Scenario, "network"> & {
   readonly network: Network | null;
 };
 
-export const boundsText = ({
+export const boundsText = (bounds: Bounds): readonly string[] => clausesOf(withValues(bounds));
+
+/** A duration keeps its parameter's name if that has no single value, as in a sweep over it. */
+const withValues = (bounds: Bounds): Bounds =>
+  withDurations(bounds, (name) => {
+    try {
+      return durationOf(name, bounds.parameters ?? {});
+    } catch {
+      return `the value of ${name}`;
+    }
+  });
+
+const clausesOf = ({
   network,
   faults = {},
   limits = {},
@@ -75,8 +111,11 @@ export const boundsText = ({
   symmetric,
   countsVotes,
   unfair = [],
+  stronglyFair = [],
+  ...timing
 }: Bounds): readonly string[] => [
   network === null ? "no messages" : networkText(network),
+  ...timeText({ network, ...timing }),
   ...(lossy === true ? ["any message may be lost"] : []),
   ...(resetsLinks === true ? ["a crash resets links"] : []),
   ...(network === "rounds" ? [] : faultsText(faults)),
@@ -84,6 +123,7 @@ export const boundsText = ({
   ...(apart.length > 0 ? [`${apart.join(", ")} initially partitioned from all others`] : []),
   ...(perfect.length > 0 ? [`perfect failure detectors: ${perfect.join(", ")}`] : []),
   ...(unfair.length > 0 ? [`no fairness for: ${unfair.join(", ")}`] : []),
+  ...(stronglyFair.length > 0 ? [`strong fairness for: ${stronglyFair.join(", ")}`] : []),
   ...(silence.length > 0 ? [`timeouts on crash or partition: ${silence.join(", ")}`] : []),
   ...limitsText(limits),
   ...(caps.inFlight === undefined || caps.inFlight === Infinity
@@ -94,6 +134,17 @@ export const boundsText = ({
   ...(countsVotes === true ? ["vote-counting reduction (a quorum arrives in one step)"] : []),
   ...(symmetric === true ? ["symmetry reduction over nodes"] : []),
 ];
+
+const timeText = ({ network, delay, timely, resolution }: Bounds): readonly string[] => {
+  if (resolution === undefined) return [];
+  const when = timely === "eventually" ? " from some time on" : "";
+  const delays =
+    delay === undefined ? "messages take any time" : `message delay at most ${delay}${when}`;
+  return [
+    ...(network === null ? [] : [delays]),
+    `time passes in ${resolution === 1 ? "whole units" : `multiples of ${grouped(resolution)}`}`,
+  ];
+};
 
 const networkText = (network: Network): string => {
   if (network === "rounds") return "synchronous rounds";
@@ -139,6 +190,8 @@ const WORDS: Readonly<Record<Fault, readonly [string, string]>> = {
   suspect: ["false suspicion", "false suspicions"],
   partition: ["partition", "partitions"],
   oneWay: ["one-way partition", "one-way partitions"],
+  disconnect: ["broken connection", "broken connections"],
+  drift: ["unit of clock drift", "units of clock drift"],
   pause: ["pause", "pauses"],
   clockJump: ["clock jump", "clock jumps"],
   clockDrift: ["drifting clock", "drifting clocks"],
@@ -150,6 +203,7 @@ const faultsText = (faults: Budgets): readonly string[] => {
   const clauses = (Object.keys(WORDS) as Fault[]).flatMap((fault) =>
     amountsOf(faults[fault]).map(([most, of]) => {
       const [one, many] = WORDS[fault];
+      if (typeof most === "string") return `total clock drift at most ${most}`;
       const number = most === Infinity ? "any number of" : `at most ${most}`;
       return `${number} ${most === 1 ? one : many}${of === null ? "" : ` of ${of}`}`;
     }),
@@ -159,12 +213,12 @@ const faultsText = (faults: Budgets): readonly string[] => {
 
 /**
  * Returns the non-zero limits of a fault budget, each with the message or role that it applies to
- * (null: any).
+ * (null: any). That of drift may be the name of a parameter.
  */
-const amountsOf = (budget: Budget): readonly (readonly [number, string | null])[] => {
+const amountsOf = (budget: Budget): readonly (readonly [number | string, string | null])[] => {
   if (budget === undefined) return [];
   if (budget === null) return [[Infinity, null]];
-  if (typeof budget === "number") return budget === 0 ? [] : [[budget, null]];
+  if (typeof budget !== "object") return budget === 0 ? [] : [[budget, null]];
   if ("times" in budget) return amountsOf(budget.times);
   return Object.entries(budget).flatMap(([of, most = 0]) =>
     most === 0 ? [] : [[most ?? Infinity, of] as const],

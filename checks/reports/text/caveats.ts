@@ -4,7 +4,7 @@
  */
 import type { CheckReport } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import { listed } from "./listed.ts";
+import { listed } from "../../base/listed.ts";
 import { sanitize } from "./terminal.ts";
 
 export type Caveats = Pick<CheckReport, "assumptions" | "reduced" | "fallbacks" | "sampled">;

@@ -9,10 +9,12 @@ export interface HeaderComment {
   readonly rest: readonly string[];
 }
 
-/** Parses the comment at the top of a file. */
+/** Parses the comment at the top of a file, which only line comments may precede. */
 export const headerCommentOf = (source: string): HeaderComment => {
-  const [, comment = ""] = /^\/\*\*\n([^]*?)\n \*\/$/m.exec(source) ?? [];
-  const paragraphs = textOf(comment).split(/\n{2,}/);
+  const [, comment = ""] = /^(?:\s|\/\/[^\n]*\n)*\/\*\*([^]*?)\*\//.exec(source) ?? [];
+  const paragraphs = textOf(comment)
+    .trim()
+    .split(/\n{2,}/);
   const [summary = "", ...others] = paragraphs;
   const isLabelled = (paragraph: string): boolean => LABEL.test(paragraph);
   return {

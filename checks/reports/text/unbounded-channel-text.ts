@@ -8,9 +8,10 @@ export const warnOfUnboundedChannel = (model: string, pile: UnboundedChannel): v
   process.stderr.write(`${sanitize(`${model}: ${unboundedChannelText(pile)}`)}\n`);
 };
 
-export const unboundedChannelText = ({ tag, most, rule, limits }: UnboundedChannel): string => {
+export const unboundedChannelText = (channel: UnboundedChannel): string => {
+  const { tag, most, rule, limits, needsDelay } = channel;
   const sent = rule === null ? "" : `, sent by ${rule}${limits === null ? "" : " without limit"}`;
-  const own = limits === null ? "" : `limits: { ${limits}: 3 }, `;
+  const own = needsDelay ? "a delay, " : limits === null ? "" : `limits: { ${limits}: 3 }, `;
   return (
     `up to ${grouped(most)} ${tag} messages are in flight${sent}; a scenario bounds them with ` +
     `${own}caps: { inFlight: 6 } or network: "latest"`

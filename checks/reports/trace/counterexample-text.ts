@@ -2,10 +2,13 @@
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../text/numbers.ts";
 import { counted } from "../../base/counted.ts";
-import { openingText, describeAction } from "./steps-text.ts";
+import { clientConflictText } from "./client-conflict.ts";
+import { openingText, foldingDescriber } from "./steps-text.ts";
 import { swimlane } from "./swimlane/swimlane.ts";
 import { livenessTexts } from "./liveness-text.ts";
+import { refinementText } from "./refinement-text.ts";
 import { paint, widthMax, wrapped } from "../text/terminal.ts";
+import { durationText, timeIn } from "./time-text.ts";
 import { turnDescriber } from "./turns-text.ts";
 import { endText, outcomeText } from "./why-text.ts";
 
@@ -53,6 +56,8 @@ export const briefText = (
   ...stepLines(trace, title, inRounds, widthMax),
   "",
   ...(trace.why === null ? [end] : outcomeText(trace.why, end, widthMax)),
+  ...clientConflictText(trace, widthMax),
+  ...refinementText(trace, widthMax),
   ...livenessTexts(trace).map((text) => wrapped("  ", text)),
 ];
 
@@ -64,20 +69,21 @@ const stepLines = (
 ): readonly string[] => [
   paint("strong", `${title}: ${headlineOf(trace, inRounds)}`),
   ...openingText(trace, width),
-  ...swimlane(trace, inRounds ? turnDescriber() : describeAction, width),
+  ...swimlane(trace, inRounds ? turnDescriber() : foldingDescriber(trace), width),
 ];
 
 /** Summarises the size of a trace: `7 actions, including 1 fault`. */
 export const headlineOf = (trace: Counterexample, inRounds: boolean): string =>
   inRounds ? roundsHeadline(trace) : actionsHeadline(trace);
 
-const actionsHeadline = ({ length, faults, lies }: Counterexample): string => {
+const actionsHeadline = ({ length, faults, lies, steps }: Counterexample): string => {
   const extras = [
     ...(faults > 0 ? [counted(faults, "fault")] : []),
     ...(lies > 0 ? [liesText(lies)] : []),
   ];
   const among = extras.length === 0 ? "" : `, including ${extras.join(" and ")}`;
-  return `${counted(length, "action")}${among}`;
+  const time = timeIn(steps);
+  return `${counted(length, "action")}${time === 0 ? "" : ` in ${durationText(time)}`}${among}`;
 };
 
 const roundsHeadline = ({ length, lies, traitors }: Counterexample): string => {

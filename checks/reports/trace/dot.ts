@@ -19,15 +19,21 @@ export const dotText = (title: string, { states, transitions }: StateGraph): str
   return `${lines.join("\n")}\n`;
 };
 
-const labelOf = ({ nodes, cut, settles }: GraphState): string =>
+const labelOf = ({ nodes, cut, isUnstable, settles }: GraphState): string =>
   quoted([
-    ...nodes.flatMap(({ node, state, up, inbox }) => [
-      `${node}${up ? "" : " (down)"} ${print(state)}`,
-      ...inbox.map((message) => `  <- ${messageText(message)} from ${message.from}`),
+    ...nodes.flatMap(({ node, state, up, isPaused, inbox }) => [
+      `${node}${up ? "" : " (down)"}${isPaused ? " (paused)" : ""} ${print(state)}`,
+      ...inbox.map(entryText),
     ]),
+    ...(isUnstable ? ["the network is not yet timely"] : []),
     ...cut.map(([from, to]) => `link down: ${from} to ${to}`),
     ...settles.map((name) => `first violated or met: ${name}`),
   ]);
+
+const entryText = (entry: GraphState["nodes"][number]["inbox"][number]): string =>
+  entry.notice
+    ? `  notice: ${entry.tag}, of ${entry.from}`
+    : `  <- ${messageText(entry)} from ${entry.from}${entry.age ? ` (age ${entry.age})` : ""}`;
 
 /**
  * Returns the DOT style of a state: bold if initial, dashed if outside the bounds, filled if it is

@@ -23,10 +23,20 @@ export const inFlightTexts = (
   return [...groups].map(([text, some]) => `to ${rangesOf(some.map(([to]) => to))}: ${text}`);
 };
 
+/** Describes each end of a broken connection by the first notice that it has yet to take. */
+export const noticeTexts = (notices: readonly Message[]): readonly string[] =>
+  [...groupedBy(notices, ({ from, to }) => JSON.stringify([from, to])).values()].map((both) => {
+    const { from, to } = both[0]!;
+    return both.length > 1
+      ? `${to} has yet to learn that its connection to ${from} broke`
+      : `${to} has yet to reconnect to ${from}`;
+  });
+
 const REASONS = {
   replaced: "replaced in flight",
   obsolete: "dropped as obsolete",
   reset: "lost, since the receiver is down",
+  disconnected: "lost on the broken connection",
 } satisfies Record<Vanished["reason"], string>;
 
 /**

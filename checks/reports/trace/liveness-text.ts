@@ -1,6 +1,6 @@
 /** Explains liveness counterexamples (lassos, unreachable goals); shared by terminal and HTML. */
 import { sentenceOf } from "./steps-text.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import type { Counterexample, UnreachableGoalReport } from "../../results/trace.ts";
 
 /** Maximum number of rules, and of steps, to list when explaining an unreachable goal. */

@@ -7,10 +7,12 @@ import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";
 import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import { counted, grouped } from "../../base/counted.ts";
+import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { changesText, sideEffectsOf, partnersText } from "./phrases.ts";
-import { chosenTexts } from "./steps-text.ts";
+import { chosenTexts, doingOf, sentenceOf } from "./steps-text.ts";
+import { expiriesOf, timeTexts } from "./time-text.ts";
 import { observedChanges, skippedText, timeText } from "./world-steps.ts";
 import { sanitize, breakable } from "../text/terminal.ts";
 
@@ -89,10 +91,12 @@ interface StepLines {
 /** Renders the steps of a trace, skipping those with nothing to draw. */
 const stepsOf = (trace: Counterexample, chart: Chart): readonly StepLines[] => {
   const changes = isWorldTrace(trace) ? observedChanges(trace) : [];
+  const times = timeTexts(trace.steps);
   return trace.steps.flatMap((step, at) => {
     if (isWorldStep(step))
       return [{ round: null, lines: eventOf(step, at + 1, changes[at] ?? null, chart) }];
-    const lines = step.action === "turn" ? turnOf(step, chart) : actionOf(step, at + 1, chart);
+    const label = `${at + 1}.${times === null ? "" : ` ${times[at]}:`}`;
+    const lines = step.action === "turn" ? turnOf(step, chart) : actionOf(step, label, chart);
     for (const { node, state } of [step, ...step.partners])
       if (node !== null) chart.before[node] = state;
     return lines.length === 0 ? [] : [{ round: step.round, lines }];
@@ -146,19 +150,22 @@ const boxedByRound = (steps: readonly StepLines[], all: string): readonly string
     return ["rect rgba(127, 127, 127, 0.12)", ...inside, "end"];
   });
 
-const actionOf = (step: Step, number: number, chart: Chart): readonly string[] => {
+const actionOf = (step: Step, label: string, chart: Chart): readonly string[] => {
   const { action, node, from, message, side, partners } = step;
   const what = message === null ? "something" : shortMessageText(message);
   const clauses = changesOf(step, chart);
-  const says = (doing: string): string => `${number}. ${doing}`;
+  const says = (doing: string): string => `${label} ${doing}`;
   const note = (doing: string): readonly string[] => [
     over(chart.id(node), says(doing), ...clauses),
   ];
-  const everywhere = (doing: string): readonly string[] => [over(chart.all, says(doing))];
+  const everywhere = (doing: string): readonly string[] => [
+    over(chart.all, says(doing), ...clauses),
+  ];
   const lost = (how: string): readonly string[] => [
     `${chart.id(from)}-x${chart.id(node)}: ${escapeMermaid(says(`${what} (${how})`))}`,
   ];
   const lieMark = step.lie ? " (LIE)" : "";
+  if (step.notice) return note(doingOf(step));
   return match(action)
     .with("deliver", () => [
       `${chart.id(from)}->>${chart.id(node)}: ${escapeMermaid(says(what + lieMark))}`,
@@ -177,6 +184,15 @@ const actionOf = (step: Step, number: number, chart: Chart): readonly string[] =
     .with("partition", () => everywhere(`${side.join(", ")} partitioned from all others`))
     .with("one-way", () => everywhere(`messages are blocked from ${side.join(", ")} to the others`))
     .with("heal", () => everywhere("all links are restored"))
+    .with("elapse", "stabilise", () => everywhere(sentenceOf(step)))
+    .with("drift", "pause", "resume", () => note(doingOf(step)))
+    .with("disconnect", () => [
+      over(
+        `${chart.id(node)},${chart.id(partners[0]?.node ?? null)}`,
+        says(sentenceOf(step)),
+        ...clauses,
+      ),
+    ])
     .with("turn", () => [])
     .exhaustive();
 };
@@ -217,8 +233,10 @@ const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => 
   const crash = lost.length === 0 ? "crashes" : `crashes before it sends ${lost.join(", ")}`;
   return [
     ...sideEffectsOf(step).map(breakable),
+    ...expiriesOf(step, before, arrays),
     ...(changed === null ? [] : [breakable(changed)]),
     ...others,
+    ...clientTexts(step, MAX_TEXT),
     ...(unsent === null ? [] : [crash]),
     ...vanishedTexts(vanished, Object.keys(before).length, shortMessageText).map(breakable),
   ];

@@ -39,6 +39,12 @@ export const sideEffectsOf = ({ lost = [], counted = [] }: Step): readonly strin
 export const partnersText = (partners: Step["partners"]): string =>
   partners.length === 0 ? "alone" : `with ${partners.map(({ node }) => node).join(", ")}`;
 
+/** Describes what a node learns from a notice, after its name. */
+export const noticeText = ({ message, from }: Step): string =>
+  message?.tag === "Reconnected"
+    ? `reconnects to ${from}`
+    : `learns that its connection to ${from} broke`;
+
 /** Maximum printed length of one value in a state diff; the final states show more. */
 const MAX_VALUE = 240;
 /** Maximum number of members to show when a set or a list changes. */

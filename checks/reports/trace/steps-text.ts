@@ -3,18 +3,23 @@ import { match } from "ts-pattern";
 import { groupedBy } from "../../base/grouped.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Json, Sent, Step } from "../../results/report.ts";
+import { clientTexts } from "./client-text.ts";
+import { finalStates } from "../../semantics/explanation/step-effects.ts";
+import { stretchesOfTime } from "../../semantics/time/stretches.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import {
   broadcastsOf,
   changesText,
+  noticeText,
   sideEffectsOf,
   partnersText,
   placesOf,
   sendsOf,
 } from "./phrases.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
-import type { StepDescription } from "./swimlane/swimlane.ts";
+import type { StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
+import { driftText, elapseText, expiriesOf, timeIn } from "./time-text.ts";
 import { NO_BREAK_SPACE, widthMax, wrapped } from "../text/terminal.ts";
 
 type States = Readonly<Record<string, Json>>;
@@ -72,6 +77,7 @@ export const describeAction = (
   const clauses = [
     `${sentenceOf(step)}${step.lie ? ` (a${NO_BREAK_SPACE}lie)` : ""}`,
     ...sideEffectsOf(step),
+    ...expiriesOf(step, before, arrays),
     ...sendsOf(step.sends),
     ...(step.unsent === null ? [] : [crashText(step.unsent)]),
   ];
@@ -79,13 +85,53 @@ export const describeAction = (
   const ends = [...clauses, ...(isIdle ? ["changes nothing"] : [])];
   return {
     sentence: ends.join(", "),
-    details: [...details, ...vanishedTexts(step.vanished ?? [], Object.keys(before).length)],
+    details: [
+      ...details,
+      ...clientTexts(step),
+      ...vanishedTexts(step.vanished ?? [], Object.keys(before).length),
+    ],
     places: placesOf([step]),
   };
 };
 
+/** Fewer consecutive elapses than this are shown one by one. */
+const MIN_FOLDED = 4;
+
+/** Like `describeAction`, but tells a long stretch of elapses as one, in its last step. */
+export const foldingDescriber = (trace: Counterexample): StepDescriber => {
+  const { steps, loop = 0 } = trace;
+  const folded = new Map<Step, StepDescription | null>();
+  const stretches = stretchesOfTime(steps.map(({ action }) => action))
+    .flatMap(([from, to]) =>
+      from < loop && loop < to
+        ? [[from, loop] as const, [loop, to] as const]
+        : [[from, to] as const],
+    )
+    .filter(([from, to]) => to - from >= MIN_FOLDED);
+  for (const [from, to] of stretches) {
+    const some = steps.slice(from, to);
+    const before = finalStates({ ...trace, steps: steps.slice(0, from) });
+    const partners = Object.entries(finalStates({ initial: before, steps: some })).map(
+      ([node, state]) => ({ node, state }),
+    );
+    const whole = describeAction(
+      { ...some[0]!, duration: timeIn(some), partners },
+      before,
+      trace.arrays,
+    );
+    for (const step of some) folded.set(step, null);
+    folded.set(some.at(-1)!, {
+      ...whole,
+      sentence: `${whole.sentence} (steps ${from + 1} to ${to})`,
+    });
+  }
+  return (step, before, arrays) =>
+    folded.has(step) ? folded.get(step)! : describeAction(step, before, arrays);
+};
+
 /** Describes an action without its effects: `participant1 receives Yes from coordinator`. */
-export const sentenceOf = (step: Step): string => `${step.node ?? "the network"} ${doingOf(step)}`;
+export const sentenceOf = (step: Step): string =>
+  step.action === "elapse" ? doingOf(step) : `${step.node ?? "the network"} ${doingOf(step)}`;
 
 /** Describes a crash in the middle of a step, with the messages that were not sent. */
 const crashText = (unsent: readonly Sent[]): string => {
@@ -94,11 +140,13 @@ const crashText = (unsent: readonly Sent[]): string => {
   return `and crashes before it sends ${lost.join(" and ")}`;
 };
 
-const doingOf = ({ action, message, from, side, partners }: Step): string => {
+export const doingOf = (step: Step): string => {
+  const { action, message, from, side, partners } = step;
   const what = message === null ? "something" : messageText(message);
-  const whose = `${what} from${NO_BREAK_SPACE}${from ?? "nobody"}`;
+  const aged = step.age === undefined ? "" : ` (age${NO_BREAK_SPACE}${step.age})`;
+  const whose = `${what} from${NO_BREAK_SPACE}${from ?? "nobody"}${aged}`;
   return match(action)
-    .with("deliver", () => `receives ${whose}`)
+    .with("deliver", () => (step.notice ? noticeText(step) : `receives ${whose}`))
     .with("discard", () => `discards ${whose}`)
     .with("timer", () => `on expiry of ${what}`)
     .with("request", () => `on request ${what}`)
@@ -112,6 +160,12 @@ const doingOf = ({ action, message, from, side, partners }: Step): string => {
     .with("partition", () => `partitions ${side.join(", ")} from all others`)
     .with("one-way", () => `blocks messages from ${side.join(", ")} to the others`)
     .with("heal", () => "heals: all links are restored")
+    .with("disconnect", () => `and ${partners[0]?.node} lose their connection`)
+    .with("elapse", () => elapseText(step))
+    .with("stabilise", () => "stabilises: from now on, messages arrive within the delay")
+    .with("drift", () => driftText(step))
+    .with("pause", () => "pauses")
+    .with("resume", () => "resumes")
     .with("turn", () => "has its turn")
     .exhaustive();
 };

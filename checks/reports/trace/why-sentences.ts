@@ -1,9 +1,9 @@
 /** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
 import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
-import { actorsOf } from "../../semantics/explanation/causality.ts";
+import { actorsOf, isSilent } from "../../semantics/explanation/causality.ts";
 import { FAULTS } from "../../semantics/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import { messageText, truthText } from "./message-text.ts";
 import { sentenceOf } from "./steps-text.ts";
 
@@ -70,7 +70,9 @@ export const causalPastTexts = (
   { steps, initial, traitors }: Counterexample,
   { nodes, heard }: Why,
 ): readonly string[] => {
-  const acted = new Set(steps.flatMap(({ node }) => (node === null ? [] : [node])));
+  const acted = new Set(
+    steps.flatMap((step) => (step.node === null || isSilent(step) ? [] : [step.node])),
+  );
   const described =
     nodes.length > 0 ? nodes : Object.keys(initial).filter((node) => acted.has(node));
   return described
@@ -111,7 +113,7 @@ const sendersBefore = (
 ): ReadonlySet<string | null> =>
   new Set(
     steps
-      .filter((step, at) => actorsOf(step).some((actor) => at < (clock[actor] ?? 0)))
+      .filter((step, at) => !step.notice && actorsOf(step).some((one) => at < (clock[one] ?? 0)))
       .flatMap(({ from, counted = [], reads }) => [
         from,
         ...counted,

@@ -11,12 +11,15 @@ import {
   downAfter,
   finalStates,
   isPartitionedAfter,
+  pausedBy,
 } from "../../semantics/explanation/step-effects.ts";
+import { clientConflictText } from "./client-conflict.ts";
 import { livenessTexts } from "./liveness-text.ts";
-import { inFlightTexts } from "./in-flight-text.ts";
+import { refinementText } from "./refinement-text.ts";
+import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
 import { folded, NO_BREAK_SPACE } from "../text/terminal.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
-import { listed } from "../text/listed.ts";
+import { listed } from "../../base/listed.ts";
 import {
   timelineText,
   faultTexts,
@@ -45,6 +48,8 @@ export const endText = (
   if (why === null) return [`${end}, with ${loyal} in these states:`, ...states, ...faultsAndLies];
   return [
     ...outcomeText(why, end, width),
+    ...clientConflictText(trace, width),
+    ...refinementText(trace, width),
     ...livenessTexts(trace).flatMap((one) => below(one, width)),
     ...truthsText(why, width),
     ...faultsAndLies,
@@ -117,10 +122,15 @@ const faultsAndLiesText = (
 const statesText = (trace: Counterexample, inRounds: boolean, width: number): readonly string[] => {
   const { traitors, why } = trace;
   const down = downAfter(trace);
+  const paused = trace.steps.reduce<ReadonlySet<string>>(
+    (is, step) => pausedBy(step, is),
+    new Set(),
+  );
   const states = Object.entries(finalStates(trace)).map(([node, state]) => {
     const isTraitor = traitors.includes(node);
     const text = isTraitor ? "(traitor)" : inRounds ? printShort(state, MAX_STATE) : print(state);
-    return [node, `${text}${down.has(node) ? " (down)" : ""}`] as const;
+    const standing = down.has(node) ? " (down)" : paused.has(node) ? " (paused)" : "";
+    return [node, text + standing] as const;
   });
   const groups = [...groupedBy(states, ([, text]) => text).values()].filter(
     (rows) => rows.length > MAX_LISTED,
@@ -135,6 +145,7 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
       below(`${rangesOf(rows.map(([node]) => node))}: ${rows[0]![1]}`, width),
     ),
     ...(isPartitionedAfter(trace) ? ["  (the network is partitioned)"] : []),
+    ...noticeTexts(trace.notices ?? []).flatMap((one) => below(one, width)),
     ...inFlightTexts(trace.pending, states.length).flatMap((one) =>
       below(`in flight ${one}`, width),
     ),

@@ -5,7 +5,7 @@ import type { Json } from "../../results/trace.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-trace.ts";
 import { conflictText } from "../histories/history-report.ts";
 import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
-import { capitalised } from "../text/listed.ts";
+import { capitalised } from "../../base/listed.ts";
 import { changesText } from "./phrases.ts";
 
 /** Whole milliseconds: the fractions come from immediates, and only order the steps. */

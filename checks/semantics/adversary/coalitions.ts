@@ -1,15 +1,21 @@
 /** Coalitions: the possible sets of traitors (Byzantine nodes). */
 import type { Instance } from "../../model/instance.ts";
 
-/** Lists every set of `traitors` nodes, in lexicographic order of node indices. */
+/** Lists every set of nodes that can be the traitors, in lexicographic order of node indices. */
 export const coalitionsOf = ({
   nodes,
   traitors,
-}: Pick<Instance, "nodes" | "traitors">): readonly ReadonlySet<number>[] =>
-  choices(
-    nodes.map(({ index }) => index),
-    traitors,
-  ).map((members) => new Set(members));
+  confinement,
+}: Pick<Instance, "nodes" | "traitors" | "confinement">): readonly ReadonlySet<number>[] => {
+  const among = (role: string | null): readonly number[] =>
+    nodes.flatMap((node) => (role === null || node.role === role ? [node.index] : []));
+  let coalitions: readonly (readonly number[])[] = [[]];
+  for (const [role, count] of confinement ?? [[null, traitors] as const]) {
+    const more = choices(among(role), count);
+    coalitions = coalitions.flatMap((some) => more.map((others) => [...some, ...others]));
+  }
+  return coalitions.map((members) => new Set(members));
+};
 
 const choices = (from: readonly number[], size: number): readonly (readonly number[])[] =>
   size === 0

@@ -26,7 +26,7 @@ export const learntFrom = (
   if (signatures.isEmpty || !traitors.has(receiver)) return [];
   const { shape } = nodes[receiver]!.receives[envelopes.tag(sent)]!;
   return signatures
-    .within(shape, envelopes.payload(sent))
+    .withLookalikes(signatures.within(shape, envelopes.payload(sent)))
     .flatMap((signed) => [signed, ...signatures.partsOfCertificate(signed)])
     .filter((signed) => !signatures.canMake(signed, isOwn, () => false));
 };

@@ -2,6 +2,7 @@
  * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
  * node. They are derived from the message schemas, so models need not define them.
  */
+import type { Entry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, Message, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
@@ -38,7 +39,7 @@ export interface Speaker {
   readonly known: readonly number[];
 }
 
-export interface Adversary {
+export interface Adversary extends Journalled {
   menu(reader: Node, speaker: Speaker): Menu;
   /**
    * Returns the messages of one type that a Byzantine node can forge. Of the signatures it has
@@ -49,10 +50,12 @@ export interface Adversary {
    * Per role and message type, such as `server.Vote`, the maximum number of payloads that a
    * Byzantine node could choose from so far.
    */
-  readonly widths: ReadonlyMap<string, number>;
+  readonly widths: Map<string, number>;
 }
 
 export class Menus implements Adversary {
+  /** Logs the menus of synchronous rounds, whose keys `MenuEffects` refers to. */
+  onEntry: Journalled["onEntry"] = null;
   readonly widths = new Map<string, number>();
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
@@ -82,7 +85,17 @@ export class Menus implements Adversary {
   }
 
   menu(reader: Node, speaker: Speaker): Menu {
-    return this.#known(reader, speaker);
+    const size = this.#size;
+    const menu = this.#known(reader, speaker);
+    const { sender, round, traitors, known } = speaker;
+    if (this.#size > size)
+      this.onEntry?.([reader.index, sender, round, traitors.size, ...traitors, ...known]);
+    return menu;
+  }
+
+  restore([reader, sender, round, count, ...known]: Entry): void {
+    const traitors = new Set(known.splice(0, count));
+    this.menu(this.#instance.nodes[reader!]!, { sender: sender!, round: round!, traitors, known });
   }
 
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu {

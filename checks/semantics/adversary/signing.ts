@@ -11,6 +11,7 @@ import { codecOf } from "../../model/schema/codec.ts";
 import { signedDomainOf, subsetsOf } from "../../model/schema/domain.ts";
 import {
   hasSignatures,
+  isCertificate,
   isSigned,
   partsOf,
   type Shape,
@@ -161,19 +162,19 @@ class Forger {
       signatures,
       votes,
       ids: setting.everyone,
-      traitors: this.#own,
+      traitors: signatures.isUnchecked(shape) ? setting.everyone : this.#own,
     });
   }
 
   #sign(shape: SignedShape, signable: Signable, known: CollectedSignatures): readonly unknown[] {
     const [certificates, votes] = this.#instance.signatures.schemasOf(shape).map(known.of);
     if (shape.kind === "set") return signable.provedSets(votes!, certificates!, shape.needed!);
-    if (shape.needed !== undefined) return signable.proved(votes!, certificates!, shape.needed);
-    const isCertificate = shape.fields.some(
-      ({ name, shape: { kind } }) => name === "by" && kind === "set",
-    );
+    // One signer who is counted many times reaches any threshold, even one above the node count.
+    const needed = this.#instance.signatures.isUnchecked(shape) ? 0 : shape.needed!;
+    if (shape.needed !== undefined) return signable.proved(votes!, certificates!, needed);
+    const hasMany = isCertificate(shape);
     return signable.signers(certificates!).flatMap(([value, signers]) => {
-      const chosen = isCertificate ? subsetsOf(signers).map((ids) => new Set(ids)) : signers;
+      const chosen = hasMany ? subsetsOf(signers).map((ids) => new Set(ids)) : signers;
       return chosen.map((by) => ({ ...value, by }));
     });
   }

@@ -1,6 +1,6 @@
 /** The causal past of steps, and vector clocks of nodes. */
 import type { Counterexample, Step } from "../../results/trace.ts";
-import { actorsOf } from "./causality.ts";
+import { actorsOf, isSilent } from "./causality.ts";
 
 /** Returns the causal past of the given steps, including these steps, in ascending order. */
 export const pastOf = (
@@ -20,7 +20,7 @@ export const lastStepsOf = (steps: readonly Step[]): ReadonlyMap<string, number>
 
 /**
  * Returns each node's final vector clock: the last step of every other node in its causal past, or
- * 0. Traitors take no steps.
+ * 0. Traitors take no steps, and silent steps pass nothing on.
  */
 export const finalClocks = (
   { initial, steps }: Pick<Counterexample, "initial" | "steps">,
@@ -33,7 +33,7 @@ export const finalClocks = (
     steps.map((step, index) => ({
       places: actorsOf(step).map((actor) => place.get(actor)!),
       number: index + 1,
-      follows: predecessors[index]!,
+      follows: isSilent(step) ? [] : predecessors[index]!,
     })),
   );
   const last = lastStepsOf(steps);

@@ -16,6 +16,9 @@
  *   Missing messages do not count, or every step would follow the whole previous round. Traitors
  *   take no steps, and their messages have no cause unless messages are signed
  *   (`SignatureSources`).
+ * - Time passes only if nothing is due anywhere, so it follows all earlier steps, and all later
+ *   steps follow it. The break of a connection lies likewise between the steps of its two ends.
+ *   Neither belongs to a node, or tells one node anything about another (`isSilent`).
  *
  * Fault budgets, and the absence of a step, are not causes. If either of two steps may be the
  * cause, both are included.
@@ -98,6 +101,8 @@ export const replaySteps = (
     down: new Map(trace.down?.map((node) => [node, null])),
     restarted: new Map(),
     lost: new Map(),
+    lastTime: 0,
+    lastBreak: new Map(),
     flights: [],
     signatureSources: new SignatureSources((circumstances.areSigned && trace.traitors) || []),
   };
@@ -105,7 +110,8 @@ export const replaySteps = (
   const predecessors = trace.steps.map((step, index) => {
     const number = index + 1;
     const followed = [
-      ...actorsOf(step).flatMap((node) => now.last.get(node) ?? []),
+      ...actorsOf(step).flatMap((node) => latestAt(now, node)),
+      ...timePredecessors(now, step, number),
       ...remotePredecessors(now, step, number),
     ];
     applyStep(now, step, number);
@@ -126,9 +132,14 @@ export interface TraceState {
   /** The last restart of each node. */
   readonly restarted: Map<string, number>;
   /**
-   * Per receiver, the steps that dropped or duplicated a message to it, with the message's sender.
+   * Per receiver, the steps that dropped or duplicated a message to it, or broke its connection,
+   * with the sender.
    */
   readonly lost: Map<string, { readonly step: number; readonly from: string }[]>;
+  /** The last step in which time passed; 0 if none did. */
+  lastTime: number;
+  /** The last break of any connection of each node. */
+  readonly lastBreak: Map<string, number>;
   /** Messages that are no longer in flight. */
   readonly flights: Flight[];
   readonly signatureSources: SignatureSources;
@@ -137,11 +148,26 @@ export interface TraceState {
 /** The kinds of action that affect a message in flight and belong to no node. */
 const MESSAGE_FAULTS: ReadonlySet<Step["action"]> = new Set(["drop", "duplicate"]);
 
+/** Whether a step orders the steps of several nodes without carrying information between them. */
+export const isSilent = ({ action, duration }: Step): boolean =>
+  duration !== undefined || action === "disconnect";
+
 /** The nodes that take part in a step. */
-export const actorsOf = ({ action, node, partners }: Step): readonly string[] =>
-  node === null || MESSAGE_FAULTS.has(action)
+export const actorsOf = (step: Step): readonly string[] =>
+  step.node === null || MESSAGE_FAULTS.has(step.action) || isSilent(step)
     ? []
-    : [node, ...partners.map((partner) => partner.node)];
+    : [step.node, ...step.partners.map((partner) => partner.node)];
+
+/** The last step of a node, and any later break of one of its connections. */
+const latestAt = ({ last, lastBreak }: TraceState, node: string): readonly number[] => {
+  const [own, broken] = [last.get(node) ?? 0, lastBreak.get(node) ?? 0];
+  return [...(own > 0 ? [own] : []), ...(broken > own ? [broken] : [])];
+};
+
+const timePredecessors = ({ lastTime }: TraceState, step: Step, number: number): number[] => {
+  const count = step.duration === undefined ? 1 : number - lastTime;
+  return Array.from({ length: count }, (_, at) => lastTime + at).filter((one) => one > 0);
+};
 
 /**
  * Returns a step's causal predecessors at other nodes. Also updates the messages in flight and the
@@ -155,6 +181,7 @@ const remotePredecessors = (now: TraceState, step: Step, number: number): readon
   switch (step.action) {
     case "deliver":
     case "discard":
+      if (step.notice) return message.tag === "Reconnected" ? links.healedBetween(from, node) : [];
       for (const lost of step.lost ?? []) loseFlight(now, from, { to: node, ...lost }, number);
       endFlight(now, step.action === "deliver" ? "delivered" : "discarded", from, message, {
         ended: number,
@@ -186,11 +213,18 @@ const remotePredecessors = (now: TraceState, step: Step, number: number): readon
       return links.cut(step.side, step.action === "partition", number);
     case "heal":
       return links.heal(number);
+    case "disconnect":
+      return breakPredecessors(now, step, number);
     case "request":
     case "suspect":
     case "crash":
     case "power-loss":
     case "restart":
+    case "elapse":
+    case "stabilise":
+    case "drift":
+    case "pause":
+    case "resume":
       return [];
   }
 };
@@ -213,6 +247,21 @@ const faultPredecessors = (
   else inFlight.send(number, [from], message, inFlight.earliest(from, message)?.sent);
   lost.set(message.to, [...(lost.get(message.to) ?? []), { step: number, from }]);
   return followed;
+};
+
+/** Returns the causal predecessors of the break of a connection, and loses its messages. */
+const breakPredecessors = (now: TraceState, step: Step, number: number): readonly number[] => {
+  const ends = [step.node ?? "", ...step.partners.map(({ node }) => node)];
+  for (const { from, to, tag, payload } of step.vanished ?? [])
+    loseFlight(now, from, { to, tag, payload }, number);
+  return ends.flatMap((end, at) => {
+    const [from = "", faults] = [ends[1 - at], now.lost.get(end) ?? []];
+    const earlier = faults.flatMap((one) => (one.from === from ? [one.step] : []));
+    const followed = [...latestAt(now, end), ...earlier];
+    now.lost.set(end, [...faults, { step: number, from }]);
+    now.lastBreak.set(end, number);
+    return followed;
+  });
 };
 
 /** Returns the message losses that moved a message to the head of its FIFO queue. */
@@ -299,6 +348,7 @@ const applyStep = (now: TraceState, step: Step, number: number): void => {
   const { node, action, sends, unsent } = step;
   const actors = actorsOf(step);
   for (const actor of actors) last.set(actor, number);
+  if (step.duration !== undefined) now.lastTime = number;
   now.signatureSources.note(step, number);
   if (node === null) return;
   if (action === "restart") {
@@ -309,8 +359,10 @@ const applyStep = (now: TraceState, step: Step, number: number): void => {
     down.set(node, number);
     if (circumstances.resetsLinks) endFlights(now, number, "lost", inFlight.loseAll(node));
   }
+  const isBroken = (to: string): boolean =>
+    (step.vanished ?? []).some((one) => one.reason === "disconnected" && one.to === to);
   for (const message of sends)
-    if (circumstances.resetsLinks && down.has(message.to))
+    if ((circumstances.resetsLinks && down.has(message.to)) || isBroken(message.to))
       endFlights(now, number, "lost", [{ ...message, from: node, sent: number, since: number }]);
     else endFlights(now, number, "replaced", inFlight.send(number, actors, message));
 };

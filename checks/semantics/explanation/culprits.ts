@@ -47,6 +47,8 @@ export const culpritsOf = (checked: CheckedProperty, snapshots: readonly Snapsho
   const { scope, isWitness } = KINDS[definition.kind];
   const moments = snapshots.map((snapshot) => observedValues(snapshot, definition.observation));
   const after = moments.at(-1)!;
+  // A refinement mapping needs all nodes.
+  if (checked.refinement !== undefined) return { nodes: after, needed: after };
   const isOfSteps = scope === "step" && moments.length > 1;
   const views = isOfSteps ? [moments.at(-2)!, after] : [after];
   const whole = evaluateWatched(checked, views);

@@ -6,6 +6,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { predecessorsOf } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
+import { changedBy } from "./step-effects.ts";
 
 /**
  * Returns a canonical form of a trace's causal graph. Stuttering steps are removed, and their
@@ -31,9 +32,10 @@ const MAY_BE_IDLE: ReadonlySet<Step["action"]> = new Set(["deliver", "timer", "r
 
 const idleIn = ({ initial, steps }: Counterexample): readonly boolean[] => {
   const states: Record<string, Json> = { ...initial };
-  return steps.map(({ action, node, state, sends, unsent, lie }) => {
+  return steps.map((step) => {
+    const { action, node, state, sends, unsent, lie } = step;
     const before = node === null ? null : (states[node] ?? null);
-    if (node !== null) states[node] = state;
+    for (const changed of changedBy(step)) states[changed.node] = changed.state;
     const isSame = JSON.stringify(before) === JSON.stringify(state);
     const isQuiet = sends.length === 0 && unsent === null && !lie;
     return MAY_BE_IDLE.has(action) && isSame && isQuiet;

@@ -1,4 +1,4 @@
-/** The cumulative effects of a trace's steps: node states, crashed nodes and partitioned links. */
+/** The cumulative effects of a trace's steps: node states, stopped nodes and partitioned links. */
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 
 /** The nodes that take part in a step, with their states after it. */
@@ -29,6 +29,14 @@ export const downBy = (
   if (node === null) return before;
   if (stops({ action, unsent })) return new Set([...before, node]);
   return action === "restart" ? new Set([...before].filter((one) => one !== node)) : before;
+};
+
+/** Returns the nodes that are paused after a step. A crash ends a pause. */
+export const pausedBy = (step: Step, before: ReadonlySet<string>): ReadonlySet<string> => {
+  const { action, node } = step;
+  if (action === "pause") return new Set([...before, node!]);
+  const ends = action === "resume" || stops(step);
+  return ends ? new Set([...before].filter((one) => one !== node)) : before;
 };
 
 const stops = ({ action, unsent }: Pick<Step, "action" | "unsent">): boolean =>

@@ -6,9 +6,11 @@ import type { Instance } from "../../model/instance.ts";
 import type { PropertyScope } from "../../model/kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts";
+import { declaredName, unmarked } from "../../model/for-each.ts";
 import { locateProperty } from "../../base/host/host.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
+import { abstractRunOf } from "./abstract-run.ts";
 import { culpritsOf } from "./culprits.ts";
 import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
@@ -33,12 +35,16 @@ export const whyOf = (ending: Ending): Why => {
   return {
     property: property.name,
     kind: property.definition.kind,
-    source: locateProperty(instance.model, property.name),
+    source: locateProperty(instance.model, declaredName(instance.model, property.name)),
     nodes: culprits.flatMap(({ node }) => (node === null ? [] : [node.id])),
-    seen: culprits.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
+    seen: culprits.map(({ node, value }) => ({
+      node: node?.id ?? null,
+      value: toJson(unmarked(value)),
+    })),
     truths: truthsOf(properties, snapshots, ending.outOfReach),
     past: pastOf(targetsOf(ending, needed, causes), causes.predecessors),
     heard: finalClocks(trace, causes.predecessors),
+    ...abstractRunOf(property, snapshots),
   };
 };
 

@@ -14,12 +14,22 @@ import type { EnvelopeTable } from "../network/envelopes.ts";
 import { inputEvent, messageEvent } from "../network/events.ts";
 import { deliverable, discardsDeclined } from "../network/inbox.ts";
 import { RuleRunner } from "./rule-runner.ts";
-import { isSilent, isSilentByChoice, mayCrashDuring, type World } from "./world.ts";
+import { needsLink } from "../network/connections.ts";
+import { WorldTime } from "./time.ts";
+import {
+  canBreak,
+  hasBudget,
+  isSilent,
+  isSilentByChoice,
+  mayCrashDuring,
+  type World,
+} from "./world.ts";
 
 /** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
 type Guard = (world: World, node: Node, event: number) => boolean;
 
 export class EnabledActions {
+  readonly time: WorldTime;
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   readonly #rules: RuleRunner;
@@ -34,6 +44,9 @@ export class EnabledActions {
     this.#envelopes = envelopes;
     this.#rules = new RuleRunner(instance, envelopes);
     this.#accepts = accepts ?? ((world, node, event) => this.#rules.accepts(world, node, event));
+    this.time = new WorldTime(instance, envelopes, (world, node, envelope) =>
+      this.#accepts(world, node, messageEvent(envelope)),
+    );
   }
 
   /** Lists all enabled actions: those of each node, then the global ones. */
@@ -43,10 +56,16 @@ export class EnabledActions {
 
   /**
    * Lists the actions of one node: deliveries and discards; forged messages; timers, requests and
-   * false suspicions, or restarts if the node is down; drops; duplications; a crash; a power loss;
-   * mid-step crashes. A forged message is marked as a lie, even if a loyal node might have sent it.
+   * false suspicions, or restarts if the node is down; drops; duplications; a crash; a power loss; a
+   * pause; mid-step crashes. A forged message is marked as a lie, even if a loyal node might have sent it.
    */
   at(world: World, node: Node): readonly Action[] {
+    if (world.paused.has(node.index))
+      return [
+        ...this.#inputs(world, node),
+        ...this.#messageFaults(world, node),
+        ...crashes(world, node),
+      ];
     if (!isActive(world, node.index)) return [...this.#inputs(world, node)];
     const steps = [
       ...this.#receipts(world, node),
@@ -63,16 +82,23 @@ export class EnabledActions {
   }
 
   /**
-   * Lists the actions that belong to no single node: multi-node steps, network partitions, and
-   * healing the network.
+   * Lists the actions that belong to no single node: multi-node steps, partitions, healing, breaks
+   * of connections, and time.
    */
   global(world: World): readonly Action[] {
-    return [...this.#jointSteps(world), ...this.#partitions(world), ...this.#heal(world)];
+    return [
+      ...this.#jointSteps(world),
+      ...this.#partitions(world),
+      ...this.#heal(world),
+      ...this.#breaks(world),
+      ...this.time.passing(world),
+      ...this.time.drifts(world),
+    ];
   }
 
   /**
    * Lazily yields the actions other than faults and forged messages: deliveries and discards first,
-   * then timers, requests and restarts, multi-node steps, and healing the network.
+   * then timers, requests and restarts, multi-node steps, healing the network, and time.
    */
   *faultFree(world: World): Generator<Action> {
     const { nodes } = this.#instance;
@@ -80,6 +106,7 @@ export class EnabledActions {
     for (const node of nodes) yield* this.#inputs(world, node);
     yield* this.#jointSteps(world);
     yield* this.#heal(world);
+    yield* this.time.passing(world);
   }
 
   /**
@@ -111,9 +138,10 @@ export class EnabledActions {
       .map((subject) => ({ kind: "deliver", node: node.index, subject, said: "lie" }));
   }
 
-  /** Yields the timers and requests of a running node, or the restarts of a crashed one. */
+  /** Yields the timers and requests of a running node, or else its restarts or its resumption. */
   *#inputs(world: World, node: Node, withSuspicions = false): Generator<Action> {
     const { index, inputs, faults } = node;
+    if (world.paused.has(index)) return yield { kind: "resume", node: index, subject: 0 };
     const isUp = world.up[index]!;
     if (world.traitors.includes(index) || (!isUp && !hasBudget(world, faults.restart))) return;
     for (const [subject, { kind, budget, detects }] of inputs.entries()) {
@@ -158,6 +186,12 @@ export class EnabledActions {
       yield { kind: "heal", node: -1, subject: 0 };
   }
 
+  *#breaks(world: World): Generator<Action> {
+    for (const [subject, connection] of this.#instance.connections.entries())
+      if (hasBudget(world, connection.budget) && canBreak(world, connection, this.#envelopes))
+        yield { kind: "disconnect", node: connection.ends[0], subject };
+  }
+
   /** Returns the messages of loyal nodes that a node's inbox can deliver next. */
   #deliverable({ inboxes, traitors }: World, { index }: Node): readonly number[] {
     const inbox = inboxes[index]!;
@@ -168,8 +202,10 @@ export class EnabledActions {
 
   /** Returns the deliverable messages whose link is not cut. */
   #arriving(world: World, node: Node): readonly number[] {
-    return this.#deliverable(world, node).filter((envelope) =>
-      this.#isConnected(world, this.#envelopes.sender(envelope), node),
+    return this.#deliverable(world, node).filter(
+      (envelope) =>
+        this.#isConnected(world, this.#envelopes.sender(envelope), node) ||
+        !needsLink(envelope, this.#envelopes),
     );
   }
 
@@ -205,13 +241,12 @@ export const inputAction = (
 function* crashes(world: World, { index: node, faults }: Node): Generator<Action> {
   if (hasBudget(world, faults.crash)) yield { kind: "crash", node, subject: 0 };
   if (hasBudget(world, faults.powerLoss)) yield { kind: "power-loss", node, subject: 0 };
+  if (hasBudget(world, faults.pause) && !world.paused.has(node))
+    yield { kind: "pause", node, subject: 0 };
 }
 
-const isActive = ({ up, traitors }: World, node: number): boolean =>
-  up[node]! && !traitors.includes(node);
-
-/** Whether a fault's budget exists and is not used up. */
-const hasBudget = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
+const isActive = ({ up, paused, traitors }: World, node: number): boolean =>
+  up[node]! && !paused.has(node) && !traitors.includes(node);
 
 /** Whether the limit of a timer, request or multi-node step, if it has one, is not used up. */
 const isWithinLimit = (world: World, pool: number): boolean => pool < 0 || hasBudget(world, pool);

@@ -10,11 +10,13 @@ import { EnvelopeTable } from "../network/envelopes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
 import { deliverable, discardsDeclined, leave } from "../network/inbox.ts";
+import { connectedSends, needsLink } from "../network/connections.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { EnabledActions } from "./enabled.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
 import {
   deliverAll,
+  disconnected,
   healed,
   Impossible,
   inFlight,
@@ -23,6 +25,7 @@ import {
   mayCrashDuring,
   requireActive,
   requireLinks,
+  requireRunning,
   requireSignatures,
   NotEnabled,
   partitioned,
@@ -31,6 +34,7 @@ import {
   withNodeDown,
   withMessageFault,
   withoutObsolete,
+  withPause,
   type ActionResult,
   type World,
 } from "./world.ts";
@@ -77,6 +81,7 @@ export class Interpreter {
       inboxes: nodes.map(() => []),
       left: budgets.pools.map(({ amount }) => amount),
       cut: new Set(apart.links),
+      paused: new Set(),
       history: this.#keepsHistory
         ? this.#rules.canonicalHistory("history", () => model.history!.initial)
         : undefined,
@@ -107,6 +112,12 @@ export class Interpreter {
     if (kind === "heal") return withoutSends(healed(world, this.instance));
     if (kind === "partition" || kind === "one-way")
       return withoutSends(partitioned(world, this.instance, subject));
+    if (kind === "disconnect")
+      return withoutSends(disconnected(world, this.instance, subject, this.envelopes));
+    if (kind === "elapse") return withoutSends(this.enabled.time.elapse(world, subject));
+    if (kind === "drift") return withoutSends(this.enabled.time.drift(world, subject));
+    if (kind === "stabilise")
+      return withoutSends(spend(world, this.instance.budgets.ofStabilising, "stabilisation"));
     const node = this.instance.nodes[action.node]!;
     if (kind === "restart") return this.#restart(world, node, subject);
     requireActive(world, [node]);
@@ -117,6 +128,8 @@ export class Interpreter {
       const tag = this.envelopes.tag(subject);
       return withoutSends(withMessageFault(world, kind, node, place, tag));
     }
+    if (kind === "pause" || kind === "resume") return withoutSends(withPause(world, kind, node));
+    requireRunning(world, [node]);
     const fired =
       kind === "deliver" || kind === "discard"
         ? this.#receive(world, node, action)
@@ -204,7 +217,7 @@ export class Interpreter {
   #receive(world: World, node: Node, { kind, subject }: Action): Fired {
     const message = node.receives[this.envelopes.tag(subject)]!;
     const link = this.envelopes.sender(subject) * this.instance.nodes.length + node.index;
-    requireLinks(world, this.instance, [link]);
+    if (needsLink(subject, this.envelopes)) requireLinks(world, this.instance, [link]);
     if (message.votes !== null) {
       const counted = this.#rules.count(world, node, subject, message.votes);
       if (counted instanceof Impossible) throw counted;
@@ -264,6 +277,7 @@ export class Interpreter {
     const { node, partners, links, budget, tag, name } = step;
     const nodes = [node, ...partners].map((index) => this.instance.nodes[index]!);
     requireActive(world, nodes);
+    requireRunning(world, nodes);
     requireLinks(world, this.instance, links);
     const spent = budget < 0 ? world : spend(world, budget, tag);
     const fired = this.#rules.join(spent, step);
@@ -276,12 +290,12 @@ export class Interpreter {
   /** Sends the messages of a step, or only some of them if the node crashes in mid-step. */
   #sendAll({ world, sends }: Fired, node: Node, action: Action): ActionResult {
     const { leaving } = action;
+    const connected = (some: readonly number[]): readonly number[] =>
+      this.envelopes.hasNotices
+        ? connectedSends(some, world.inboxes[node.index]!, this.envelopes)
+        : some;
     if (leaving === undefined)
-      return {
-        world: this.#send(world, sends),
-        sends,
-        unsent: [],
-      };
+      return { world: this.#send(world, connected(sends)), sends, unsent: [] };
     if (!mayCrashDuring(action))
       throw new Impossible(`${node.id} cannot crash in the middle of a ${action.kind}`);
     const spent = spend(world, node.faults.crashMidStep, `crash of ${node.id} in mid-step`);
@@ -289,7 +303,7 @@ export class Interpreter {
     const leaves = (_: number, at: number): boolean => (leaving & (1 << at)) !== 0;
     const left = sends.filter(leaves);
     return {
-      world: this.#send(down, left),
+      world: this.#send(down, connected(left)),
       sends: left,
       unsent: sends.filter((envelope, at) => !leaves(envelope, at)),
     };

@@ -1,6 +1,7 @@
 /** Calls rules on plain values, and validates and canonicalises what they return. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import type { DefectLocation } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
 import { canonical } from "../canonical.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
@@ -21,7 +22,7 @@ import { withoutVotes, withVotes, type Votes } from "../../model/votes.ts";
 import { inputEvent } from "../network/events.ts";
 import { VoteGroups } from "../network/votes.ts";
 import { Impossible, NotEnabled, type World } from "./world.ts";
-import { equal } from "../../../models/language/protocol.ts";
+import { ClientEventsId, equal } from "../../../models/language/protocol.ts";
 
 /** The effect of a rule on its nodes, before its messages are sent. */
 export interface Fired {
@@ -130,10 +131,12 @@ export class RuleRunner {
    */
   canonicalHistory(rule: string, record: () => object): object {
     const codec = this.#instance.history!;
-    const bytes = insideSchema("history", { rule }, () =>
-      codec.encode(callModel(record, { rule })),
-    );
-    return deepFreeze(codec.decode(bytes) as object);
+    const next = callModel(record, { rule });
+    const bytes = insideSchema("history", { rule }, () => codec.encode(next));
+    const copy = deepFreeze(codec.decode(bytes) as object);
+    return isRecord(next) && ClientEventsId in next
+      ? { ...copy, [ClientEventsId]: next[ClientEventsId] }
+      : copy;
   }
 
   sends(sender: number, outcome: Outcome<object>, place: DefectLocation): readonly number[] {

@@ -4,6 +4,8 @@ import type { Action } from "../actions.ts";
 import { type Knowledge, learntFrom, missingFor } from "../adversary/knowledge.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { enter, without, twice, type Envelopes, type Inbox } from "../network/inbox.ts";
+import { afterBreak, isBroken } from "../network/connections.ts";
+import type { Connection } from "../../model/connections.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 
 export interface World {
@@ -15,6 +17,7 @@ export interface World {
   readonly left: readonly number[];
   /** The partitioned links, encoded as `from * nodes + to`. */
   readonly cut: ReadonlySet<number>;
+  readonly paused: ReadonlySet<number>;
   readonly history: object | undefined;
   /**
    * The Byzantine nodes, fixed for the whole run. They take no steps and can send arbitrary
@@ -72,6 +75,56 @@ export const spend = (world: World, pool: number, what: string): World => {
   return { ...world, left: world.left.with(pool, left - 1) };
 };
 
+/** Whether a fault's budget exists and is not used up. */
+export const hasBudget = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
+
+const withoutMember = (set: ReadonlySet<number>, member: number): ReadonlySet<number> =>
+  set.has(member) ? new Set([...set].filter((other) => other !== member)) : set;
+
+/** Pauses a running node, or resumes a paused one. */
+export const withPause = (world: World, kind: "pause" | "resume", node: Node): World => {
+  const { index, id, faults } = node;
+  if (kind === "pause") {
+    requireRunning(world, [node]);
+    const spent = spend(world, faults.pause, `pause of ${id}`);
+    return { ...spent, paused: new Set([...world.paused, index]) };
+  }
+  if (!world.paused.has(index)) throw new Impossible(`${id} is not paused`);
+  return { ...world, paused: withoutMember(world.paused, index) };
+};
+
+/** @throws Impossible if one of the nodes is paused. */
+export const requireRunning = ({ paused }: World, nodes: readonly Node[]): void => {
+  for (const { id, index } of nodes) if (paused.has(index)) throw new Impossible(`${id} is paused`);
+};
+
+/** Whether a connection is up at one end at least, and so can break. */
+export const canBreak = (
+  { inboxes }: World,
+  { ends: [one, other] }: Connection,
+  envelopes: EnvelopeTable,
+): boolean =>
+  !isBroken(inboxes[one]!, other, envelopes) || !isBroken(inboxes[other]!, one, envelopes);
+
+/** Breaks a connection. With `resetsLinks`, an end that is down gets no notices. */
+export const disconnected = (
+  world: World,
+  { connections, nodes, scenario }: Instance,
+  number: number,
+  envelopes: EnvelopeTable,
+): World => {
+  const connection = connections[number]!;
+  if (!canBreak(world, connection, envelopes))
+    throw new Impossible("the connection is already broken");
+  const [one, other] = connection.ends;
+  const inboxes = world.inboxes.map((inbox, at) =>
+    (at !== one && at !== other) || (scenario.resetsLinks === true && !world.up[at])
+      ? inbox
+      : afterBreak(inbox, nodes[at]!, at === one ? other : one, envelopes),
+  );
+  return { ...spend(world, connection.budget, "disconnect"), inboxes };
+};
+
 /** Whether a node can crash in the middle of an action. */
 export const mayCrashDuring = ({ kind }: Action): boolean =>
   kind === "deliver" || kind === "timer" || kind === "request";
@@ -80,6 +133,7 @@ export const mayCrashDuring = ({ kind }: Action): boolean =>
 export const withNodeDown = (world: World, { scenario }: Instance, node: number): World => ({
   ...world,
   up: world.up.with(node, false),
+  paused: withoutMember(world.paused, node),
   inboxes: scenario.resetsLinks === true ? world.inboxes.with(node, []) : world.inboxes,
 });
 
@@ -170,19 +224,19 @@ export const requireActive = ({ up, traitors }: World, nodes: readonly Node[]): 
 /**
  * Whether a perfect failure detector may suspect a peer: the peer is down and has no message in
  * flight to the node, or is a traitor, or is partitioned away and the detector treats that as a
- * crash.
+ * crash. A notice of a broken connection is no sign of life.
  */
 export const isSilent = (
   { up, inboxes, cut, traitors }: World,
   { indexOf, nodes }: Instance,
   { index }: Node,
   { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
-  { sender }: Envelopes,
+  { sender, isNotice }: Envelopes,
 ): boolean => {
   const peer = indexOf.get(id)!;
   if (traitors.includes(peer)) return true;
   if (detectsPartitions && cut.has(peer * nodes.length + index)) return true;
-  return !up[peer] && ![...inboxes[index]!].some((envelope) => sender(envelope) === peer);
+  return !up[peer] && !inboxes[index]!.some((one) => sender(one) === peer && !isNotice(one));
 };
 
 /** Whether a failure detector can fire only because its peer, a traitor, chooses to stay silent. */
@@ -230,12 +284,13 @@ export const isSameWorld = (instance: Instance, a: World, b: World): boolean =>
 /** Returns a canonical key for a global state. */
 export const keyOf = (
   { nodes, history: codec }: Instance,
-  { states, up, inboxes, left, cut, history, known }: World,
+  { states, up, inboxes, left, cut, paused, history, known }: World,
 ): string => {
   const bytes = states.map((state, at) => nodes[at]!.state.encode(state).join());
   const inside = inboxes.map((inbox) => [...inbox].join());
   const links = [...cut].toSorted((a, b) => a - b);
   const remembered = history === undefined ? null : codec!.encode(history).join();
   const learnt = [...known.keys()].toSorted();
-  return JSON.stringify([bytes, up, inside, left, links, remembered, learnt]);
+  const stopped = [...paused].toSorted((a, b) => a - b);
+  return JSON.stringify([bytes, up, inside, left, links, stopped, remembered, learnt]);
 };

@@ -22,6 +22,7 @@ const MAX_CACHED_EVENTS = 1 << 16;
 
 export class EnvelopeTable implements Envelopes {
   readonly isLossy: boolean;
+  readonly hasNotices: boolean;
   readonly #instance: Instance;
   readonly #known = new ByteTable();
   readonly #senders: number[] = [];
@@ -38,6 +39,7 @@ export class EnvelopeTable implements Envelopes {
     this.#instance = instance;
     this.#inRounds = instance.inRounds;
     this.isLossy = instance.scenario.lossy === true;
+    this.hasNotices = instance.connections.length > 0;
   }
 
   get size(): number {
@@ -53,8 +55,11 @@ export class EnvelopeTable implements Envelopes {
     this.#instance.nodes[this.receiver(envelope)]!.receives[this.tag(envelope)]!;
   /** Returns the kind of network that carries a message. */
   kind = (envelope: number): NetworkKind => this.#kinds[envelope]!;
-  /** Returns the round in which a message is received; 0 in asynchronous models. */
+  isNotice = (envelope: number): boolean => this.type(envelope).notice !== null;
+  /** Returns the round in which a message is received, in a synchronous model. */
   round = (envelope: number): number => this.#rounds[envelope]!;
+  /** Returns how long a message has been in flight, up to its delay. Stored in place of a round. */
+  age: (envelope: number) => number = this.round;
   /**
    * Whether an id is the pseudo-message that marks its receiver as the next node to step in a
    * synchronous round.
@@ -104,6 +109,19 @@ export class EnvelopeTable implements Envelopes {
     const bytes = this.#instance.nodes[receiver]!.receives[tag]!.payload.encode(payload);
     return this.#intern(sender, receiver, tag, round, bytes);
   };
+
+  /** Interns the message whose canonical bytes `key` has returned. */
+  internKey(key: Uint8Array): number {
+    const short = (at: number): number => (key[at]! << 8) | key[at + 1]!;
+    const round = short(6) * 2 ** 16 + short(8);
+    return this.#intern(short(2), short(0), short(4), round, key.subarray(HEADER));
+  }
+
+  /** Interns the same message at another age. */
+  aged(envelope: number, age: number): number {
+    const [from, to, tag] = [this.sender(envelope), this.receiver(envelope), this.tag(envelope)];
+    return this.#intern(from, to, tag, age, this.key(envelope).subarray(HEADER));
+  }
 
   /** Returns an interning function for messages that are received in the given round. */
   internIn = (round: number): InternEnvelope => {

@@ -21,6 +21,10 @@ export interface Envelopes {
    * Whether any message may be lost, so that a later message in its queue can be delivered first.
    */
   readonly isLossy: boolean;
+  /** Whether connections can break, so that an inbox may hold notices. */
+  readonly hasNotices: boolean;
+  /** Whether a message is a notice: it tells its receiver of a broken connection to its sender. */
+  readonly isNotice: (envelope: number) => boolean;
 }
 
 export type Inbox = readonly number[] | Int32Array;
@@ -94,15 +98,35 @@ const isSameRegister = (a: number, b: number, { sender, tag, kind }: Envelopes):
  * Whether the message at an index can be delivered next. Only the first of several equal copies
  * can: the others lead to the same state or, in a lossy queue, to one with fewer messages in
  * flight.
+ * @param length the number of messages, if `inbox` is a longer buffer.
  */
-export const isDeliverable = (inbox: Inbox, at: number, envelopes: Envelopes): boolean => {
+export const isDeliverable = (
+  inbox: Inbox,
+  at: number,
+  envelopes: Envelopes,
+  length = inbox.length,
+): boolean => {
   const here = inbox[at]!;
+  if (envelopes.hasNotices && isBehindNotice(inbox.slice(0, length), here, envelopes)) return false;
   if (!isInOrder(envelopes.kind(here))) return at === 0 || inbox[at - 1] !== here;
   if (!envelopes.isLossy) return at === 0 || !isSameQueue(inbox[at - 1]!, here, envelopes);
   for (let earlier = headOfQueue(inbox, at, envelopes); earlier < at; earlier++)
     if (inbox[earlier] === here) return false;
   return true;
 };
+
+/** A connection's notices are received in order, and before anything sent on the new connection. */
+const isBehindNotice = (
+  inbox: Inbox,
+  envelope: number,
+  { sender, tag, isNotice }: Envelopes,
+): boolean =>
+  inbox.some(
+    (other) =>
+      isNotice(other) &&
+      sender(other) === sender(envelope) &&
+      (!isNotice(envelope) || tag(other) < tag(envelope)),
+  );
 
 const isSameQueue = (a: number, b: number, { sender, kind }: Envelopes): boolean =>
   sender(a) === sender(b) && isInOrder(kind(a)) && isInOrder(kind(b));

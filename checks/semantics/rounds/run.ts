@@ -278,9 +278,10 @@ export const minRounds = (instance: Instance): number => {
  * therefore contains no messages that are sent only in response to a Byzantine node.
  */
 export const loyalRun = (instance: Instance, outcomes: Strategy["outcomes"]): RoundRun =>
-  new RoundRun({ ...instance, traitors: 0 }, { traitors: [], outcomes, said: [] }).run(
-    MAX_ROUNDS * instance.nodes.length,
-  );
+  new RoundRun(
+    { ...instance, traitors: 0, confinement: null },
+    { traitors: [], outcomes, said: [] },
+  ).run(MAX_ROUNDS * instance.nodes.length);
 
 const sameState = ({ state }: Node, a: object, b: object): boolean =>
   state.encode(a).join() === state.encode(b).join();

@@ -1,15 +1,16 @@
 /** Builds the reported trace of a path by replaying the path in the reference interpreter. */
-import type { Outcome } from "../../../models/language/protocol.ts";
+import { equal, type Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { locateRules } from "../../base/host/host.ts";
 import type { Counterexample, Message, Step } from "../../results/report.ts";
 import { arrayKindsOf } from "../../model/schema/arrays.ts";
 import { toJson } from "../../model/schema/to-json.ts";
+import { clientEventsIn } from "./client-events.ts";
 import { chosenIn } from "./initial-choices.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { inFlight, NotEnabled, type ActionResult, type World } from "../interpreter/world.ts";
-import { isFault, type Action } from "../actions.ts";
+import { isFault, isSlowDrift, type Action } from "../actions.ts";
 import { VoteGroups } from "../network/votes.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import type { Replayer } from "./replayer.ts";
@@ -63,11 +64,14 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
   const taken = follow(interpreter, path);
   const fired = path.actions.map((action) => firedBy(interpreter, action));
   const places = locateRules(fired.map((event) => event?.written ?? {}));
+  const clientEvents = clientEventsIn(interpreter, path.actions, taken);
   const steps = path.actions.map((action, at) => ({
     ...stepOf(interpreter, action, taken[at + 1]!),
+    ...timeIn(interpreter, action, taken[at]!.world, taken[at + 1]!.world),
     ...lostBy(interpreter, action, taken[at]!.world),
     ...countedBefore(interpreter, action, taken[at]!.world),
     ...vanishedBy(interpreter, path, taken, at),
+    ...clientEvents[at],
     rule: (fired[at]?.written ?? null) === null ? null : fired[at]!.name,
     section: fired[at]?.written?.section ?? null,
     source: (fired[at]?.written ?? null) === null ? null : (places[at] ?? null),
@@ -88,6 +92,7 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     sent: sentIn(interpreter, taken[0]!.world),
     steps,
     pending: pendingIn(interpreter, path, taken.at(-1)!.world),
+    ...noticesIn(interpreter, taken.at(-1)!.world),
     path: null,
     why: null,
   };
@@ -119,6 +124,12 @@ export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> =
 export const sentIn = (interpreter: Interpreter, world: World): Counterexample["sent"] =>
   inFlight(world, interpreter.envelopes).map((envelope) => messageOf(interpreter, envelope));
 
+const noticesIn = (interpreter: Interpreter, world: World): Pick<Counterexample, "notices"> => {
+  const { envelopes } = interpreter;
+  const notices = inFlight(world, envelopes).filter(envelopes.isNotice);
+  return notices.length === 0 ? {} : { notices: notices.map((one) => messageOf(interpreter, one)) };
+};
+
 /**
  * Returns the messages in flight at the end of a path. A `set` network never removes messages, so
  * only its undelivered messages are listed.
@@ -131,6 +142,7 @@ const pendingIn = (
   const { envelopes } = interpreter;
   const arrived = deliveredBy(actions);
   return inFlight(world, envelopes)
+    .filter((envelope) => !envelopes.isNotice(envelope))
     .filter((envelope) => envelopes.kind(envelope) !== "set" || !arrived.has(envelope))
     .map((envelope) => messageOf(interpreter, envelope));
 };
@@ -184,8 +196,14 @@ export const eventOf = ({ instance, envelopes }: Interned, action: Action): Even
     case "discard":
     case "drop":
     case "duplicate": {
-      const { tag, name, rule } = instance.nodes[node]!.receives[envelopes.tag(subject)]!;
-      return { tag, name, written: rule, payload: envelopes.payload(subject) as object };
+      const { tag, name, rule, notice } = envelopes.type(subject);
+      const isIgnored = notice !== null && !hasWrittenRule(instance, node, tag);
+      return {
+        tag,
+        name,
+        written: isIgnored ? null : rule,
+        payload: envelopes.payload(subject) as object,
+      };
     }
     case "crash":
     case "power-loss":
@@ -193,8 +211,19 @@ export const eventOf = ({ instance, envelopes }: Interned, action: Action): Even
     case "partition":
     case "one-way":
     case "heal":
+    case "disconnect":
+    case "elapse":
+    case "stabilise":
+    case "drift":
+    case "pause":
+    case "resume":
       return null;
   }
+};
+
+const hasWrittenRule = ({ model, bug, nodes }: Instance, node: number, tag: string): boolean => {
+  const { role } = nodes[node]!;
+  return (bug?.rules?.[role]?.[tag] ?? model.rules[role]?.[tag]) !== undefined;
 };
 
 /** The event whose rule an action fires; null if it fires none. */
@@ -223,12 +252,18 @@ const stepOf = (
   const event = eventOf(interpreter, action);
   const idOf = (index: number): string => nodes[index]!.id;
   const isPartition = kind === "partition" || kind === "one-way";
-  const partners = kind === "joint" ? instance.joint[subject]!.partners : [];
+  const partners =
+    kind === "joint"
+      ? instance.joint[subject]!.partners
+      : kind === "disconnect"
+        ? instance.connections[subject]!.ends.slice(1)
+        : [];
   return {
     action: kind,
     node: node < 0 ? null : idOf(node),
     from: MESSAGES.has(kind) ? idOf(envelopes.sender(subject)) : null,
     message: event === null ? null : { tag: event.tag, payload: toJson(event.payload) },
+    ...(MESSAGES.has(kind) && envelopes.isNotice(subject) && { notice: true }),
     lie: action.said === "lie",
     round: null,
     reads: [],
@@ -238,6 +273,24 @@ const stepOf = (
     side: isPartition ? instance.partitions[subject]!.side.map(idOf) : [],
     partners: partners.map((at) => ({ node: idOf(at), state: toJson(world.states[at]) })),
   };
+};
+
+/** Returns how a step changes clocks, or how old its message is. */
+const timeIn = (
+  { instance, envelopes }: Interpreter,
+  { kind, node, subject }: Action,
+  before: World,
+  { states }: World,
+): Partial<Step> => {
+  if (MESSAGES.has(kind))
+    return envelopes.age(subject) === 0 ? {} : { age: envelopes.age(subject) };
+  if (kind !== "elapse" && kind !== "drift") return {};
+  const partners = instance.nodes
+    .filter(({ index }) => index !== node && !equal(states[index], before.states[index]))
+    .map(({ id, index }) => ({ node: id, state: toJson(states[index]) }));
+  if (kind === "elapse") return { partners, duration: subject };
+  const unit = instance.time!.resolution;
+  return isSlowDrift(subject) ? { partners, duration: unit, drift: -unit } : { drift: unit };
 };
 
 /** Returns the messages that are lost because a delivery overtakes them in a lossy FIFO queue. */

@@ -91,8 +91,8 @@ interface Run {
 }
 
 /**
- * Whether a lasso violates a liveness property: the property is triggered, the goal never holds
- * afterwards, the cycle closes, and the cycle is fair.
+ * Whether a lasso violates a liveness property: its cycle closes and is fair, and the goal never
+ * holds after a trigger or, for `eventuallyAlways`, fails somewhere on the cycle.
  */
 export const violatesLiveness = (
   interpreter: Interpreter,
@@ -103,7 +103,11 @@ export const violatesLiveness = (
   const { instance } = interpreter;
   const { kept: lastGoal, isPending } = obligationAfter(interpreter, property, worlds);
   const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
-  return isPending && lastGoal < loop && closes && isFair(interpreter, run);
+  const fails =
+    property.definition.kind === "eventuallyAlways"
+      ? worlds.slice(loop).some((world) => settles(interpreter.snapshot(world), property))
+      : isPending && lastGoal < loop;
+  return fails && closes && isFair(interpreter, run);
 };
 
 /**
@@ -124,22 +128,21 @@ export const obligationAfter = (
 };
 
 /**
- * Whether a lasso's cycle is weakly fair. A run that stutters only because a scenario's bound is
- * exhausted does not count as fair.
+ * Whether a lasso's cycle is fair. An action that only its limit disables counts as enabled, so
+ * that no run is fair because of a bound.
  */
 const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
   const { instance, envelopes } = interpreter;
   const fairness = new Fairness(instance, envelopes);
   const classify = (world: World, action: Action): Classes =>
     fairness.classify(interpreter.transition(world, action), world.traitors);
-  if (loop === actions.length && limitedIn(interpreter, worlds[loop]!, true).length > 0)
-    return false;
   const starvation = new Starvation();
   for (const [at, world] of worlds.entries()) {
     if (at < loop) continue;
-    const enabled = [...interpreter.enabled.faultFree(world)].flatMap(
-      (one) => classify(world, one).enables,
-    );
+    const enabled = [
+      ...[...interpreter.enabled.faultFree(world)].flatMap((one) => classify(world, one).enables),
+      ...limitedIn(interpreter, world, true).flatMap((one) => fairness.classesOf(one)),
+    ];
     const served = actions[at] === undefined ? [] : classify(world, actions[at]).serves;
     starvation.visit({ enabled, served });
   }
@@ -181,8 +184,8 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
 };
 
 /**
- * Whether the goal is reachable from a state without faults, by BFS. Also true if an exhausted
- * budget truncates the search; null after more than `most` states.
+ * Whether `alwaysPossible` holds in a state: its premise is false, or a BFS without faults reaches
+ * the goal. Also true if an exhausted budget truncates the search; null after more than `most` states.
  */
 export const canReach = (
   interpreter: Interpreter,
@@ -190,6 +193,7 @@ export const canReach = (
   from: World,
   most: number,
 ): boolean | null => {
+  if (!isTriggered(interpreter.snapshot(from), property, false)) return true;
   const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
   for (const world of worlds.values()) {
     if (!settles(interpreter.snapshot(world), property)) return true;

@@ -47,6 +47,9 @@ export interface RecordedStep {
   readonly unsent?: readonly Sent[] | null;
   readonly side?: readonly string[];
   readonly partners?: readonly { readonly node: string }[];
+  readonly duration?: number;
+  readonly drift?: number;
+  readonly age?: number;
   readonly round?: number | null;
   readonly reads?: readonly { readonly from: string; readonly message: RecordedMessage | null }[];
 }
@@ -111,7 +114,9 @@ const recordedStep = (step: Step, traitors: readonly string[]): RecordedStep => 
   const heard = reads.flatMap((read) =>
     read.message === null ? [] : [{ from: read.from, message: recordedMessage(read.message) }],
   );
+  const { duration, drift, age } = step;
   const isRestart = action === "restart";
+  const isTime = action === "elapse" || action === "drift";
   return {
     action,
     ...(round !== null && { round }),
@@ -123,7 +128,11 @@ const recordedStep = (step: Step, traitors: readonly string[]): RecordedStep => 
     ...((isRestart || unsent !== null) && sends.length > 0 && { sends }),
     ...(unsent !== null && { unsent }),
     ...(side.length > 0 && { side }),
-    ...(partners.length > 0 && { partners: partners.map((partner) => ({ node: partner.node })) }),
+    ...(action === "elapse" && { duration: duration! }),
+    ...(drift !== undefined && { drift }),
+    ...(age !== undefined && { age }),
+    ...(partners.length > 0 &&
+      !isTime && { partners: partners.map((partner) => ({ node: partner.node })) }),
     ...(heard.length > 0 && { reads: heard }),
   };
 };

@@ -1,12 +1,13 @@
 /** Converts the steps of a recorded trace to actions. */
 import { MalformedStep, UsageError } from "../../base/errors.ts";
-import type { Action } from "../actions.ts";
+import { driftOf, type Action } from "../actions.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Sent } from "../../results/report.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { messageOf } from "./counterexample.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
+import { deliverable } from "../network/inbox.ts";
 import type { RecordedMessage, RecordedStep } from "./recorded.ts";
 import { nodeNamed, readMessage } from "./trace-parts.ts";
 import { Impossible, type World } from "../interpreter/world.ts";
@@ -22,7 +23,15 @@ export const actionOf = (interpreter: Interpreter, world: World, step: RecordedS
     case "turn":
       throw new MalformedStep("a turn, but the model does not run in rounds");
     case "heal":
+    case "stabilise":
       return { kind, node: -1, subject: 0 };
+    case "elapse":
+      if (step.duration === undefined) throw new MalformedStep("an elapse without a duration");
+      return { kind, node: -1, subject: step.duration };
+    case "drift":
+      return driftIn(instance, step);
+    case "disconnect":
+      return breakOf(instance, step);
     case "partition":
     case "one-way":
       return { kind, node: -1, subject: partitionOf(instance, step) };
@@ -30,6 +39,8 @@ export const actionOf = (interpreter: Interpreter, world: World, step: RecordedS
       return jointOf(instance, step);
     case "crash":
     case "power-loss":
+    case "pause":
+    case "resume":
       return { kind, node: nodeNamed(instance, step.node).index, subject: 0 };
     case "restart":
       return restartOf(interpreter, world, step);
@@ -53,7 +64,7 @@ const eventOf = (interpreter: Interpreter, world: World, step: RecordedStep): Ac
   if (message === null) throw new MalformedStep(`a ${step.action} without a message`);
   const subject = INPUTS.has(step.action)
     ? inputOf(interpreter.instance, node, step.action, message)
-    : envelopeOf(interpreter, node, step.from, message);
+    : envelopeOf(interpreter, world, node, step, message);
   const isOfTraitor = step.action === "deliver" && world.traitors.includes(senderOf(subject));
   const said = step.lie === false ? "truth" : "lie";
   const action: Action = {
@@ -83,15 +94,28 @@ const inputOf = (
   return found;
 };
 
+/**
+ * The recorded age only tells copies apart. If none has it, as in a trace that was edited or whose
+ * model has changed, the oldest is meant.
+ */
 const envelopeOf = (
   { instance, envelopes }: Interpreter,
+  { inboxes }: World,
   node: Node,
-  from: RecordedStep["from"],
+  { from, age = 0 }: RecordedStep,
   message: RecordedMessage,
 ): number => {
   const sender = nodeNamed(instance, from);
-  const { tag, payload } = readMessage(instance, node, message);
-  return envelopes.intern(sender.index, node.index, tag, payload);
+  const notice = node.receives.findIndex((one) => one.notice === message.tag);
+  const { tag, payload } =
+    notice < 0 ? readMessage(instance, node, message) : { tag: notice, payload: {} };
+  const sent = envelopes.intern(sender.index, node.index, tag, payload);
+  const inbox = inboxes[node.index]!;
+  const copies = deliverable(inbox, envelopes)
+    .map((at) => inbox[at]!)
+    .filter((one) => envelopes.aged(one, 0) === sent)
+    .toSorted((a, b) => envelopes.age(b) - envelopes.age(a));
+  return copies.find((one) => envelopes.age(one) === age) ?? copies[0] ?? sent;
 };
 
 /** Returns the bit mask of the messages that were recorded as sent before a mid-step crash. */
@@ -168,6 +192,27 @@ const partitionOf = (
   );
   if (found < 0) throw new UsageError(`the scenario has no ${action} of ${side.join(", ")}`);
   return found;
+};
+
+const driftIn = (instance: Instance, { node, drift }: RecordedStep): Action => {
+  const { index } = nodeNamed(instance, node);
+  if (drift === undefined) throw new MalformedStep("a drift without its amount");
+  const unit = instance.time?.resolution ?? 1;
+  if (Math.abs(drift) !== unit) throw new UsageError(`a clock drifts by ${unit} or -${unit}`);
+  return { kind: "drift", node: index, subject: driftOf(index, drift < 0) };
+};
+
+/** If both ends have a budget of their own, that of the step's node is charged. */
+const breakOf = (instance: Instance, { node, partners = [] }: RecordedStep): Action => {
+  const names = [node, ...partners.map((partner) => partner.node)];
+  if (names.length !== 2 || names[0] === names[1])
+    throw new MalformedStep("a disconnect needs one partner: the other end of the connection");
+  const ends = names.map((name) => nodeNamed(instance, name).index);
+  for (const order of [ends, ends.toReversed()]) {
+    const subject = instance.connections.findIndex((one) => one.ends.join() === order.join());
+    if (subject >= 0) return { kind: "disconnect", node: order[0]!, subject };
+  }
+  throw new Impossible(`the scenario has no budget to disconnect ${names.join(" and ")}`);
 };
 
 const jointOf = (instance: Instance, { node, message, partners = [] }: RecordedStep): Action => {

@@ -7,6 +7,7 @@ import {
   OutsideSchema,
   UsageError,
 } from "../../base/errors.ts";
+import { counted } from "../../base/counted.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { unknownName } from "../../base/names.ts";
@@ -152,6 +153,22 @@ export const readMessage = (
   return { tag, payload: payload as object };
 };
 
-/** Returns the node indices of the traitors named in a trace. */
+/**
+ * Returns the node indices of the traitors named in a trace.
+ * @throws CannotHappen if traitors are confined to roles, and a role has more of them than allowed.
+ */
 export const traitorsIn = (instance: Instance, named: readonly string[]): readonly number[] =>
-  inPart("traitors", () => named.map((id) => nodeNamed(instance, id).index));
+  inPart("traitors", () => {
+    const { confinement } = instance;
+    const nodes = named.map((id) => nodeNamed(instance, id));
+    for (const { id, role } of confinement === null ? [] : nodes) {
+      const most = confinement!.get(role) ?? 0;
+      if (nodes.filter((node) => node.role === role).length > most)
+        throw new CannotHappen(
+          most === 0
+            ? `${id} cannot be a traitor: all nodes of the role ${role} are loyal`
+            : `the role ${role} has only ${counted(most, "traitor")}`,
+        );
+    }
+    return nodes.map(({ index }) => index);
+  });

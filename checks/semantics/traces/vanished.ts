@@ -1,5 +1,6 @@
 /** Finds the messages that leave the network as a side effect of a step. */
 import type { Action } from "../actions.ts";
+import { isBroken } from "../network/connections.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import type { Vanished } from "../../results/trace.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
@@ -7,7 +8,7 @@ import { inFlight, type ActionResult, type World } from "../interpreter/world.ts
 
 /**
  * Returns the messages that disappear in a step without being delivered or dropped by it:
- * overwritten, obsolete, or lost in a link reset.
+ * overwritten, obsolete, or lost in a link reset or on a broken connection.
  * @param delivered the messages delivered by earlier steps. A `set` network keeps them, but they no
  * longer count as pending.
  */
@@ -17,9 +18,14 @@ export const vanishedIn = (
   { world: after, sends }: ActionResult,
 ): readonly { readonly envelope: number; readonly reason: Vanished["reason"] }[] => {
   const { receiver, sender, tag, kind } = envelopes;
+  const pending = (world: World): readonly number[] =>
+    inFlight(world, envelopes).map((envelope) => ageless(envelope));
+  // Time changes the id of a message that stays in flight.
+  const ageless = (envelope: number): number =>
+    action.kind === "elapse" || action.kind === "drift" ? envelopes.aged(envelope, 0) : envelope;
   const sent = sends.filter((envelope) => !after.traitors.includes(receiver(envelope)));
-  const accounted = [...takenBy(envelopes, action, before), ...inFlight(after, envelopes)];
-  const all = [...inFlight(before, envelopes), ...sent];
+  const accounted = [...takenBy(envelopes, action, before), ...pending(after)];
+  const all = [...pending(before), ...sent];
   const isReplaced = (old: number, at: number): boolean =>
     kind(old) === "latest" &&
     all
@@ -33,9 +39,15 @@ export const vanishedIn = (
     if (place >= 0) accounted.splice(place, 1);
     return place < 0;
   });
+  const isOnBrokenConnection = (envelope: number, at: number): boolean =>
+    action.kind === "disconnect" ||
+    (envelopes.hasNotices &&
+      at >= all.length - sent.length &&
+      isBroken(after.inboxes[sender(envelope)]!, receiver(envelope), envelopes));
   const reasonOf = (envelope: number, at: number): Vanished["reason"] | null => {
     const { index, receives } = instance.nodes[receiver(envelope)]!;
     if (instance.scenario.resetsLinks === true && !after.up[index]) return "reset";
+    if (isOnBrokenConnection(envelope, at)) return "disconnected";
     if (isReplaced(envelope, at)) return "replaced";
     // A vote may have been counted as part of a quorum, without a separate delivery.
     const { obsolete, votes } = receives[tag(envelope)]!;

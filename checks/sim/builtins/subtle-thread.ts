@@ -3,7 +3,7 @@
  * another thread awaits them while this one blocks.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import { startThread } from "./thread.ts";
+import { startThread } from "../../base/host/thread.ts";
 
 interface Channel {
   readonly port: MessagePort;

@@ -6,14 +6,14 @@ import { createRequire } from "node:module";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
 import { throwLocation } from "../../base/host/host.ts";
-import { startThread } from "../builtins/thread.ts";
+import { startThread } from "../../base/host/thread.ts";
+import { SIGNALS, watch } from "../../base/host/watchdog-thread.ts";
 import { currentLife, within } from "../kernel/context.ts";
 import { heartbeat } from "../kernel/driver.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Life } from "../kernel/run.ts";
 import { suspendAudit } from "./audit.ts";
-import { watch } from "./watchdog-thread.ts";
 
 /** The default of `stepTimeout`, in CPU seconds. */
 export const STEP_TIMEOUT = 10;
@@ -25,7 +25,6 @@ export const isLoop = ({ message }: { readonly message: string }): boolean =>
 
 /** Differs between two copies of this package in one process. */
 const HANDLER = `the watchdog of ${import.meta.url}`;
-const SIGNALS = { asked: 0, declined: 1, ready: 2, terminated: 3 };
 const limit = new Int32Array(new SharedArrayBuffer(4));
 const turn = new Int32Array(new SharedArrayBuffer(4));
 let isStarted = false;

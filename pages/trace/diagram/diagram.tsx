@@ -4,6 +4,7 @@
  */
 import { memo } from "preact/compat";
 import { ArrowLabel, ArrowMark, Heads } from "./arrow-mark.tsx";
+import { CallMarks } from "./call-marks.tsx";
 import type { Diagram } from "./geometry.ts";
 import { RowMarks } from "./row-marks.tsx";
 import { SpanMark, Hatch } from "./span-mark.tsx";
@@ -50,6 +51,7 @@ export const DiagramPicture = memo(({ diagram, title }: Props) => {
           <line class="lane down" x1={span.x} x2={span.x} y1={span.top} y2={span.bottom} />
         ) : null,
       )}
+      <CallMarks places={diagram} />
       {loop === null ? null : (
         <path
           class="loop"

@@ -84,7 +84,9 @@ const SIGN = { letter: 6.5, mark: 16 } as const;
 /** Returns the margin right of the last lane that its timer and request labels need. */
 const signsBeside = ({ trace: { steps } }: TraceView, last: string | undefined): number => {
   const signs = steps.flatMap((step) =>
-    step.node === last && step.action !== "deliver" ? [(signOf(step) ?? step.action).length] : [],
+    step.node === last && (step.action !== "deliver" || step.notice)
+      ? [(signOf(step) ?? step.action).length]
+      : [],
   );
   return signs.length === 0 ? 0 : SIGN.mark + SIGN.letter * Math.max(...signs);
 };

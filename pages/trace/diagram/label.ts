@@ -18,6 +18,7 @@ export const labelOf = ({ tag, payload, fate }: Flight): string => {
 
 /** The word beside the mark of a step. In a world it is the kind of event, or the disk call. */
 export const signOf = (step: Step): string | undefined => {
+  if (step.drift !== undefined) return step.drift > 0 ? "fast clock" : "slow clock";
   if (!isWorldStep(step)) return step.message?.tag;
   if (step.event === "disk") return /^\w*/.exec(step.message?.tag ?? "")![0];
   return step.event === "timer" || step.event === "immediate" ? "" : step.event;

@@ -9,6 +9,7 @@ export const RowMarks = ({ row, places }: { readonly row: Row; readonly places: 
   if (step === null) return null;
   return (
     <g class={isPast ? "marks" : "marks aside"}>
+      {step.duration === undefined ? null : <Elapse step={step} y={y} places={places} />}
       <Mark step={step} y={y} places={places} isIdle={isIdle} />
       {step.unsent === null ? null : (
         <Fault glyph="cross" word="crashes" x={xOf(step.node, places)} y={y} />
@@ -26,6 +27,7 @@ interface Props {
 const Mark = ({ step, y, places, isIdle }: Props & Pick<Row, "isIdle">) => {
   const x = xOf(step.node, places);
   const word = signOf(step);
+  if (step.notice) return <Sign x={x} y={y} glyph="square" word={word} />;
   switch (step.action) {
     case "deliver":
     case "turn":
@@ -50,12 +52,22 @@ const Mark = ({ step, y, places, isIdle }: Props & Pick<Row, "isIdle">) => {
       return <Fault x={x} y={y} glyph="plus" word={`copy of ${step.message?.tag ?? ""}`} />;
     case "discard":
     case "drop":
+    case "elapse":
       return null;
+    case "pause":
+      return <Fault x={x} y={y} glyph="bars" word="pause" />;
+    case "resume":
+      return <Fault x={x} y={y} glyph="triangle" word="resume" />;
+    case "drift":
+      return <Fault x={x} y={y} glyph="hands" word={word} />;
+    case "disconnect":
+      return <Break step={step} y={y} places={places} />;
     case "joint":
       return <Joint step={step} y={y} places={places} />;
     case "partition":
     case "one-way":
     case "heal":
+    case "stabilise":
       return <Cut step={step} y={y} places={places} />;
   }
 };
@@ -89,6 +101,7 @@ const GLYPHS = {
   triangle: "M -4 3 h 8 l -4 -7 z",
   question: "M -2.5 -2 c 0 -4 5 -4 5 -0.5 c 0 2 -2.5 1.5 -2.5 4 m 0 2 v 0.5",
   bars: "M -2 -3.5 v 7 m 4 0 v -7",
+  hands: "M 0 -4.5 v 4.5 l 3.5 2",
   plus: "M -4 0 h 8 m -4 -4 v 8",
 } as const;
 
@@ -122,7 +135,37 @@ const Joint = ({ step, y, places }: Props) => {
   );
 };
 
-const WORDS = { partition: "partition", "one-way": "one-way partition", heal: "heal" } as const;
+/** Draws the passing of time as a band across all lanes. */
+const Elapse = ({ step, y, places }: Props) => (
+  <g class="elapse">
+    <rect x={0} y={y - 9} width={places.gap * places.lanes.length} height={18} rx={4} />
+    <text x={4} y={y + 4}>{`+${step.duration}`}</text>
+  </g>
+);
+
+/** Draws a connection that breaks, with a cross at each end. */
+const Break = ({ step, y, places }: Props) => {
+  const ends = [step, ...step.partners].map(({ node }) => xOf(node, places));
+  const [from, to] = [Math.min(...ends), Math.max(...ends)];
+  return (
+    <g class="cut">
+      <line x1={from} x2={to} y1={y} y2={y} />
+      {ends.map((x) => (
+        <path d={GLYPHS.cross} transform={`translate(${x} ${y}) scale(1.4)`} />
+      ))}
+      <text x={from + 8} y={y + 15}>
+        disconnect
+      </text>
+    </g>
+  );
+};
+
+const WORDS = {
+  partition: "partition",
+  "one-way": "one-way partition",
+  heal: "heal",
+  stabilise: "timely from here on",
+} as const;
 
 const Cut = ({ step, y, places }: Props) => {
   const xs = places.lanes.map(({ x }) => x);

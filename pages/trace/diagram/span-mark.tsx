@@ -1,4 +1,4 @@
-/** Shades the lane of a node while it is down or partitioned. */
+/** Shades the lane of a node while it is down, paused or partitioned. */
 import type { Span } from "./spans.ts";
 
 /** An SVG hatch pattern, so that shaded areas are recognisable without colour. */
@@ -16,6 +16,7 @@ export const Hatch = () => (
 
 const WORDS = {
   down: "down",
+  paused: "paused",
   "cut-off": "partitioned",
   "one-way": "unable to reach the others",
 } as const;
@@ -26,7 +27,9 @@ export const SpanMark = ({ span }: { readonly span: Span }) => {
   return (
     <g class={`span ${kind}`}>
       <rect {...box} />
-      {kind === "down" ? null : <rect {...box} fill="url(#hatch)" class="hatched" />}
+      {kind === "down" || kind === "paused" ? null : (
+        <rect {...box} fill="url(#hatch)" class="hatched" />
+      )}
       <title>{`${node} is ${WORDS[kind]}`}</title>
     </g>
   );

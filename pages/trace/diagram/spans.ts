@@ -1,10 +1,10 @@
-/** Computes the intervals in which nodes are down or partitioned. */
-import { downBy } from "../../../checks/semantics/explanation/step-effects.ts";
+/** Computes the intervals in which nodes are down, paused or partitioned. */
+import { downBy, pausedBy } from "../../../checks/semantics/explanation/step-effects.ts";
 import type { Counterexample } from "../../../checks/results/trace.ts";
 import { xOf, type Places } from "./places.ts";
 
 export interface Span {
-  readonly kind: "down" | "cut-off" | "one-way";
+  readonly kind: "down" | "paused" | "cut-off" | "one-way";
   readonly node: string;
   readonly x: number;
   /** The width of the shading that marks a node as down or partitioned. */
@@ -19,21 +19,29 @@ export interface Span {
 export const spansOf = (
   places: Places,
   { down = [], apart = [] }: Pick<Counterexample, "down" | "apart">,
-): readonly Span[] => [...downIn(places, down), ...cutIn(places, apart)];
+): readonly Span[] => [
+  ...stoppedIn(places, "down", down),
+  ...stoppedIn(places, "paused", []),
+  ...cutIn(places, apart),
+];
 
-const downIn = (places: Places, first: readonly string[]): readonly Span[] => {
-  let down: ReadonlySet<string> = new Set(first);
+const stoppedIn = (
+  places: Places,
+  kind: "down" | "paused",
+  first: readonly string[],
+): readonly Span[] => {
+  let stopped: ReadonlySet<string> = new Set(first);
   const since = new Map(first.map((node) => [node, 0]));
   const spans: Span[] = [];
   for (const { number, step } of places.rows) {
     if (step === null) continue;
-    const now = downBy(step, down);
-    for (const node of now) if (!down.has(node)) since.set(node, number);
-    for (const node of down)
-      if (!now.has(node)) spans.push(spanOf(places, "down", node, since.get(node)!, number));
-    down = now;
+    const now = (kind === "down" ? downBy : pausedBy)(step, stopped);
+    for (const node of now) if (!stopped.has(node)) since.set(node, number);
+    for (const node of stopped)
+      if (!now.has(node)) spans.push(spanOf(places, kind, node, since.get(node)!, number));
+    stopped = now;
   }
-  for (const node of down) spans.push(spanOf(places, "down", node, since.get(node)!, null));
+  for (const node of stopped) spans.push(spanOf(places, kind, node, since.get(node)!, null));
   return spans;
 };
 
@@ -72,7 +80,7 @@ const spanOf = (
   kind,
   node,
   x: xOf(node, places),
-  width: kind === "down" ? Math.min(22, places.gap * 0.4) : places.gap,
+  width: kind === "down" || kind === "paused" ? Math.min(22, places.gap * 0.4) : places.gap,
   top: since === 0 ? 0 : places.rows[since]!.y,
   bottom: until === null ? places.height : places.rows[until]!.y,
   step: since,

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
 import { check, type Pile } from "../../../checks/index.ts";
 import { unboundedChannelText } from "../../../checks/reports/text/unbounded-channel-text.ts";
+import { IS_QUICK } from "../../support/tiers.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -45,7 +46,7 @@ describe("unbounded channels", () => {
     expect(unboundedChannelText(coverage!.pile!)).toContain("limits: { Interval: 3 }");
   });
 
-  it("are passed to onPile during the search", async () => {
+  it.skipIf(IS_QUICK)("are passed to onPile during the search", async () => {
     const controller = new AbortController();
     const piles: Pile[] = [];
     const { stopped } = await check(beats(), {

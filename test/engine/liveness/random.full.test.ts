@@ -4,9 +4,13 @@ import { check } from "../../../checks/index.ts";
 import { runAllLiveness } from "../../fuzz/liveness/runs.ts";
 import { sized } from "../../support/tiers.ts";
 
-const RESULTS = ["alwaysPossible", "eventually", "infinitelyOften", "leadsTo"].flatMap((kind) =>
-  ["holds", "violated", "undecided"].map((status) => `${kind} ${status}`),
-);
+const RESULTS = [
+  "alwaysPossible",
+  "eventually",
+  "infinitelyOften",
+  "eventuallyAlways",
+  "leadsTo",
+].flatMap((kind) => ["holds", "violated", "undecided"].map((status) => `${kind} ${status}`));
 
 it.each([
   ["graphs", sized(80, 5_000)],

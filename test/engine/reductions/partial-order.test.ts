@@ -9,6 +9,7 @@ import { comparedWithReduce } from "../../laws/of-reductions.ts";
 import readIndex from "../../reference/read-index.ts";
 import { Schema as S } from "@effect/schema";
 import { always, become, int, vocabulary, within } from "../../../models/language/protocol.ts";
+import { IS_QUICK } from "../../support/tiers.ts";
 
 type Rules = Record<string, Partial<RuleSpec>>;
 
@@ -258,13 +259,16 @@ describe("reduce", () => {
     expect(reduced.vacuity).toEqual(full.vacuity);
   });
 
-  it("visits a ninth of Raft's states in two terms, and fires the same rules", async () => {
-    const full = await check(raft, { scenario: "two-terms" });
-    const reduced = await check(raft, { scenario: "two-terms", reduce: true });
-    expect([full.states, reduced.states]).toEqual([5_670, 623]);
-    expect(reduced).toMatchObject({ verdict: "holds-within-bounds", reduced: ["eagerSends"] });
-    expect(reduced.rules.map(({ fired }) => fired)).toEqual(full.rules.map(({ fired }) => fired));
-  });
+  it.skipIf(IS_QUICK)(
+    "visits a ninth of Raft's states in two terms, and fires the same rules",
+    async () => {
+      const full = await check(raft, { scenario: "two-terms" });
+      const reduced = await check(raft, { scenario: "two-terms", reduce: true });
+      expect([full.states, reduced.states]).toEqual([5_670, 623]);
+      expect(reduced).toMatchObject({ verdict: "holds-within-bounds", reduced: ["eagerSends"] });
+      expect(reduced.rules.map(({ fired }) => fired)).toEqual(full.rules.map(({ fired }) => fired));
+    },
+  );
 
   it("is taken from the scenario, unless the option says otherwise", async () => {
     const two = { ...readIndex.scenarios["two"]!, reduce: true as const };

@@ -13,7 +13,7 @@ describe("a hash map keyed by integer pairs", () => {
     const writes = fc.array(fc.tuple(keys, keys, fc.nat()), { maxLength: 300 });
     fc.assert(
       fc.property(writes, fc.array(fc.tuple(keys, keys)), (written, queried) => {
-        const [pairs, expected] = [new PairMap(1), new Map<string, number>()];
+        const [pairs, expected] = [new PairMap(new Int32Array(6)), new Map<string, number>()];
         for (const [first, second, value] of written) {
           pairs.set(first, second, value);
           expected.set(`${first} ${second}`, value);

@@ -26,18 +26,21 @@ export interface UnlabelledVertex {
 interface Edge {
   readonly to: number;
   readonly isFault: boolean;
-  /** Whether the step is subject to weak fairness. */
+  /** Whether the step is subject to fairness. */
   readonly isRequired: boolean;
   /** The fairness conditions that taking this step satisfies, even if the step itself is unfair. */
   readonly fairnessClasses: readonly string[];
 }
 
+/** Whether a fairness condition is strong. */
+export const isStrong = (name: string): boolean => name.endsWith("!");
+
 export type Verdict = "holds" | "violated" | "undecided";
 
-/** Checks AG EF goal, reaching the goal without faults. All vertices must be reachable. */
+/** Checks AG (trigger => EF goal), reaching the goal without faults. All vertices must be reachable. */
 export const checkAlwaysPossible = (graph: readonly Vertex[]): Verdict => {
   const verdicts = graph.map((vertex, from): Verdict => {
-    if (vertex.isOutside) return "holds";
+    if (vertex.isOutside || !vertex.isTrigger) return "holds";
     const reached = reachedFrom([from], (at) =>
       graph[at]!.edges.flatMap(({ to, isFault }) => (isFault ? [] : [to])),
     ).map((at) => graph[at]!);
@@ -60,6 +63,18 @@ export const checkLeadsTo = (graph: readonly Vertex[]): Verdict => {
       if (graph[at]!.isOutside) return "undecided";
       if (hasFairCycle(graph, at, true)) return "violated";
       return hasFairCycle(graph, at, false) ? "undecided" : "holds";
+    }),
+  );
+};
+
+/** Checks <>[] goal: no fair run leaves the goal infinitely often, or may do so past a bound. */
+export const checkEventuallyAlways = (graph: readonly Vertex[]): Verdict => {
+  const whole = graph.map((vertex) => ({ ...vertex, isGoal: false }));
+  return worstOf(
+    graph.map(({ isOutside, isGoal, limited }, at) => {
+      if (isOutside) return "undecided";
+      if (!isGoal && hasFairCycle(whole, at, true)) return "violated";
+      return limited.length > 0 && hasFairCycle(whole, at, false) ? "undecided" : "holds";
     }),
   );
 };
@@ -92,16 +107,24 @@ const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boole
   };
   const obligations = [...new Set(obligationsAt(home))];
   if (obligations.length === 0) return true;
-  // Search for a fair cycle. Each search node pairs a state with the weakly fair actions that have
-  // been continuously enabled since the start, but not taken.
-  const situations = new Map([[`${home} ${obligations.join()}`, { at: home, obligations }]]);
-  for (const { at, obligations: before } of situations.values())
-    for (const { to, fairnessClasses } of graph[at]!.edges) {
+  // Search for a fair cycle. Each search node pairs a state with the conditions that are still
+  // starved, and the strong ones that have been met. A weak one is starved while it has been enabled
+  // since the start, and a strong one once it has been enabled.
+  const situations = new Map([["", { at: home, starved: obligations, met: [] as string[] }]]);
+  for (const situation of situations.values())
+    for (const { to, fairnessClasses } of graph[situation.at]!.edges) {
       if (graph[to]!.isGoal || graph[to]!.isOutside) continue;
       const there = obligationsAt(to);
-      const left = before.filter((name) => there.includes(name) && !fairnessClasses.includes(name));
-      if (to === home && left.length === 0) return true;
-      situations.set(`${to} ${left.join()}`, { at: to, obligations: left });
+      const met = sorted([...situation.met, ...fairnessClasses.filter(isStrong)]);
+      const starved = sorted([...situation.starved, ...there.filter(isStrong)]).filter((name) =>
+        isStrong(name)
+          ? !met.includes(name)
+          : there.includes(name) && !fairnessClasses.includes(name),
+      );
+      if (to === home && starved.length === 0) return true;
+      situations.set(`${to} ${starved.join()} / ${met.join()}`, { at: to, starved, met });
     }
   return false;
 };
+
+const sorted = (names: readonly string[]): string[] => [...new Set(names)].toSorted();

@@ -3,6 +3,7 @@ import type { CheckReport } from "../../../checks/results/report.ts";
 import {
   alwaysPossible,
   eventually,
+  eventuallyAlways,
   infinitelyOften,
   leadsTo,
   type Model,
@@ -17,11 +18,19 @@ import { SCENARIO } from "../names.ts";
 import type { Condition } from "../recipe.ts";
 import { goalOf } from "../scenarios.ts";
 import { systemOf, withDrops } from "../semantics.ts";
-import { checkAlwaysPossible, checkLeadsTo } from "./brute-force.ts";
+import {
+  checkAlwaysPossible,
+  checkEventuallyAlways,
+  checkLeadsTo,
+  isStrong,
+  type Vertex,
+} from "./brute-force.ts";
 import { graphFor, statesOf } from "./graph.ts";
 
 /** The maximum number of states that the brute-force liveness oracle accepts. */
 const MAX_STATES = 200;
+/** The oracle takes time exponential in the number of strong fairness conditions. */
+const MAX_STRONG = 6;
 
 export interface Comparison {
   /** The liveness verdicts compared, such as `eventually violated`, for coverage statistics. */
@@ -36,14 +45,12 @@ export const compareLiveness = async (model: Model, engine: Engine): Promise<Com
   const system = systemOf(model, scenario, [...Object.values(model.properties), ...bounds]);
   const states = statesOf(system, scenario, MAX_STATES);
   if (states === null || states.length === 0) return null;
+  const classes = states.flatMap(({ edges }) => edges.flatMap((edge) => edge.fairnessClasses));
+  if (new Set(classes.filter(isStrong)).size > MAX_STRONG) return null;
   const expected = new Map(
     Object.entries(model.properties).map(([name, property]) => {
       const graph = graphFor(property, system, states);
-      if (property.kind === "alwaysPossible") return [name, checkAlwaysPossible(graph)];
-      return [
-        name,
-        graph.some(({ isTrigger }) => isTrigger) ? checkLeadsTo(graph) : "never triggered",
-      ];
+      return [name, verdictOn(graph, property)];
     }),
   );
   const verdicts = [...expected].map(
@@ -60,6 +67,14 @@ export const compareLiveness = async (model: Model, engine: Engine): Promise<Com
   } catch (error) {
     return { verdicts, differences: [`the engine throws: ${String(error)}`] };
   }
+};
+
+const verdictOn = (graph: readonly Vertex[], property: Property): string => {
+  const isPossibility = property.kind === "alwaysPossible";
+  if ("due" in property && !graph.some((one) => one.isTrigger && !(isPossibility && one.isOutside)))
+    return "never triggered";
+  if (isPossibility) return checkAlwaysPossible(graph);
+  return property.kind === "eventuallyAlways" ? checkEventuallyAlways(graph) : checkLeadsTo(graph);
 };
 
 const verdictsOf = ({ properties, vacuity, problem }: CheckReport): ReadonlyMap<string, string> =>
@@ -86,17 +101,27 @@ export const randomLivenessModel = (prng: Prng): Model => {
     ),
   );
   const unfair = prng.some([...known, "restart", "heal"], 0.12);
+  const stronglyFair = prng
+    .some(known, prng.pick([0, 0.5]))
+    .filter((tag) => !unfair.includes(tag) && scenario.lossy !== true);
   return {
     ...model,
     properties: Object.fromEntries(
       names.map((name) => [name, livenessPropertyOf(prng, () => goalOf(looks))]),
     ),
-    scenarios: { [SCENARIO]: { ...scenario, unfair } },
+    scenarios: { [SCENARIO]: { ...scenario, unfair, stronglyFair } },
   };
 };
 
 const livenessPropertyOf = (prng: Prng, goal: () => Condition): Property => {
-  const kind = prng.pick([alwaysPossible, eventually, infinitelyOften, null]);
+  const kind = prng.pick([
+    alwaysPossible,
+    eventually,
+    infinitelyOften,
+    eventuallyAlways,
+    null,
+    null,
+  ]);
   if (kind !== null) {
     const condition = goal();
     return kind(observationOf(condition), verdictOf(condition));
@@ -106,5 +131,9 @@ const livenessPropertyOf = (prng: Prng, goal: () => Condition): Property => {
     ...trigger,
     clauses: [...trigger.clauses, ...response.clauses],
   });
-  return leadsTo(observation, verdictOf(trigger), verdictOf(response));
+  return prng.pick([leadsTo, leadsTo, alwaysPossible])(
+    observation,
+    verdictOf(trigger),
+    verdictOf(response),
+  );
 };

@@ -1,6 +1,6 @@
 /** Builds the explicit state graph of a random model with the reference semantics. */
 import type { Property, Scenario } from "../../../models/language/protocol.ts";
-import { isFault, isOptional, isWithin } from "../evaluate.ts";
+import { isFault, isOptional, isUpToTraitor, isWithin } from "../evaluate.ts";
 import { keyOfWorld, type Action, type System, type World } from "../semantics.ts";
 import { keyOf } from "../values.ts";
 import type { UnlabelledVertex, Vertex } from "./brute-force.ts";
@@ -23,6 +23,12 @@ export const statesOf = (
     if (!numbers.has(key)) numbers.set(key, worlds.push(world) - 1);
     return numbers.get(key)!;
   };
+  const classesOf = (action: Action): readonly string[] =>
+    fairnessClassesOf(action).map((name) =>
+      !name.startsWith("node") && scenario.stronglyFair?.includes(action.tag ?? "")
+        ? `${name}!`
+        : name,
+    );
   for (const world of system.initial) numberOf(world);
   const starts = worlds.length;
   const states: GraphState[] = [];
@@ -31,9 +37,9 @@ export const statesOf = (
     const isOutside = !isWithin(system, scenario, world);
     const steps = (isOutside ? [] : system.actions(world)).map((action) => ({
       to: numberOf(action.next),
-      isFault: isFault(action),
+      isFault: isFault(action) || isUpToTraitor(action),
       isRequired: isFair(system, scenario, action),
-      fairnessClasses: fairnessClassesOf(action),
+      fairnessClasses: classesOf(action),
     }));
     const limited = isOutside ? [] : limitedIn(system, scenario, world);
     states.push({
@@ -42,9 +48,7 @@ export const statesOf = (
       isOutside,
       edges: steps.filter(({ to }) => to !== at),
       isCutShort: limited.length > 0,
-      limited: limited
-        .filter((action) => !onlyRepeats(scenario, world, action))
-        .flatMap(fairnessClassesOf),
+      limited: limited.filter((action) => !onlyRepeats(scenario, world, action)).flatMap(classesOf),
     });
   }
   return states;
@@ -59,9 +63,7 @@ export const graphFor = (
   states.map((vertex) => {
     const seen = system.see(property.observation, vertex.world);
     const isTrigger =
-      property.kind === "leadsTo"
-        ? property.due(seen)
-        : property.kind !== "eventually" || vertex.isInitial;
+      "due" in property ? property.due(seen) : property.kind !== "eventually" || vertex.isInitial;
     return { ...vertex, isGoal: property.holds(seen), isTrigger };
   });
 
@@ -82,8 +84,9 @@ const fairnessClassesOf = ({
   const ofNode = `node ${node}`;
   if (["drop", "duplicate", "crash", "power-loss", "partition", "one-way"].includes(kind))
     return [];
-  if (kind === "restart") return [ofNode];
-  if (kind === "heal") return [kind];
+  if (["disconnect", "drift", "pause"].includes(kind)) return [];
+  if (kind === "restart" || kind === "resume") return [ofNode];
+  if (node === null) return [kind];
   if (kind === "request") return [`request ${node} ${tag}`, ofNode];
   if (kind === "deliver" || kind === "discard")
     return [`message ${from} ${node} ${tag} ${fields}`, ofNode];
@@ -99,7 +102,7 @@ const fairnessClassesOf = ({
  * lost.
  */
 const onlyRepeats = (
-  { network, faults }: Scenario,
+  { network, faults, stronglyFair = [] }: Scenario,
   world: World,
   { sends, next }: Action,
 ): boolean => {
@@ -110,7 +113,9 @@ const onlyRepeats = (
     apart(world) === apart(next) &&
     sends.every(
       ({ tag }) =>
-        ["set", "latest"].includes(of(network, tag)) && of(faults?.drop, tag) === Infinity,
+        !stronglyFair.includes(tag) &&
+        ["set", "latest"].includes(of(network, tag)) &&
+        of(faults?.drop, tag) === Infinity,
     )
   );
 };

@@ -6,6 +6,7 @@ import {
   alwaysPossible,
   become,
   eventually,
+  eventuallyAlways,
   infinitelyOften,
   int,
   leadsTo,
@@ -84,6 +85,8 @@ export const randomGraph = (prng: Prng): Model => {
   const isInside = ({ walker }: { readonly walker: readonly number[] }): boolean =>
     walker.every((at) => at < 0 || inside.includes(at));
   const stops = { crash: prng.pick([1, Infinity]), restart: prng.pick([0, 1, Infinity]) };
+  const unfair = prng.some([...TIMERS, "Call", "restart"], 0.15);
+  const strong = prng.some([...TIMERS, "Call"], prng.pick([0, 0.6]));
   return walkOn({
     edges: Object.fromEntries(TIMERS.map((timer) => [timer, places.map(edge)])),
     calls: places.map(() => prng.some(places, 0.08)),
@@ -92,10 +95,13 @@ export const randomGraph = (prng: Prng): Model => {
       possible: alwaysPossible(seen, isIn(...goal)),
       kept: eventually(seen, isIn(...goal)),
       "kept-again": infinitelyOften(seen, isIn(...goal)),
+      stays: eventuallyAlways(seen, (now) => !isIn(...goal)(now)),
+      "possible-from": alwaysPossible(seen, isIn(...start), isIn(...goal)),
       answered: leadsTo(seen, isIn(...start), isIn(...goal)),
     },
     scenario: {
-      unfair: prng.some([...TIMERS, "Call", "restart"], 0.15),
+      unfair,
+      stronglyFair: strong.filter((tag) => !unfair.includes(tag)),
       ...(prng.chance(0.2) && { limits: { [prng.pick(TIMERS)]: prng.below(3) } }),
       ...(prng.chance(0.2) && { within: within(seen, isInside) }),
       ...(prng.chance(0.2) && { faults: stops }),

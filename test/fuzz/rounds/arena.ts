@@ -6,6 +6,7 @@ import type {
   Observation,
   Setting,
 } from "../../../models/language/protocol.ts";
+import { isCoalition, traitorsIn } from "../confinement.ts";
 import { keyOf } from "../values.ts";
 import { keyOfMessage, menuOf, type Message } from "./domains.ts";
 
@@ -21,6 +22,8 @@ export interface Arena {
   readonly model: Model;
   readonly nodes: readonly Node[];
   readonly traitors: number;
+  /** Every set of nodes that can be the traitors. */
+  readonly coalitions: readonly (readonly number[])[];
 }
 
 export interface Envelope {
@@ -55,12 +58,19 @@ export const arenaOf = (model: Model, given: object): Arena => {
       return { role, self, context: { ...setting, self, peers }, menu };
     });
   });
-  const traitors = model.traitors === undefined ? 0 : Number(parameters[model.traitors]);
-  return { model, nodes, traitors };
+  const traitors = traitorsIn(model, parameters);
+  const coalitions = choices(nodes.length, traitors).filter((some) =>
+    isCoalition(
+      model,
+      parameters,
+      some.map((at) => nodes[at]!.role),
+    ),
+  );
+  return { model, nodes, traitors, coalitions };
 };
 
 /** Returns all combinations of `count` integers below `from`. */
-export const choices = (from: number, count: number): readonly (readonly number[])[] => {
+const choices = (from: number, count: number): readonly (readonly number[])[] => {
   if (count === 0) return [[]];
   if (count > from) return [];
   const without = choices(from - 1, count);

@@ -1,4 +1,5 @@
 /** Differential test of one random synchronous model: the engine against the reference. */
+import { isAllTraitors } from "../confinement.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
 import type { Engine } from "../compare.ts";
 import { SCENARIO } from "../names.ts";
@@ -87,7 +88,9 @@ const checkedIn = ({ properties, checked }: Recipe): Recipe["properties"] =>
 export const verdictOf = (recipe: Recipe, result: ReferenceResult): CheckReport["verdict"] => {
   if (result.loyal < 2) return "vacuous";
   if (cheapestIn(recipe, result) !== null) return "violated";
-  const isNonVacuous = checkedIn(recipe).every(({ name, kind }) => {
+  const isNonVacuous = checkedIn(recipe).every(({ name, kind, clauses }) => {
+    if (clauses.length > 0 && clauses.every(({ role }) => isAllTraitors(recipe, role)))
+      return false;
     if (kind === "atQuiescence") return result.ended.size > 0;
     return kind !== "sometimes" || recipe.outOfReach.includes(name) || result.costs.has(name);
   });

@@ -1,4 +1,5 @@
 /** Feature coverage of random synchronous models, to show that a fuzz run exercised everything. */
+import { sharesOf } from "../confinement.ts";
 import { cheapestIn, verdictOf } from "./compare.ts";
 import type { Recipe, SendRecipe } from "./recipe.ts";
 import type { ReferenceResult } from "./reference.ts";
@@ -9,6 +10,7 @@ const liesIn = (recipe: Recipe, result: ReferenceResult): number | null =>
 const TABLE: Readonly<Record<string, (recipe: Recipe, result: ReferenceResult) => boolean>> = {
   "no traitor": ({ traitors }) => traitors === 0,
   "one traitor": ({ traitors }) => traitors === 1,
+  "traitors confined to roles": (recipe) => sharesOf(recipe).length > 0,
   "two traitors": ({ traitors }) => traitors === 2,
   "fewer than two loyal nodes": (_, { loyal }) => loyal < 2,
   "two traitors and two roles": ({ traitors, roles }) => traitors > 1 && roles.length > 1,

@@ -18,6 +18,7 @@ import {
   type Scenario,
   type Send,
 } from "../../../models/language/protocol.ts";
+import { confinementOf } from "../confinement.ts";
 import { observationOf, verdictOf } from "../conditions.ts";
 import { phaseName, SCENARIO } from "../names.ts";
 import type { FieldRecipe, Guard, Memory, Reaction, Recipe } from "./recipe.ts";
@@ -63,10 +64,11 @@ interface RuleSite {
 
 export const modelOf = (recipe: Recipe): Model => {
   const { roles } = recipe;
+  const { traitors, fields } = confinementOf(recipe);
   const ofRoles = <T>(make: (role: RoleRecipe) => T): Record<string, T> =>
     Object.fromEntries(roles.map((role) => [role.name, make(role)]));
   const schemas: Model["vocabulary"] = {
-    parameters: S.Struct({ top: int(1, 3), traitors: int(0, 4) }),
+    parameters: S.Struct({ top: int(1, 3), traitors: int(0, 4), ...fields }),
     synchronous: true,
     roles: ofRoles((role) => rolesSchemas(recipe, role)),
   };
@@ -75,7 +77,7 @@ export const modelOf = (recipe: Recipe): Model => {
     source: "chance",
     vocabulary: schemas,
     population: () => ofRoles(({ population }) => population),
-    traitors: "traitors",
+    traitors,
     initial: ofRoles((role) => (context: Context) => startsOf(recipe, role, context)),
     rules: ofRoles((role) => rulesOf(recipe, role)),
     properties: Object.fromEntries(
@@ -89,10 +91,11 @@ export const modelOf = (recipe: Recipe): Model => {
   };
 };
 
-const scenarioOf = ({ top, traitors, outOfReach, within: bound }: Recipe): Scenario => {
+const scenarioOf = (recipe: Recipe): Scenario => {
+  const { top, traitors, outOfReach, within: bound } = recipe;
   const observation: Observation = bound === null ? {} : observationOf(bound);
   return {
-    parameters: { top, traitors },
+    parameters: { top, traitors, ...confinementOf(recipe).parameters },
     ...(outOfReach.length > 0 && { outOfReach }),
     ...(bound !== null && { within: within(observation, verdictOf(bound)) }),
   };

@@ -1,4 +1,5 @@
 /** Generates random synchronous models: small enough for brute force, varied for corner cases. */
+import { sometimesConfined } from "../confinement.ts";
 import type { Prng } from "../prng.ts";
 import { propertiesOf } from "./properties.ts";
 import type { FieldRecipe, Guard, Memory, Reaction, Reactions, Recipe } from "./recipe.ts";
@@ -42,14 +43,14 @@ export const randomRecipe = (prng: Prng): Recipe => {
   const traitors = Math.min(prng.chance(0.04) ? 3 : wanted, most);
   const plan = { prng, names, messages, fields, rounds };
   const roles = names.map((name, at) => roleOf(plan, name, populations[at]!));
-  return {
+  return sometimesConfined(prng, {
     top: prng.pick([1, 1, 2]),
     rounds,
     traitors,
     fields,
     roles,
     ...propertiesOf(prng, roles),
-  };
+  });
 };
 
 const fieldsOf = (prng: Prng, isTight: boolean): readonly FieldRecipe[] => {

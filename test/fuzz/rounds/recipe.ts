@@ -2,18 +2,18 @@
  * A recipe describes a random synchronous model as plain data, so that it can be generated from a
  * seed, printed and shrunk. The model built from any recipe conforms to its schemas.
  */
+import type { Confinable } from "../confinement.ts";
 import type { Condition, PropertyRecipe as AnyPropertyRecipe } from "../recipe.ts";
 
 export interface PropertyRecipe extends AnyPropertyRecipe {
   readonly kind: "always" | "sometimes" | "atQuiescence";
 }
 
-export interface Recipe {
+export interface Recipe extends Confinable {
   /** The upper bound of node counters and of numbers in messages. */
   readonly top: number;
   /** No rule fires from this round on, so that every run terminates. */
   readonly rounds: number;
-  readonly traitors: number;
   /** The payload fields of each message type, in declaration order. */
   readonly fields: Readonly<Record<string, readonly FieldRecipe[]>>;
   readonly roles: readonly RoleRecipe[];

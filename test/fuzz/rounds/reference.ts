@@ -2,7 +2,7 @@
  * The reference explorer for synchronous rounds: exhaustive recursion over all Byzantine messages.
  */
 import type { Model, Property, Scenario, Within } from "../../../models/language/protocol.ts";
-import { arenaOf, choices, nameOf, see, type Arena } from "./arena.ts";
+import { arenaOf, nameOf, see, type Arena } from "./arena.ts";
 import { readingsOf, type Cost, type Limits, type MessageKind } from "./turns.ts";
 import { after, loyalTo, nextRound, startsOf, type World } from "./worlds.ts";
 import { isOver, roundsWithoutTraitors } from "./termination.ts";
@@ -58,7 +58,7 @@ export const enumerate = (
   limits: Limits,
 ): ReferenceResult | null => {
   const arena = arenaOf(model, parameters);
-  const coalitions = choices(arena.nodes.length, arena.traitors);
+  const { coalitions } = arena;
   const loyal = arena.nodes.length - arena.traitors;
   const findings: Findings = {
     costs: new Map(),

@@ -19,7 +19,8 @@ export const traceError = (model: Model, report: CheckReport): string | null => 
   const coalition = [...arena.nodes.keys()].filter((at) =>
     trace.traitors.includes(arena.nodes[at]!.self),
   );
-  if (coalition.length !== arena.traitors) return "trace: wrong number of traitors";
+  if (!arena.coalitions.some((one) => one.join() === coalition.join()))
+    return "trace: these nodes cannot be the traitors";
   const starts = startsOf(arena, coalition).filter(({ states }) =>
     arena.nodes.every(({ self }, at) => isSame(states[at], trace.initial[self])),
   );

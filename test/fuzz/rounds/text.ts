@@ -1,4 +1,5 @@
 /** Prints a random synchronous model readably, and as one line of JSON for a regression test. */
+import { sharesOf } from "../confinement.ts";
 import { phaseName } from "../names.ts";
 import type { Condition } from "../recipe.ts";
 import type { Reaction, Recipe, RoleRecipe, SendRecipe } from "./recipe.ts";
@@ -7,6 +8,7 @@ export const textOf = (recipe: Recipe): string => {
   const { top, rounds, traitors, fields, roles, properties, outOfReach, checked } = recipe;
   return [
     `${traitors} traitors, top = ${top}, no rule fires from round ${rounds} on`,
+    ...sharesOf(recipe).map(([role, count]) => `traitors in ${role}: ${count}`),
     ...Object.entries(fields).map(([tag, of]) => {
       const kinds = of.map(({ name, kind }) => `${name}: ${kind}`);
       return `message ${tag} { ${kinds.join(", ")} }`;

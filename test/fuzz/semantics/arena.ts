@@ -14,6 +14,8 @@ export interface Envelope {
   readonly from: NodeId;
   readonly tag: string;
   readonly payload: object;
+  /** How long the message has been in flight, up to its delay. */
+  readonly age: number;
 }
 export interface Cell {
   readonly key: string;
@@ -30,6 +32,16 @@ export interface World {
   readonly history: object;
   /** The Byzantine nodes, which are fixed throughout a run. */
   readonly traitors: readonly NodeId[];
+  readonly paused: readonly NodeId[];
+  readonly broken: readonly BrokenEnd[];
+  /** False until a network that is only eventually timely stabilises. */
+  readonly isTimely: boolean;
+}
+/** An end of a broken connection that has yet to reconnect. */
+export interface BrokenEnd {
+  readonly node: NodeId;
+  readonly peer: NodeId;
+  readonly isAware: boolean;
 }
 
 /** One copy of a message, for one receiver. */
@@ -40,7 +52,8 @@ export interface Sent {
 }
 export type Kind =
   | ("deliver" | "discard" | "timer" | "request" | "drop" | "duplicate" | "suspect")
-  | ("crash" | "power-loss" | "restart" | "joint" | "partition" | "one-way" | "heal");
+  | ("crash" | "power-loss" | "restart" | "joint" | "partition" | "one-way" | "heal")
+  | ("disconnect" | "elapse" | "stabilise" | "drift" | "pause" | "resume");
 export interface Action {
   readonly kind: Kind;
   /** The node that takes the action; null when the network partitions or heals. */
@@ -55,6 +68,10 @@ export interface Action {
   readonly unsent: readonly Sent[] | null;
   readonly side: readonly NodeId[];
   readonly partners: readonly { readonly node: NodeId; readonly state: object }[];
+  /** The time that passes, the time that the node's clock gains, and the age of the message. */
+  readonly duration: number;
+  readonly drift: number;
+  readonly age: number;
   readonly next: World;
   /** Set for a failure detector timer that fires only because a Byzantine peer stays silent. */
   readonly isInduced?: boolean;
@@ -70,6 +87,9 @@ export const NOTHING = {
   unsent: null,
   side: [],
   partners: [],
+  duration: 0,
+  drift: 0,
+  age: 0,
 } as const;
 
 /** A model with fixed bounds and faults, as a transition system. */
@@ -169,8 +189,8 @@ export const withCell = (world: World, at: number, cell: Cell): World => ({
 });
 
 /** Returns a canonical string key for a global state. */
-export const keyOfWorld = ({ cells, left, cut, history, traitors }: World): string => {
-  const environment = [keyOf(left), cut.join(), keyOf(history), traitors.join()];
+export const keyOfWorld = ({ cells, cut, paused, broken, ...rest }: World): string => {
+  const environment = [cut.join(), keyOf(new Set(paused)), keyOf(new Set(broken)), keyOf(rest)];
   return [...cells.map(({ key }) => key), ...environment].join("\n");
 };
 

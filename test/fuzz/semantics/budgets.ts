@@ -11,18 +11,25 @@ export interface Pool {
 }
 type Left = World["left"];
 
-export const poolsOf = ({ faults = {}, limits = {} }: Scenario): readonly Pool[] => [
-  ...Object.entries(faults).flatMap(([name, budget]: [string, Faults[keyof Faults]]) => {
-    const pool = `budget of ${name}`;
-    if (typeof budget !== "object") return [{ pool, name, amount: budget ?? 0 }];
-    if (areSides(name)) return [{ pool, name, amount: Number(Object(budget).times) }];
-    return Object.entries(budget).map(([of, amount]) => ({
-      pool: `${pool} for ${of}`,
-      name,
-      amount: Number(amount ?? 0),
-    }));
-  }),
-  ...Object.entries(limits).flatMap(([name, amount]) =>
+/** Returns an amount that is given as a number, or as a parameter's name. */
+export const resolved = ({ parameters }: Scenario, amount: number | string): number =>
+  typeof amount === "number" ? amount : Number(Object(parameters)[amount]);
+
+export const poolsOf = (scenario: Scenario): readonly Pool[] => [
+  ...Object.entries(scenario.faults ?? {}).flatMap(
+    ([name, budget]: [string, Faults[keyof Faults]]) => {
+      const pool = `budget of ${name}`;
+      if (typeof budget !== "object")
+        return [{ pool, name, amount: resolved(scenario, budget ?? 0) }];
+      if (areSides(name)) return [{ pool, name, amount: Number(Object(budget).times) }];
+      return Object.entries(budget).map(([of, amount]) => ({
+        pool: `${pool} for ${of}`,
+        name,
+        amount: Number(amount ?? 0),
+      }));
+    },
+  ),
+  ...Object.entries(scenario.limits ?? {}).flatMap(([name, amount]) =>
     amount === undefined ? [] : [{ pool: `limit of ${name}`, name, amount }],
   ),
 ];

@@ -18,6 +18,7 @@ import {
   fire,
   fireSpontaneous,
   isDetectorDisabled,
+  isRunning,
   recordHistory,
   stopped,
 } from "./steps.ts";
@@ -31,7 +32,19 @@ export const faults = (arena: Arena, world: World, at: number): readonly Action[
     ...stops(arena, world, at, "crash"),
     ...stops(arena, world, at, "powerLoss"),
     ...crashesMidStep(arena, world, at),
+    ...pauses(arena, world, at),
   ];
+};
+
+/** Lists the start of a pause, or its end. */
+const pauses = (arena: Arena, world: World, at: number): readonly Action[] => {
+  const { self: node, role } = arena.nodes[at]!;
+  const others = world.paused.filter((other) => other !== node);
+  if (world.paused.includes(node))
+    return [{ ...NOTHING, kind: "resume", node, next: { ...world, paused: others } }];
+  const left = chargeFault(arena.scenario, world.left, "pause", role);
+  const paused = [...others, node];
+  return left ? [{ ...NOTHING, kind: "pause", node, next: { ...world, left, paused } }] : [];
 };
 
 /** Lists the actions that drop or duplicate a message in a node's inbox. */
@@ -46,12 +59,12 @@ const messageFaults = (
   const hasCopies = ({ tag }: Envelope): boolean =>
     ["bag", "fifo", "queue"].includes(kindOf(arena, tag));
   return nextIn(arena, world, at).flatMap((envelope): readonly Action[] => {
-    const { from, tag, payload } = envelope;
+    const { from, tag, payload, age } = envelope;
     const left = chargeFault(arena.scenario, world.left, kind, tag);
     if (left === null || (kind === "duplicate" && !hasCopies(envelope))) return [];
     const inbox = change(cell, envelope);
     const next = withCell({ ...world, left }, at, cellOf(cell.state, inbox, true));
-    return [{ ...NOTHING, kind, node: arena.nodes[at]!.self, from, tag, payload, next }];
+    return [{ ...NOTHING, kind, node: arena.nodes[at]!.self, from, tag, payload, age, next }];
   });
 };
 
@@ -59,7 +72,7 @@ const messageFaults = (
 const suspicions = (arena: Arena, world: World, at: number): readonly Action[] => {
   const { self: node, spontaneous } = arena.nodes[at]!;
   return spontaneous.flatMap((timer): readonly Action[] => {
-    if (!isDetectorDisabled(arena, world, at, timer)) return [];
+    if (!isRunning(arena, world, at) || !isDetectorDisabled(arena, world, at, timer)) return [];
     const { tag, payload } = timer;
     const left = chargeFault(arena.scenario, world.left, "suspect", tag);
     const fired = left && fireSpontaneous(arena, { ...world, left }, at, timer);
@@ -81,7 +94,7 @@ const stops = (
   if (left === null || (fault === "powerLoss" && !mayLose(arena, role))) return [];
   const kept = world.cells[at]!;
   const cell = fault === "crash" ? kept : rolledBack(arena, at, kept);
-  const next = withCell({ ...world, left }, at, stopped(arena, cell));
+  const next = stopped(arena, withCell({ ...world, left }, at, cell), at);
   return [{ ...NOTHING, kind: fault === "crash" ? "crash" : "power-loss", node, next }];
 };
 

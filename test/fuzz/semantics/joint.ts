@@ -11,13 +11,12 @@ import {
 } from "./arena.ts";
 import { chargeLimit } from "./budgets.ts";
 import { linkOf, post } from "./network.ts";
-import { copiesOf, recordHistory } from "./steps.ts";
-import { isTraitor } from "./traitors.ts";
+import { copiesOf, isRunning, recordHistory } from "./steps.ts";
 
 export const jointSteps = (arena: Arena, world: World): readonly Action[] =>
   Object.entries(arena.model.joint ?? {}).flatMap(([name, joint]) =>
     [...arena.nodes.entries()].flatMap(([at, { role }]) =>
-      role !== joint.role || !isAvailable(arena, world, at)
+      role !== joint.role || !isRunning(arena, world, at)
         ? []
         : setsOf(arena, world, at, joint).flatMap(
             (partners) => jointAction(arena, world, { name, joint, at, partners }) ?? [],
@@ -25,11 +24,8 @@ export const jointSteps = (arena: Arena, world: World): readonly Action[] =>
     ),
   );
 
-const isAvailable = ({ nodes }: Arena, world: World, at: number): boolean =>
-  world.cells[at]!.up && !isTraitor(world, nodes[at]!.self);
-
 /**
- * Lists the possible partner sets of a multi-node atomic step: nodes that are up, not Byzantine,
+ * Lists the possible partner sets of a multi-node atomic step: nodes that are running,
  * and connected to the initiator in both directions. With `partners: "all"`, every other node must
  * qualify.
  */
@@ -45,7 +41,7 @@ const setsOf = (
   const isFree = (other: number): boolean => {
     const it = nodes[other]!.self;
     const isCutOff = cut.includes(linkOf(self, it)) || cut.includes(linkOf(it, self));
-    return isAvailable(arena, world, other) && !isCutOff;
+    return isRunning(arena, world, other) && !isCutOff;
   };
   const others = [...nodes.keys()].filter((it) => it !== at && nodes[it]!.role === role);
   const free = others.filter(isFree);

@@ -2,6 +2,7 @@
 import type { NetworkKind, NodeId } from "../../../models/language/protocol.ts";
 import { keyOf } from "../values.ts";
 import { cellOf, type Arena, type Cell, type Envelope, type Sent, type World } from "./arena.ts";
+import { isBroken } from "./connections.ts";
 import { isTraitor } from "./traitors.ts";
 
 export const kindOf = ({ scenario: { network = "bag" } }: Arena, tag: string): NetworkKind =>
@@ -17,8 +18,13 @@ const isQueue = (arena: Arena, tag: string): boolean =>
 
 export const linkOf = (from: NodeId, to: NodeId): string => `${from}>${to}`;
 
+export const envelopeOf = (
+  { from, tag, payload }: Omit<Envelope, "key" | "age">,
+  age = 0,
+): Envelope => ({ key: keyOf([from, tag, payload, age]), from, tag, payload, age });
+
 /** Sorts an inbox into canonical order, preserving the order within each sender's queue. */
-const arrange = (arena: Arena, inbox: readonly Envelope[]): readonly Envelope[] => {
+export const arrange = (arena: Arena, inbox: readonly Envelope[]): readonly Envelope[] => {
   const rank = ({ from }: Envelope): number => arena.setting.everyone.indexOf(from);
   const isQueued = ({ tag }: Envelope): boolean => isQueue(arena, tag);
   const loose = inbox.filter((envelope) => !isQueued(envelope));
@@ -39,15 +45,17 @@ const enter = (arena: Arena, inbox: Cell["inbox"], envelope: Envelope): Cell["in
 };
 
 /**
- * Adds messages to inboxes, except of Byzantine nodes and, if crashes reset links, crashed ones.
+ * Adds messages to inboxes, except of Byzantine nodes, of peers that the sender has yet to reconnect
+ * to and, if crashes reset links, of crashed nodes.
  */
 export const post = (arena: Arena, world: World, from: NodeId, sends: readonly Sent[]): World => {
   const cells = world.cells.map((cell, at) => {
     if (isTraitor(world, arena.nodes[at]!.self)) return cell;
     if (!cell.up && arena.scenario.resetsLinks) return cell;
+    if (isBroken(world, from, arena.nodes[at]!.self)) return cell;
     const arriving = sends
       .filter(({ to }) => to === arena.nodes[at]!.self)
-      .map(({ tag, payload }) => ({ key: keyOf([from, tag, payload]), from, tag, payload }));
+      .map(({ tag, payload }) => envelopeOf({ from, tag, payload }));
     if (arriving.length === 0) return cell;
     const inbox = arriving.reduce(
       (entered, envelope) => enter(arena, entered, envelope),
@@ -64,7 +72,10 @@ export const deliverable = (arena: Arena, world: World, at: number): readonly En
     ({ from }) => !world.cut.includes(linkOf(from, arena.nodes[at]!.self)),
   );
 
-/** Lists the distinct queue heads and unordered messages in an inbox; none if the node is down. */
+/**
+ * Lists the distinct queue heads and unordered messages in an inbox; none if the node is down, nor
+ * from a peer that it has yet to reconnect to.
+ */
 export const nextIn = (arena: Arena, world: World, at: number): readonly Envelope[] => {
   const { inbox, up } = world.cells[at]!;
   if (!up) return [];
@@ -75,7 +86,7 @@ export const nextIn = (arena: Arena, world: World, at: number): readonly Envelop
         : (other: Envelope) => other.key === key;
     return inbox.findIndex(isAhead) === place;
   };
-  return inbox.filter(isHead);
+  return inbox.filter(isHead).filter(({ from }) => !isBroken(world, arena.nodes[at]!.self, from));
 };
 
 /** Returns the inbox after a delivery. In a lossy queue, overtaken messages are lost. */

@@ -8,18 +8,18 @@ import {
   withCell,
   type Action,
   type Arena,
-  type Cell,
   type Sent,
   type SpontaneousEvent,
   type World,
 } from "./arena.ts";
 import { chargeFault, chargeLimit } from "./budgets.ts";
+import { afterNotice } from "./connections.ts";
 import { afterDelivery, isDiscarding, linkOf, deliverable, post, without } from "./network.ts";
 import { isTraitor } from "./traitors.ts";
 
 /** The result of firing a rule, before its messages enter the network. */
 export interface Fired {
-  readonly rule: string;
+  readonly rule: string | null;
   readonly world: World;
   readonly sends: readonly Sent[];
 }
@@ -80,23 +80,31 @@ interface Event {
   readonly from: NodeId | null;
   readonly tag: string;
   readonly payload: object;
+  readonly age?: number;
   readonly isInduced?: boolean;
   readonly fired: Fired;
 }
 
-/** Lists a node's enabled events: deliveries, forged messages, timers, then requests. */
+/** Whether a node can take steps: it is up, loyal and not paused. */
+export const isRunning = ({ nodes }: Arena, world: World, at: number): boolean =>
+  world.cells[at]!.up &&
+  !isTraitor(world, nodes[at]!.self) &&
+  !world.paused.includes(nodes[at]!.self);
+
+/** Lists a running node's enabled events: deliveries, notices, forged messages, timers, requests. */
 const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...deliverable(arena, world, at).flatMap((envelope): readonly Event[] => {
-    const { from, tag, payload } = envelope;
+    const { from, tag, payload, age } = envelope;
     const cell = world.cells[at]!;
     const inbox = afterDelivery(arena, cell, envelope);
     const taken = withCell(world, at, cellOf(cell.state, inbox, true));
     const fired = fire(arena, taken, { at, tag, event: { ...payload, from } });
-    return fired === null ? [] : [{ kind: "deliver", from, tag, payload, fired }];
+    return fired === null ? [] : [{ kind: "deliver", from, tag, payload, age, fired }];
   }),
+  ...notices(arena, world, at),
   ...lies(arena, world, at),
   ...arena.nodes[at]!.spontaneous.flatMap((input): readonly Event[] => {
-    if (!world.cells[at]!.up || isDetectorDisabled(arena, world, at, input)) return [];
+    if (isDetectorDisabled(arena, world, at, input)) return [];
     const fired = fireSpontaneous(arena, world, at, input);
     // Flag failure detector timeouts that fire only because the monitored peer is Byzantine: they
     // would be disabled if it were correct and up.
@@ -109,6 +117,22 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   }),
 ];
 
+/** Lists what a node can learn of its connections. Without an enabled rule, it just takes note. */
+const notices = (arena: Arena, world: World, at: number): readonly Event[] => {
+  const { self, role } = arena.nodes[at]!;
+  return world.broken.flatMap((end): readonly Event[] => {
+    const { node, peer: from, isAware } = end;
+    if (node !== self || (isAware && world.cut.includes(linkOf(from, self)))) return [];
+    const tag = isAware ? "Reconnected" : "Disconnected";
+    const step = { at, tag, event: { from }, before: world.cells[at]!.state };
+    const told = afterNotice(world, end);
+    const rule = tag in arena.model.rules[role]! ? `${role}.${tag}` : null;
+    const handled = rule === null ? null : fire(arena, told, step);
+    const ignored = { rule, world: recordHistory(arena, told, step), sends: [] };
+    return [{ kind: "deliver", from, tag, payload: {}, fired: handled ?? ignored }];
+  });
+};
+
 /**
  * Lists the Byzantine messages that have an effect: a state change, a send, a history update, or a
  * step in which the receiver can crash.
@@ -118,7 +142,6 @@ const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
   const budget = arena.scenario.faults?.crashMidStep;
   const mayCrash = (typeof budget === "object" ? budget[role] : budget) !== undefined;
   const cell = world.cells[at]!;
-  if (!cell.up) return [];
   const open = world.traitors.filter((from) => !world.cut.includes(linkOf(from, self)));
   return open.flatMap((from) =>
     forgeable.flatMap(({ tag, payload }): readonly Event[] => {
@@ -164,6 +187,7 @@ export const isDetectorDisabled = (
 
 export const steps = (arena: Arena, world: World, at: number): readonly Action[] => {
   const node = arena.nodes[at]!.self;
+  if (!isRunning(arena, world, at)) return [];
   return [
     ...eventsOf(arena, world, at).map(({ fired, ...event }) => {
       const next = post(arena, fired.world, node, fired.sends);
@@ -180,11 +204,11 @@ const discards = (arena: Arena, world: World, at: number): readonly Action[] => 
   const cell = world.cells[at]!;
   const node = arena.nodes[at]!.self;
   return deliverable(arena, world, at).flatMap((envelope): readonly Action[] => {
-    const { from, tag, payload } = envelope;
+    const { from, tag, payload, age } = envelope;
     if (!isDiscarding(arena, tag)) return [];
     if (fire(arena, world, { at, tag, event: { ...payload, from } }) !== null) return [];
     const next = withCell(world, at, cellOf(cell.state, without(cell, envelope), true));
-    return [{ ...NOTHING, kind: "discard", node, from, tag, payload, next }];
+    return [{ ...NOTHING, kind: "discard", node, from, tag, payload, age, next }];
   });
 };
 
@@ -194,7 +218,7 @@ const discards = (arena: Arena, world: World, at: number): readonly Action[] => 
 export const crashesMidStep = (arena: Arena, world: World, at: number): readonly Action[] => {
   const { self: node, role } = arena.nodes[at]!;
   const suffered = chargeFault(arena.scenario, world.left, "crashMidStep", role);
-  if (suffered === null) return [];
+  if (suffered === null || !isRunning(arena, world, at)) return [];
   const before = { ...world, left: suffered };
   return eventsOf(arena, before, at).flatMap(({ fired, ...event }): readonly Action[] => {
     const places = [...fired.sends.keys()];
@@ -202,12 +226,22 @@ export const crashesMidStep = (arena: Arena, world: World, at: number): readonly
       const sends = leaving.map((place) => fired.sends[place]!);
       const unsent = fired.sends.filter((_, place) => !leaving.includes(place));
       const sent = post(arena, fired.world, node, sends);
-      const next = withCell(sent, at, stopped(arena, sent.cells[at]!));
+      const next = stopped(arena, sent, at);
       return { ...NOTHING, ...event, node, rule: fired.rule, sends, unsent, next };
     });
   });
 };
 
-/** Marks a node as crashed. It keeps its state, and its inbox unless crashes reset links. */
-export const stopped = ({ scenario }: Arena, { state, inbox }: Cell): Cell =>
-  cellOf(state, scenario.resetsLinks ? [] : inbox, false);
+/**
+ * Marks a node as crashed, which ends a pause. It keeps its state and, unless crashes reset links,
+ * its inbox and its ends of broken connections.
+ */
+export const stopped = ({ scenario, nodes }: Arena, world: World, at: number): World => {
+  const { state, inbox } = world.cells[at]!;
+  const { self } = nodes[at]!;
+  return {
+    ...withCell(world, at, cellOf(state, scenario.resetsLinks ? [] : inbox, false)),
+    paused: world.paused.filter((node) => node !== self),
+    broken: world.broken.filter(({ node }) => node !== self || !scenario.resetsLinks),
+  };
+};

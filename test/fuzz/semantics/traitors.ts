@@ -1,13 +1,9 @@
 /** Traitors (Byzantine nodes) in the reference semantics: they have no state and run no rules. */
-import type { Model, NodeId, Scenario } from "../../../models/language/protocol.ts";
+import type { NodeId } from "../../../models/language/protocol.ts";
 import { cellOf, type Cell, type World } from "./arena.ts";
 
 /** The placeholder for a Byzantine node's state and inbox. */
 export const ABSENT: Cell = cellOf({}, [], true);
-
-/** Returns the number of Byzantine nodes in a scenario. */
-export const traitorsIn = ({ traitors }: Model, { parameters }: Scenario): number =>
-  traitors === undefined ? 0 : Number(Object(parameters)[traitors]);
 
 /** Returns all subsets of the given size. */
 export const setsOf = <T>(size: number, of: readonly T[]): readonly (readonly T[])[] =>

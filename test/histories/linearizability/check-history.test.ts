@@ -31,10 +31,10 @@ describe("the search for a valid order", () => {
           );
         }
       }),
-      { numRuns: sized(500, 50_000) },
+      { numRuns: sized(500, 50_000, 200) },
     );
     // Require both verdicts to occur often, or the comparison would be vacuous.
-    expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
+    expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(sized(100, 100, 20));
   });
 
   it.each(KINDS.filter((object) => object !== "store"))(
@@ -56,9 +56,9 @@ describe("the search for a valid order", () => {
             );
           }
         }),
-        { numRuns: sized(300, 50_000) },
+        { numRuns: sized(300, 50_000, 120) },
       );
-      expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(50);
+      expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(sized(50, 50, 8));
     },
   );
 

@@ -10,6 +10,9 @@ import { schemaErrorOf } from "../../../checks/model/schema/explain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
 import { thrownBy, encoded, nodes, reversed, rich } from "./rich.ts";
+import { sized } from "../../support/tiers.ts";
+
+const RUNS = sized(1_000, 1_000, 300);
 
 const values = arbitraryOf(rich, nodes);
 const bytesOf = (shape: Shape, value: unknown): Uint8Array =>
@@ -77,7 +80,7 @@ describe("canonical bytes", () => {
       fc.property(two, ([one, other]) => {
         expect(encoded(few, one) === encoded(few, other)).toBe(isDeepStrictEqual(one, other));
       }),
-      { numRuns: 2000 },
+      { numRuns: 2 * RUNS },
     );
   });
 
@@ -119,7 +122,7 @@ describe("canonical bytes", () => {
           Math.sign(a - b),
         );
       }),
-      { numRuns: 1000 },
+      { numRuns: RUNS },
     );
   });
 
@@ -189,7 +192,7 @@ describe("canonical bytes", () => {
         const refused = thrownBy(() => codec.encode(value)).startsWith("OutsideSchema: ");
         expect(refused).toBe(schemaErrorOf(rich, nodes, value) !== null);
       }),
-      { numRuns: 1000 },
+      { numRuns: RUNS },
     );
   });
 });

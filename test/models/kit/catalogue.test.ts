@@ -12,6 +12,7 @@ const NIGHTLY_RULES: Readonly<Record<string, readonly string[]>> = {
   "zab-open": ["server.Truncate"],
   pbft: ["replica.Stable"],
   raft: ["server.Heartbeat"],
+  "raft-growth": ["server.NoOp"],
   "zab-membership": ["server.Write"],
 };
 

@@ -40,9 +40,10 @@ export const describeModel = (subject: Subject): void => {
     // searches.
     if (!IS_QUICK || names.length === searched.length) describeRules(subject, searched, checked);
     describeBugs(model, checked);
-    // These tests only sample states, so the quick tier includes large scenarios too.
+    // These tests only sample states, so the quick tier can include the first scenario of any size.
     const daily = names.filter((scenario) => !isNightly(model, { scenario }));
-    describeBehaviour(model, sized(daily, names));
+    const quick = daily.filter((scenario, at) => at === 0 || searched.includes(scenario));
+    describeBehaviour(model, sized(daily, names, quick), sized(daily, names));
     describeText(subject);
   });
 };
@@ -119,7 +120,12 @@ const describeBugs = (model: Model, checked: Checked): void => {
   );
 };
 
-const describeBehaviour = (model: Model, names: readonly string[]): void => {
+/** @param all the scenarios in which a dependence on the order of nodes may show. */
+const describeBehaviour = (
+  model: Model,
+  names: readonly string[],
+  all: readonly string[],
+): void => {
   const samples = new Map<string, ReturnType<typeof sampleOf>>();
   const sampled = (scenario: string): ReturnType<typeof sampleOf> => {
     if (!samples.has(scenario)) samples.set(scenario, sampleOf(model, scenario));
@@ -160,7 +166,7 @@ const describeBehaviour = (model: Model, names: readonly string[]): void => {
   it.each(ordered)("has rules that depend on the node order of role %s: %s", async (role) => {
     // Try all scenarios: in one where the role has a single node, no rule can depend on node order.
     const isUsed =
-      names.some((scenario) => asymmetricIn(scenario, role).length > 0) ||
+      all.some((scenario) => asymmetricIn(scenario, role).length > 0) ||
       (model.joint !== undefined && (await usesOrderInSteps(model, role)));
     expect(isUsed, "no rule distinguishes these nodes: remove `ordered`").toBe(true);
   });

@@ -6,21 +6,23 @@ export interface Operation<Call, Answer> {
   readonly call: Call;
   readonly begin: number;
   readonly end: number;
+  /** Absent if the call is pending or given up: it may then be left out. */
   readonly answer?: Answer;
 }
 
-/** Whether the operations have a linearization. Pending operations may be left out of it. */
+/** Whether the operations have a linearization. One that is given up is in it by its end, or not. */
 export const isLinearizable = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
   operations: readonly Operation<Call, Answer>[],
   state = object.initial,
 ): boolean =>
-  operations.every(({ end }) => end === Infinity) ||
+  operations.every(({ answer }) => answer === undefined) ||
   operations.some((first) => {
-    if (operations.some(({ end }) => end < first.begin)) return false;
+    if (operations.some(({ end, answer }) => answer !== undefined && end < first.begin))
+      return false;
     const effect = object.apply(state, first.call);
     if (effect === null) return false;
-    if (first.end < Infinity && effect.answer !== first.answer) return false;
-    const others = operations.filter((one) => one !== first);
+    if (first.answer !== undefined && effect.answer !== first.answer) return false;
+    const others = operations.filter((one) => one !== first && one.end >= first.begin);
     return isLinearizable(object, others, effect.state);
   });

@@ -1,6 +1,7 @@
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { checkHistory } from "../../../checks/index.ts";
 import {
   linearizable,
   type Linearizable,
@@ -8,6 +9,7 @@ import {
   NodeId,
   queue,
   register,
+  type RegisterCall,
   registerOf,
   type SharedObject,
 } from "../../../models/language/protocol.ts";
@@ -16,14 +18,14 @@ import { isLinearizable, type Operation } from "./brute-force.ts";
 
 const clients = ["client1", "client2", "client3"].map((name) => S.decodeSync(NodeId)(name));
 
-/** A client's next event: it invokes a call, or receives the response to its pending call. */
+/** A client's next event: it invokes a call, or its pending call ends. */
 interface Move<Call, Answer> {
   readonly client: number;
   readonly call: Call;
   /** Whether the call takes effect at its invocation, rather than at its response. */
   readonly isEarly: boolean;
-  /** Whether the client abandons its pending call and invokes a new one. */
-  readonly isImpatient: boolean;
+  /** How a pending call ends. The client abandons it by invoking a new one. */
+  readonly ends: "answered" | "abandoned" | "failed" | "given up";
   /** An arbitrary response that replaces the object's real one. */
   readonly lie: { readonly answer: Answer } | null;
 }
@@ -31,12 +33,14 @@ interface Move<Call, Answer> {
 /** Runs client events; after each, records the verdicts of `linearizable` and of brute force. */
 const play = <State, Call, Answer>(
   object: SharedObject<State, Call, Answer>,
-  { initial, called, answered }: Linearizable<State, Call, Answer>,
+  { initial, called, answered, failed, gaveUp }: Linearizable<State, Call, Answer>,
   moves: readonly Move<Call, Answer>[],
-): { readonly actual: boolean[]; readonly expected: boolean[] } => {
+) => {
   let { initial: state } = object;
   let history = initial;
   const operations: Operation<Call, Answer>[] = [];
+  const failures = new Set<number>();
+  const effective = () => operations.filter((_, at) => !failures.has(at));
   const open = new Map<number, { readonly at: number; effect: { answer: Answer } | null }>();
   const take = (call: Call): { answer: Answer } | null => {
     const effect = object.apply(state, call);
@@ -44,12 +48,17 @@ const play = <State, Call, Answer>(
     return effect;
   };
   const [actual, expected]: [boolean[], boolean[]] = [[], []];
-  moves.forEach(({ client, call, isEarly, isImpatient, lie }, time) => {
+  moves.forEach(({ client, call, isEarly, ends, lie }, time) => {
     const own = open.get(client);
-    if (own === undefined || isImpatient) {
+    if (own === undefined || ends === "abandoned") {
       const at = operations.push({ call, begin: time, end: Infinity }) - 1;
       open.set(client, { at, effect: isEarly ? take(call) : null });
       history = called(history, clients[client]!, call);
+    } else if (ends !== "answered") {
+      open.delete(client);
+      operations[own.at] = { ...operations[own.at]!, end: time };
+      if (ends === "failed") failures.add(own.at);
+      history = (ends === "failed" ? failed : gaveUp)(history, clients[client]!);
     } else {
       const effect = lie ?? own.effect ?? take(operations[own.at]!.call);
       if (effect === null) return;
@@ -58,12 +67,33 @@ const play = <State, Call, Answer>(
       history = answered(history, clients[client]!, effect.answer);
     }
     actual.push(history.unexplained === null);
-    expected.push(isLinearizable(object, operations));
+    expected.push(isLinearizable(object, effective()));
   });
-  return { actual, expected };
+  return { actual, expected, operations: effective() };
 };
 
 const value = fc.integer({ min: 0, max: 2 });
+
+const movesOf = <Call, Answer>(call: fc.Arbitrary<Call>, answer: fc.Arbitrary<Answer>) =>
+  fc.array(
+    fc.record({
+      client: fc.integer({ min: 0, max: 2 }),
+      call,
+      isEarly: fc.boolean(),
+      ends: fc.oneof(
+        { weight: 2, arbitrary: fc.constant("answered" as const) },
+        {
+          weight: 1,
+          arbitrary: fc.constantFrom(...(["abandoned", "failed", "given up"] as const)),
+        },
+      ),
+      lie: fc.oneof(
+        { weight: 6, arbitrary: fc.constant(null) },
+        { weight: 1, arbitrary: fc.record({ answer }) },
+      ),
+    }),
+    { minLength: 5, maxLength: sized(9, 12) },
+  );
 
 /** Asserts that `linearizable` agrees with brute force on every prefix of random histories. */
 const expectAgreesWithBruteForce = <State, Call, Answer>(
@@ -71,19 +101,9 @@ const expectAgreesWithBruteForce = <State, Call, Answer>(
   history: Linearizable<State, Call, Answer>,
   [call, answer]: readonly [fc.Arbitrary<Call>, fc.Arbitrary<Answer>],
 ): void => {
-  const move = fc.record({
-    client: fc.integer({ min: 0, max: 2 }),
-    call,
-    isEarly: fc.boolean(),
-    isImpatient: fc.integer({ min: 0, max: 9 }).map((patience) => patience === 0),
-    lie: fc.oneof(
-      { weight: 6, arbitrary: fc.constant(null) },
-      { weight: 1, arbitrary: fc.record({ answer }) },
-    ),
-  });
   const ends = { explained: 0, unexplained: 0 };
   fc.assert(
-    fc.property(fc.array(move, { minLength: 5, maxLength: sized(9, 12) }), (moves) => {
+    fc.property(movesOf(call, answer), (moves) => {
       const { actual, expected } = play(object, history, moves);
       expect(actual).toEqual(expected);
       ends[actual.at(-1) === true ? "explained" : "unexplained"]++;
@@ -130,5 +150,88 @@ describe("the linearizability property", () => {
     };
     const call = fc.record({ do: fc.constantFrom("acquire" as const, "release" as const) });
     expectAgreesWithBruteForce(lock, linearizable(lock, schemas), [call, fc.constant(null)]);
+  });
+
+  it("agrees with the checker of histories, in which a given-up write succeeds or is absent", async () => {
+    const object = register(0);
+    const history = linearizable(object, registerOf(S.Int));
+    const call: fc.Arbitrary<RegisterCall<number>> = fc.oneof(
+      fc.constant({ do: "read" } as const),
+      fc.record({ do: fc.constant("write" as const), value }),
+    );
+    const verdicts = new Set<boolean>();
+    const agrees = fc.asyncProperty(movesOf(call, value), async (moves) => {
+      const { actual, operations } = play(object, history, moves);
+      // The checker of histories ignores what a write returns.
+      fc.pre(
+        operations.every(({ call, answer }) => call.do === "read" || (answer ?? null) === null),
+      );
+      let variants: (typeof operations)[] = [[]];
+      for (const one of operations) {
+        const isGivenUp = one.answer === undefined && one.end < Infinity;
+        const givenUp = one.call.do === "write" ? [[], [{ ...one, answer: null }]] : [[]];
+        const choices = isGivenUp ? givenUp : [[one]];
+        variants = variants.flatMap((some) => choices.map((choice) => some.concat(choice)));
+      }
+      const results = await Promise.all(
+        variants.map((some) =>
+          checkHistory(
+            some.map(({ call, answer, begin, end }, line) => ({
+              client: String(line),
+              key: null,
+              call,
+              answer,
+              start: begin,
+              end: end === Infinity ? null : end,
+              line,
+            })),
+            { object: "register", initial: 0 },
+          ),
+        ),
+      );
+      expect(results.some(({ verdict }) => verdict !== "no")).toBe(actual.at(-1));
+      verdicts.add(actual.at(-1)!);
+    });
+    await fc.assert(agrees, { numRuns: sized(100, 5_000) });
+    expect(verdicts.size).toBe(2);
+  });
+});
+
+describe("a write that ends without a response", () => {
+  const { initial, called, answered, failed, gaveUp } = linearizable(
+    register(0),
+    registerOf(S.Int),
+  );
+  const [writer, reader] = [clients[0]!, clients[1]!];
+  const writing = called(initial, writer, { do: "write", value: 1 });
+  const reading = (history: typeof initial, ...values: readonly number[]) =>
+    values.reduce(
+      (now, one) => answered(called(now, reader, { do: "read" }), reader, one),
+      history,
+    );
+  const allowed = (history: typeof initial): readonly string[] =>
+    ["00", "01", "11"].filter(
+      (values) => reading(history, ...Array.from(values, Number)).unexplained === null,
+    );
+
+  it("may take effect late if pending, only by now if given up, and never if it failed", () => {
+    expect([writing, gaveUp(writing, writer), failed(writing, writer)].map(allowed)).toEqual([
+      ["00", "01", "11"],
+      ["00", "11"],
+      ["00"],
+    ]);
+  });
+
+  it("cannot fail once it has been read", () => {
+    expect(failed(reading(writing, 1), writer).unexplained).toEqual({
+      client: writer,
+      answer: null,
+      failed: true,
+      expected: new Set([null]),
+    });
+  });
+
+  it("is not ended by another client", () => {
+    expect([failed(writing, reader), gaveUp(writing, reader)]).toEqual([writing, writing]);
   });
 });

@@ -37,6 +37,8 @@ const learning = () => {
     },
     menuOf: (...args) => tables.adversary.menuOf(...args),
     widths: new Map(),
+    onEntry: null,
+    restore: () => {},
   };
   const { columns } = distinctStarts(tables)[0]!;
   const reader = instance.nodes.find(

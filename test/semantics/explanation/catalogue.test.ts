@@ -6,6 +6,7 @@ import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.t
 import { endOf } from "../../../checks/semantics/traces/replay.ts";
 import type { Counterexample } from "../../../checks/index.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
+import { prepared } from "../../../checks/model/properties/checked-property.ts";
 import { observedValues } from "../../../checks/model/properties/evaluate.ts";
 import { toJson } from "../../../checks/model/schema/to-json.ts";
 import type { Why } from "../../../checks/results/report.ts";
@@ -30,7 +31,7 @@ const seenOf = (
   );
 
 /**
- * For a violated `alwaysStep` property, returns the values that it read from the violating nodes
+ * For a violated action property, returns the values that it read from the violating nodes
  * before the last step.
  */
 const seenBefore = (
@@ -39,7 +40,7 @@ const seenBefore = (
   counterexample: Counterexample,
   { nodes }: Why,
 ): readonly Why["seen"][] => {
-  if (kind !== "alwaysStep") return [];
+  if (KINDS[kind].scope !== "step") return [];
   const interpreter = new Interpreter(instance, instance.history !== null);
   const { previous } = endOf(interpreter, counterexample);
   const seen = observedValues(interpreter.snapshot(previous!), observation).map(
@@ -66,7 +67,10 @@ describe("the explanation of each counterexample in the catalogue is consistent"
       expect(why.source).toMatch(new RegExp(String.raw`^models/[a-z]+/${file}\.ts:\d+$`));
 
       const { holds } = why.truths.find(({ property }) => property === why.property)!;
-      const property = model.properties[why.property]!;
+      const property = prepared(instance, {
+        name: why.property,
+        definition: model.properties[why.property]!,
+      }).definition;
       // For a reachability (`sometimes`) property, the trace ends in the state that satisfies it.
       const isMet = property.kind === "sometimes";
       // For liveness, check only the last state: a goal may be pending earlier without a violation.

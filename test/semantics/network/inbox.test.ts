@@ -24,6 +24,8 @@ const envelopesOf = (kindOf: (envelope: number) => NetworkKind): Envelopes => ({
   tag: (envelope) => envelope % 4,
   kind: kindOf,
   isLossy: false,
+  hasNotices: false,
+  isNotice: () => false,
 });
 const arrivals = fc.array(fc.nat(11), { maxLength: 12 });
 const plain = fc.constantFrom<NetworkKind>("bag", "set", "fifo");

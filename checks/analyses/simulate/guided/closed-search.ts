@@ -27,6 +27,7 @@ export class ClosedSearch {
   readonly holds: Test;
   /** The number of successors computed since `forgetStates`. */
   work = 0;
+  readonly #premise: Test;
   readonly #run: Run;
   readonly #actions: Stepper;
   readonly #limited: LimitBlockedActions;
@@ -37,6 +38,7 @@ export class ClosedSearch {
   constructor(tables: Tables, run: Run, property: CheckedProperty) {
     this.property = property;
     this.holds = tested(run.observations, property).holds;
+    this.#premise = run.triggerOf(property);
     this.#run = run;
     this.#actions = new Stepper(tables);
     this.#limited = new LimitBlockedActions(tables, false);
@@ -46,6 +48,12 @@ export class ClosedSearch {
     this.#ids = new ListInterner();
     this.#known = new Map();
     this.work = 0;
+  }
+
+  /** Whether the goal must be reachable from a state. */
+  isDue(state: readonly number[]): boolean {
+    this.#run.observations.moveTo(state, false);
+    return this.#premise();
   }
 
   /** Whether the goal is reachable from a state. */

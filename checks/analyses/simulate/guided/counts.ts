@@ -14,7 +14,10 @@ export interface Counts {
   /** Has every rule but the `BeforeMessage` hooks, which fire as part of other rules. */
   readonly rules: Map<string, number>;
   readonly witnesses: Map<string, number>;
-  /** The liveness properties whose goal a schedule has reached, or could not have reached later. */
+  /**
+   * The liveness properties whose goal a schedule has reached, or could not have reached later; and
+   * the refinements whose abstract state a step has changed.
+   */
   readonly decided: Set<string>;
   /** The `alwaysPossible` properties for which a search from some state did not end. */
   readonly open: Set<string>;

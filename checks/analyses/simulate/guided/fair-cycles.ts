@@ -1,9 +1,10 @@
 /**
- * Detects when a run closes a weakly fair cycle. Fairness classes are computed only once a state
+ * Detects when a run closes a fair cycle. Fairness classes are computed only once a state
  * repeats, which in most models none does.
  */
 import type { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
+import { isStrong } from "../../../semantics/fairness.ts";
 import { copyInto, Stepper, type Columns } from "./stepper.ts";
 
 /** The fairness classes of a state: those enabled, and those of each action. */
@@ -30,6 +31,9 @@ export class FairCycles {
   #accounted = 0;
   /** For each enabled class, the recorded state since which it has been enabled but not taken. */
   #starvedSince = new Map<string, number>();
+  /** For each strong class, the last recorded states in which it was enabled, and taken. */
+  readonly #lastEnabled = new Map<string, number>();
+  readonly #lastTaken = new Map<string, number>();
 
   constructor(tables: Tables, limited: LimitBlockedActions) {
     this.#tables = tables;
@@ -47,6 +51,8 @@ export class FairCycles {
     this.#first = length;
     this.#ids.length = 0;
     this.#accounted = 0;
+    this.#lastEnabled.clear();
+    this.#lastTaken.clear();
   }
 
   /** @param number the action that led to the state; ignored for the first state. */
@@ -62,17 +68,26 @@ export class FairCycles {
   }
 
   /**
-   * Returns the length of the prefix before a fair cycle that ends in the last state, or -1. Only
-   * the longest cycle is tested: under weak fairness, it is fair if a shorter one is.
+   * Returns the length of the prefix before a fair cycle that ends in the last state, or -1. The
+   * longest cycle is tested first: if it starves a weak class, so do all shorter ones.
    * @param least the least length of the prefix.
    */
   loopFrom(least: number): number {
     const last = this.#ids.length - 1;
-    const begin = this.#ids.indexOf(this.#ids[last]!, least - this.#first);
+    let begin = this.#ids.indexOf(this.#ids[last]!, least - this.#first);
     if (begin === last) return -1;
     while (this.#accounted <= last) this.#account(this.#accounted++);
-    for (const since of this.#starvedSince.values()) if (since <= begin) return -1;
-    return this.#first + begin;
+    for (; begin < last; begin = this.#ids.indexOf(this.#ids[last]!, begin + 1)) {
+      for (const since of this.#starvedSince.values()) if (since <= begin) return -1;
+      if (this.#isStronglyFairFrom(begin)) return this.#first + begin;
+    }
+    return -1;
+  }
+
+  #isStronglyFairFrom(begin: number): boolean {
+    for (const [name, at] of this.#lastEnabled)
+      if (at >= begin && (this.#lastTaken.get(name) ?? -1) < begin) return false;
+    return true;
   }
 
   #account(at: number): void {
@@ -82,7 +97,9 @@ export class FairCycles {
     for (const name of this.#classesAt(at).enabled) {
       const since = served === null || served.includes(name) ? at : (before.get(name) ?? at);
       this.#starvedSince.set(name, since);
+      if (isStrong(name)) this.#lastEnabled.set(name, at);
     }
+    for (const name of served ?? []) if (isStrong(name)) this.#lastTaken.set(name, at - 1);
   }
 
   /** An action that only a used-up limit disables counts as enabled, as it does for `check`. */

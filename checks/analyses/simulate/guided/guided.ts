@@ -71,7 +71,7 @@ export const simulateGuided = async (
     ? explained(searcher.explorer, found)
     : {};
   return {
-    ...searcher.properties.checked((one) => (one.name === property ? null : gapOf(one, counts))),
+    ...searcher.properties.checked(property, (one) => gapOf(one, counts)),
     property,
     done: counts.schedules,
     coverage: coverageOf(instance, searcher.properties.all, counts),
@@ -82,6 +82,8 @@ export const simulateGuided = async (
 
 const gapOf = (property: CheckedProperty, counts: Counts): NotChecked["reason"] | null => {
   if (counts.open.has(property.name)) return "open-search";
+  if (property.refinement !== undefined)
+    return counts.decided.has(property.name) ? null : "stutters";
   const scope = propertyScope(property);
   const isChecked =
     scope === "run"

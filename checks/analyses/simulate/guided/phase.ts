@@ -5,6 +5,7 @@
  */
 import type { Random } from "../../../base/random.ts";
 import { kindOf, type Kind } from "../../../semantics/actions.ts";
+import { shareOfElapse } from "../timing.ts";
 import type { Run } from "./run.ts";
 
 /** Actions other than deliveries weigh between 2^-bits and 1. */
@@ -15,12 +16,14 @@ const STALLED = { chance: 0.3, weight: 1e-3 } as const;
 export class Phase {
   readonly #run: Run;
   readonly #random: Random;
+  readonly #isTimed: boolean;
   /** By rule id or kind of action. Weights are drawn on first use, and so depend on no id. */
   readonly #rates = new Map<number | Kind, number>();
   readonly #speeds: number[] = [];
   readonly #weights: number[] = [];
 
-  constructor(run: Run, random: Random) {
+  constructor(run: Run, random: Random, isTimed: boolean) {
+    this.#isTimed = isTimed;
     this.#run = run;
     this.#random = random;
   }
@@ -41,12 +44,23 @@ export class Phase {
     const { count } = run.actions;
     const weights = this.#weights;
     for (let number = 0; number < count; number++) weights[number] = this.#weightOf(number);
+    if (this.#isTimed) this.#shareElapses();
     for (let left = count; left > 0; left--) {
       const number = this.#draw(count);
       if (run.tryAction(number) && isAllowed()) return number;
       weights[number] = 0;
     }
     return -1;
+  }
+
+  /** Time passes at one rate, however many durations are enabled. They are listed longest first. */
+  #shareElapses(): void {
+    const { actions } = this.#run;
+    const elapses: number[] = [];
+    for (let number = 0; number < actions.count; number++)
+      if (kindOf(actions.code(number)) === "elapse") elapses.push(number);
+    for (const [at, number] of elapses.entries())
+      this.#weights[number]! *= shareOfElapse(at === 0, elapses.length);
   }
 
   #weightOf(number: number): number {

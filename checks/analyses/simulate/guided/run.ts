@@ -65,6 +65,7 @@ export class Run implements Position {
   readonly obligations: readonly Obligation[];
   readonly #tables: Tables;
   readonly #invariants: readonly Tested[];
+  readonly #ofStarts: readonly PropertyChecker[];
   readonly #ofEnds: readonly PropertyChecker[];
   readonly #isWithin: Test;
   readonly #caps: InFlightLimits | null;
@@ -94,12 +95,15 @@ export class Run implements Position {
       const isAvoided = KINDS[one.definition.kind].isWitness;
       return { property: one, holds: isAvoided ? () => this.isOutside || !holds() : holds };
     });
+    this.#ofStarts = deciding.flatMap((one) =>
+      one.refinement ? [new PropertyChecker(tables, one)] : [],
+    );
     this.#ofEnds = inScopes("final", "deadlock").map((one) => new PropertyChecker(tables, one));
     this.obligations = deciding
       .filter(({ definition }) => isLiveness(definition.kind))
       .map((one) => ({
         ...tested(observations, one),
-        isTriggered: this.#triggerOf(one),
+        isTriggered: this.triggerOf(one),
         since: 0,
       }));
     this.#limited = new LimitBlockedActions(tables, true);
@@ -163,6 +167,9 @@ export class Run implements Position {
     this.violation = null;
     for (const { property, holds } of this.#invariants)
       if (!holds()) this.violation ??= { property };
+    if (this.length === 0)
+      for (const one of this.#ofStarts)
+        if (one.byStart(this.state)) this.violation ??= { property: one.property };
     // Beyond the bounds or a violation, rules may throw.
     if (this.isOutside || this.violation !== null) return this.actions.clear();
     const { pool } = this.#tables.lists;
@@ -185,7 +192,9 @@ export class Run implements Position {
       const isPending = !obligation.holds() && (this.pending[at]! || obligation.isTriggered());
       if (isPending !== this.pending[at]) {
         this.pending = this.pending.with(at, isPending);
-        obligation.since = this.length;
+        // A cycle that violates `eventuallyAlways` may pass through the goal.
+        if (obligation.property.definition.kind !== "eventuallyAlways")
+          obligation.since = this.length;
       }
       if (!isPending || this.violation !== null) continue;
       const loop = this.mayStutter() ? this.length : this.#cycles.loopFrom(obligation.since);
@@ -207,9 +216,9 @@ export class Run implements Position {
     );
   }
 
-  #triggerOf({ name, definition }: CheckedProperty): Test {
+  triggerOf({ name, definition }: CheckedProperty): Test {
     if (definition.kind === "eventually") return () => this.length === 0;
-    if (definition.kind !== "leadsTo") return () => true;
+    if (!("due" in definition)) return () => true;
     const { observation } = definition;
     return this.observations.test(`property ${name}`, observation, (...seen) =>
       definition.due(...seen),

@@ -57,7 +57,7 @@ export class GuidedSearch {
     this.#random = random;
     this.#maxLength = maxLength;
     this.#archives = explorer.novelty.classes.map(() => new Archive(random));
-    this.#phase = new Phase(explorer.run, random);
+    this.#phase = new Phase(explorer.run, random, explorer.tables.instance.time !== null);
     this.#metBy = explorer.run.witnesses.map(() => -1);
   }
 
@@ -99,8 +99,8 @@ export class GuidedSearch {
     if (run.isQuiescent) this.#counts.ended++;
     countIn(this.#counts.lengths, run.length);
     if (run.violation === null && run.isOutside) trail = trail.before ?? trail;
-    const property = run.violation?.property.name ?? this.#unreachableGoal(trail);
-    return property === null ? null : { property, numbers: numbersOf(trail) };
+    if (run.violation === null) return this.#unreachableGoal(trail);
+    return { property: run.violation.property.name, numbers: numbersOf(trail) };
   }
 
   /** Draws the path that a schedule continues. */
@@ -172,14 +172,18 @@ export class GuidedSearch {
   }
 
   /**
-   * Returns an `alwaysPossible` property whose goal is unreachable from the end of a path, or
-   * null. Its searches are skipped while they have computed more successors than the schedules.
+   * Returns a violation of `alwaysPossible` in the last state of a path that satisfies its premise,
+   * or null. Its searches are skipped while they have computed more successors than the schedules.
    */
-  #unreachableGoal({ state }: Trail): string | null {
+  #unreachableGoal(whole: Trail): Found | null {
     for (const search of this.#explorer.closedSearches) {
       if (search.work > this.#counts.steps) continue;
-      const result = search.from(state);
-      if (result === "unreachable") return search.property.name;
+      let trail: Trail | null = whole;
+      while (trail !== null && !search.isDue(trail.state)) trail = trail.before;
+      if (trail === null) continue;
+      const result = search.from(trail.state);
+      if (result === "unreachable")
+        return { property: search.property.name, numbers: numbersOf(trail) };
       this.#counts[result === "open" ? "open" : "decided"].add(search.property.name);
     }
     return null;

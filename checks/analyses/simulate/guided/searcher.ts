@@ -89,6 +89,8 @@ export class Searcher {
         stopped ??= "memory";
       }
     }
+    for (const { name, refinement } of this.properties.all)
+      if (refinement?.hasMoved === true) search.counts.decided.add(name);
     return { counts: search.counts, found, stopped };
   }
 }

@@ -3,12 +3,12 @@
  * transition lists, so it can try far more of them than delta debugging alone does.
  */
 import { ddmin } from "../../../base/ddmin.ts";
-import { InvalidModel } from "../../../base/errors.ts";
+import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { pathFrom, type NumberedAction, type Path } from "../../../engine/states/path.ts";
 import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";
-import { attempt } from "../../../engine/transitions/offers.ts";
 import { propertyScope } from "../../../model/properties/checked-property.ts";
 import { kindOf } from "../../../semantics/actions.ts";
+import { nearestInTime, withMergedElapses } from "../timing.ts";
 import type { ClosedSearch } from "./closed-search.ts";
 import type { Explorer } from "./explorer.ts";
 import type { Violation } from "./run.ts";
@@ -60,12 +60,19 @@ class Shrinker {
         ddmin(this.#best.moves, (moves) =>
           this.#hasWorkLeft && this.#improves(moves, isLoose) ? this.#best.moves : null,
         );
+      while (this.#mergesElapses());
       for (const moves of withoutSome(this.#best.moves))
         if (!this.#hasWorkLeft || this.#improves(moves, true)) break;
     }
     // The trace of an unreachable goal must end with the step that made it so.
     while (this.#closedSearch && this.#improves(this.#best.moves.slice(0, -1), false));
     return this.#best;
+  }
+
+  #mergesElapses(): boolean {
+    for (const moves of withMergedElapses(this.#best.moves))
+      if (this.#hasWorkLeft && this.#improves(moves, false)) return true;
+    return false;
   }
 
   get #hasWorkLeft(): boolean {
@@ -114,11 +121,18 @@ class Shrinker {
     while (run.length < length && take(actions.firstWithout(FAULT | UNFAIR)));
     if (run.violation !== null) return { ...run.violation, moves };
     const search = this.#closedSearch;
-    return search?.from(run.state) === "unreachable" ? { property: search.property, moves } : null;
+    if (search?.isDue(run.state) !== true) return null;
+    return search.from(run.state) === "unreachable" ? { property: search.property, moves } : null;
   }
 
-  #numberOf({ actor, code, rule }: Move, isLoose: boolean): number {
+  #numberOf({ action, actor, code, rule }: Move, isLoose: boolean): number {
     const { actions } = this.#explorer.run;
+    const { instance, envelopes } = this.#explorer.tables;
+    if (instance.time !== null) {
+      const enabled = Array.from({ length: actions.count }, (_, at) => actions.action(at));
+      const nearest = nearestInTime(envelopes, action, enabled);
+      if (nearest >= 0) return nearest;
+    }
     let similar = -1;
     for (let number = 0; number < actions.count; number++) {
       if (actions.actor(number) !== actor) continue;

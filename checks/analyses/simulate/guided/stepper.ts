@@ -4,6 +4,7 @@
  */
 import { subjectOf, type Action } from "../../../semantics/actions.ts";
 import { afterJoint, decodedAction } from "../../../engine/states/path.ts";
+import { isGlobalStepEnabled, takeGlobalStep } from "../../../engine/states/global-steps.ts";
 import { isSame } from "../../../engine/states/quiescence.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import {
@@ -11,6 +12,7 @@ import {
   FAULT,
   GATE,
   GATED,
+  GLOBAL,
   HEADER,
   JOINT,
   RECORDED,
@@ -64,6 +66,8 @@ export class Stepper {
           continue;
         if ((flags & JOINT) !== 0 && joint.take(subjectOf(words[at + 3]!), this.#locals) === null)
           continue;
+        if ((flags & GLOBAL) !== 0 && !isGlobalStepEnabled(this.#tables, state, words[at + 3]!))
+          continue;
         this.#entries[count] = at;
         this.#columns[count++] = column;
       }
@@ -83,7 +87,7 @@ export class Stepper {
     return this.#word(number, 3);
   }
 
-  /** The node that acts; the number of nodes for partitions and heals. */
+  /** The node that acts; the number of nodes for partitions, heals and global steps. */
   actor(number: number): number {
     return (this.#word(number, 0) & JOINT) === 0
       ? this.#columns[number]!
@@ -107,7 +111,7 @@ export class Stepper {
     return (this.#word(number, 0) & (FAULT | UNFAIR)) === FAULT;
   }
 
-  /** Whether weak fairness applies to an action. */
+  /** Whether fairness applies to an action. */
   isRequired(number: number): boolean {
     return (this.#word(number, 0) & (FAULT | UNFAIR)) === 0;
   }
@@ -142,6 +146,7 @@ export class Stepper {
     copyInto(next, state);
     next[this.#columns[number]!]! += words[at + 1]!;
     if ((flags & JOINT) !== 0) afterJoint(this.#tables, next, subjectOf(words[at + 3]!));
+    if ((flags & GLOBAL) !== 0) takeGlobalStep(this.#tables, next, words[at + 3]!);
     if ((flags & GATED) !== 0) next[nodes] = environment.pass(next[nodes]!, words[at + GATE]!);
     if ((flags & RECORDED) !== 0)
       next[nodes + 1] = history.after(state[nodes + 1]!, words[at + 2]!);

@@ -3,10 +3,13 @@ import { locateProperty } from "../../../base/host/host.ts";
 import type { Snapshot } from "../../../model/properties/evaluate.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { LogExcerpt } from "../../../results/log-excerpt.ts";
+import { abstractRunOf } from "../../../semantics/explanation/abstract-run.ts";
 import { culpritsOf } from "../../../semantics/explanation/culprits.ts";
 import type { Observable } from "../search/invariants.ts";
 import type { Parts } from "../search/moves.ts";
 import type { Violation } from "../search/run.ts";
+import { prepared, selectedProperties } from "../../../model/properties/checked-property.ts";
+import { declaredName, unmarked } from "../../../model/for-each.ts";
 import { excerptOf } from "./excerpt.ts";
 import { entriesOf, pastOf, writerIn } from "./past.ts";
 import { fieldsRead, readsOf } from "./reads.ts";
@@ -14,7 +17,7 @@ import { fieldsRead, readsOf } from "./reads.ts";
 export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt => {
   const { instance } = parts.setup;
   const { property, move, taken, before, after } = violation;
-  const definition = instance.model.properties[property]!;
+  const { definition } = selectedProperties(instance, [property])[0]!;
   const snapshotOf = ({ nodes, history }: Observable): Snapshot => ({
     instance,
     states: nodes.map(({ state }) => state),
@@ -26,7 +29,11 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
     isDeadlocked: () => false,
   });
   const snapshots = [...(before === null ? [] : [before]), after].map(snapshotOf);
-  const checked = { name: property, definition, outOfReach: false, decides: true };
+  const checked = {
+    ...prepared(instance, { name: property, definition }),
+    outOfReach: false,
+    decides: true,
+  };
   const { nodes: seen } = culpritsOf(checked, snapshots);
 
   // The steps before the move may have left the window.
@@ -55,12 +62,16 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
   const why = {
     property,
     kind,
-    source: locateProperty(instance.model, property),
+    source: locateProperty(instance.model, declaredName(instance.model, property)),
     nodes: seen.flatMap(({ node }) => (node === null ? [] : [node.id])),
-    seen: seen.map(({ node, value }) => ({ node: node?.id ?? null, value: toJson(value) })),
+    seen: seen.map(({ node, value }) => ({
+      node: node?.id ?? null,
+      value: toJson(unmarked(value)),
+    })),
     truths: [{ property, kind, holds: [...numbers.map(() => true), false] }],
     past: numbers,
     heard: {},
+    ...abstractRunOf(checked, snapshots, before === null ? 0 : numbers.length - 1),
   };
   return { ...excerpt, why };
 };

@@ -3,11 +3,13 @@ import { equal, type Model } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { refuseUnknown } from "../../../model/amounts.ts";
 import { type Choice, type Instance, instanceOf, type Node } from "../../../model/instance.ts";
+import { refuseTimeAndBreaks } from "../../../model/unsupported.ts";
 import { refuseUnknownFields } from "../../../model/restarts.ts";
 import type { LogMapping } from "../../../results/log.ts";
 import { REDUCTIONS } from "../../../results/trace.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
 import { type Handler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
+import { callUser } from "../../../base/host/host.ts";
 
 export interface Setup {
   readonly instance: Instance;
@@ -66,7 +68,9 @@ const recent = new WeakMap<Model, { readonly choice: Choice; readonly instance: 
 const recentInstanceOf = (model: Model, choice: Choice): Instance => {
   if (!equal(recent.get(model)?.choice, choice))
     recent.set(model, { choice, instance: instanceOf(model, choice) });
-  return recent.get(model)!.instance;
+  const { instance } = recent.get(model)!;
+  refuseTimeAndBreaks("validate", instance);
+  return instance;
 };
 
 const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]) => {
@@ -104,7 +108,7 @@ export const logNameOf = ({ names }: Setup, { id }: Node): string | undefined =>
 /** Calls a function of the mapping. @throws UsageError if it throws */
 export const callMapping = <T>(name: string, call: () => T): T => {
   try {
-    return call();
+    return callUser(call, { rule: `the mapping's ${name}` });
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const message = error instanceof Error ? error.message : String(error);

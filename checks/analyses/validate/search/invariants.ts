@@ -2,10 +2,16 @@
 import { equal, type Observation } from "../../../../models/language/protocol.ts";
 import { type DefectLocation, UsageError } from "../../../base/errors.ts";
 import { callModel } from "../../../model/apply.ts";
+import { initialOutcomes } from "../../../model/initial.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
-import { named } from "../../../model/named.ts";
 import { evaluateOnce, type ObserveFunction } from "../../../model/predicate.ts";
+import {
+  prepared,
+  type PreparedProperty,
+  selectedProperties,
+} from "../../../model/properties/checked-property.ts";
+import type { NamedProperty } from "../../../model/for-each.ts";
 import { recorderOf } from "../../../model/recorders.ts";
 import type { InvariantReport } from "../../../results/validate-report.ts";
 import type { Taken } from "./stepper.ts";
@@ -16,30 +22,33 @@ export interface Observable {
   readonly history: object;
 }
 
-const isInvariant = (kind: string): boolean => kind === "always" || kind === "alwaysStep";
+const isInvariant = (kind: string): boolean => ["always", "alwaysStep", "refines"].includes(kind);
 
 export class Invariants {
   readonly #instance: Instance;
-  readonly #selected: readonly string[];
-  readonly #checked: readonly { readonly name: string; readonly observer: Observer }[];
+  readonly #selected: readonly NamedProperty[];
+  readonly #checked: readonly (PreparedProperty & { readonly observer: Observer })[];
   readonly #observers: readonly Observer[];
   readonly #readsHistory: boolean;
 
   /** @throws UsageError if a chosen property is unknown, or no invariant */
   constructor(instance: Instance, chosen: readonly string[] | undefined) {
-    const { model } = instance;
-    for (const name of chosen ?? [])
-      if (!isInvariant(named("property", model.properties, name, model).kind))
-        throw new UsageError(`property "${name}": only always and alwaysStep are checked on a log`);
+    this.#selected = selectedProperties(instance, chosen);
+    for (const { name, definition } of chosen === undefined ? [] : this.#selected)
+      if (!isInvariant(definition.kind))
+        throw new UsageError(
+          `property "${name}": only always, alwaysStep and refines are checked on a log`,
+        );
     this.#instance = instance;
-    this.#selected = Object.keys(model.properties).filter((name) => chosen?.includes(name) ?? true);
     const observers = new Map<Observation, Observer>();
-    this.#checked = this.#selected.flatMap((name) => {
-      const { kind, observation } = model.properties[name]!;
+    this.#checked = this.#selected.flatMap(({ name, definition }) => {
+      const { kind, observation } = definition;
       if (!isInvariant(kind)) return [];
       if (!observers.has(observation))
         observers.set(observation, new Observer(instance, observation));
-      return [{ name, observer: observers.get(observation)! }];
+      return [
+        { ...prepared(instance, { name, definition }), observer: observers.get(observation)! },
+      ];
     });
     this.#observers = [...observers.values()];
     this.#readsHistory = [...observers.keys()].some(({ history }) => history !== undefined);
@@ -68,16 +77,16 @@ export class Invariants {
    */
   check(state: Observable, isInitial: boolean): string | null {
     this.skipTo(state);
-    for (const { name, observer } of this.#checked) {
+    for (const { name, definition: property, observer } of this.#checked) {
       const { seen, before, readsInbox } = observer;
       if (readsInbox || (seen === before && !isInitial)) continue;
-      const property = this.#instance.model.properties[name]!;
       const { kind } = property;
-      if (kind === "alwaysStep" && isInitial) continue;
+      if (isInitial && kind !== "always" && (kind === "alwaysStep" || !this.#isOwnStart(state)))
+        continue;
       if (
         !evaluateOnce(
           (...all) => property.holds(...all),
-          kind === "always" ? [seen] : [before, seen],
+          kind === "always" || isInitial ? [seen] : [before, seen],
           `property ${name}`,
         )
       )
@@ -86,11 +95,24 @@ export class Invariants {
     return null;
   }
 
+  /** Whether a state is an initial one of the model: a log may give one from the middle of a run. */
+  #isOwnStart({ nodes, history }: Observable): boolean {
+    const { model } = this.#instance;
+    return (
+      (!this.#readsHistory || equal(history, model.history?.initial)) &&
+      initialOutcomes(this.#instance).every((outcomes, node) =>
+        outcomes.some(({ state }) => equal(state, nodes[node]!.state)),
+      )
+    );
+  }
+
   /** @param isComplete whether the run has explained the whole log, without a violation. */
   report(violated: string | null, isComplete: boolean): readonly InvariantReport[] {
-    return this.#selected.map((name) => {
-      const { kind } = this.#instance.model.properties[name]!;
-      const isChecked = this.#checked.some((one) => one.name === name && !one.observer.readsInbox);
+    return this.#selected.map(({ name, definition: { kind } }) => {
+      const isChecked = this.#checked.some(
+        (one) =>
+          one.name === name && !one.observer.readsInbox && one.refinement?.hasMoved !== false,
+      );
       const status = isChecked && isComplete ? "holds" : "not-judged";
       return { name, kind, status: name === violated ? "violated" : status };
     });

@@ -25,6 +25,9 @@ export const whyNotReducible = (
   if (inRounds) return "the model runs in synchronous rounds";
   if (nodes.every(({ receives }) => receives.length === 0)) return "the model has no messages";
   if (scenario.countsVotes === true) return "the scenario uses countsVotes";
+  if (instance.time !== null) return "time waits for the messages and timers that are due";
+  if (instance.connections.length > 0)
+    return "a connection that breaks loses the messages in flight";
   if (scenario.caps !== undefined) return "caps count the messages in flight";
   if (nodes.some(({ inputs }) => inputs.some(({ detects }) => detects !== null)))
     return "failure detectors wait for the messages in flight";

@@ -2,10 +2,9 @@
  * Infers dead messages. A message is dead in a local state if its delivery has no effect there, nor
  * in any local state that the receiver's known steps lead to.
  */
-import { InvalidModel } from "../../../base/errors.ts";
+import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import type { Tables } from "../../states/tables.ts";
-import { attempt } from "../../transitions/offers.ts";
 import { GreatestFixpoint, type Pair } from "./fixpoint.ts";
 import { imagesIn, type Inference } from "./inference.ts";
 import { FAILS, type Probe } from "./probe.ts";

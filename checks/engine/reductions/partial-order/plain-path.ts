@@ -1,6 +1,6 @@
 /** Turns the actions of a reduced search into a path of the unreduced model, and shrinks it. */
 import { ddmin } from "../../../base/ddmin.ts";
-import { InvalidModel } from "../../../base/errors.ts";
+import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { isOptionalAction, isSameAction, type Action } from "../../../semantics/actions.ts";
 import { StateChecker } from "../../evaluation/state-checker.ts";
@@ -8,7 +8,6 @@ import { pathFrom, successors, type NumberedAction, type Path } from "../../stat
 import { isSame, mayEndIn } from "../../states/quiescence.ts";
 import type { Start } from "../../states/starts.ts";
 import type { Tables } from "../../states/tables.ts";
-import { attempt } from "../../transitions/offers.ts";
 import { isTerminal } from "./applicability.ts";
 
 interface Origin {

@@ -4,13 +4,12 @@
  * other reductions, or as errors of the model.
  */
 import type { Observation } from "../../../../models/language/protocol.ts";
-import { InvalidModel, withoutStackTraces } from "../../../base/errors.ts";
+import { attempt, InvalidModel, withoutStackTraces } from "../../../base/errors.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import type { ObserveFunction } from "../../../model/predicate.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 import { nodeProjection, type Projection } from "../../evaluation/projections.ts";
 import { tablesOf, type Tables } from "../../states/tables.ts";
-import { attempt } from "../../transitions/offers.ts";
 
 /** Returned in place of a step if the rule throws, or its result violates a schema. */
 export const FAILS = -2;

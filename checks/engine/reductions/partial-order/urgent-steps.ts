@@ -3,7 +3,7 @@
  * the states in between. They remove dead messages, deliver confluent ones, and send what only adds
  * to a `set` network. Stored states are expanded in full, so no cycle can postpone another action.
  */
-import { InvalidModel } from "../../../base/errors.ts";
+import { attempt, InvalidModel } from "../../../base/errors.ts";
 import type { Message, Node } from "../../../model/instance.ts";
 import { isInOrder } from "../../../model/network-kinds.ts";
 import { hasPartitions } from "../../../model/partitions.ts";
@@ -11,7 +11,6 @@ import type { Action } from "../../../semantics/actions.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { deliverable, discardsDeclined, earlierInQueue } from "../../../semantics/network/inbox.ts";
 import type { Tables } from "../../states/tables.ts";
-import { attempt } from "../../transitions/offers.ts";
 import type { Claims } from "./claims.ts";
 import { StatePredicate } from "../../evaluation/state-predicate.ts";
 

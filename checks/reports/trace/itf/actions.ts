@@ -14,7 +14,8 @@ type Fields = readonly (readonly [name: string, value: Itf])[];
  * with only that type's fields.
  */
 export const actionOf = (instance: Instance, step: Step): Itf => {
-  const { action, node, from, side, partners, unsent } = step;
+  const { action, node, from, side, unsent } = step;
+  const partners = step.duration === undefined ? step.partners : [];
   const sent = (some: readonly Sent[]): Itf => some.map((one) => sentOf(instance, one));
   const fields: Fields = [
     ...field("node", node),
@@ -23,6 +24,8 @@ export const actionOf = (instance: Instance, step: Step): Itf => {
     ...turnOf(instance, step),
     ...(side.length === 0 ? [] : field("side", setOf(side))),
     ...(partners.length === 0 ? [] : field("partners", setOf(partners.map((one) => one.node)))),
+    ...(["duration", "drift"] as const).flatMap((name) => amount(name, step[name])),
+    ...(MESSAGES.has(action) ? ageOf(instance, step.age ?? 0) : []),
     ...(node === null ? [] : field("sends", sent(step.sends))),
     ...field("unsent", unsent && sent(unsent)),
   ];
@@ -30,12 +33,19 @@ export const actionOf = (instance: Instance, step: Step): Itf => {
 };
 
 /** Encodes a message in flight as an ITF record. */
-export const messageOf = (instance: Instance, message: Message): Itf =>
+export const messageOf = (instance: Instance, message: Message, age: number): Itf =>
   recordOf([
     ["from", message.from],
     ["to", message.to],
     ["message", receivedOf(instance, message.to, message)],
+    ...ageOf(instance, age),
   ]);
+
+const amount = (name: string, value: number | undefined): Fields =>
+  value === undefined ? [] : [[name, integer(value)]];
+
+const ageOf = ({ scenario }: Instance, age: number): Fields =>
+  scenario.delay === undefined ? [] : amount("age", age);
 
 const field = (name: string, value: Itf | null): Fields => (value === null ? [] : [[name, value]]);
 

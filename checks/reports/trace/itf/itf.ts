@@ -3,6 +3,7 @@
  */
 import { follow, messageOf as messageIn } from "../../../semantics/traces/counterexample.ts";
 import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
+import { isTimely } from "../../../semantics/time/passage.ts";
 import { endOf } from "../../../semantics/traces/replay.ts";
 import type { World } from "../../../semantics/interpreter/world.ts";
 import type { Instance } from "../../../model/instance.ts";
@@ -49,8 +50,10 @@ const statesOf = (instance: Instance, trace: Counterexample): readonly Variables
     ? actions.map(() => ({}))
     : environmentsOf(instance, trace);
   const hasTraitors = instance.inRounds || trace.traitors.length > 0;
+  let time = 0;
   return actions.map((action, at) => ({
     step: integer(at),
+    ...(instance.time !== null && { time: integer((time += trace.steps[at - 1]?.duration ?? 0)) }),
     action,
     nodes: locals[at]!,
     ...environments[at]!,
@@ -77,7 +80,7 @@ const localsOf = ({ nodes }: Instance, { initial, steps }: Counterexample): read
 
 /**
  * Replays the trace to derive the state that its steps do not record: messages in flight,
- * partitioned links, which nodes are up, and the history variable.
+ * partitioned links, which nodes are up or paused, and the history variable.
  */
 const environmentsOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
   const properties = trace.why === null ? [] : propertiesOf(instance, [trace.why.property], false);
@@ -89,15 +92,22 @@ const environmentsOf = (instance: Instance, trace: Counterexample): readonly Var
 };
 
 const environmentOf = (interpreter: Interpreter, world: World): Variables => {
-  const { instance } = interpreter;
-  const { nodes } = instance;
+  const { instance, envelopes } = interpreter;
+  const { nodes, budgets } = instance;
+  const inInboxes = (areNotices: boolean): Itf =>
+    world.inboxes
+      .flatMap((inbox) => [...inbox].filter((one) => envelopes.isNotice(one) === areNotices))
+      .map((one) => messageOf(instance, messageIn(interpreter, one), envelopes.age(one)));
   const id = (index: number): string => nodes[index]!.id;
   const links = [...world.cut].toSorted((a, b) => a - b);
   return {
     up: setOf(nodes.filter(({ index }) => world.up[index]!).map((node) => node.id)),
-    messages: world.inboxes.flatMap((inbox) =>
-      [...inbox].map((envelope) => messageOf(instance, messageIn(interpreter, envelope))),
-    ),
+    ...(nodes.some(({ faults }) => faults.pause >= 0) && {
+      paused: setOf([...world.paused].toSorted((a, b) => a - b).map(id)),
+    }),
+    messages: inInboxes(false),
+    ...(envelopes.hasNotices && { notices: inInboxes(true) }),
+    ...(budgets.ofStabilising >= 0 && { timely: isTimely(instance, world.left) }),
     cut: setOf(
       links.map((link) => tupleOf([id(Math.floor(link / nodes.length)), id(link % nodes.length)])),
     ),

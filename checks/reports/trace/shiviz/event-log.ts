@@ -4,17 +4,22 @@
  * - An atomic step of several nodes is an event of its initiator, then one of each partner; later
  *   events follow all of them.
  * - Network steps, such as drops and partitions, are sequential events of the host `network`.
+ * - Time passes, and connections break, in events of the hosts `time` and `connections`. These
+ *   follow no node's event, since they carry no information between nodes.
  * - A traitor takes no steps; its messages are events just before the step that receives them.
  * - A node that does nothing in a synchronous round has no event for it.
  */
-import { actorsOf, causesOf } from "../../../semantics/explanation/causality.ts";
+import { actorsOf, causesOf, isSilent } from "../../../semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../../semantics/explanation/circumstances.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample, Step } from "../../../results/trace.ts";
 import { startText, eventDescriber, type EventTexts } from "./event-texts.ts";
 
+/** The hosts of the events that belong to no node. */
+export const OTHER_HOSTS = ["network", "time", "connections"] as const;
+
 export interface Event {
-  /** Index of the event's host: the node's index, or the number of nodes for the network. */
+  /** Index of the event's host, among the nodes followed by `OTHER_HOSTS`. */
   readonly host: number;
   /** The host's own vector clock entry: the number of its events up to and including this one. */
   readonly count: number;
@@ -51,6 +56,8 @@ const enterStep = (
   follows: readonly number[],
 ): readonly number[] => {
   const { partners } = step;
+  if (isSilent(step))
+    return [log.enter(null, [], text, step.action === "disconnect" ? "connections" : "time")];
   const [node = null] = actorsOf(step);
   const heard = said.map((one) => log.enter(one.traitor, [], one.text));
   const lasts = partners.map((partner) => log.lastOf(partner.node));
@@ -92,8 +99,14 @@ class EventLog {
   }
 
   /** Appends an event after the previous one of its host. Returns its 1-based number. */
-  enter(node: string | null, follows: readonly number[], text: string): number {
-    const host = node === null ? this.#nodes.length : this.#nodes.indexOf(node);
+  enter(
+    node: string | null,
+    follows: readonly number[],
+    text: string,
+    other: (typeof OTHER_HOSTS)[number] = "network",
+  ): number {
+    const host =
+      node === null ? this.#nodes.length + OTHER_HOSTS.indexOf(other) : this.#nodes.indexOf(node);
     const before = this.#last.get(host);
     const count = before === undefined ? 1 : this.events[before - 1]!.count + 1;
     const all = new Set([...follows, ...(before === undefined ? [] : [before])]);

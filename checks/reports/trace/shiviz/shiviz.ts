@@ -6,7 +6,7 @@ import { clocksOf } from "../../../semantics/explanation/causal-past.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample } from "../../../results/trace.ts";
 import { sanitize } from "../../text/terminal.ts";
-import { eventsOf } from "./event-log.ts";
+import { eventsOf, OTHER_HOSTS } from "./event-log.ts";
 
 /** Default regular expression of ShiViz for events. */
 const PARSER = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
@@ -15,7 +15,7 @@ const DELIMITER = "";
 
 /** Renders a trace as a ShiViz log. `end` is its outcome, such as "violates agreement". */
 export const shivizText = (instance: Instance, trace: Counterexample, end: string): string => {
-  const hosts = hostsFor([...Object.keys(trace.initial), "network"]);
+  const hosts = hostsFor([...Object.keys(trace.initial), ...OTHER_HOSTS]);
   const events = eventsOf(instance, trace);
   const clocks = clocksOf(
     hosts.length,

@@ -10,7 +10,9 @@ type Picture = string[];
 
 const MARKS = {
   lane: "│",
+  calling: "┃",
   down: "·",
+  paused: "╎",
   acts: "●",
   sent: "○",
   lie: "!",
@@ -19,6 +21,9 @@ const MARKS = {
   restart: "▲",
   errs: "?",
   pause: "‖",
+  resume: "▷",
+  fast: "»",
+  slow: "«",
   lost: "×",
   copied: "+",
   joint: "■",
@@ -26,20 +31,24 @@ const MARKS = {
   otherSide: "░",
 } as const;
 
-/** Draws a swimlane row without a step: a line for each node, or a dot if it is down. */
-export const drawLanes = (lanes: Lanes, down: ReadonlySet<string>): string =>
-  emptyPicture(lanes, down).join("");
+/** The nodes whose lanes are no plain lines, by their marks. The first that applies is drawn. */
+export type Standing = Readonly<Record<(typeof STANDINGS)[number], ReadonlySet<string>>>;
+const STANDINGS = ["down", "paused", "calling"] as const;
+
+/** Draws a swimlane row without a step. */
+export const drawLanes = (lanes: Lanes, standing: Standing): string =>
+  emptyPicture(lanes, standing).join("");
 
 /** Draws the initial network partition as a swimlane row. */
 export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): string => {
-  const picture = emptyPicture(lanes, new Set());
+  const picture = emptyPicture(lanes);
   drawPartition(picture, lanes, side, MARKS.otherSide);
   return picture.join("");
 };
 
 /** Draws a dashed line across all lanes. */
 export const drawCut = (lanes: Lanes): string => {
-  const picture = emptyPicture(lanes, new Set());
+  const picture = emptyPicture(lanes);
   drawAcross(picture, lanes, "╌", "╌");
   return picture.join("");
 };
@@ -50,7 +59,7 @@ export const drawSends = (
   from: number,
   sends: readonly { readonly to: number; readonly isLost: boolean }[],
 ): string => {
-  const picture = emptyPicture(lanes, new Set());
+  const picture = emptyPicture(lanes);
   const sender = columnOf(from, lanes.gap);
   for (const { to, isLost } of sends)
     drawArrow(picture, sender, columnOf(to, lanes.gap), isLost ? "lost" : "reaches");
@@ -59,11 +68,11 @@ export const drawSends = (
 
 /**
  * Draws a step as a swimlane row.
- * @param down nodes that are down before the step.
+ * @param standing that of the nodes before the step.
  */
-export const drawStep = (step: Step, lanes: Lanes, down: ReadonlySet<string>): string => {
+export const drawStep = (step: Step, lanes: Lanes, standing: Standing): string => {
   const { node, from, side, partners } = step;
-  const picture = emptyPicture(lanes, down);
+  const picture = emptyPicture(lanes, standing);
   const column = (name: string | null): number | null => {
     const at = name === null ? -1 : lanes.nodes.indexOf(name);
     return at === -1 ? null : columnOf(at, lanes.gap);
@@ -72,7 +81,7 @@ export const drawStep = (step: Step, lanes: Lanes, down: ReadonlySet<string>): s
   const carry = (head: ArrowHead): void => drawArrow(picture, sender, here, head);
   match(step.action)
     .with("deliver", () => {
-      carry("reaches");
+      if (!step.notice) carry("reaches");
       if (step.lie && sender !== here) put(picture, sender, paint("bad", MARKS.lie));
       put(picture, here, MARKS.acts);
     })
@@ -92,6 +101,14 @@ export const drawStep = (step: Step, lanes: Lanes, down: ReadonlySet<string>): s
     .with("partition", () => drawPartition(picture, lanes, side, MARKS.otherSide))
     .with("one-way", () => drawPartition(picture, lanes, side, MARKS.lane))
     .with("heal", () => drawAcross(picture, lanes, "─", "┼"))
+    .with("disconnect", () => drawBreak(picture, here, column(partners[0]?.node ?? null)))
+    .with("elapse", () => drawTime(picture, lanes))
+    .with("stabilise", () => drawAcross(picture, lanes, "━", "┿"))
+    .with("drift", () => {
+      if (step.duration !== undefined) drawTime(picture, lanes);
+      put(picture, here, step.duration === undefined ? MARKS.fast : MARKS.slow);
+    })
+    .with("pause", "resume", (kind) => put(picture, here, MARKS[kind]))
     .with("turn", () => {
       drawReads(picture, step.reads, here, column);
       put(picture, here, MARKS.acts);
@@ -101,10 +118,12 @@ export const drawStep = (step: Step, lanes: Lanes, down: ReadonlySet<string>): s
   return picture.join("");
 };
 
-const emptyPicture = ({ nodes, gap }: Lanes, down: ReadonlySet<string>): Picture => {
+const emptyPicture = ({ nodes, gap }: Lanes, standing?: Standing): Picture => {
   const picture: Picture = Array.from({ length: widthOf(nodes, gap) }, () => " ");
-  for (const [at, node] of nodes.entries())
-    put(picture, columnOf(at, gap), down.has(node) ? MARKS.down : MARKS.lane);
+  for (const [at, node] of nodes.entries()) {
+    const kind = STANDINGS.find((one) => standing?.[one].has(node)) ?? "lane";
+    put(picture, columnOf(at, gap), MARKS[kind]);
+  }
   return picture;
 };
 
@@ -160,10 +179,12 @@ const drawReads = (
   for (const { lie, from } of reads) if (lie) put(picture, column(from), paint("bad", MARKS.lie));
 };
 
+const LINES: ReadonlySet<string> = new Set([MARKS.lane, MARKS.paused, MARKS.calling]);
+
 /** Draws a horizontal line between two columns, crossing lanes but keeping existing marks. */
 const drawLine = (picture: Picture, a: number, b: number, line: string, crossing: string): void => {
   for (let at = Math.min(a, b) + 1; at < Math.max(a, b); at++) {
-    if (picture[at] === MARKS.lane) picture[at] = crossing;
+    if (LINES.has(picture[at]!)) picture[at] = crossing;
     else if (picture[at] === " " || picture[at] === MARKS.down) picture[at] = line;
   }
 };
@@ -175,6 +196,18 @@ const drawJointStep = (picture: Picture, columns: readonly (number | null)[]): v
   if (known.length === 0) return;
   drawLine(picture, Math.min(...known), Math.max(...known), "═", "╪");
   for (const column of known) put(picture, column, MARKS.joint);
+};
+
+const drawBreak = (picture: Picture, one: number | null, other: number | null): void => {
+  if (one === null || other === null) return;
+  drawLine(picture, one, other, "╌", "┼");
+  for (const end of [one, other]) put(picture, end, MARKS.lost);
+};
+
+/** Draws the passing of time: dots between the lanes, which keep their own marks. */
+const drawTime = (picture: Picture, { nodes, gap }: Lanes): void => {
+  for (let at = 0; at <= columnOf(nodes.length - 1, gap) + 1; at++)
+    if (picture[at] === " ") picture[at] = "┈";
 };
 
 /** Draws a horizontal line across a swimlane diagram, with the same mark at each node. */

@@ -3,7 +3,7 @@
  * step.
  */
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
-import { changedBy, downBy } from "../../../semantics/explanation/step-effects.ts";
+import { changedBy, downBy, pausedBy } from "../../../semantics/explanation/step-effects.ts";
 import {
   folded,
   lengthOf,
@@ -16,8 +16,10 @@ import {
   wrapped,
 } from "../../text/terminal.ts";
 import { LOOP_HEADING } from "../../text/loop-heading.ts";
+import { callsOf } from "../client-calls.ts";
+import { timeTexts } from "../time-text.ts";
 import { headingOf, lanesFor, rangesOf, type Lanes } from "./lanes.ts";
-import { drawInitialPartition, drawLanes, drawStep } from "./marks.ts";
+import { drawInitialPartition, drawLanes, drawStep, type Standing } from "./marks.ts";
 
 /** Description of a step: a sentence, further clauses, and the source locations of its rules. */
 export interface StepDescription {
@@ -55,8 +57,8 @@ interface Row {
   readonly number: number;
   readonly step: Step;
   readonly description: StepDescription;
-  readonly before: ReadonlySet<string>;
-  readonly after: ReadonlySet<string>;
+  readonly before: Standing;
+  readonly after: Standing;
 }
 
 export const swimlane = (
@@ -70,7 +72,11 @@ export const swimlane = (
   const all = nodesOf(trace.initial, rows);
   const active = new Set([...activeIn(rows), ...(trace.apart ?? [])]);
   const idle = all.filter((node) => !active.has(node));
-  const times = rows.map(({ number }) => (timeline ? `  ${timeline.timeOf(number)}` : ""));
+  const elapsed = timeTexts(trace.steps);
+  const times = rows.map(({ number }) => {
+    const time = timeline?.timeOf(number) ?? elapsed?.[number - 1];
+    return time === undefined ? "" : `  ${time}`;
+  });
   const margin = times.at(-1)!.length;
   const lanes = lanesFor(
     all.filter((node) => active.has(node)),
@@ -105,8 +111,9 @@ export const swimlane = (
       return [...heading, ...linesOf(row, lanes, isPast, times[at]!.padStart(margin))];
     }),
     ...(idle.length === 0 ? [] : [others]),
-    ...(rows.length < trace.steps.length && !timeline ? [idleTurns] : []),
+    ...(rows.length < trace.steps.length && !timeline && !elapsed ? [idleTurns] : []),
     ...(isBeside ? [aside] : []),
+    ...(rows.some(({ after }) => after.calling.size > 0) ? ["  ┃ marks a pending call."] : []),
   ];
 };
 
@@ -128,18 +135,20 @@ const idleText = (idle: readonly string[], down: readonly string[] = []): string
   ].join(", ");
 };
 
-/** Describes each step together with the nodes that are down before and after it. */
+/** Describes each step together with the standing of the nodes before and after it. */
 const rowsOf = (trace: Drawn, describe: StepDescriber): readonly Row[] => {
   const { initial, arrays, steps } = trace;
   const states: Record<string, Json> = { ...initial };
-  let down: ReadonlySet<string> = new Set(trace.down);
+  let after: Standing = { down: new Set(trace.down), paused: new Set(), calling: new Set() };
+  const calls = callsOf(steps);
   return steps.flatMap((step, index) => {
-    const [description, before] = [describe(step, states, arrays), down];
+    const number = index + 1;
+    const pending = calls.filter(({ from, to }) => from <= number && number < (to ?? Infinity));
+    const calling = new Set(pending.map(({ client }) => client));
+    const [description, before] = [describe(step, states, arrays), after];
     for (const { node, state } of changedBy(step)) states[node] = state;
-    down = downBy(step, before);
-    return description === null
-      ? []
-      : [{ number: index + 1, step, description, before, after: down }];
+    after = { down: downBy(step, before.down), paused: pausedBy(step, before.paused), calling };
+    return description === null ? [] : [{ number, step, description, before, after }];
   });
 };
 
@@ -174,7 +183,7 @@ const linesOf = (row: Row, lanes: Lanes, isPast: boolean, time: string): readonl
   const { number, step, description, before, after } = row;
   const { start, isBelow } = lanes;
   const label = `${isPast ? " " : "~"}${number}${time}`.padStart(start - 1);
-  const picture = `${label} ${drawStep(step, lanes, before)}`;
+  const picture = `${label} ${drawStep(step, lanes, { ...before, calling: after.calling })}`;
   const later = `${" ".repeat(start)}${drawLanes(lanes, after)}`;
   const texts = [
     ...descriptionLines(description, lanes.textWidth),

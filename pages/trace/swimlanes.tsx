@@ -40,11 +40,11 @@ const show = (box: HTMLElement, row: Row, diagram: Diagram): void => {
   if (node !== null && !isInside) box.scrollLeft = x - box.clientWidth / 2;
 };
 
-export const Stage = ({ view, diagram, step, go }: Props) => {
+export const Swimlanes = ({ view, diagram, step, go }: Props) => {
   const frame = useRef<HTMLDivElement>(null);
   const { rows, lanes, width, height, tilted } = diagram;
   const row = rows[step]!;
-  const isEnd = step === rows.length - 1;
+  const isWhole = step === 0 || step === rows.length - 1;
   const now = diagram.arrows.filter(
     ({ flight }) => step > 0 && (flight.ended === step || flight.sent === step),
   );
@@ -53,7 +53,7 @@ export const Stage = ({ view, diagram, step, go }: Props) => {
   }, [row, diagram]);
   const heading = view.trace.why === null ? "" : ` It ${view.end}.`;
   return (
-    <div class="stage" ref={frame} tabIndex={0} role="region" aria-label="space-time diagram">
+    <div class="swimlanes" ref={frame} tabIndex={0} role="region" aria-label="space-time diagram">
       <div
         class={tilted === null ? "lanes" : "lanes tilted"}
         style={{
@@ -87,8 +87,8 @@ export const Stage = ({ view, diagram, step, go }: Props) => {
           ))}
         </svg>
         <Sentences view={view} diagram={diagram} step={step} go={go} />
-        {/** Dims later trace steps. Off at the last step, to keep undelivered messages visible. */}
-        <div class="veil" style={{ top: `${isEnd ? height : row.top + row.height}px` }} />
+        {/** Dims later trace steps. Off at both ends, where the whole trace is of interest. */}
+        <div class="veil" style={{ top: `${isWhole ? height : row.top + row.height}px` }} />
       </div>
     </div>
   );

@@ -1,28 +1,34 @@
 /**
- * The thread that notices a step that never ends. It interrupts the simulator's thread through the
- * inspector, which works even in `while (true) {}`. Its source text is all that the thread gets.
+ * The thread that notices a step or call that never ends. It interrupts the watched thread through
+ * the inspector, which works even in `while (true) {}`. Its source text is all that the thread gets.
  */
 import type * as Fs from "node:fs";
 import type * as Inspector from "node:inspector";
 
+/** After `declined` the thread tries again at once; after `later`, at its next poll. */
+export const SIGNALS = { asked: 0, declined: 1, later: 2, ready: 3, terminated: 4, done: 5 };
+
 export interface Watched {
+  /** Numbers the running step; 0 between steps. */
   readonly heartbeat: Int32Array;
   /** The CPU time that a step may take, in ms; 0 while no search runs. */
   readonly limit: Int32Array;
   /** One of `signals`: the threads take turns to set it during an interrupt. */
   readonly turn: Int32Array;
-  readonly signals: Readonly<Record<"asked" | "declined" | "ready" | "terminated", number>>;
+  readonly signals: typeof SIGNALS;
   /** The expression of a function in the watched thread, which answers an interrupt. */
   readonly handler: string;
   /** 0 for the main thread. */
   readonly threadId: number;
+  /** Whether the handler decides when a step has taken too long. Idle time then counts too. */
+  readonly isSampling?: boolean;
 }
 
 /** Resolves when a command is in the queue of the watched thread. */
 type Send = (method: string, params?: object) => Promise<void>;
 
 export const watch = async (watched: Watched, load: (id: string) => unknown): Promise<void> => {
-  const { heartbeat, limit, turn, signals, handler, threadId } = watched;
+  const { heartbeat, limit, turn, signals, handler, threadId, isSampling = false } = watched;
   const POLL_MS = 100;
   /** A thread that uses less CPU between two polls is stopped, as at a breakpoint. */
   const BUSY_MS = 2;
@@ -61,6 +67,7 @@ export const watch = async (watched: Watched, load: (id: string) => unknown): Pr
       Atomics.store(turn, 0, signals.asked);
       await send("Runtime.evaluate", { expression: `${handler}(${beat}, ${left === 0})` });
       while (Atomics.load(turn, 0) === signals.asked && Atomics.load(limit, 0) > 0) await sleep(1);
+      if (Atomics.load(turn, 0) === signals.later) break;
       if (Atomics.load(turn, 0) !== signals.ready) continue;
       await send("Runtime.terminateExecution");
       Atomics.store(turn, 0, signals.terminated);
@@ -68,6 +75,7 @@ export const watch = async (watched: Watched, load: (id: string) => unknown): Pr
       break;
     }
     session.disconnect();
+    Atomics.store(turn, 0, signals.done);
   };
 
   const giveUp = (error: unknown): void => {
@@ -86,8 +94,10 @@ export const watch = async (watched: Watched, load: (id: string) => unknown): Pr
     // The CPU time is that of all threads, of which one gets at most the elapsed time.
     const used = Math.min(cpuTime() - before, performance.now() - start);
     const latest = Atomics.load(heartbeat, 0);
-    spent = latest === beat && beat !== 0 ? spent + (used < BUSY_MS ? 0 : used) : 0;
+    const isSame = latest === beat && beat !== 0;
+    spent = isSame ? spent + (used < BUSY_MS ? 0 : used) : 0;
     beat = latest;
-    if (spent > Atomics.load(limit, 0)) await interrupt(beat).catch(giveUp);
+    if (isSampling && isSame) await interrupt(beat).catch(() => {});
+    else if (spent > Atomics.load(limit, 0)) await interrupt(beat).catch(giveUp);
   }
 };

@@ -1,0 +1,48 @@
+/** Worker threads for searches. An idle one is kept for the next search, with its compiled code. */
+import { pathToFileURL } from "node:url";
+import type { Worker } from "node:worker_threads";
+import { builtFile, moduleFile } from "./paths.ts";
+
+export interface Thread {
+  /** Why the thread has ended; null while it runs. Changes only between turns of the event loop. */
+  readonly failure: string | null;
+  readonly post: (message: object) => void;
+  readonly release: () => void;
+}
+
+const idle: Thread[] = [];
+
+/** Returns a thread that runs `checks/cli/search-thread.ts`; null if none can be started. */
+export const borrowThread = (): Thread | null => {
+  for (let thread; (thread = idle.pop()) !== undefined;) if (thread.failure === null) return thread;
+  try {
+    return threadOf(start());
+  } catch {
+    return null;
+  }
+};
+
+const start = (): Worker => {
+  const { Worker } = process.getBuiltinModule("node:worker_threads");
+  const file = builtFile("checks/cli/search-thread.js");
+  // V8 aborts the process if it cannot reserve the code range, as under `ulimit -v`.
+  const resourceLimits = { maxYoungGenerationSizeMb: 3, codeRangeSizeMb: 16 };
+  if (file !== null) return new Worker(file, { execArgv: [], resourceLimits });
+  // A thread does not inherit the loader that lets this one import TypeScript.
+  const source = JSON.stringify(pathToFileURL(moduleFile("checks/cli/search-thread")));
+  const load = `require("node:module").createRequire(${source})("jiti").createJiti(${source})(${source})`;
+  return new Worker(load, { eval: true, execArgv: [] });
+};
+
+const threadOf = (worker: Worker): Thread => {
+  const thread = {
+    failure: null as string | null,
+    post: (message: object): void => worker.postMessage(message, []),
+    release: (): void => void idle.push(thread),
+  };
+  worker
+    .on("error", ({ message }: Error) => (thread.failure ??= message))
+    .on("exit", (status) => (thread.failure ??= `it exited with status ${status}`))
+    .unref();
+  return thread;
+};

@@ -1,0 +1,67 @@
+import { grown } from "./byte-table.ts";
+import { shared } from "./sharing.ts";
+
+/** A page has 16 values: one cache line. */
+const PAGE_BITS = 4;
+const PAGE = 1 << PAGE_BITS;
+/** The first page stays zero: it stands for every missing page or directory. This word follows it. */
+const ROOT = PAGE;
+
+/**
+ * A table of non-negative integers by row and index, as a trie in one array. A directory is its
+ * length and then offsets; a page holds values plus 1. Other threads may read the table while one
+ * fills it: whatever they do not see yet is zero, and so reads as unset.
+ */
+export class SparseTable {
+  #words: Int32Array;
+  /** The number of words in use. */
+  size: number = 2 * PAGE;
+
+  /** @param words the result of `share`, to read another thread's table. */
+  constructor(words: Int32Array = new Int32Array(16 * PAGE)) {
+    this.#words = words;
+  }
+
+  /** Returns a value; -1 if it is unset. */
+  get(row: number, index: number): number {
+    const words = this.#words;
+    const rows = words[ROOT]!;
+    if (row >= words[rows]!) return -1;
+    const pages = words[rows + 1 + row]!;
+    const page = index >> PAGE_BITS;
+    if (page >= words[pages]!) return -1;
+    return words[words[pages + 1 + page]! + (index & (PAGE - 1))]! - 1;
+  }
+
+  /** @throws OutOfMemory */
+  set(row: number, index: number, value: number): void {
+    const pointer = this.#entry(this.#entry(ROOT, row), index >> PAGE_BITS);
+    const page = this.#words[pointer] || this.#take(PAGE);
+    this.#words[pointer] = page;
+    this.#words[page + (index & (PAGE - 1))] = value + 1;
+  }
+
+  share(): Int32Array {
+    return (this.#words = shared(this.#words, this.size));
+  }
+
+  /** Returns the offset of an entry in the directory that a word points to, which grows to hold it. */
+  #entry(pointer: number, index: number): number {
+    const old = this.#words[pointer]!;
+    const length = this.#words[old]!;
+    if (index < length) return old + 1 + index;
+    const longer = Math.max(index + 1, 2 * length) | (PAGE - 1);
+    const start = this.#take(longer + 1);
+    this.#words.copyWithin(start + 1, old + 1, old + 1 + length);
+    this.#words[start] = longer;
+    this.#words[pointer] = start;
+    return start + 1 + index;
+  }
+
+  #take(words: number): number {
+    const start = this.size;
+    if (start + words > this.#words.length) this.#words = grown(this.#words, start + words);
+    this.size += words;
+    return start;
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Finds what a module imports, without running it. Too much is found rather than too little: also
+ * imports of types or in comments, and every file that one of the loaders might choose.
+ */
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { createJiti } from "jiti";
+import { orNull } from "../../base/or-null.ts";
+import { providedFiles } from "../../base/host/paths.ts";
+
+const GAP = String.raw`(?:\s|/\*(?:[^*]|\*(?!/))*\*/|//[^\n]*\n)*`;
+const CALL = String.raw`(?:import|require|resolve)(?:<[^;]*?>)?${GAP}\(`;
+const KEYWORD = String.raw`\b(?:from|import|${CALL})${GAP}`;
+/** Lookahead, so that a match in a comment or string does not hide the import after it. */
+const IMPORT = new RegExp(`(?=${KEYWORD}(["'\`])([^"'\`\\n]+)\\1)`, "g");
+const PATH = /(["'`])(\.{1,2}\/[^"'`\n]+)\1/g;
+
+/** The specifiers that a text imports, and its other relative paths, such as those of data files. */
+export const specifiersIn = (text: string): readonly string[] => [
+  ...new Set([...text.matchAll(IMPORT), ...text.matchAll(PATH)].map((found) => found[2]!)),
+];
+
+/** The libraries that users' modules need not install. They are identified by their versions. */
+const LIBRARY = /^(?:@effect\/schema|ts-pattern)(?=\/|$)/;
+
+/** The `package.json` of the package that a file would import under a name; null if none. */
+export const manifestOf = (name: string, from: string): string | null =>
+  createRequire(from)
+    .resolve.paths(name)
+    ?.map((folder) => join(folder, name, "package.json"))
+    .find((file) => existsSync(file)) ?? null;
+
+/** The files that a specifier may stand for; none for built-in modules. */
+type Resolver = (specifier: string) => readonly string[];
+
+/** Rules out most text that only looks like an import, since failing to resolve is slow. */
+const PLAUSIBLE = /^(?:[./]|file:|[a-z]:|[^\s,(){}]+$)/i;
+
+let provided: Readonly<Record<string, string>> | undefined;
+
+/**
+ * @param from the importing file.
+ * @param project the folder whose `tsconfig.json` has the path aliases; null to use none.
+ */
+export const resolverOf = (from: string, project: string | null): Resolver => {
+  const installed = lazyResolver(from, null);
+  const mapped = project === null ? null : lazyResolver(from, project);
+  return (specifier) => {
+    if (isBuiltin(specifier) || !PLAUSIBLE.test(specifier)) return [];
+    if (/^\.{1,2}\//.test(specifier)) {
+      // All loaders try these two first, and asking them is slow.
+      const path = join(dirname(from), specifier);
+      const [file] = [path, `${path}.js`].flatMap(realFile);
+      if (file !== undefined) return [file];
+    }
+    const library = LIBRARY.exec(specifier)?.[0];
+    const ours = library === undefined ? providedFile(specifier) : null;
+    const own = (): readonly (string | null)[] =>
+      library === undefined ? installed(specifier) : realFile(manifestOf(library, from));
+    const isProvided = library !== undefined || ours !== null;
+    const unmapped = mapped === null ? [] : installed(specifier);
+    const byAlias = mapped?.(specifier).filter((file) => !unmapped.includes(file));
+    const files = [ours, ...(isProvided && !mayBeNative(from) ? [] : own()), ...(byAlias ?? [])];
+    return [...new Set(files.flatMap((file) => (file === null ? [] : loadedAs(file))))];
+  };
+};
+
+/** Node itself may load a JavaScript file, and then takes the project's own copy of a package. */
+const mayBeNative = (file: string): boolean => /\.[cm]?js$/.test(file);
+
+/**
+ * The paths from which a file's imports may be resolved. Node follows symbolic links, but the module
+ * loader does not if it is given an absolute path.
+ */
+export const loadedAs = (file: string): readonly string[] => [
+  ...new Set([file, ...(mayBeNative(file) ? realFile(file) : [])]),
+];
+
+const providedFile = (specifier: string): string | null => {
+  if (!/^strategos(?:\/|$)/.test(specifier)) return null;
+  provided ??= providedFiles();
+  const [, folder = specifier, rest = ""] = /^(strategos\/schemas)(\/.*)/.exec(specifier) ?? [];
+  return provided[folder]?.concat(rest) ?? null;
+};
+
+/** Resolves as the module loader does and as Node does, both for `import` and for `require`. */
+const lazyResolver = (from: string, project: string | null) => {
+  let jiti: ReturnType<typeof createJiti> | undefined;
+  const loader = () =>
+    (jiti ??= createJiti(from, { fsCache: false, tsconfigPaths: project ?? false }));
+  return (specifier: string): readonly (string | null)[] => {
+    const conditions = ["node", "import", "module-sync", "node-addons"];
+    const first = orNull(() => fileURLToPath(loader().esmResolve(specifier, { conditions })));
+    // Before it fails, the loader tries all the other ways.
+    if (first === null) return [];
+    return [
+      first,
+      orNull(() => fileURLToPath(loader().esmResolve(specifier))),
+      orNull(() => loader().resolve(specifier)),
+      orNull(() => createRequire(from).resolve(specifier)),
+    ];
+  };
+};
+
+const realFile = (path: string | null): readonly string[] =>
+  orNull(() => (path !== null && isFile(path) ? [realpathSync.native(path)] : null)) ?? [];
+
+const isFile = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isFile() === true;

@@ -1,0 +1,23 @@
+/** Entry point of a worker thread, which serves one search after another. */
+import { parentPort, receiveMessageOnPort } from "node:worker_threads";
+import { collectGarbage } from "../base/host/machine.ts";
+import { restoreLengths } from "../base/memory/sharing.ts";
+import { Word } from "../engine/parallel/board.ts";
+import { serve, type Assignment } from "../engine/parallel/serve.ts";
+import type { Snapshot } from "../engine/parallel/snapshot.ts";
+
+const port = parentPort!;
+
+const receive = (): Snapshot => restoreLengths(receiveMessageOnPort(port)!.message as Snapshot);
+
+port.on("message", (message: Assignment | Snapshot) => {
+  // A snapshot here is left over from a search that has ended.
+  if (!("board" in message)) return;
+  try {
+    serve(message, receive, collectGarbage);
+  } catch (error) {
+    Atomics.store(message.board.control, Word.hasFailed, 1);
+    throw error;
+  }
+  setImmediate(collectGarbage);
+});

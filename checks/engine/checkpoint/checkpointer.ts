@@ -1,0 +1,210 @@
+/**
+ * Saves a search now and then, and restores it. Nearly all of a search is append-only, so a
+ * checkpoint holds only what is new: entries of intern tables and memos, and states.
+ */
+import { counted } from "../../base/counted.ts";
+import { OutOfMemory } from "../../base/errors.ts";
+import type { Host } from "../../base/host/host.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
+import type { CheckingSearch } from "../search/checking-search.ts";
+import type { Limits } from "../search/limits.ts";
+import type { Position, Saver } from "../search/saver.ts";
+import { disagreementOf } from "./agreement.ts";
+import { findingsOf, restoreFindings, type Findings } from "./findings.ts";
+import { internTablesOf, type InternTable } from "./intern-tables.ts";
+import { Journal } from "./journal.ts";
+import { readRecords, RecordWriter } from "./records.ts";
+import { layoutFrom, listsOf, rowBlocks, rowRestorer } from "./rows.ts";
+
+/** The default time between two checkpoints, in seconds. */
+const INTERVAL = 60;
+/** How long a search may overrun a limit to finish the expansion of a state, in seconds. */
+const GRACE = 1;
+/** The number of restored states that are expanded again; more if another version stored them. */
+const SAMPLES = { own: 2 ** 6, foreign: 2 ** 14 };
+
+interface Setting {
+  readonly checkpoints: Checkpoints;
+  readonly properties: readonly CheckedProperty[];
+  readonly limits: Limits;
+  readonly host: Host;
+}
+
+/** The last block of each checkpoint, as JSON. */
+interface Head extends Omit<Position, "layout">, Findings {
+  readonly layout: readonly (readonly number[])[];
+}
+
+/**
+ * Restores a new search from its last checkpoint, if there is one, and runs it.
+ * @throws UsageError if a checkpoint cannot be restored or written.
+ */
+export const withCheckpoints = async (
+  search: CheckingSearch,
+  setting: Setting,
+  run: (saver?: Saver) => Promise<void>,
+): Promise<void> => {
+  const { checkpoints, limits, host } = setting;
+  const without = search.tables.instance.without.toSorted();
+  const log = checkpoints.open(["search", ...without].join("-without-"));
+  const checkpointer = new Checkpointer(search, setting, log);
+  const note = (what: string): void =>
+    checkpoints.note(`${what} ${counted(log.last!.states, "state")}`);
+  try {
+    if (log.last !== null && host.memory() + log.last.bytes > limits.maxMemory) {
+      note("the memory limit is too low to resume from");
+      search.stopped = "memory";
+      return await run();
+    }
+    if (log.isForeign) note("another version of strategos wrote this; resuming from");
+    else if (log.last?.isFinished === false) note("resuming from");
+    await checkpointer.start();
+    await run(checkpointer);
+    if (search.stopped === null) return;
+    if (log.last === null) checkpoints.note("the search stopped before its first checkpoint");
+    else note("--resume continues from");
+  } finally {
+    checkpointer.stop();
+  }
+};
+
+class Checkpointer implements Saver {
+  readonly isResumed: boolean;
+  readonly #search: CheckingSearch;
+  readonly #setting: Setting;
+  readonly #log: CheckpointLog;
+  readonly #tables: ReadonlyMap<string, InternTable>;
+  readonly #journal: Journal;
+  /** By table, the number of entries that are saved. */
+  readonly #sizes = new Map<string, number>();
+  /** The numbers of stored and of expanded states at the last checkpoint. */
+  #saved = { size: 0, expanded: 0 };
+  #dueAt = Infinity;
+  #graceEnds: number | null = null;
+
+  constructor(search: CheckingSearch, setting: Setting, log: CheckpointLog) {
+    this.isResumed = log.last !== null;
+    this.#search = search;
+    this.#setting = setting;
+    this.#log = log;
+    this.#tables = internTablesOf(search);
+    this.#journal = new Journal(search.tables);
+  }
+
+  async start(): Promise<void> {
+    if (this.isResumed) await this.#restoreTables();
+    this.#journal.start();
+    this.#markSaved();
+  }
+
+  stop(): void {
+    this.#journal.stop();
+    this.#log.close();
+  }
+
+  get isDue(): boolean {
+    return this.#setting.host.now() >= this.#dueAt;
+  }
+
+  mayFinishState(): boolean {
+    const now = this.#setting.host.now();
+    return now < (this.#graceEnds ??= now + GRACE);
+  }
+
+  verify(): void {
+    const samples = this.#log.isForeign ? SAMPLES.foreign : SAMPLES.own;
+    const difference = disagreementOf(this.#search, samples);
+    if (difference !== null) throw this.#differing(difference);
+  }
+
+  save(position: Position, isFinished: boolean): void {
+    const { store, found } = this.#search;
+    const isSame = store.size === this.#saved.size && found.expanded === this.#saved.expanded;
+    if (isSame && (!isFinished || this.#log.last?.isFinished === true)) return;
+    // A state takes its words and a parent byte; the visited set 6 bytes for each that it can hold.
+    const bytes = store.size * (4 * store.layout.words + 1) + 6 * Math.floor(store.visited.maxRows);
+    const summary = { states: this.#search.states, bytes, isFinished };
+    this.#log.append(summary, this.#blocks(position));
+    this.#markSaved();
+  }
+
+  #markSaved(): void {
+    const { size, expanded } = this.#search.found;
+    this.#saved = { size, expanded };
+    this.#dueAt = this.#setting.host.now() + (this.#log.interval ?? INTERVAL);
+  }
+
+  *#blocks(position: Position): Generator<Block> {
+    for (const [name, table] of this.#tables) yield* named(name, this.#newEntries(name, table));
+    yield* named("journal", this.#journal.take());
+    yield* named("rows", rowBlocks(this.#search.store, this.#saved.size));
+    const findings = findingsOf(this.#search, this.#setting.properties);
+    const head: Head = { ...position, layout: listsOf(position.layout), ...findings };
+    yield* named("head", [new TextEncoder().encode(JSON.stringify(head))]);
+  }
+
+  *#newEntries(name: string, table: InternTable): Generator<Uint8Array> {
+    const [records, read, size] = [new RecordWriter(), table.reader(), table.size()];
+    for (let id = this.#sizes.get(name) ?? 0; id < size; id++) {
+      records.add(read(id));
+      if (records.isFull) yield* records.take();
+    }
+    yield* records.take();
+    this.#sizes.set(name, size);
+  }
+
+  async #restoreTables(): Promise<void> {
+    const search = this.#search;
+    let text = "";
+    await this.#eachBlock((block) => {
+      if (block.part === "head") text = new TextDecoder().decode(block.bytes());
+      else if (block.part === "journal") this.#journal.restore(block.bytes());
+      else if (block.part !== "rows") this.#restoreEntries(block);
+    });
+    const head = JSON.parse(text) as Head;
+    search.restore({ ...head, layout: layoutFrom(head.layout) });
+    restoreFindings(search, this.#setting.properties, head);
+  }
+
+  async restoreStates(): Promise<void> {
+    const search = this.#search;
+    const { states } = this.#log.last!;
+    const restoreRows = rowRestorer(search.store, states + search.found.outside.length);
+    await this.#eachBlock((block) => {
+      if (block.part === "rows") restoreRows(block.bytes());
+    });
+    if (search.states !== states) throw this.#differing("the states differ");
+    this.#markSaved();
+  }
+
+  async #eachBlock(take: (block: Block) => void): Promise<void> {
+    try {
+      for (const block of this.#log.blocks()) {
+        take(block);
+        await this.#setting.host.pause();
+      }
+    } catch (error) {
+      throw error instanceof OutOfMemory ? this.#log.refusal("there is too little memory") : error;
+    }
+  }
+
+  #restoreEntries(block: Block): void {
+    const table = this.#tables.get(block.part);
+    let size = this.#sizes.get(block.part) ?? 0;
+    readRecords(block.bytes(), (record) => {
+      if (table?.intern(record) !== size++)
+        throw this.#differing(`its table of ${block.part} differs`);
+    });
+    this.#sizes.set(block.part, size);
+  }
+
+  #differing(difference: string): Error {
+    const cause = this.#log.isForeign ? "this version of strategos" : "the model now";
+    return this.#log.refusal(`it does not agree with ${cause}: ${difference}`);
+  }
+}
+
+function* named(part: string, blocks: Iterable<Uint8Array>): Generator<Block> {
+  for (const bytes of blocks) yield { part, bytes: () => bytes };
+}

@@ -1,0 +1,84 @@
+/** What a search has found out besides its states. It is small, so each checkpoint has all of it. */
+import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { modelWarningsOf, warn } from "../../model/warnings.ts";
+import type { Kind } from "../../semantics/actions.ts";
+import type { Settlement } from "../evaluation/property-monitor.ts";
+import type { RuleCoverage } from "../memos/coverage.ts";
+import type { CheckingSearch } from "../search/checking-search.ts";
+import type { Verification } from "../states/verification.ts";
+
+/** Plain JSON, whose field names are part of the checkpoint format. */
+export interface Findings {
+  readonly settled: readonly (readonly [property: string, Settlement])[];
+  /** `first` is null for a rule that was never enabled. */
+  readonly rules: readonly (Omit<RuleCoverage, "first"> & { readonly first: number | null })[];
+  readonly kinds: readonly (readonly (readonly [Kind, number])[])[];
+  readonly repeats: Readonly<Record<"runs" | "repeated" | "numerous", number>>;
+  readonly work: Verification["work"] | null;
+  readonly widths: readonly (readonly [rule: string, number])[];
+  readonly sets: Readonly<Record<string, readonly unknown[]>>;
+  readonly warnings: readonly string[];
+  readonly sawQuiescence: boolean;
+  readonly dependsOnInbox: boolean;
+  readonly hasDropped: boolean;
+}
+
+type Properties = readonly CheckedProperty[];
+
+export const findingsOf = (search: CheckingSearch, properties: Properties): Findings => {
+  const { monitor, tables } = search;
+  const { coverage, repeats } = tables.steps;
+  return {
+    settled: Array.from(monitor.settled, ([{ name }, settlement]) => [name, settlement]),
+    rules: coverage.rules.map((one) => (one.first < Infinity ? one : { ...one, first: null })),
+    kinds: coverage.kinds.map((kinds) => [...kinds]),
+    repeats,
+    work: tables.symmetry?.verification.work ?? null,
+    widths: [...tables.adversary.widths],
+    sets: Object.fromEntries(setsOf(search, properties).map(([name, set]) => [name, [...set]])),
+    warnings: modelWarningsOf(tables.instance.parameters),
+    sawQuiescence: monitor.sawQuiescence,
+    dependsOnInbox: tables.observed.dependsOnInbox,
+    hasDropped: tables.obsolete.hasDropped,
+  };
+};
+
+export const restoreFindings = (
+  search: CheckingSearch,
+  properties: Properties,
+  findings: Findings,
+): void => {
+  const { monitor, tables } = search;
+  const { coverage, repeats } = tables.steps;
+  for (const [name, settlement] of findings.settled)
+    monitor.restore(
+      properties.find((one) => one.name === name)!,
+      settlement,
+    );
+  const rules = findings.rules.map((one) => ({ ...one, first: one.first ?? Infinity }));
+  coverage.restore(rules, findings.kinds);
+  Object.assign(repeats, findings.repeats);
+  Object.assign(tables.symmetry?.verification.work ?? {}, findings.work);
+  for (const [rule, width] of findings.widths) tables.adversary.widths.set(rule, width);
+  for (const [name, set] of setsOf(search, properties))
+    for (const member of findings.sets[name]!) set.add(member);
+  for (const text of findings.warnings) warn(tables.instance.parameters, null, text);
+  monitor.sawQuiescence = findings.sawQuiescence;
+  tables.observed.dependsOnInbox = findings.dependsOnInbox;
+  tables.obsolete.hasDropped = findings.hasDropped;
+};
+
+/** The sets of numbers and strings that only grow during a search, by name. */
+const setsOf = (
+  { tables }: CheckingSearch,
+  properties: Properties,
+): readonly (readonly [string, Set<unknown>])[] => [
+  ["spent", tables.environment.spent],
+  ["learnt", tables.learning.schemas],
+  ["sampled", tables.symmetry?.verification.sampled ?? new Set()],
+  ["misread", misspeltReadsOf(tables.instance.parameters)],
+  ...properties.flatMap(({ name, refinement }) =>
+    refinement === undefined ? [] : [[`taken ${name}`, refinement.taken] as const],
+  ),
+];

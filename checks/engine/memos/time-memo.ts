@@ -1,0 +1,166 @@
+/** Memos of time: what it must know of each cell, and the cell after it has passed. */
+import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Instance } from "../../model/instance.ts";
+import { driftingNode, isSlowDrift } from "../../semantics/actions.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { messageEvent, NONE } from "../../semantics/network/events.ts";
+import { clockOf, elapsed, type Clock } from "../../semantics/time/clock.ts";
+import {
+  agedBy,
+  isTimely,
+  passageOf,
+  timingOf,
+  type Passage,
+  type Surroundings,
+  type TimedInbox,
+  type Timing,
+} from "../../semantics/time/passage.ts";
+import type { CellTable } from "./cells.ts";
+import { membersOf, type Environment } from "./environment.ts";
+import type { ObsoleteMessages } from "./obsolete.ts";
+import type { StepMemo } from "./steps.ts";
+import { charge, RULE_COST } from "./work-meter.ts";
+
+interface Sources {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly steps: StepMemo;
+  readonly cells: readonly CellTable[];
+  readonly coalitions: readonly ReadonlySet<number>[];
+  readonly environment: Environment;
+  readonly obsolete: ObsoleteMessages;
+}
+
+export class TimeMemo {
+  /** Called after the clock of a new local state has been memoised. */
+  onInput: ((node: number, local: number) => void) | null = null;
+  readonly #sources: Sources;
+  /** By node and local state. */
+  readonly #clocks: readonly Clock[][];
+  /** By node and cell; null for a traitor. */
+  readonly #timings: readonly (Timing | null)[][];
+  readonly #surroundings: Surroundings[] = [];
+  /** By node: (local state, duration) -> local state, and (inbox and traitors, duration) -> inbox. */
+  readonly #locals: readonly PairMap[];
+  readonly #inboxes: readonly PairMap[];
+  /** The latest state vector, whose passage is asked for once for each duration. */
+  #latest: readonly number[] = [];
+  #passage: Passage | null = null;
+
+  constructor(sources: Sources) {
+    const { cells } = sources;
+    this.#sources = sources;
+    this.#clocks = cells.map(() => []);
+    this.#timings = cells.map(() => []);
+    this.#locals = cells.map(() => new PairMap());
+    this.#inboxes = cells.map(() => new PairMap());
+  }
+
+  mayElapse(columns: readonly number[], duration: number): boolean {
+    const passage = this.#passageIn(columns);
+    return passage !== null && passage.least <= duration && duration <= passage.most;
+  }
+
+  mayDrift(columns: readonly number[], subject: number): boolean {
+    const node = driftingNode(subject);
+    const isRunning = (this.#timing(node, columns[node]!)?.clock.deadline ?? Infinity) < Infinity;
+    return isRunning && (!isSlowDrift(subject) || this.#passageIn(columns) !== null);
+  }
+
+  /** Lets time pass in a state vector, for all messages and all clocks but that of `except`. */
+  elapse(columns: number[], duration: number, except = -1): void {
+    const { instance, cells, environment } = this.#sources;
+    const ages = isTimely(instance, environment.value(columns[cells.length]!).left);
+    for (let node = 0; node < cells.length; node++)
+      this.#advance(columns, node, node === except ? 0 : duration, ages ? duration : 0);
+  }
+
+  drift(columns: number[], subject: number): void {
+    const { resolution } = this.#sources.instance.time!;
+    if (isSlowDrift(subject)) this.elapse(columns, resolution, driftingNode(subject));
+    else this.#advance(columns, driftingNode(subject), resolution, 0);
+  }
+
+  clock(node: number, local: number): Clock {
+    const known = this.#clocks[node]![local];
+    if (known !== undefined) return known;
+    const { instance, steps } = this.#sources;
+    charge(RULE_COST);
+    const clock = clockOf(instance, instance.nodes[node]!, steps.state(node, local));
+    this.#clocks[node]![local] = clock;
+    this.onInput?.(node, local);
+    return clock;
+  }
+
+  #passageIn(columns: readonly number[]): Passage | null {
+    if (columns.every((id, column) => id === this.#latest[column])) return this.#passage;
+    const { instance, cells } = this.#sources;
+    const timings = cells.map((_, node) => this.#timing(node, columns[node]!));
+    const id = columns[cells.length]!;
+    const surroundings = (this.#surroundings[id] ??= this.#surroundingsOf(id));
+    this.#passage = passageOf(instance, timings, surroundings);
+    this.#latest = [...columns];
+    return this.#passage;
+  }
+
+  #surroundingsOf(id: number): Surroundings {
+    const { left, cut, paused } = this.#sources.environment.value(id);
+    return { left, cut: new Set(membersOf(cut)), paused: new Set(membersOf(paused)) };
+  }
+
+  #timing(node: number, cell: number): Timing | null {
+    const { cells, steps } = this.#sources;
+    const table = cells[node]!;
+    if (!table.isLoyal(cell)) return null;
+    const local = table.local(cell);
+    return (this.#timings[node]![cell] ??= timingOf(
+      this.clock(node, local),
+      table.isUp(cell),
+      this.#inboxOf(table, cell),
+      (envelope) => steps.step(node, local, messageEvent(envelope)) !== NONE,
+    ));
+  }
+
+  /** A traitor's shadow keeps time too, so that what it sends on a timeout is no lie. */
+  #advance(columns: number[], node: number, clock: number, messages: number): void {
+    const table = this.#sources.cells[node]!;
+    const cell = columns[node]!;
+    if (table.isStateless(table.coalition(cell))) return;
+    // To verify that a message stays obsolete, every instant is visited, even those jumped over.
+    const { instance, obsolete } = this.#sources;
+    const stride = obsolete.filters[node] === null ? clock : instance.time!.resolution;
+    let local = table.local(cell);
+    for (let time = 0; time < clock; time += stride) local = this.#localAfter(node, local, stride);
+    const inbox = this.#inboxAfter(node, cell, table.isLoyal(cell) ? messages : 0);
+    columns[node] = table.next(cell, local, inbox, table.isUp(cell));
+  }
+
+  #localAfter(node: number, before: number, duration: number): number {
+    const known = this.#locals[node]!.get(before, duration);
+    if (known >= 0) return known;
+    const { instance, steps, obsolete } = this.#sources;
+    const state = elapsed(instance.nodes[node]!, steps.state(node, before), duration);
+    const after = steps.internState(node, state);
+    obsolete.noteJoint(node, { before, after, rule: "the passing of time" });
+    this.#locals[node]!.set(before, duration, after);
+    return after;
+  }
+
+  #inboxAfter(node: number, cell: number, duration: number): number {
+    const table = this.#sources.cells[node]!;
+    const inbox = table.inbox(cell);
+    if (duration === 0 || inbox === 0) return inbox;
+    const key = inbox * this.#sources.coalitions.length + table.coalition(cell);
+    const known = this.#inboxes[node]!.get(key, duration);
+    if (known >= 0) return known;
+    const after = table.internInbox(agedBy(this.#inboxOf(table, cell), duration));
+    this.#inboxes[node]!.set(key, duration, after);
+    return after;
+  }
+
+  #inboxOf(table: CellTable, cell: number): TimedInbox {
+    const { envelopes, coalitions } = this.#sources;
+    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    return { inbox, envelopes, traitors: coalitions[table.coalition(cell)]! };
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * The actions that change several nodes but run no rule: time passing, drift, and a connection
+ * breaking. They work on state vectors; their gates are applied by the caller.
+ */
+import { kindOf, subjectOf } from "../../semantics/actions.ts";
+import type { Tables } from "./tables.ts";
+
+export const isGlobalStepEnabled = (
+  { instance, cells, time }: Tables,
+  columns: readonly number[],
+  action: number,
+): boolean => {
+  const [kind, subject] = [kindOf(action), subjectOf(action)];
+  if (kind === "elapse") return time.mayElapse(columns, subject);
+  if (kind === "drift") return time.mayDrift(columns, subject);
+  const [one, other] = instance.connections[subject]!.ends;
+  return (
+    !cells[one]!.isBroken(columns[one]!, other) || !cells[other]!.isBroken(columns[other]!, one)
+  );
+};
+
+/** Applies an enabled action to a state vector in place. */
+export const takeGlobalStep = (
+  { instance, cells, time }: Tables,
+  columns: number[],
+  action: number,
+): void => {
+  const [kind, subject] = [kindOf(action), subjectOf(action)];
+  if (kind === "elapse") return time.elapse(columns, subject);
+  if (kind === "drift") return time.drift(columns, subject);
+  const { ends } = instance.connections[subject]!;
+  for (const [at, end] of ends.entries())
+    columns[end] = cells[end]!.disconnected(columns[end]!, instance.nodes[end]!, ends[1 - at]!);
+};

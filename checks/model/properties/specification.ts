@@ -1,0 +1,154 @@
+/**
+ * The abstract model of a refinement, as a transition system on plain values. Its state is that of
+ * its nodes alone, so a model with any other state, such as messages in flight, is refused.
+ */
+import type { Model, Outcome } from "../../../models/language/protocol.ts";
+import { InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
+import { applyRule } from "../apply.ts";
+import { deepFreeze } from "../freeze.ts";
+import { combinations, initialOutcomes, mayStart } from "../initial.ts";
+import { instanceOf, type Instance } from "../instance.ts";
+import { applyJointRule, mayInitiate } from "../joint-rule.ts";
+
+/** A global state of a specification. Its lists have one item for each node. */
+export interface AbstractState {
+  readonly states: readonly object[];
+  /** The canonical bytes of each state, as text. */
+  readonly keys: readonly string[];
+}
+
+/** An enabled timer, request or joint step, and the state that it leads to. */
+export interface AbstractMove {
+  /** The name of the rule, such as `server.Vote`. */
+  readonly rule: string;
+  readonly tag: string;
+  readonly payload: object;
+  /** The indices of the nodes that take the step, the initiator first. */
+  readonly nodes: readonly number[];
+  readonly after: AbstractState;
+}
+
+export const keyOf = ({ keys }: AbstractState): string => keys.join(";");
+
+export class Specification {
+  readonly instance: Instance;
+  readonly #starts: readonly (readonly Outcome<object>[])[];
+
+  /** @throws UsageError if the model has hidden state, or the parameters do not fit it. */
+  constructor(model: Model, parameters: object) {
+    const scenarios = { refined: { parameters } };
+    this.instance = instanceOf({ ...model, properties: {}, scenarios, bugs: {} }, {});
+    const hidden = hiddenStateOf(this.instance);
+    if (hidden !== null)
+      throw new UsageError(
+        `it has ${hidden}; a specification has only requests, timers and joint steps`,
+      );
+    this.#starts = initialOutcomes(this.instance);
+  }
+
+  /** The names of the rules that may take a step. */
+  get rules(): readonly string[] {
+    const { vocabulary, joint = {} } = this.instance.model;
+    const ofRoles = Object.entries(vocabulary.roles).flatMap(([role, { timers, requests }]) =>
+      Object.keys({ ...timers, ...requests }).map((tag) => `${role}.${tag}`),
+    );
+    return [...ofRoles, ...Object.keys(joint).map((tag) => `joint.${tag}`)];
+  }
+
+  /** @throws OutsideSchema with a path that begins with the node. */
+  stateOf(states: readonly unknown[]): AbstractState {
+    return this.#with({ states: [], keys: [] }, [...states.keys()], states);
+  }
+
+  isInitial({ keys }: AbstractState): boolean {
+    const matching = this.#starts.map((outcomes, node) =>
+      outcomes.filter(({ state }) => this.#keyIfValid(node, state) === keys[node]),
+    );
+    return !this.#allowedAmong(matching).next().done;
+  }
+
+  *initialStates(): Generator<AbstractState> {
+    const valid = this.#starts.map((outcomes, node) =>
+      outcomes.filter(({ state }) => this.#keyIfValid(node, state) !== null),
+    );
+    for (const outcomes of this.#allowedAmong(valid))
+      yield this.stateOf(outcomes.map(({ state }) => state));
+  }
+
+  /**
+   * Lists the steps that change a state. One that leaves the schema is omitted, and no error: the
+   * specification's own scenarios may prevent it with a limit.
+   * @throws InvalidModel if a rule misbehaves.
+   */
+  moves(before: AbstractState): readonly AbstractMove[] {
+    const { instance } = this;
+    const { states } = before;
+    const ofNodes = instance.nodes.flatMap(({ index, inputs, context }) =>
+      inputs.flatMap((input) => {
+        const { rule, payload, name } = input;
+        const outcome = applyRule(rule, states[index]!, payload, context, { rule: name });
+        return outcome === null ? [] : [{ step: input, nodes: [index], outcomes: [outcome] }];
+      }),
+    );
+    const joint = instance.joint.flatMap((step) => {
+      const given = step.nodes.map((node) => states[node]!);
+      const outcomes = mayInitiate(instance, step, given[0]!)
+        ? applyJointRule(instance, step, given)
+        : null;
+      return outcomes === null ? [] : [{ step, nodes: step.nodes, outcomes }];
+    });
+    return [...ofNodes, ...joint].flatMap(({ step: { name, tag, payload }, nodes, outcomes }) => {
+      if (outcomes.some(({ sends }) => sends.length > 0))
+        throw new InvalidModel("it sends a message that no role receives", { rule: name });
+      const changed = outcomes.map(({ state }) => state);
+      const after = unlessOutside(() => this.#with(before, nodes, changed));
+      return after === null || keyOf(after) === keyOf(before)
+        ? []
+        : [{ rule: name, tag, payload, nodes, after }];
+    });
+  }
+
+  *#allowedAmong(choices: readonly (readonly Outcome<object>[])[]) {
+    for (const chosen of combinations(choices.map(({ length }) => length))) {
+      const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+      if (mayStart(this.instance, outcomes)) yield outcomes;
+    }
+  }
+
+  #keyIfValid(node: number, state: object): string | null {
+    return unlessOutside(() => this.instance.nodes[node]!.state.encode(state).join());
+  }
+
+  #with(before: AbstractState, nodes: readonly number[], changed: readonly unknown[]) {
+    const [states, keys] = [[...before.states], [...before.keys]];
+    for (const [at, node] of nodes.entries()) {
+      const { id, state: codec } = this.instance.nodes[node]!;
+      try {
+        const bytes = codec.encode(changed[at]);
+        keys[node] = bytes.join();
+        states[node] = deepFreeze(codec.decode(bytes) as object);
+      } catch (error) {
+        if (error instanceof OutsideSchema) error.message = `${id}: ${error.message}`;
+        throw error;
+      }
+    }
+    return { states, keys };
+  }
+}
+
+const hiddenStateOf = ({ inRounds, traitors, time, nodes }: Instance): string | null => {
+  if (inRounds) return "synchronous rounds";
+  if (traitors > 0) return "traitors";
+  if (time !== null) return "countdowns";
+  const [message] = nodes.flatMap(({ receives }) => receives);
+  return message === undefined ? null : `messages, such as ${message.tag}`;
+};
+
+const unlessOutside = <T>(encode: () => T): T | null => {
+  try {
+    return encode();
+  } catch (error) {
+    if (error instanceof OutsideSchema) return null;
+    throw error;
+  }
+};

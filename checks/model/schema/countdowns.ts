@@ -1,0 +1,42 @@
+/** Finds and advances the countdowns in a node's state. */
+import { CountdownId } from "../../../models/language/protocol.ts";
+import { leavesOf, type Leaves } from "./map-leaves.ts";
+import { hasSignatures, partsOf, type Shape } from "./shape.ts";
+
+const isCountdown = (shape: Shape): boolean => shape.kind === "int" && shape.countdown === true;
+
+const COUNTDOWNS: Leaves<number> = leavesOf(isCountdown, (value) => typeof value === "number");
+
+export const holdsCountdown: Leaves<number>["occurIn"] = COUNTDOWNS.occurIn;
+
+/** Whether a schema's syntax tree has a countdown. Unlike a shape, it needs no parameters. */
+export const declaresCountdown = (ast: unknown): boolean =>
+  typeof ast === "object" &&
+  ast !== null &&
+  (CountdownId in ast || Object.values(ast).some(declaresCountdown));
+
+/** The largest value of any countdown in a schema; 0 if it has none. */
+export const longestCountdown = (shape: Shape): number =>
+  shape.kind === "int" && isCountdown(shape)
+    ? shape.max
+    : Math.max(0, ...partsOf(shape).map(longestCountdown));
+
+/** Whether a countdown is signed or is a map's key: running down would forge or merge values. */
+export const holdsFixedCountdown = (shape: Shape): boolean =>
+  (hasSignatures(shape) && holdsCountdown(shape)) ||
+  (shape.kind === "map" && holdsCountdown(shape.key)) ||
+  partsOf(shape).some(holdsFixedCountdown);
+
+/** The countdowns in a state that have not reached 0. */
+export const runningIn = (shape: Shape, state: object): readonly number[] => {
+  const running: number[] = [];
+  COUNTDOWNS.mapperOf(shape)(state, (left) => {
+    if (left > 0) running.push(left);
+    return left;
+  });
+  return running;
+};
+
+/** A state after some time has passed. */
+export const runDown = (shape: Shape, state: object, duration: number): object =>
+  COUNTDOWNS.mapperOf(shape)(state, (left) => Math.max(0, left - duration)) as object;

@@ -1,0 +1,77 @@
+/** Turns a node's state into the labelled marks that the stage draws, in words instead of JSON. */
+import { isRecord } from "../../../base/records.ts";
+import { quote } from "../../../model/schema/print.ts";
+import { isList } from "../../../model/schema/truncate.ts";
+import type { ArrayKinds, Json } from "../../../results/trace.ts";
+
+export type Mark = { readonly label: string } & (
+  | { readonly kind: "word"; readonly text: string }
+  | { readonly kind: "countdown"; readonly left: number; readonly max: number }
+  /** The members of a set, or the pairs of a map. */
+  | { readonly kind: "set"; readonly items: readonly string[] }
+  /** A list, of which the first `committed` items are committed; null if the state does not say. */
+  | { readonly kind: "log"; readonly items: readonly string[]; readonly committed: number | null }
+);
+
+/** What a schema says about a state that its JSON does not. */
+export interface FieldKinds {
+  readonly arrays: ArrayKinds;
+  /** The maximum of each field that is a countdown. */
+  readonly countdowns?: Readonly<Record<string, number>>;
+}
+
+/** Stands for null, and for an empty collection. */
+export const NOTHING = "–";
+
+/** The customary names of a replicated log, and of its commit index. */
+export const LOG = /^(?:log|history)$/;
+const COMMIT_INDEX = /^commit(?:ted|Index)?$/;
+
+export const marksOf = (state: Json, { arrays, countdowns = {} }: FieldKinds): readonly Mark[] => {
+  if (state === null) return [];
+  const fields = Object.entries(isRecord(state) ? state : { state });
+  const commit = fields.find(([name]) => COMMIT_INDEX.test(name))?.[1];
+  return fields.map(([name, value]): Mark => {
+    const label = wordsOf(name);
+    if (typeof value === "number" && Object.hasOwn(countdowns, name))
+      return { label, kind: "countdown", left: value, max: countdowns[name]! };
+    if (!isList(value)) return { label, kind: "word", text: wordsOf(value) };
+    if (arrays[name] === "map") return { label, kind: "set", items: value.map(pairText) };
+    const items = value.map(itemText);
+    if (arrays[name] !== "list") return { label, kind: "set", items };
+    const committed = LOG.test(name) && typeof commit === "number" ? commit : null;
+    return { label, kind: "log", items, committed };
+  });
+};
+
+/** A value without brackets or quotes: `term 2, entries 1 2`. Invisible characters are escaped. */
+export const wordsOf = (value: Json): string => {
+  if (value === null) return NOTHING;
+  if (typeof value === "string") return quote(value).slice(1, -1).replaceAll('\\"', '"');
+  if (typeof value === "boolean") return value ? "yes" : "no";
+  if (typeof value === "number") return String(value);
+  if (!isList(value)) return fieldTexts(value).join(", ") || NOTHING;
+  return value.map(itemText).join(value.some(isCompound) ? ", " : " ") || NOTHING;
+};
+
+/** The fields of a record that are not empty, each with its name: `term 2`. */
+export const fieldTexts = (value: Json): readonly string[] =>
+  isRecord(value)
+    ? Object.entries(value).flatMap(([name, field]) => {
+        const text = wordsOf(field);
+        return text === NOTHING ? [] : [`${wordsOf(name)} ${text}`];
+      })
+    : [wordsOf(value)].filter((text) => text !== NOTHING);
+
+const isCompound = (value: Json): boolean => typeof value === "object" && value !== null;
+
+/** An item has little room, so a record shows only its values; its term first, if it has one. */
+const itemText = (item: Json): string => {
+  if (!isRecord(item)) return wordsOf(item);
+  const { term = null, ...others } = item;
+  const texts = [term, ...Object.values(others)].map(itemText);
+  return texts.filter((text) => text !== NOTHING).join("·") || NOTHING;
+};
+
+const pairText = (pair: Json): string =>
+  isList(pair) ? pair.map(itemText).join("→") : itemText(pair);

@@ -1,0 +1,77 @@
+/** Explains a model's violation of linearizability or of a session guarantee. */
+import type { Operation } from "../../histories/linearizability/history.ts";
+import { print } from "../../model/schema/print.ts";
+import type { ClientEvent, Counterexample } from "../../results/trace.ts";
+import { timeAxisText } from "../histories/time-axis-text.ts";
+import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
+import { wrapped } from "../text/terminal.ts";
+import { callsOf, type TracedCall } from "./client-calls.ts";
+import { eventText, isNamed } from "./client-text.ts";
+
+/** The event that violates the guarantee, and the calls up to it; null if the property is another. */
+export const clientConflictOf = ({
+  steps,
+  why,
+}: Counterexample): { readonly sentence: string; readonly axis: TimeAxis } | null => {
+  if (!why?.seen.some(({ node }) => node === null)) return null;
+  const calls = callsOf(steps);
+  const culprit = calls.find(({ to, last }) => to === steps.length && last.expected !== undefined);
+  if (culprit === undefined) return null;
+  const isInSession = ({ last }: TracedCall): boolean => last.version !== undefined;
+  const shown = calls.filter(
+    (call) =>
+      call.start <= culprit.end! &&
+      (isInSession(culprit)
+        ? isInSession(call) && call.client === culprit.client
+        : !isInSession(call)),
+  );
+  return { sentence: `${reasonText(culprit)}:`, axis: axisOf(shown) };
+};
+
+export const clientConflictText = (trace: Counterexample, width: number): readonly string[] => {
+  const conflict = clientConflictOf(trace);
+  if (conflict === null) return [];
+  const lanes = timeAxisText(conflict.axis, width - 4).map((line) => `    ${line}`.trimEnd());
+  return [wrapped("  ", conflict.sentence, 4, width), ...lanes];
+};
+
+const reasonText = ({ to, last }: TracedCall): string => {
+  const { event, call, expected = null } = last;
+  const what = `${eventText(last)} in step ${to}`;
+  if (!Array.isArray(expected))
+    return `the session allows no version below ${print(expected)}, but ${what}`;
+  const unexplained = `no order of the calls explains that ${what}`;
+  if (event === "fail") return `${unexplained}; an earlier answer depends on its effect`;
+  if (expected.length > 0)
+    return `${unexplained}; it could return ${expected.map(print).join(" or ")}`;
+  return `${unexplained}; ${call === undefined ? "no call is pending" : "it would still block"}`;
+};
+
+const REMARKS: Partial<Record<ClientEvent["event"], string>> = {
+  fail: " (failed)",
+  "give-up": " (given up)",
+};
+
+const axisOf = (calls: readonly TracedCall[]): TimeAxis => {
+  const axis = timeAxisOf(calls.map(operationOf));
+  const remarked = axis.calls.map((placed) => ({
+    ...placed,
+    text: placed.text + (REMARKS[calls[placed.line]!.last.event] ?? ""),
+  }));
+  return { ...axis, calls: remarked };
+};
+
+/** Its `line` is the index of the call. Positions are doubled, as a call may have a single event. */
+const operationOf = ({ client, start, end, last }: TracedCall, line: number): Operation => {
+  const { event, version, answer } = last;
+  const call = last.call ?? { do: event, ...(version !== undefined && { version }) };
+  return {
+    client,
+    key: null,
+    call: isNamed(call) ? call : { do: "call", call },
+    answer,
+    start: 2 * start,
+    end: end === null || event === "abandon" ? null : 2 * end + 1,
+    line,
+  };
+};

@@ -1,0 +1,239 @@
+/**
+ * Files for a role of a model: system calls as pure functions of a node's state.
+ *
+ * The timer `WriteBack` makes one unsynced change durable, and a power loss discards the rest. So
+ * the search tries every subset of the changes that `disk.ts` allows.
+ */
+import { Schema as S } from "@effect/schema";
+import { expectSchema, expectThat } from "./arguments.ts";
+import {
+  applied,
+  areOrdered,
+  collected,
+  type Disk,
+  type DiskChange,
+  namedIn,
+  pathsOf,
+  type Stored,
+  synced,
+  type WithDisk,
+} from "./disk.ts";
+import type { Outcome, Role } from "./protocol-types.ts";
+
+/** `data` for `data/log`, and `.` for `log`. */
+type DirectoryOf<Path extends string> = Path extends `${infer Top}/${infer Rest}`
+  ? Rest extends `${string}/${string}`
+    ? `${Top}/${DirectoryOf<Rest>}`
+    : Top
+  : ".";
+
+const directoryOf = (path: string): string => /^(.*)\//.exec(path)?.[1] ?? ".";
+
+type StructRole = Role & { readonly state: { readonly fields: S.Struct.Fields } };
+type Part<R, K extends string, Else> = R extends { readonly [_ in K]: infer T } ? T : Else;
+type DiskFields<Path, Block> = {
+  readonly [F in keyof WithDisk<Path, Block>]: S.Schema<WithDisk<Path, Block>[F]>;
+};
+type WriteBack = { readonly change: number; readonly torn: boolean };
+
+type RoleWithDisk<R extends StructRole, Path, Block> = Omit<
+  R,
+  "state" | "durable" | "unsynced" | "timers"
+> & {
+  readonly state: S.Struct<R["state"]["fields"] & DiskFields<Path, Block>>;
+  readonly durable: readonly (
+    | (R extends { readonly durable: readonly (infer Field)[] } ? Field : never)
+    | keyof WithDisk<Path, Block>
+  )[];
+  readonly unsynced: Part<R, "unsynced", unknown> & { readonly dirty: "clean" };
+  readonly timers: Part<R, "timers", unknown> & {
+    readonly WriteBack: { readonly [F in keyof WriteBack]: S.Schema<WriteBack[F]> };
+  };
+};
+
+type SystemCall<Path, Block, Arguments extends readonly unknown[]> = <
+  N extends WithDisk<Path, Block>,
+>(
+  node: N,
+  ...given: Arguments
+) => N;
+
+/**
+ * A call other than `read` and `create` on a file that does not exist makes the model invalid, and
+ * so does syncing a change in the step that made it.
+ */
+export interface FileSystem<Path extends string, Block> {
+  /** Adds a disk to a role: durable fields of its state, and the timer `WriteBack`. */
+  readonly role: <const R extends StructRole>(role: R) => RoleWithDisk<R, Path, Block>;
+  /** The rule of the timer `WriteBack`. */
+  readonly writeBack: <N extends WithDisk<Path, Block>>(
+    node: N,
+    event: WriteBack,
+  ) => Outcome<N> | null;
+  /** The fields of an initial state, with these files already durable. */
+  readonly initial: (files?: { readonly [P in Path]?: readonly Block[] }) => WithDisk<Path, Block>;
+  /** The blocks of a file, unsynced ones included; null if it does not exist. */
+  readonly read: (node: WithDisk<Path, Block>, path: Path) => readonly Stored<Block>[] | null;
+  /** Creates an empty file, or truncates the existing one. */
+  readonly create: SystemCall<Path, Block, [path: Path]>;
+  /** Appends a block to a file. */
+  readonly write: SystemCall<Path, Block, [path: Path, block: Block]>;
+  /** Renames a file atomically, and replaces the file `to` if there is one. */
+  readonly rename: SystemCall<Path, Block, [path: Path, to: Path]>;
+  readonly unlink: SystemCall<Path, Block, [path: Path]>;
+  /** Makes the contents of a file durable, but not its name. */
+  readonly fsync: SystemCall<Path, Block, [path: Path]>;
+  /** Makes the names in a directory durable, but not the contents of its files. */
+  readonly fsyncDirectory: SystemCall<Path, Block, [directory: DirectoryOf<Path>]>;
+}
+
+/**
+ * A file system whose files are lists of blocks. Its directories always exist.
+ *
+ * @param paths all names that a file may have, such as `data/log`.
+ * @param most how many changes may be unsynced at once; more make the model invalid.
+ */
+export const fileSystem = <const Path extends string, Block, I>(
+  paths: readonly [Path, ...Path[]],
+  block: S.Schema<Block, I>,
+  most = 8,
+): FileSystem<Path, Block> => {
+  const usage = 'fileSystem(["data/log"], int(0, 3))';
+  const areNames = Array.isArray(paths) && paths.every((path) => typeof path === "string");
+  expectThat(areNames && paths.length > 0, `expected a list of paths: write ${usage}`);
+  expectSchema(block, usage);
+  expectThat(Number.isInteger(most) && most > 0, "expected a positive number of unsynced changes");
+  type Node = WithDisk<Path, Block>;
+
+  const expectAmong = (known: readonly string[], what: string, name: string): void =>
+    expectThat(known.includes(name), `unknown ${what} ${name}; known: ${known.join(", ")}`);
+  const cached = ({ disk, dirty }: Node): Disk<Path, Block> => dirty.reduce(applied, disk);
+  const lookUp = (node: Node, path: Path): number | undefined => {
+    expectAmong(paths, "path", path);
+    return cached(node).names.get(path);
+  };
+  const open = (node: Node, path: Path): number => {
+    const inode = lookUp(node, path);
+    expectThat(inode !== undefined, `the file ${path} does not exist`);
+    return inode;
+  };
+  const blocksOf = (node: Node, inode: number) => cached(node).inodes.get(inode) ?? [];
+  const changed = <N extends Node>(node: N, change: DiskChange<Path, Block>): N => {
+    const limit = `more than ${most} changes are unsynced: raise the third argument of fileSystem`;
+    expectThat(node.dirty.length < most, limit);
+    return { ...node, dirty: [...node.dirty, change] };
+  };
+
+  return {
+    role: (role) => withDisk(role, fieldsOf(paths, S.typeSchema(block)), most) as never,
+    writeBack,
+    initial: (files = {}) => {
+      const entries = Object.entries(files) as [Path, readonly Block[]][];
+      for (const [path] of entries) expectAmong(paths, "path", path);
+      const names = new Map(entries.map(([path], inode) => [path, inode]));
+      const inodes = new Map(
+        entries.flatMap(([, blocks], inode) => (blocks.length === 0 ? [] : [[inode, blocks]])),
+      );
+      return { disk: { names, inodes }, dirty: [], clean: [] };
+    },
+    read: (node, path) => {
+      const inode = lookUp(node, path);
+      return inode === undefined ? null : blocksOf(node, inode);
+    },
+    create: (node, path) => {
+      const old = lookUp(node, path);
+      if (old !== undefined)
+        return blocksOf(node, old).length === 0
+          ? node
+          : changed(node, { do: "truncate", inode: old });
+      const named = namedIn(node);
+      let inode = 0;
+      while (named.has(inode)) inode++;
+      // A power loss may have left blocks in an inode without a name.
+      return changed(collected(node), { do: "create", path, inode });
+    },
+    write: (node, path, block) => {
+      const inode = open(node, path);
+      return changed(node, { do: "write", inode, at: blocksOf(node, inode).length, block });
+    },
+    rename: (node, path, to) => {
+      expectAmong(paths, "path", to);
+      const inode = open(node, path);
+      return path === to ? node : changed(node, { do: "rename", path, to, inode });
+    },
+    unlink: (node, path) => changed(node, { do: "unlink", path, inode: open(node, path) }),
+    fsync: (node, path) => {
+      const inode = open(node, path);
+      return fsynced(node, (change) => change.inode === inode && !("path" in change));
+    },
+    fsyncDirectory: (node, directory) => {
+      expectAmong([...new Set(paths.map(directoryOf))], "directory", directory);
+      return fsynced(node, (change: DiskChange<Path, Block>) =>
+        pathsOf(change).some((path) => directoryOf(path) === directory),
+      );
+    },
+  };
+};
+
+/**
+ * Refuses to sync a change in the step that made it, as no power loss could fall in between. The
+ * checker freezes the state that it gives to a rule, so the changes of this step are the unfrozen ones.
+ */
+const fsynced: typeof synced = (node, isChosen) => {
+  const next = synced(node, isChosen);
+  const isInRule = Object.isFrozen(node.clean);
+  expectThat(
+    !isInRule || node.dirty.every((one) => Object.isFrozen(one) || next.dirty.includes(one)),
+    "a change is synced in the step that made it, which hides a power loss in between: sync it in a later step",
+  );
+  return next;
+};
+
+/** One change reaches the disk, unless it must wait for another. A torn write stays unsynced. */
+const writeBack = <N extends WithDisk<unknown, unknown>>(
+  node: N,
+  { change: chosen, torn }: WriteBack,
+): Outcome<N> | null => {
+  const change = node.dirty[chosen];
+  if (change === undefined || node.dirty.slice(0, chosen).some((one) => areOrdered(one, change)))
+    return null;
+  if (!torn) return { state: synced(node, (_, at) => at === chosen), sends: [] };
+  if (change.do !== "write" || node.disk.inodes.get(change.inode)?.[change.at] === "torn")
+    return null;
+  return { state: { ...node, disk: applied(node.disk, { ...change, block: "torn" }) }, sends: [] };
+};
+
+const fieldsOf = <Block>(paths: readonly [string, ...string[]], block: S.Schema<Block>) => {
+  const [path, inode] = [S.Literal(...paths), S.Int];
+  const blocks = S.Array(S.Union(block, S.Literal("torn")));
+  const Change = S.Union(
+    S.Struct({ do: S.Literal("create", "unlink"), path, inode }),
+    S.Struct({ do: S.Literal("rename"), path, to: path, inode }),
+    S.Struct({ do: S.Literal("truncate"), inode }),
+    S.Struct({ do: S.Literal("write"), inode, at: S.Int, block }),
+  );
+  return {
+    disk: S.Struct({
+      names: S.ReadonlyMap({ key: path, value: inode }),
+      inodes: S.ReadonlyMap({ key: inode, value: blocks }),
+    }),
+    dirty: S.Array(Change),
+    clean: S.Tuple(),
+  };
+};
+
+const withDisk = (role: StructRole, fields: S.Struct.Fields, most: number): Role => {
+  const own = role.state?.fields;
+  expectThat(own !== undefined, "a role with files needs a state that is an S.Struct");
+  const added = Object.keys(fields);
+  const taken = added.find((name) => name in own) ?? (role.timers?.["WriteBack"] && "WriteBack");
+  expectThat(taken === undefined, `the name ${taken} is reserved in a role with files`);
+  const change = S.Literal(...(Array.from({ length: most }, (_, at) => at) as [number]));
+  return {
+    ...role,
+    state: S.Struct({ ...own, ...fields }) as S.Schema.Any as S.Schema.AnyNoContext,
+    durable: [...(role.durable ?? []), ...added],
+    unsynced: { ...role.unsynced, dirty: "clean" },
+    timers: { ...role.timers, WriteBack: { change, torn: S.Boolean } },
+  };
+};

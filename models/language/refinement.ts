@@ -1,0 +1,42 @@
+/** Refinement: a property which says that one model implements another, more abstract one. */
+import { expectThat } from "./arguments.ts";
+import type { Model, Observation, Property, Seen, Setting } from "./protocol-types.ts";
+
+/** The types of a specification that a refinement mapping must agree with. */
+interface Abstract {
+  readonly states: object;
+  readonly parameters: unknown;
+}
+
+/** A conditional type, so that the compiler resolves it in time to type the returned literals. */
+type Mapping<A, O> = A extends Abstract
+  ? (
+      seen: Seen<O>,
+      abstract: Setting<Extract<keyof A["states"], string>, A["parameters"]>,
+    ) => A["states"]
+  : never;
+
+/**
+ * Safety refinement under a refinement mapping (Abadi & Lamport): every initial state maps to an
+ * initial state of `specification`, and every step to one of its steps, or to stuttering.
+ *
+ * @param specification a model without messages. Its scenarios, bugs and properties are not used.
+ * @param mapping gives the states of the specification's nodes, as a list for each role.
+ * @param parameters computes the specification's parameters from those of the model. Any other has
+ * the value of the model's parameter of the same name, or else its default.
+ */
+export const refines = <A extends Abstract, O extends Observation>(
+  specification: Model<unknown, A>,
+  observation: O,
+  mapping: Mapping<A, O>,
+  parameters?: (own: never) => Partial<A["parameters"]>,
+): Property => ({
+  kind: "refines",
+  specification,
+  observation,
+  mapping,
+  ...(parameters !== undefined && { parameters }),
+  holds: () => {
+    expectThat(false, "a refinement depends on parameters, so only a check can evaluate it");
+  },
+});

@@ -1,0 +1,75 @@
+/** The logs of all nodes as rows of boxes, aligned by index, as in the figures of the Raft paper. */
+import type { Size } from "./boxes.ts";
+import { hueOf } from "./card.tsx";
+import type { Cast, Moment } from "./moment.ts";
+import { termHue, type Names } from "./names.ts";
+
+interface Props {
+  readonly logs: NonNullable<Cast["logs"]>;
+  readonly moment: Moment;
+  readonly room: Size;
+  readonly names: Names;
+}
+
+/** In pixels: the least size of a box, and what the names, the indexes and the key take. */
+const [BOX, NAME, TRIM] = [28, 76, 52];
+
+export const leastHeightOf = ({ nodes }: Props["logs"]): number => TRIM + BOX * nodes.length;
+
+export const Logs = ({ logs: { label, nodes, length }, moment, room, names }: Props) => {
+  const rows = nodes.map((id) => {
+    const node = moment.nodes.get(id)!;
+    const mark = node.marks.find((one) => one.label === label);
+    return { id, node, ...(mark?.kind === "log" ? mark : { items: [], committed: null }) };
+  });
+  const columns = Math.max(3, Math.min(length, Math.floor((room.width - NAME) / (BOX + 6))));
+  const height = Math.max(BOX, Math.min(76, (room.height - TRIM) / rows.length));
+  const width = Math.min(Math.max(height, 52), (room.width - NAME) / columns);
+  // Long logs show their ends.
+  const skipped = Math.max(0, ...rows.map(({ items }) => items.length - columns));
+  const indexes = Array.from({ length: columns }, (_, at) => skipped + at);
+  return (
+    <table
+      class="logs"
+      style={{ "--across": `${Math.floor(width)}px`, "--down": `${Math.floor(height)}px` }}
+    >
+      {rows.every(({ committed }) => committed === null) ? null : (
+        <caption>
+          <i class="entry is-committed" /> committed <i class="entry is-open" /> not committed
+        </caption>
+      )}
+      <thead>
+        <tr>
+          <th scope="col">{skipped > 0 ? `${label} …` : label}</th>
+          {indexes.map((at) => (
+            <th scope="col">{at + 1}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(({ id, node, items, committed }) => (
+          <tr key={id} class={node.changed.has(label) ? "is-changed" : undefined}>
+            <th scope="row" title={`${id}: ${items.length} entries`}>
+              <span class={`chip ${hueOf(node, names)}`}>{names.short(id)}</span>
+            </th>
+            {indexes.map((at) => {
+              const item = items[at];
+              if (item === undefined) return <td />;
+              const state = committed === null ? "" : at < committed ? "is-committed" : "is-open";
+              return (
+                <td>
+                  <span
+                    class={`entry ${state} ${termHue(item) || names.hue(item)} ${item.length > 2 ? "is-long" : ""}`}
+                    title={state === "is-committed" ? `${item}, committed` : item}
+                  >
+                    {names.short(item)}
+                  </span>
+                </td>
+              );
+            })}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+};

@@ -1,0 +1,58 @@
+/** Random runs of a timed model: what they find, how they shrink, and how they are explained. */
+import * as fc from "fast-check";
+import { expect, it } from "vitest";
+import { check, scheduleArbitrary, simulate } from "../../../checks/index.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
+import { circumstancesOf } from "../../../checks/semantics/explanation/circumstances.ts";
+import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
+import { isSameWorld } from "../../../checks/semantics/interpreter/world.ts";
+import { endOf } from "../../../checks/semantics/traces/replay.ts";
+import lease from "../../reports/lease.ts";
+
+const properties = ["exclusive"];
+
+it.each([
+  ["paused", false],
+  ["paused", true],
+  ["drifting", false],
+  ["drifting", true],
+])("finds and shrinks the bug of a long lease: %s, guided %s", async (scenario, guided) => {
+  const shortest = (await check(lease, { scenario, properties })).counterexample!.length;
+  for (const seed of [1, 2]) {
+    const options = { scenario, properties, parameters: { ttl: 40 }, guided, seed };
+    const { counterexample } = await simulate(lease, options);
+    expect(counterexample!.length).toBeLessThanOrEqual(shortest + 2);
+  }
+});
+
+it("shrinks a schedule to one elapse that is long enough", () => {
+  const schedules = scheduleArbitrary(lease, { scenario: "broken", parameters: { ttl: 20 } });
+  const isBrief = fc.property(
+    schedules,
+    ({ trace }) => trace.steps.reduce((sum, { duration = 0 }) => sum + duration, 0) < 15,
+  );
+  const [schedule] = fc.check(isBrief, { seed: 1 }).counterexample!;
+  expect(fc.stringify(schedule)).toMatch(/: client\d request Want; elapse 20$/);
+});
+
+it("reaches the same state in any order of steps that respects their causes", () => {
+  const choice = { scenario: "everything" };
+  const instance = instanceOf(lease, choice);
+  const interpreter = new Interpreter(instance, false);
+  const commutes = fc.property(scheduleArbitrary(lease, { ...choice, steps: 25 }), ({ trace }) => {
+    const predecessors = predecessorsOf(trace, circumstancesOf(instance, trace.steps));
+    // Of the steps whose causes have been taken, always take the latest.
+    const order = new Set<number>();
+    while (order.size < trace.length)
+      order.add(
+        predecessors.findLastIndex(
+          (causes, at) => !order.has(at) && causes.every((step) => order.has(step - 1)),
+        ),
+      );
+    const steps = [...order].map((at) => trace.steps[at]!);
+    const [one, other] = [endOf(interpreter, trace), endOf(interpreter, { ...trace, steps })];
+    expect(isSameWorld(instance, one.world, other.world)).toBe(true);
+  });
+  fc.assert(commutes, { seed: 1, numRuns: 100 });
+});

@@ -1,0 +1,63 @@
+/** Stops checks at random points, resumes them, and compares their whole reports. */
+import { describe, expect, it } from "vitest";
+import { checksOfModel } from "../../../checks/analyses/suite/model-checks.ts";
+import { check } from "../../../checks/index.ts";
+import { catalogue } from "../../../models/index.ts";
+import { prngOf } from "../../fuzz/prng.ts";
+import twoPhase from "../../reference/two-phase.ts";
+import { sized } from "../../support/tiers.ts";
+import { GENERATORS } from "./generators.ts";
+import { expectSameWhenResumed, withScenario } from "./resumed.ts";
+
+describe("a resumed check has the report of an uninterrupted one", () => {
+  it.each(Object.entries(GENERATORS))("on random models with %s", async (_, draw) => {
+    const wanted = sized(5, 600);
+    let resumes = 0;
+    for (let run = 1; resumes < wanted && run <= 20 * wanted; run++) {
+      const prng = prngOf(5, run);
+      const [model, options] = [draw(prng), { maxStates: 400, goOn: prng.chance(0.5), samples: 1 }];
+      const found = await expectSameWhenResumed(model, options, prng).catch((error: unknown) => {
+        if (/symmetric: /.test(String(error))) return { resumes: 0 };
+        throw new Error(`in run ${run}`, { cause: error });
+      });
+      resumes += found.resumes;
+    }
+    expect(resumes).toBeGreaterThanOrEqual(wanted);
+  });
+
+  const models = catalogue.filter((_, at) => sized(at % 6 === 0, true));
+  const checks = models.flatMap((model) => {
+    const some = checksOfModel(model, false).filter(({ scenario = "" }) => {
+      const expected: { verdict?: string; states?: number } =
+        model.scenarios[scenario]?.expect ?? {};
+      return sized((expected.states ?? Infinity) <= 500, true);
+    });
+    return some.slice(0, sized(1, Infinity)).map((options) => ({ model, options }));
+  });
+
+  it.each(checks)("on $model.name $options", async ({ model, options }) => {
+    await expectSameWhenResumed(model, { ...options, samples: 1 }, prngOf(1, model.name.length));
+  });
+
+  it("if its symmetry group is so large that the work on orbits is limited", async () => {
+    const model = withScenario(twoPhase, { symmetric: true });
+    // With 12, the orbits take more than half of the limit, so none may be charged twice.
+    const parameters = { rms: sized(7, 12) };
+    const { whole } = await expectSameWhenResumed(model, { parameters }, prngOf(1, 1));
+    expect(whole.assumptions).toBeUndefined();
+  });
+
+  it("if it continues a trace", async () => {
+    const { counterexample } = await check(twoPhase, { seek: "commits" });
+    const steps = counterexample!.steps.slice(0, 2);
+    const from = { counterexample: { ...counterexample!, steps } };
+    const { resumes } = await expectSameWhenResumed(twoPhase, { from }, prngOf(1, 1));
+    expect(resumes).toBeGreaterThan(0);
+  });
+
+  it("if several threads expand its states", async () => {
+    const options = { scenario: "rms-7", workers: 2 };
+    const { resumes } = await expectSameWhenResumed(twoPhase, options, prngOf(1, 2));
+    expect(resumes).toBeGreaterThan(0);
+  });
+});

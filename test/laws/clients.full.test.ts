@@ -1,0 +1,4 @@
+import { OF_CLIENTS } from "./of-clients.ts";
+import { testLaws } from "./test-laws.ts";
+
+testLaws(OF_CLIENTS);

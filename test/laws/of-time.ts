@@ -1,0 +1,268 @@
+/** Metamorphic laws of time and of connections that break. */
+import { strict as assert } from "node:assert";
+import { type CheckReport, replay, simulate } from "../../checks/index.ts";
+import { become, type Model, type Recorder } from "../../models/language/protocol.ts";
+import { compareLiveness } from "../fuzz/liveness/compare.ts";
+import { nodesOf, SCENARIO } from "../fuzz/names.ts";
+import { withObsolete } from "../fuzz/obsolete.ts";
+import type { Recipe } from "../fuzz/recipe.ts";
+import { explore } from "../fuzz/reference.ts";
+import { systemOf } from "../fuzz/semantics.ts";
+import { law } from "./law.ts";
+import {
+  checked,
+  expectSame,
+  expectStillViolated,
+  MAX_STATES,
+  reference as referenceWith,
+  statusesOf,
+} from "./outcome.ts";
+import { randomTimedSpec, timedModelOf, type TimedSpec } from "./timed-models.ts";
+
+/** The baseline is small, since a related model often has several times as many states. */
+const reference = (model: Model) => referenceWith(model, { maxStates: MAX_STATES / 3 });
+
+const VERDICTS = ["violated", "holds-within-bounds"];
+const isTimed = ({ time }: Recipe): boolean => time !== undefined;
+/** Whether the search may skip instants: no traitor can act in them, nor a joint step. */
+const mayJump = (recipe: Recipe): boolean =>
+  isTimed(recipe) && recipe.traitors + recipe.joint.length === 0 && !recipe.lossy;
+
+const unitSteps = law({
+  name: "unit-steps",
+  statement: "time that jumps gives the verdicts of time that passes one unit at a time",
+  draw: (prng) => ({ ...randomTimedSpec(prng, mayJump), goals: [] }),
+  test: async (spec) => {
+    const model = timedModelOf(spec);
+    const jumping = await reference(model);
+    if (jumping === null) return null;
+    const { properties, scenarios } = model;
+    const scenario = scenarios[SCENARIO]!;
+    const observed = [...Object.values(properties), ...(scenario.within ? [scenario.within] : [])];
+    const system = systemOf(model, scenario, observed);
+    const plain = explore(system, properties, scenario, { cap: 4 * MAX_STATES, goOn: true });
+    if (plain === null) return null;
+    assert.deepEqual(
+      statusesOf(jumping),
+      Object.entries(plain.properties).map(([name, status]) => `${name} ${status.split(" ")[0]}`),
+    );
+    const fired = jumping.rules.filter((one) => one.fired).map(({ rule }) => rule);
+    assert.deepEqual(fired.toSorted(), plain.fired);
+    assert.ok(jumping.states <= plain.states);
+    return [plain.verdict, ...(jumping.states < plain.states ? ["skips"] : [])];
+  },
+  covers: [...VERDICTS, "skips"],
+  quickModels: 12,
+});
+
+const fairTime = law({
+  name: "fair-time",
+  statement: "liveness with time that jumps is that of a brute-force check in single units",
+  draw: (prng) => ({ ...randomTimedSpec(prng), properties: [], outOfReach: [] }),
+  test: async (spec) => {
+    const compared = await compareLiveness(timedModelOf(spec), checked);
+    assert.deepEqual(compared?.differences ?? [], []);
+    return compared && compared.verdicts.map((verdict) => verdict.replace(/^\w+ /, ""));
+  },
+  covers: ["violated", "holds"],
+  quickModels: 12,
+});
+
+const summaryOf = (report: CheckReport) => {
+  const { verdict, states, generated, depth, counterexample } = report;
+  return [verdict, states, generated, depth, counterexample?.length, statusesOf(report)];
+};
+
+const scaling = law({
+  name: "scaling",
+  statement: "scaling all durations and the resolution changes nothing",
+  draw: (prng) => ({ spec: randomTimedSpec(prng, isTimed), factor: prng.pick([2, 3, 7]) }),
+  test: async ({ spec, factor }) => {
+    // A goal may compare a countdown with a constant, which is not scaled.
+    if (JSON.stringify(spec.goals).includes('"view":"left"')) return null;
+    const plain = await reference(timedModelOf(spec));
+    if (plain === null) return null;
+    const time = { ...spec.time!, unit: spec.time!.unit * factor };
+    assert.deepEqual(summaryOf(await checked(timedModelOf({ ...spec, time }))), summaryOf(plain));
+    return [plain.verdict];
+  },
+  covers: VERDICTS,
+  quickModels: 6,
+});
+
+/** Gives every role a request that is always enabled, and changes nothing. */
+const withIdling = (model: Model): Model => {
+  const each = <T>(table: Readonly<Record<string, T>>, map: (one: T) => T): Record<string, T> =>
+    Object.fromEntries(Object.entries(table).map(([role, one]) => [role, map(one)]));
+  const { vocabulary, rules, history } = model;
+  const roles = each(vocabulary.roles, (it) => ({ ...it, requests: { ...it.requests, Idle: {} } }));
+  const skipping =
+    (record: Recorder): Recorder =>
+    (before, event, step) =>
+      step.tag === "Idle" ? before : record(before, event, step);
+  const record = each(history?.record ?? {}, (it) =>
+    typeof it === "function" ? skipping(it) : it,
+  );
+  return {
+    ...model,
+    vocabulary: { ...vocabulary, roles },
+    rules: each(rules, (table) => ({ ...table, Idle: (node) => become(node) })),
+    ...(history && { history: { ...history, record } }),
+  };
+};
+
+const idling = law({
+  name: "idling",
+  statement: "a request that changes nothing, but keeps every instant, changes no verdict",
+  draw: (prng) => {
+    // Such a request is a step in which a node can crash, and it ends a deadlock.
+    const spec = randomTimedSpec(prng, (it) => mayJump(it) && !("crashMidStep" in it.faults));
+    return { ...spec, properties: spec.properties.filter(({ kind }) => kind !== "noDeadlock") };
+  },
+  test: async (spec) => {
+    const model = timedModelOf(spec);
+    const skipping = await reference(model);
+    const idle = skipping && (await referenceWith(withIdling(model)));
+    if (skipping === null || idle === null) return null;
+    return [...expectSame(idle, skipping), ...(idle.states > skipping.states ? ["skips"] : [])];
+  },
+  covers: [...VERDICTS, "skips"],
+  quickModels: 12,
+});
+
+/** Asserts that every violation and every witness is still found, and returns their kinds. */
+const expectIncluded = async (fewer: TimedSpec, more: TimedSpec) => {
+  const before = await reference(timedModelOf(fewer));
+  if (!before?.properties.some(({ status }) => ["violated", "met"].includes(status))) return null;
+  const after = await checked(timedModelOf(more));
+  assert.equal(after.problem, null);
+  for (const [at, { name, status }] of before.properties.entries())
+    if (status === "met") assert.notEqual(after.properties[at]!.status, "not-met", name);
+  return expectStillViolated(before, after);
+};
+
+const hasDelay = ({ time }: Recipe): boolean => Boolean(time?.delay);
+const hasCountdown = ({ roles }: Recipe): boolean =>
+  roles.some(({ memory }) => memory.includes("left"));
+
+const withMore =
+  (fault: "drift" | "pause" | "disconnect") =>
+  (spec: TimedSpec): TimedSpec => {
+    const budget = spec.faults[fault] ?? 0;
+    const total = typeof budget === "object" ? Object.keys(budget).length : Number(budget);
+    return { ...spec, faults: { ...spec.faults, [fault]: total + 1 } };
+  };
+
+/** Changes that only add runs, each with the models to which it applies. */
+const LOOSER: Readonly<
+  Record<string, readonly [(recipe: Recipe) => boolean, (spec: TimedSpec) => TimedSpec]>
+> = {
+  delay: [hasDelay, (it) => ({ ...it, time: { ...it.time!, delay: it.time!.delay! + 1 } })],
+  eventually: [hasDelay, (it) => ({ ...it, time: { ...it.time!, isEventual: true } })],
+  drift: [isTimed, withMore("drift")],
+  pause: [isTimed, withMore("pause")],
+  disconnect: [({ faults }) => "disconnect" in faults, withMore("disconnect")],
+};
+
+const looserTime = law({
+  name: "looser-time",
+  statement: "a longer or later delay, and more drift, pauses or breaks only add runs",
+  draw: (prng) => {
+    const change = prng.pick(Object.keys(LOOSER));
+    return { change, spec: randomTimedSpec(prng, LOOSER[change]![0]) };
+  },
+  test: async ({ change, spec }) => {
+    const kinds = await expectIncluded(spec, LOOSER[change]![1](spec));
+    return kinds && [change, ...kinds];
+  },
+  covers: ["delay", "drift", "pause"],
+  quickModels: 10,
+});
+
+const untimed = law({
+  name: "untimed",
+  statement: "a network without a delay has every run of one with a delay",
+  draw: (prng) => randomTimedSpec(prng, (it) => hasDelay(it) && hasCountdown(it)),
+  test: (spec) => expectIncluded(spec, { ...spec, time: { ...spec.time!, delay: null } }),
+  covers: ["always", "infinitelyOften"],
+  quickModels: 6,
+});
+
+const isAlike = ({ roles, down, apart, faults }: Recipe): boolean =>
+  nodesOf(roles).length > roles.length &&
+  down.length + apart.length === 0 &&
+  !JSON.stringify(faults).includes("sides");
+
+const timedSymmetry = law({
+  name: "timed-symmetry",
+  statement: "symmetry is exact with time and broken connections",
+  draw: (prng) => {
+    const spec = randomTimedSpec(prng, isAlike);
+    return prng.chance(0.7) ? { ...spec, goals: [] } : spec;
+  },
+  test: async (spec) => {
+    const plain = await reference(timedModelOf(spec));
+    if (plain === null) return null;
+    const reduced = await checked(timedModelOf(spec, { symmetric: true }));
+    assert.deepEqual(reduced.vacuity, plain.vacuity);
+    if (spec.goals.length === 0)
+      assert.equal(reduced.counterexample?.length, plain.counterexample?.length);
+    return [...expectSame(reduced, plain), ...(reduced.states < plain.states ? ["smaller"] : [])];
+  },
+  covers: [...VERDICTS, "smaller"],
+  quickModels: 8,
+});
+
+const timedReductions = law({
+  name: "timed-reductions",
+  statement: "reduce and obsolete change no verdict with time and broken connections",
+  draw: (prng) => {
+    const hasMessages = ({ roles }: Recipe) => roles.some(({ receives }) => receives.length > 0);
+    return { ...randomTimedSpec(prng, (it) => it.traitors === 0 && hasMessages(it)), goals: [] };
+  },
+  test: async (spec) => {
+    const model = timedModelOf(spec);
+    const plain = await reference(model);
+    if (plain === null) return null;
+    const labels = expectSame(await checked(model, { reduce: true }), plain);
+    // Caps would count a message that is obsolete.
+    const lean = Object.keys(spec.caps).length === 0 && withObsolete(model, MAX_STATES / 2);
+    const pruned = lean && (await checked(lean));
+    if (!pruned || pruned.problem?.rule.startsWith("obsolete.")) return labels;
+    if (pruned.assumptions?.some((one) => one.includes("obsolete"))) return labels;
+    return [...expectSame(pruned, plain), ...(pruned.states < plain.states ? ["smaller"] : [])];
+  },
+  covers: [...VERDICTS, "smaller"],
+  quickModels: 16,
+});
+
+const timedSimulation = law({
+  name: "timed-simulation",
+  statement: "with time and broken connections, simulate violates only what check violates",
+  draw: (prng) => ({ spec: randomTimedSpec(prng), guided: prng.chance(0.5) }),
+  test: async ({ spec, guided }) => {
+    const model = timedModelOf(spec);
+    const whole = await reference(model);
+    if (whole === null) return null;
+    const drawn = await simulate(model, guided ? { guided, runs: 30 } : { runs: 5, steps: 30 });
+    const { counterexample, property, verdict } = drawn;
+    if (counterexample === null) return [verdict];
+    assert.equal(whole.properties.find(({ name }) => name === property)!.status, "violated");
+    assert.equal(replay(model, { ...drawn, counterexample }).outcome, "violates");
+    return [verdict];
+  },
+  covers: ["violated", "nothing-found"],
+  quickModels: 6,
+});
+
+export const OF_TIME = [
+  unitSteps,
+  fairTime,
+  scaling,
+  idling,
+  looserTime,
+  untimed,
+  timedSymmetry,
+  timedReductions,
+  timedSimulation,
+];

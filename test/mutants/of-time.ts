@@ -1,0 +1,65 @@
+/** Mutants in time, and in connections that break. */
+import type { Mutant } from "./mutant.ts";
+
+const JUMPS: readonly string[] = ["test/semantics/time-jumps.test.ts"];
+const CONNECTIONS: readonly string[] = ["test/semantics/network/connections.test.ts"];
+const RANDOM: readonly string[] = ["test/fuzz/time.full.test.ts"];
+
+export const TIME: readonly Mutant[] = [
+  {
+    name: "time-jumps-over-what-a-property-observes",
+    class: "unsound verdict",
+    file: "checks/semantics/time/clock.ts",
+    find: " || observed(instance, node, later) !== seen",
+    replace: "",
+    tests: JUMPS,
+  },
+  {
+    name: "time-jumps-over-a-strongly-fair-action",
+    class: "wrong liveness verdict",
+    file: "checks/model/time.ts",
+    find: "mayJump: stronglyFair.length === 0",
+    replace: "mayJump: true",
+    tests: JUMPS,
+  },
+  {
+    name: "time-skips-instants-with-a-message-in-flight",
+    class: "unsound verdict",
+    file: "checks/semantics/time/passage.ts",
+    find: "hasMessages ? 0 : clock.idle",
+    replace: "clock.idle",
+    tests: RANDOM,
+  },
+  {
+    name: "time-waits-for-a-paused-node",
+    class: "wrong fault semantics",
+    file: "checks/semantics/time/passage.ts",
+    find: "isUp && !paused.has(node) &&",
+    replace: "isUp &&",
+    tests: RANDOM,
+  },
+  {
+    name: "slow-clock-keeps-time",
+    class: "wrong fault semantics",
+    file: "checks/engine/memos/time-memo.ts",
+    find: "node === except ? 0 : duration",
+    replace: "duration",
+    tests: RANDOM,
+  },
+  {
+    name: "crashing-node-sends-on-a-broken-connection",
+    class: "wrong fault semantics",
+    file: "checks/engine/transitions/fault-lists.ts",
+    find: "this.#writer.connected(left, inbox)",
+    replace: "left",
+    tests: RANDOM,
+  },
+  {
+    name: "notice-is-a-sign-of-life",
+    class: "unsound verdict",
+    file: "checks/engine/transitions/detection.ts",
+    find: " && !isNotice(messages[at]!)",
+    replace: "",
+    tests: CONNECTIONS,
+  },
+];
