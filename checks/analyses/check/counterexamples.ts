@@ -61,7 +61,8 @@ export const findCounterexamples = async (
     return { property, counterexample, notLeast: null, others: [] };
   }
   if (search.tables.urgent !== null) return shrunkViolation(search, properties, property);
-  if (hasCountedLies(instance))
+  // The search for the fewest lies begins in the initial states, and would ignore a given trace.
+  if (hasCountedLies(instance) && request.watching.from === undefined)
     return minimiseLies(instance, properties, property, search, request);
   const { count, watching } = request;
   // With traitors, the trace is not proved minimal: the reduction that delivers a quorum in one

@@ -1,7 +1,7 @@
 /** Input and output types of the search for counterexamples. */
 import type { Watching } from "../../engine/search/search.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { CheckReport, Counterexample } from "../../results/report.ts";
+import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 
 export interface FoundViolation {
   readonly property: CheckedProperty;
@@ -14,5 +14,5 @@ export interface FoundViolation {
 export interface CounterexampleRequest {
   /** The number of causally distinct counterexamples to find. */
   readonly count: number;
-  readonly watching: Watching;
+  readonly watching: Watching & Pick<CheckOptions, "from">;
 }
