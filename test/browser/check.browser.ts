@@ -17,7 +17,8 @@ beforeAll(async () => {
     plugins: [
       {
         name: "browser-host",
-        resolveId: (id) => (id.endsWith("/host/host.ts") ? fileOf("browser-host.ts") : null),
+        resolveId: (id) =>
+          id.endsWith("/host/host.ts") ? fileOf("../../checks/base/host/browser/host.ts") : null,
       },
     ],
     // The bundler only warns about an import of a Node.js module, so fail on any warning.

@@ -1,6 +1,6 @@
 /**
- * The only module through which the checker reaches Node. A page that replaces it can run `check`;
- * `test/browser/browser-host.ts` is such a replacement.
+ * The only module through which the checker reaches Node. `browser/host.ts` replaces it in a
+ * page, which can then run `check`.
  */
 export { captureCallee } from "./callee.ts";
 export { beginCall, callUser, endCall, onTermination } from "./calls.ts";

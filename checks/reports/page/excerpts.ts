@@ -1,6 +1,5 @@
 /** Reads source excerpts for HTML reports: the code of a rule, with the comment above it. */
-import { readFileSync } from "node:fs";
-import { fileShownAs } from "../../base/host/paths.ts";
+import { sourceShownAs } from "../../base/host/sources.ts";
 import { commentAbove } from "../text/source-comments.ts";
 import { sanitize } from "../text/terminal.ts";
 import type { Excerpt, Excerpts } from "./document.ts";
@@ -44,7 +43,7 @@ export const surroundingsOf = (places: Iterable<string>): Excerpts =>
  * @param place source location of the property's predicate.
  */
 export const propertyComment = (place: string, property: string): string | null => {
-  const text = textOf(placeOf(place).path);
+  const text = sourceShownAs(placeOf(place).path);
   const comment = text === null ? null : commentAbove(text, "properties", property);
   return comment === null ? null : sanitize(comment);
 };
@@ -54,18 +53,8 @@ const placeOf = (place: string): { readonly path: string; readonly line: number 
   return { path, line: Number(line) };
 };
 
-const linesOf = (path: string): readonly string[] | null => textOf(path)?.split(/\r?\n/) ?? null;
-
-const textOf = (path: string): string | null => {
-  const file = fileShownAs(path);
-  if (file === null) return null;
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    // The source file may have been deleted. Excerpts are optional, so this is not an error.
-    return null;
-  }
-};
+const linesOf = (path: string): readonly string[] | null =>
+  sourceShownAs(path)?.split(/\r?\n/) ?? null;
 
 /**
  * Returns the excerpt that begins at `line`: all lines that are indented further, and the brackets

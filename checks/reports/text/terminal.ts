@@ -1,5 +1,6 @@
 /** Formats text for terminals: colours, columns, line breaks, and escaped control characters. */
-import { stripVTControlCharacters, styleText } from "node:util";
+import { sanitize } from "../../base/sanitize.ts";
+import { columns, styled, unstyled } from "../../base/host/terminal.ts";
 
 const styles = {
   good: ["bold", "green"],
@@ -10,27 +11,9 @@ const styles = {
 } as const;
 export type Style = keyof typeof styles;
 
-/**
- * Whether to use colours. NO_COLOR overrides FORCE_COLOR, and both override what the terminal
- * supports.
- */
-const isColoured = ((): boolean => {
-  const { NO_COLOR = "", FORCE_COLOR } = process.env;
-  if (NO_COLOR !== "") return false;
-  if (FORCE_COLOR !== undefined) return !["0", "false"].includes(FORCE_COLOR);
-  return process.stdout.isTTY && process.stdout.hasColors();
-})();
+export const paint = (style: Style, text: string): string => styled(styles[style], text);
 
-export const paint = (style: Style, text: string): string =>
-  isColoured ? styleText([...styles[style]], text, { validateStream: false }) : text;
-
-const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
-
-/**
- * Escapes every character that could move the cursor, change the text direction or be invisible.
- */
-export const sanitize = (text: string): string =>
-  text.replace(INVISIBLE, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
+export { sanitize };
 
 /** Escapes every string in a value, keys included: models choose their names freely. */
 export const sanitizeDeep = <T>(value: T): T => {
@@ -64,12 +47,10 @@ export const jsonText = (document: unknown, indent = 0): string => {
   return `${escaped}\n`;
 };
 
-export const widthMax: number = process.stdout.isTTY
-  ? Math.max(60, Math.min(100, process.stdout.columns))
-  : 100;
+export const widthMax: number = Math.max(60, Math.min(100, columns));
 
 /** Strips ANSI colour codes. */
-export const plain = (text: string): string => stripVTControlCharacters(text);
+export const plain = unstyled;
 
 export const lengthOf = (text: string): number => plain(text).length;
 

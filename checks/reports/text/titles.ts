@@ -1,5 +1,5 @@
 /** Names the model, scenario and bug of a trace. */
-import { isDeepStrictEqual } from "node:util";
+import { equal } from "../../../models/language/protocol.ts";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/parameters.ts";
 
@@ -12,7 +12,7 @@ export const titleOf = ({
   parameters,
 }: Instance): string => {
   const own = parametersOf(model, scenario.parameters, {});
-  const other = isDeepStrictEqual({ ...parameters }, { ...own }) ? "" : " with other parameters";
+  const other = equal({ ...parameters }, { ...own }) ? "" : " with other parameters";
   const variant = bugName === null ? "" : `, bug ${bugName}`;
   return `${model.name}, scenario ${scenarioName}${other}${variant}`;
 };

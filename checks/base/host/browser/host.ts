@@ -1,5 +1,5 @@
-/** Replaces `checks/base/host/host.ts` in a page, which has no source locations or memory gauges. */
-import type * as node from "../../checks/base/host/host.ts";
+/** Replaces `../host.ts` in a page, which has no source locations or memory gauges. */
+import type * as node from "../host.ts";
 
 export const host: node.Host = {
   now: () => performance.now() / 1000,

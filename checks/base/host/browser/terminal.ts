@@ -1,0 +1,6 @@
+/** Replaces `../terminal.ts` in a page. */
+import type * as node from "../terminal.ts";
+
+export const styled: typeof node.styled = (_, text) => text;
+export const unstyled: typeof node.unstyled = (text) => text;
+export const columns: typeof node.columns = Infinity;
