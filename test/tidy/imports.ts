@@ -46,7 +46,8 @@ const LAYERS = `
   engine/composition engine/shortest engine/liveness engine/reductions
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/world sim/redis sim/trace
   sim/search
-  analyses/check analyses/scenes analyses/conform analyses/simulate analyses/suite analyses/bounds
+  analyses/check analyses/scenes analyses/conform analyses/simulate analyses/play
+  analyses/suite analyses/bounds
   analyses/compare analyses/validate harness/run harness/workloads harness/maelstrom
   reports replay.ts cli index.ts sim.ts harness.ts vitest vitest.ts
 `

@@ -55,7 +55,8 @@ const replayRecorded = (
   return { ...path, actions: run.actions, world: run.world };
 };
 
-const columnsOf = (
+/** Packs a plain state whose messages are interned in `tables.envelopes`. */
+export const columnsOf = (
   { instance, cells, steps, coalitions, environment, history, envelopes }: Tables,
   { states, up, inboxes, left, cut, paused, history: historyValue, traitors, known }: World,
 ): readonly number[] => {

@@ -41,6 +41,8 @@ interface CostLimits {
   readonly maxNodes?: number;
   /** Enforces time and memory limits within the expansion of one state. */
   readonly meter?: WorkMeter | null;
+  /** Where the search begins. Default: the initial states. */
+  readonly starts?: readonly Start[];
 }
 
 /**
@@ -143,11 +145,11 @@ export const firstByCost = async <T>(
   tables: Tables,
   { isOutside, visit, visitStep }: Visitor<T>,
   stop: () => Promise<boolean>,
-  { allows = () => true, maxNodes = MAX_NODES, meter = null }: CostLimits = {},
+  { allows = () => true, maxNodes = MAX_NODES, meter = null, starts }: CostLimits = {},
 ): Promise<T | null> => {
   const queue = new Queue();
   const seen = new Set<string>();
-  for (const [number, start] of distinctStarts(tables).entries())
+  for (const [number, start] of (starts ?? distinctStarts(tables)).entries())
     queue.add({
       number,
       columns: start.columns,

@@ -15,7 +15,7 @@ import { insideSchema } from "../../model/inside-schema.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { HeardSignatures } from "./heard-signatures.ts";
-import type { Received, NamedRule, Turn } from "./turn.ts";
+import type { Received, NamedRule, NextTurn, Turn } from "./turn.ts";
 
 export class RoundRun {
   readonly instance: Instance;
@@ -93,6 +93,18 @@ export class RoundRun {
 
   get round(): number {
     return this.#round;
+  }
+
+  /** The step of a loyal node that follows `run`; null if the run has ended. */
+  get next(): NextTurn | null {
+    if (this.hasEnded) return null;
+    return {
+      round: this.#round,
+      node: this.#nextNode,
+      anyRuleFired: this.#anyRuleFired,
+      inbox: this.#inOrder(this.#inboxes[this.#nextNode]!),
+      known: this.#signatures.by(this.#round),
+    };
   }
 
   /** A snapshot of the current state for evaluating properties; later steps do not change it. */

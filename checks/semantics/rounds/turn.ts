@@ -1,5 +1,6 @@
 /** What each correct node does in a synchronous round, as recorded by the reference interpreter. */
 import type { AnyRule } from "../../model/apply.ts";
+import type { SignedValue } from "../../model/signatures.ts";
 
 /** A message that a node received, or an expected message that a traitor omitted. */
 export interface Received {
@@ -33,4 +34,14 @@ export interface Turn {
   readonly before: object;
   readonly after: object;
   readonly sends: readonly number[];
+}
+
+/** A turn that has yet to be taken. */
+export interface NextTurn extends Pick<Turn, "round" | "node"> {
+  /** Whether a rule of a loyal node has fired earlier in the round. */
+  readonly anyRuleFired: boolean;
+  /** What the node reads if no traitor lies, in the order of delivery. */
+  readonly inbox: readonly number[];
+  /** The signatures that traitors can use. */
+  readonly known: readonly SignedValue[];
 }

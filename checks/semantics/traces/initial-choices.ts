@@ -26,7 +26,7 @@ export const chosenIn = (
  * Returns the fields in which a state differs from any of the other states, or the whole state if
  * it differs only by missing fields.
  */
-const differing = (state: Json, others: readonly Json[]): Json => {
+export const differing = (state: Json, others: readonly Json[]): Json => {
   if (!isRecord(state)) return state;
   const fields = Object.entries(state).filter(([name, value]) =>
     others.some((other) => !isRecord(other) || !(name in other) || !sameJson(other[name]!, value)),

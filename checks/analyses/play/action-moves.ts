@@ -1,0 +1,73 @@
+/** Names the actions of an asynchronous model. */
+import { toJson } from "../../model/schema/to-json.ts";
+import { isSlowDrift, type Action } from "../../semantics/actions.ts";
+import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { eventOf, messageOf } from "../../semantics/traces/counterexample.ts";
+import { messageName, part, type Move } from "./moves.ts";
+
+export const moveOf = (interpreter: Interpreter, action: Action): Move => {
+  const { kind, leaving, said, subject } = action;
+  const { nodes, partitions } = interpreter.instance;
+  const side = kind === "partition" || kind === "one-way" ? partitions[subject]!.side : [];
+  const node = nodes[side[0] ?? action.node]?.id ?? null;
+  const head = headOf(interpreter, action);
+  if (leaving !== undefined)
+    return { head: part("crash", node!, "during", head), kind: "mid-step", node, choices: [] };
+  const hasMessage = ["deliver", "discard", "drop", "duplicate"].includes(kind);
+  return {
+    head: part(head),
+    kind: said === undefined ? kind : "lie",
+    node,
+    ...(hasMessage && { message: messageOf(interpreter, subject) }),
+    choices: [],
+  };
+};
+
+const headOf = (interpreter: Interpreter, action: Action): string => {
+  const { instance, envelopes } = interpreter;
+  const { kind, subject } = action;
+  const ids = (nodes: readonly number[]): string =>
+    nodes.map((index) => instance.nodes[index]!.id).join(", ");
+  const node = action.node < 0 ? "" : ids([action.node]);
+  const event = (): string => {
+    const { tag, payload } = eventOf(interpreter, action)!;
+    return messageName({ tag, payload: toJson(payload) });
+  };
+  switch (kind) {
+    case "deliver":
+    case "discard":
+    case "drop":
+    case "duplicate": {
+      const verb = action.said === undefined ? kind : "say";
+      const age = envelopes.age(subject) === 0 ? "" : `, age ${envelopes.age(subject)}`;
+      return `${verb} ${event()} from ${ids([envelopes.sender(subject)])} to ${node}${age}`;
+    }
+    case "timer":
+    case "request":
+    case "suspect":
+      return `${kind} ${event()} at ${node}`;
+    case "joint": {
+      const { partners } = instance.joint[subject]!;
+      return `step ${event()} at ${node}${partners.length === 0 ? "" : ` with ${ids(partners)}`}`;
+    }
+    case "crash":
+    case "power-loss":
+    case "restart":
+    case "pause":
+    case "resume":
+    case "turn":
+      return `${kind} ${node}`;
+    case "partition":
+    case "one-way":
+      return `${kind} ${ids(instance.partitions[subject]!.side)}`;
+    case "disconnect":
+      return `${kind} ${ids(instance.connections[subject]!.ends)}`;
+    case "drift":
+      return `${kind} ${node} ${isSlowDrift(subject) ? "slow" : "fast"}`;
+    case "elapse":
+      return `${kind} ${subject}`;
+    case "heal":
+    case "stabilise":
+      return kind;
+  }
+};

@@ -1,0 +1,143 @@
+/** A played run of an asynchronous model: each move is one action. */
+import { CannotHappen } from "../../base/errors.ts";
+import { StateChecker } from "../../engine/evaluation/state-checker.ts";
+import { tablesOf } from "../../engine/states/tables.ts";
+import type { Instance } from "../../model/instance.ts";
+import {
+  propertyScope,
+  readsHistory,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
+import { settles } from "../../model/properties/evaluate.ts";
+import type { Counterexample } from "../../results/trace.ts";
+import { isSameAction, type Action } from "../../semantics/actions.ts";
+import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import type { World } from "../../semantics/interpreter/world.ts";
+import {
+  actionReplayer,
+  messageOf,
+  traceOf,
+  type PlainPath,
+} from "../../semantics/traces/counterexample.ts";
+import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
+import { counterexampleOf } from "../../semantics/traces/replayer.ts";
+import { actionOf } from "../../semantics/traces/trace-actions.ts";
+import { columnsOf } from "../check/continue-trace.ts";
+import { moveOf } from "./action-moves.ts";
+import { byName, joined, messageName, part, partsOf, type Move } from "./moves.ts";
+import type { Begin } from "./opening.ts";
+import { enabledIn, type Run } from "./run.ts";
+
+interface Context {
+  readonly interpreter: Interpreter;
+  readonly properties: readonly CheckedProperty[];
+  readonly isOutside: (world: World) => boolean;
+}
+
+export const actionsRuns = (instance: Instance, properties: readonly CheckedProperty[]): Begin => {
+  const keepsHistory = readsHistory(instance, properties);
+  const tables = tablesOf(instance, keepsHistory);
+  const bounds = new StateChecker(tables, []);
+  const interpreter = new Interpreter(instance, keepsHistory, tables.envelopes);
+  const isOutside = (world: World): boolean => bounds.isOutside(columnsOf(tables, world));
+  return ({ outcomes, traitors }) =>
+    new ActionsRun({ interpreter, properties, isOutside }, { outcomes, traitors, actions: [] }, [
+      interpreter.start(outcomes, traitors),
+    ]);
+};
+
+class ActionsRun implements Run {
+  readonly isOutside: boolean;
+  readonly #context: Context;
+  readonly #path: PlainPath;
+  /** The current state, then the previous one. */
+  readonly #worlds: readonly [World, World?];
+  #enabled: ReadonlyMap<string, { readonly action: Action; readonly move: Move }> | undefined;
+
+  constructor(context: Context, path: PlainPath, worlds: readonly [World, World?]) {
+    this.#context = context;
+    this.#path = path;
+    this.#worlds = worlds;
+    this.isOutside = context.isOutside(worlds[0]);
+  }
+
+  get moves(): readonly Move[] {
+    return Array.from(this.#actions, ([head, { action, move }]) => ({
+      ...move,
+      head,
+      choices: [...this.#sendsOf(action).keys()].map((name) => ({
+        label: name,
+        options: [
+          { label: "no, it crashes first", parts: [] },
+          { label: "yes", parts: [name] },
+        ],
+      })),
+    }));
+  }
+
+  get trace(): Counterexample {
+    return { ...traceOf(this.#context.interpreter, this.#path), minimal: false };
+  }
+
+  after(name: string): Run {
+    const [head, ...parts] = partsOf(name);
+    const listed = enabledIn(this.#actions, head).action;
+    const sends = this.#sendsOf(listed);
+    const leaving = parts.reduce((mask, one) => mask | enabledIn(sends, one), 0);
+    const action = listed.leaving === undefined ? listed : { ...listed, leaving };
+    const [world] = this.#worlds;
+    const path = { ...this.#path, actions: [...this.#path.actions, action] };
+    const next = this.#context.interpreter.take(world, action).world;
+    return new ActionsRun(this.#context, path, [next, world]);
+  }
+
+  ending(property: CheckedProperty): Counterexample | null | undefined {
+    const { interpreter, properties } = this.#context;
+    if (propertyScope(property) === "run") {
+      const ending = endingOf(interpreter, property, this.#path);
+      return ending && livenessTrace(interpreter, this.#path, { property, properties }, ending);
+    }
+    const [now, before] = this.#worlds.map((world) => interpreter.snapshot(world!));
+    const options = { property, properties, minimal: false };
+    return settles(now!, property, before)
+      ? counterexampleOf(actionReplayer(interpreter), this.#path, options)
+      : null;
+  }
+
+  nextIn({ steps }: Counterexample): string | null {
+    const step = steps[this.#path.actions.length];
+    if (step === undefined) return null;
+    const action = actionOf(this.#context.interpreter, this.#worlds[0], step);
+    const { leaving } = action;
+    const listed = leaving === undefined ? action : { ...action, leaving: 0 };
+    const found = [...this.#actions].find(([, one]) => isSameAction(one.action, listed));
+    if (found === undefined) throw new CannotHappen("the step is not enabled");
+    const sent = [...this.#sendsOf(listed)].filter(([, bit]) => (leaving! & bit) !== 0);
+    return joined([found[0], ...sent.map(([name]) => name)]);
+  }
+
+  get #actions() {
+    const { interpreter } = this.#context;
+    return (this.#enabled ??= byName(
+      (this.isOutside ? [] : interpreter.enabled.all(this.#worlds[0])).map((action) => ({
+        action,
+        move: moveOf(interpreter, action),
+      })),
+      ({ move }) => move.head,
+    ));
+  }
+
+  /** For a crash in mid-step, the messages that the step may still send, each with its bit. */
+  #sendsOf(action: Action): ReadonlyMap<string, number> {
+    if (action.leaving === undefined) return new Map();
+    const { interpreter } = this.#context;
+    const { unsent } = interpreter.take(this.#worlds[0], action);
+    return byName(
+      unsent.map((_, at) => 1 << at),
+      (bit) => {
+        const message = messageOf(interpreter, unsent[Math.log2(bit)]!);
+        return part("send", messageName(message), "to", message.to);
+      },
+    );
+  }
+}

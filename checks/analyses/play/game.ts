@@ -1,0 +1,107 @@
+/** Plays named moves in one scenario of a model, until one is impossible or reaches the goal. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { CannotHappen, UsageError } from "../../base/errors.ts";
+import { instanceOf, type Instance } from "../../model/instance.ts";
+import { KINDS } from "../../model/kinds.ts";
+import { textToParameter } from "../../model/parameters.ts";
+import {
+  isViolation,
+  propertiesOf,
+  selectedProperties,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
+import type { CheckOptions } from "../../results/report.ts";
+import type { Counterexample } from "../../results/trace.ts";
+import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
+import { actionsRuns } from "./actions-run.ts";
+import type { Setting } from "./link.ts";
+import { firstRunOf } from "./opening.ts";
+import { roundsRuns } from "./rounds-run.ts";
+import type { Run } from "./run.ts";
+
+export interface Position {
+  /** The moves that were possible, and the run after them. */
+  readonly moves: readonly string[];
+  readonly run: Run;
+  /** Set if the run violates a property, or meets the goal. No move follows. */
+  readonly end: { readonly property: CheckedProperty; readonly trace: Counterexample } | null;
+  /** Why the next of the given moves is impossible; null if all were played. */
+  readonly refusal: string | null;
+}
+
+export const OUTSIDE = "the run has left the bounds of the scenario";
+
+/** The kinds of property that a search also checks in a state outside the bounds. */
+const ALSO_OUTSIDE: ReadonlySet<string> = new Set(["always", "alwaysStep", "refines"]);
+
+export class Game {
+  readonly instance: Instance;
+  /** The options with which `check` searches the same scenario. */
+  readonly options: Pick<CheckOptions, "scenario" | "bug" | "parameters">;
+  /** The properties to violate, or the one `sometimes` property to meet. */
+  readonly goals: readonly CheckedProperty[];
+  /** Whether the goal is a `sometimes` property that the player chose. */
+  readonly seeks: boolean;
+  /** The properties that a run can violate unnoticed: they are no goals, or unsupported in rounds. */
+  readonly notChecked: readonly string[];
+  /** The positions of the last play, which the next one mostly repeats. */
+  #line: readonly Position[];
+
+  /** @throws UsageError for an unknown name or an invalid parameter; InvalidModel. */
+  constructor(model: Model, { scenario, bug, property, parameters }: Omit<Setting, "model">) {
+    const values = Object.entries(parameters ?? {}).map(([name, text]) => [
+      name,
+      textToParameter(model, name, text),
+    ]);
+    this.options = {
+      ...(scenario !== undefined && { scenario }),
+      ...(bug !== undefined && { bug }),
+      ...(values.length > 0 && { parameters: Object.fromEntries(values) }),
+    };
+    const instance = (this.instance = instanceOf(model, this.options));
+    if (hasTooFewLoyal(instance)) throw new UsageError(TOO_FEW_LOYAL);
+    const chosen = property === undefined ? undefined : [property];
+    const all = propertiesOf(instance, chosen, values.length > 0);
+    this.seeks = chosen !== undefined && KINDS[all[0]!.definition.kind].isWitness;
+    if (this.seeks && all.length > 1)
+      throw new UsageError(`name one node's ${property}, such as ${all[0]!.name}`);
+    this.goals = all.filter((one) => this.seeks || (one.decides && isViolation(one)));
+    this.notChecked = selectedProperties(instance).flatMap(({ name, definition }) =>
+      KINDS[definition.kind].isWitness || this.goals.some((goal) => goal.name === name)
+        ? []
+        : [name],
+    );
+    const begin = (instance.inRounds ? roundsRuns : actionsRuns)(instance, this.goals);
+    this.#line = [this.#positionOf([], firstRunOf(instance, begin))];
+  }
+
+  /** @throws InvalidModel */
+  play(moves: readonly string[]): Position {
+    const differs = this.#line.at(-1)!.moves.findIndex((name, at) => name !== moves[at]);
+    const line = this.#line.slice(0, differs < 0 ? undefined : differs + 1);
+    this.#line = line;
+    for (const name of moves.slice(line.length - 1)) {
+      const last = line.at(-1)!;
+      if (last.end !== null) return { ...last, refusal: "the run has already ended" };
+      if (last.run.isOutside) return { ...last, refusal: OUTSIDE };
+      try {
+        line.push(this.#positionOf([...last.moves, name], last.run.after(name)));
+      } catch (error) {
+        if (!(error instanceof CannotHappen)) throw error;
+        return { ...last, refusal: error.message };
+      }
+    }
+    return line.at(-1)!;
+  }
+
+  /** `alwaysPossible` is left to the callers: it takes a search to decide. */
+  #positionOf(moves: readonly string[], run: Run): Position {
+    for (const property of this.goals) {
+      const { kind } = property.definition;
+      if (kind === "alwaysPossible" || (run.isOutside && !ALSO_OUTSIDE.has(kind))) continue;
+      const trace = run.ending(property);
+      if (trace) return { moves, run, end: { property, trace }, refusal: null };
+    }
+    return { moves, run, end: null, refusal: null };
+  }
+}

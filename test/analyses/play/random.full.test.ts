@@ -1,0 +1,96 @@
+/**
+ * Plays random models at random, and compares the outlook of each position with a brute-force search
+ * over the moves that a player has.
+ */
+import { describe, expect, it } from "vitest";
+import { Game, type Position } from "../../../checks/analyses/play/game.ts";
+import { joined } from "../../../checks/analyses/play/moves.ts";
+import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
+import { UsageError } from "../../../checks/base/errors.ts";
+import { combinations } from "../../../checks/model/initial.ts";
+import { propertyScope } from "../../../checks/model/properties/checked-property.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import { modelOf } from "../../fuzz/interpret.ts";
+import { randomByzantineRecipe, randomRecipe } from "../../fuzz/models.ts";
+import { prngOf, type Prng } from "../../fuzz/prng.ts";
+import { modelOf as modelInRounds } from "../../fuzz/rounds/interpret.ts";
+import { randomRecipe as recipeInRounds } from "../../fuzz/rounds/models.ts";
+import { randomTimedRecipe } from "../../fuzz/time.ts";
+import { sized } from "../../support/tiers.ts";
+
+const MODELS = sized(60, 600);
+/** The brute-force search gives up after this many positions. */
+const MAX_POSITIONS = 150;
+
+function* namesIn({ run, end }: Position): Generator<string> {
+  for (const { head, choices } of end === null ? run.moves : [])
+    for (const chosen of combinations(choices.map(({ options }) => options.length)))
+      yield joined([head, ...choices.flatMap(({ options }, at) => options[chosen[at]!]!.parts)]);
+}
+
+/** The fewest moves to a goal; Infinity if there is none, and null if there are too many plays. */
+const distanceFrom = (game: Game, from: Position): number | null => {
+  const queue = [from];
+  for (const position of queue)
+    for (const name of namesIn(position)) {
+      const next = game.play([...position.moves, name]);
+      if (next.end !== null) return next.moves.length - from.moves.length;
+      if (next.refusal === null && queue.push(next) > MAX_POSITIONS) return null;
+    }
+  return Infinity;
+};
+
+const gameOf = (model: Model, setting = {}): Game | null => {
+  try {
+    return new Game(model, setting);
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+};
+
+const KINDS: Readonly<Record<string, (prng: Prng) => Model>> = {
+  asynchronous: (prng) => modelOf(randomRecipe(prng)),
+  Byzantine: (prng) => modelOf(randomByzantineRecipe(prng)),
+  timed: (prng) => modelOf(randomTimedRecipe(prng)),
+  synchronous: (prng) => modelInRounds(recipeInRounds(prng)),
+};
+
+describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
+  it("the outlook agrees with brute force, and its moves reach the goal", async () => {
+    const compared = { reachable: 0, unreachable: 0 };
+    for (let number = 1; number <= MODELS; number++) {
+      const prng = prngOf(49, number);
+      const model = draw(prng);
+      const property = prng.pick([undefined, ...Object.keys(model.properties)]);
+      const game = gameOf(model, { property });
+      if (game === null) continue;
+      let position = game.play([]);
+      for (let left = 5; left > 0 && position.end === null && !position.run.isOutside; left--) {
+        const place = `model ${number}, after ${position.moves.join(" | ")}`;
+        const outlook = await outlookOf(game, position, { maxStates: 2_000 });
+        const isSafety = game.goals.every((goal) => propertyScope(goal) !== "run");
+        const distance = isSafety ? distanceFrom(game, position) : null;
+        if (outlook.verdict === "unreachable" && distance !== null) {
+          expect(distance, place).toBe(Infinity);
+          compared.unreachable++;
+        }
+        if (outlook.verdict === "reachable" && outlook.moves !== null) {
+          const last = game.play([...position.moves, ...outlook.moves]);
+          const goal = game.goals.find(({ name }) => name === outlook.property)!;
+          expect(last.end ?? last.run.ending(goal), place).toBeTruthy();
+          // With traitors, fewer lies come before fewer steps.
+          if (distance !== null && game.instance.traitors === 0)
+            expect(outlook.moves, place).toHaveLength(distance);
+          compared.reachable++;
+        }
+        const names = [];
+        for (const name of namesIn(position)) if (names.push(name) === 100) break;
+        if (names.length === 0) break;
+        position = game.play([...position.moves, prng.pick(names)]);
+      }
+    }
+    expect(compared.reachable).toBeGreaterThan(10);
+    expect(compared.unreachable).toBeGreaterThan(3);
+  });
+});
