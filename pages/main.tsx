@@ -6,20 +6,12 @@ import { ClusterPage } from "./cluster/cluster-page.tsx";
 import { GalleryPage } from "./gallery/gallery-page.tsx";
 import { RunPage } from "./harness/run-page.tsx";
 import { HistoriesPage } from "./histories/histories-page.tsx";
+import { readEmbedded } from "./parts/embedded.ts";
 import { ScenesPage } from "./scenes/scenes-page.tsx";
 import { TracePage } from "./trace/trace-page.tsx";
 import { TransactionsPage } from "./transactions/transactions-page.tsx";
 import { ValidatePage } from "./validate/validate-page.tsx";
 import "./style.css";
-
-/** Parses the embedded report data. Large reports are deflated and base64-encoded. */
-const read = async (): Promise<PageDocument> => {
-  const written: unknown = JSON.parse(document.getElementById("document")!.textContent);
-  if (typeof written !== "string") return written as PageDocument;
-  const bytes = Uint8Array.from(atob(written), (character) => character.charCodeAt(0));
-  const unpacked = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
-  return (await new Response(unpacked).json()) as PageDocument;
-};
 
 const Page = ({ shown }: { readonly shown: PageDocument }) => {
   switch (shown.kind) {
@@ -44,4 +36,4 @@ const Page = ({ shown }: { readonly shown: PageDocument }) => {
   }
 };
 
-render(<Page shown={await read()} />, document.getElementById("page")!);
+render(<Page shown={await readEmbedded<PageDocument>()} />, document.getElementById("page")!);

@@ -1,4 +1,7 @@
-/** Builds a single self-contained HTML file, with scripts and styles inline. */
+/**
+ * Builds a single self-contained HTML file, with scripts and styles inline: that of reports, or with
+ * `--mode explore` that of the playground.
+ */
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,24 +9,26 @@ import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
-export default defineConfig({
-  root: fileURLToPath(new URL(".", import.meta.url)),
+const folderOf = (mode: string): string => (mode === "explore" ? "explore/" : "");
+
+export default defineConfig(({ mode }) => ({
+  root: fileURLToPath(new URL(`./${folderOf(mode)}`, import.meta.url)),
   logLevel: "warn",
   build: {
-    outDir: fileURLToPath(new URL("../dist/pages", import.meta.url)),
-    emptyOutDir: true,
+    outDir: fileURLToPath(new URL(`../dist/pages/${folderOf(mode)}`, import.meta.url)),
+    emptyOutDir: false,
     target: "es2022",
     modulePreload: false,
   },
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  plugins: [viteSingleFile({ removeViteModuleLoader: true }), contentSecurityPolicy()],
-});
+  plugins: [viteSingleFile({ removeViteModuleLoader: true }), contentSecurityPolicy(mode)],
+}));
 
 /**
  * Adds a content security policy: nothing is fetched, and only the built script runs, whatever text
  * a trace contains.
  */
-function contentSecurityPolicy(): Plugin {
+function contentSecurityPolicy(mode: string): Plugin {
   return {
     name: "content-security-policy",
     // Hashes the inline scripts and styles for the content security policy, after all other plugins
@@ -35,6 +40,7 @@ function contentSecurityPolicy(): Plugin {
         "default-src 'none'",
         `script-src ${hashesOf(html, /<script type="module"[^>]*>([^]*?)<\/script>/g)}`,
         `style-src ${hashesOf(html, /<style[^>]*>([^]*?)<\/style>/g)}`,
+        ...(mode === "explore" ? ["worker-src blob:"] : []),
         "base-uri 'none'",
         "form-action 'none'",
       ].join("; ");

@@ -23,6 +23,7 @@ const INPUTS = [
   "pages",
   "scripts/build.mjs",
   "scripts/bundle.mjs",
+  "scripts/bundle-checker.mjs",
   "package.json",
   "package-lock.json",
   "tsconfig.json",
@@ -44,7 +45,9 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
   await Promise.all([
     run(COMPILER, "-p", "tsconfig.build.json"),
     run("scripts/bundle.mjs"),
+    run("scripts/bundle-checker.mjs"),
     run(PAGES, "build", "--config", "pages/vite.config.ts"),
+    run(PAGES, "build", "--config", "pages/vite.config.ts", "--mode", "explore"),
   ]);
   for (const [name, file] of modules) if (file !== `${name}.ts`) writeReExport(name, file);
   const program = "dist/checks/cli/main.js";

@@ -1,8 +1,9 @@
 /** Other tools' names for our commands and options, used in "did you mean" suggestions. */
 
 const COMMANDS: Readonly<Record<string, string>> = {
-  check: "verify run model-check modelcheck mc explore search prove analyze analyse",
+  check: "verify run model-check modelcheck mc search prove analyze analyse",
   simulate: "simulation sim fuzz random",
+  explore: "playground tour tours learn ui web",
   replay: "trace play reproduce rerun",
   witness: "reach cover find",
   conform: "conformance refine",

@@ -8,6 +8,7 @@ import { addCheck } from "./commands/check.ts";
 import { addCluster } from "./commands/cluster.ts";
 import { addCompare } from "./commands/compare.ts";
 import { addConform } from "./commands/conform.ts";
+import { addExplore } from "./commands/explore.ts";
 import { addGallery } from "./commands/gallery.ts";
 import { addInit } from "./commands/init.ts";
 import { addLinearize } from "./commands/linearize.ts";
@@ -29,7 +30,7 @@ import { exampleText } from "./input/options.ts";
 /** The commands by purpose, under their headings and in the order of `--help`. */
 const GROUPS = {
   "Checking a model:": [addCheck, addSimulate, addBounds],
-  "Understanding a result:": [addReplay, addWitness, addScenes],
+  "Understanding a result:": [addExplore, addReplay, addWitness, addScenes],
   "Real code and recorded histories:": [
     addConform,
     addValidate,

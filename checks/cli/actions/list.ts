@@ -2,15 +2,13 @@
  * `strategos list`: prints the catalogue, the models that match a word, or the scenarios,
  * properties and bugs of one model.
  */
-import { join } from "node:path";
 import { commandLine } from "../../base/command-line.ts";
 import { listText, modelText, type ModelEntry } from "../../reports/terminal/list-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
-import { catalogueNames, loadGroups, writtenEntries } from "../input/catalogue.ts";
+import { catalogueNames } from "../input/catalogue.ts";
+import { allEntries, describe } from "../input/entries.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { fileOf, isPath, type Loaded, loadModel } from "../input/load-model.ts";
-import { readText } from "../input/text-file.ts";
-import { fileNamed, packageRoot } from "../../base/host/paths.ts";
+import { fileOf, isPath, loadModel } from "../input/load-model.ts";
 
 export const runList = async (
   word: string | undefined,
@@ -30,7 +28,7 @@ const listingOf = async (word: string | undefined): Promise<Listing> => {
   if (word === undefined) return { models: await allEntries(), text: listText };
   const matches = await entriesMatching(word);
   if (matches.length > 0) return { models: matches, text: matchesText };
-  return { models: [await described(await loadModel(word))], text: ([one]) => modelText(one!) };
+  return { models: [await describe(await loadModel(word))], text: ([one]) => modelText(one!) };
 };
 
 const matchesText = (models: readonly ModelEntry[]): string =>
@@ -47,22 +45,4 @@ const entriesMatching = async (word: string): Promise<readonly ModelEntry[]> => 
     ({ name, source, summary = "", group = "" }) =>
       meant.includes(name) || [source, summary, group].some((text) => mentions(text, word)),
   );
-};
-
-const allEntries = async (): Promise<readonly ModelEntry[]> =>
-  writtenEntries() ??
-  Promise.all(
-    (await loadGroups()).flatMap(({ title, purpose, models }) =>
-      models.map(async (model) => ({
-        ...(await described({ model, module: null })),
-        group: title,
-        purpose,
-      })),
-    ),
-  );
-
-const described = async ({ model, module }: Loaded): Promise<ModelEntry> => {
-  const { entryOf } = await import("../input/model-entry.ts");
-  const file = module ?? fileNamed(`${model.name}.ts`, join(packageRoot, "models"));
-  return entryOf(model, readText(file));
 };

@@ -1,9 +1,12 @@
-/** `strategos replay MODEL --path P`: replays a path given as a list of action indices. */
+/** `strategos replay MODEL --path P` and `replay LINK`: replay action indices, or named moves. */
 import { UsageError } from "../../base/errors.ts";
 import { boundsOf } from "../../reports/text/bounds-text.ts";
 import { pathText } from "../../reports/terminal/path-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import { follow, type Followed } from "../../analyses/simulate/follow.ts";
+import { followLink } from "../../analyses/play/follow-link.ts";
+import { fragmentOf, linkIn } from "../../analyses/play/link.ts";
+import { modelNamed } from "../input/catalogue.ts";
 import { parametersOf } from "../input/parameters.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
@@ -41,9 +44,43 @@ export const runPath = async (
     Object.entries(given).filter(([, value]) => value !== undefined),
   );
   const followed = namingOption(() => follow(model, path, options));
+  const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
+  return report(followed, loaded, found, flags);
+};
+
+/** @param file the model to use instead of the catalogue's; a link never names a file. */
+export const runLink = async (
+  url: string,
+  file: string | undefined,
+  flags: Pick<PathFlags, "json" | "out" | "force">,
+): Promise<ExitStatus> => {
+  assertForceHasOut(flags);
+  const link = linkIn(url);
+  const model = file === undefined ? await modelNamed(link.model) : null;
+  if (file === undefined && model === null)
+    throw new UsageError(
+      `link: the catalogue has no model "${link.model}"; name its file with --model`,
+    );
+  const loaded = model === null ? await loadModel(file!) : { model, module: null };
+  const found = commandLine(
+    "replay",
+    fragmentOf(link),
+    ...(file === undefined ? [] : ["--model", file]),
+  );
+  const property = link.property === undefined ? {} : { property: [link.property] };
+  return report(followLink(loaded.model, link), loaded, found, { ...flags, ...property });
+};
+
+/** @param found the command line that finds the trace again. */
+const report = (
+  followed: Followed,
+  loaded: Loaded,
+  found: string,
+  flags: PathFlags,
+): ExitStatus => {
+  const { model } = loaded;
   const inRounds = model.vocabulary.synchronous === true;
   const bounds = boundsOf(model, followed);
-  const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
   const written = writtenOf(followed, loaded, found, flags);
   const text = (): string => pathText(followed, { inRounds, bounds }) + written;
   process.stdout.write(flags.json ? jsonText(followed) : text());

@@ -5,7 +5,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { setTimeout } from "node:timers/promises";
 import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
@@ -13,13 +12,7 @@ import { sanitize } from "../../reports/text/terminal.ts";
 import { exitWith, INTERRUPTED, TERMINATED } from "../process-exit.ts";
 import { onInterrupt } from "../explore.ts";
 import { isPath } from "../input/load-model.ts";
-import { ABSENT, sourcesOf, stampOf } from "../input/module-files.ts";
-
-/**
- * The interval for polling files. Polling is used because editors replace files on save, and not
- * all file systems emit change events.
- */
-const PERIOD_MS = 150;
+import { ABSENT, savedOf, sourcesOf } from "../input/module-files.ts";
 
 /**
  * Repeats the check until Ctrl-C, and returns the exit status of the last one.
@@ -71,22 +64,6 @@ const startCheck = (words: readonly string[], signal: AbortSignal): RunningCheck
     return status ?? null;
   });
   return { ended, stop: () => void child.kill() };
-};
-
-/** Waits until some files have changed and stopped changing. Returns them, or null after Ctrl-C. */
-const savedOf = async (
-  sources: ReadonlyMap<string, string>,
-  signal: AbortSignal,
-): Promise<readonly string[] | null> => {
-  let before = "";
-  for (;;) {
-    await setTimeout(PERIOD_MS);
-    if (signal.aborted) return null;
-    const saved = [...sources].flatMap(([file, stamp]) => (stampOf(file) === stamp ? [] : [file]));
-    const now = saved.map(stampOf).join();
-    if (saved.length > 0 && now === before) return saved;
-    before = now;
-  }
 };
 
 const filesText = (sources: ReadonlyMap<string, string>): string => {

@@ -1,5 +1,7 @@
 /** The command-line options of `replay`. */
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { isLink } from "../../analyses/play/link.ts";
 import { UsageError } from "../../base/errors.ts";
 import { addParameters, addTrace, scenarioOption } from "../input/options.ts";
 import type { PathFlags } from "../actions/path.ts";
@@ -15,11 +17,14 @@ Instead of a file, --path takes the indices that a report prints: first the init
 action's position among the enabled actions. Scenario, bug and parameters then come from the model
 and the options, not from a file.
 
+A link from the page of explore, in quotes, is replayed like a path. If it is of your own model, name
+the file with --model.
+
 The trace of a world is replayed by its token, with the recorded faults and properties.
 
 Exit status: 0 if the trace still violates its property; 1 if it does not, or the model has changed
-and no longer allows it; 2 if it is not a trace of the model. With --path: 0 if the path ends in a
-violation or a witness, otherwise 1.
+and no longer allows it; 2 if it is not a trace of the model. With --path or a link: 0 if the run
+ends in a violation or a witness, otherwise 1.
 
 Example:
   $ strategos replay trace/trace.json
@@ -32,7 +37,7 @@ export const addReplay = (program: Command, done: (status: number) => void): voi
     .description("replay a counterexample, and report whether the violation still occurs")
     .argument(
       "<FILE>",
-      "a trace.json from --out, or the --json output of check or simulate; with --path, a model",
+      "a trace.json from --out, or the --json output of check or simulate; a link; with --path, a model",
     )
     .option(
       "--model <MODEL>",
@@ -52,7 +57,13 @@ export const addReplay = (program: Command, done: (status: number) => void): voi
     .addHelpText("after", note)
     .action(async (file: string, { model, path, ...flags }: ReplayWords) => {
       if (path === undefined) {
-        refuse(Object.keys(flags), "--path only: a trace file already specifies it");
+        const namesMoves = isLink(file) && !existsSync(file);
+        refuse(
+          Object.keys(flags),
+          `--path only: a ${namesMoves ? "link" : "trace file"} already specifies it`,
+        );
+        if (namesMoves)
+          return done(await (await import("../actions/path.ts")).runLink(file, model, flags));
         const { runReplay } = await import("../actions/replay.ts");
         done(await runReplay(file, { ...(model !== undefined && { model }), ...flags }));
         return;

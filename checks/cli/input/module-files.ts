@@ -4,6 +4,7 @@
  */
 import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { orNull } from "../../base/or-null.ts";
 import { isModule } from "./load-model.ts";
 import { textAt } from "./text-at.ts";
@@ -32,6 +33,28 @@ export const stampOf = (file: string): string => {
     return found.isFile() ? `${found.mtimeMs} ${found.size} ${found.ino}` : ABSENT;
   } catch {
     return ABSENT;
+  }
+};
+
+/**
+ * The interval for polling files. Polling is used because editors replace files on save, and not
+ * all file systems emit change events.
+ */
+const PERIOD_MS = 150;
+
+/** Waits until some files have changed and stopped changing. Returns them, or null after Ctrl-C. */
+export const savedOf = async (
+  sources: ReadonlyMap<string, string>,
+  signal: AbortSignal,
+): Promise<readonly string[] | null> => {
+  let before = "";
+  for (;;) {
+    await setTimeout(PERIOD_MS);
+    if (signal.aborted) return null;
+    const saved = [...sources].flatMap(([file, stamp]) => (stampOf(file) === stamp ? [] : [file]));
+    const now = saved.map(stampOf).join();
+    if (saved.length > 0 && now === before) return saved;
+    before = now;
   }
 };
 

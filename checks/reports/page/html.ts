@@ -7,18 +7,24 @@ import { deflateRawSync } from "node:zlib";
 import { packageRoot } from "../../base/host/paths.ts";
 import { jsonText } from "../text/terminal.ts";
 import type { PageDocument } from "./document.ts";
+import type { ExplorePage } from "./explore/document.ts";
 
 /** @throws Error if the pages were not built. */
-export const htmlOf = (document: PageDocument): string => {
-  const template = readFileSync(join(packageRoot, "dist", "pages", "index.html"), "utf8");
+export const htmlOf = (document: PageDocument | ExplorePage): string => {
+  const template = builtPage(document.kind === "explore" ? "explore/index.html" : "index.html");
   const title = `${escaped(document.title)} · Strategos`;
   // Only a page that a node serves may fetch anything, and only from that node.
-  const html =
-    document.kind === "cluster" ? template.replace(POLICY, "$&; connect-src 'self'") : template;
+  const html = document.kind === "cluster" ? mayFetch(template) : template;
   return put(put(html, TITLE, title), DATA, embeddedJson(document));
 };
 
-const POLICY = "default-src 'none'";
+/** Reads a file that the build made from `pages`. */
+export const builtPage = (name: string): string =>
+  readFileSync(join(packageRoot, "dist", "pages", name), "utf8");
+
+/** Lets a page fetch from the server that it came from. */
+export const mayFetch = (html: string): string =>
+  html.replace("default-src 'none'", "$&; connect-src 'self'");
 
 /** Placeholders in the built HTML template. The groups capture the opening and closing tags. */
 const TITLE = /(<title>)[^<]*(<\/title>)/;
@@ -36,7 +42,7 @@ const COMPRESS_ABOVE = 60_000;
  * Serialises a document so that it can neither end its script element nor begin a comment. Long
  * documents become one compressed string.
  */
-const embeddedJson = (document: PageDocument): string => {
+const embeddedJson = (document: object): string => {
   const json = jsonText(document).trim();
   return json.length > COMPRESS_ABOVE
     ? JSON.stringify(deflateRawSync(json, { level: 9 }).toString("base64"))

@@ -1,0 +1,72 @@
+/** `strategos explore`: serves the playground, or writes it to a file. */
+import { once } from "node:events";
+import { basename, dirname } from "node:path";
+import { UsageError } from "../../base/errors.ts";
+import { htmlOf } from "../../reports/page/html.ts";
+import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
+import { sanitize } from "../../reports/text/terminal.ts";
+import type { ExitStatus } from "../exit-status.ts";
+import { onInterrupt } from "../explore.ts";
+import { isPath } from "../input/load-model.ts";
+import { sourcesOf } from "../input/module-files.ts";
+import { destinationIn, discardingOnError } from "../output/destination.ts";
+import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
+import { openInBrowser } from "../playground/browser.ts";
+import { explorePage } from "../playground/page.ts";
+import { rebuildOnSave, type Watched } from "../playground/rebuild.ts";
+import { servePage } from "../playground/server.ts";
+
+/** The flags of `explore`, as parsed by `commander`. */
+export interface ExploreFlags extends ParameterFlags, OutFlags {
+  readonly scenario?: string;
+  readonly bug?: string;
+  readonly property?: string;
+  readonly port?: number;
+  readonly open: boolean;
+}
+
+export const runExplore = async (
+  name: string | undefined,
+  flags: ExploreFlags,
+): Promise<ExitStatus> => {
+  assertForceHasOut(flags);
+  const { property, ...choices } = flags;
+  const words = choiceWords({
+    ...choices,
+    ...(property !== undefined && { property: [property] }),
+  });
+  if (name === undefined && words.length > 0) throw new UsageError(`${words[0]} needs a model`);
+  const build = async (): Promise<string> => htmlOf(await explorePage(name, flags));
+  const isFile = name !== undefined && isPath(name);
+  // The files are stamped before the build, so that a save during it is noticed.
+  const watched = isFile ? { file: name, options: words, sources: sourcesOf(name) } : null;
+  if (flags.out === undefined) await serve(await build(), watched, flags);
+  else if (flags.port !== undefined) throw new UsageError("--port and --out exclude each other");
+  else if (flags.out === "-") process.stdout.write(await build());
+  else await write(flags.out, build, flags);
+  return 0;
+};
+
+const write = async (
+  file: string,
+  build: () => Promise<string>,
+  { force }: OutFlags,
+): Promise<void> => {
+  if (!/\.html?$/i.test(file))
+    throw new UsageError(`--out: expected a file that ends in .html, actual "${file}"`);
+  const destination = destinationIn(dirname(file), [basename(file)], !!force);
+  destination.write([await discardingOnError(destination, build)]);
+  process.stdout.write(`wrote ${sanitize(file)}\n`);
+};
+
+const serve = async (html: string, watched: Watched | null, flags: ExploreFlags): Promise<void> => {
+  const { signal } = onInterrupt();
+  const server = await servePage(html, { port: flags.port ?? 0, mayChange: watched !== null });
+  const watching = watched === null ? "" : `watching ${sanitize(watched.file)}; `;
+  process.stdout.write(`${server.url}\n`);
+  process.stderr.write(`${watching}press Ctrl-C to stop\n`);
+  if (flags.open && process.stdout.isTTY) openInBrowser(server.url);
+  if (watched !== null) await rebuildOnSave(watched, server, signal);
+  else if (!signal.aborted) await once(signal, "abort");
+  await server.close();
+};

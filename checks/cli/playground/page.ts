@@ -1,0 +1,67 @@
+/** Builds the document of the playground: for the catalogue, or for a user's model. */
+import { Game } from "../../analyses/play/game.ts";
+import { fragmentOf } from "../../analyses/play/link.ts";
+import { sanitize } from "../../base/sanitize.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
+import type { ExplorePage, ModelView } from "../../reports/page/explore/document.ts";
+import { builtPage } from "../../reports/page/html.ts";
+import type { ModelEntry } from "../../reports/terminal/list-text.ts";
+import { assignmentsOf, type ParameterFlags } from "../../reports/text/command-lines.ts";
+import { commentAbove } from "../../reports/text/source-comments.ts";
+import { inModelNames } from "../input/assignments.ts";
+import { allEntries, describe, sourceOf } from "../input/entries.ts";
+import { loadModel, type Loaded } from "../input/load-model.ts";
+import { linkedScript } from "./linker.ts";
+
+interface Choices extends ParameterFlags {
+  readonly scenario?: string;
+  readonly bug?: string;
+  readonly property?: string;
+}
+
+/** @throws UsageError if the model cannot be loaded, or played with these choices. */
+export const explorePage = async (
+  name: string | undefined,
+  flags: Choices,
+): Promise<ExplorePage> => {
+  const loaded = name === undefined ? null : await loadModel(name);
+  const module = loaded?.module ?? null;
+  const checker = builtPage("explore/checker.js");
+  const entries = module === null ? await allEntries() : [await describe(loaded!)];
+  return {
+    kind: "explore",
+    title: module === null ? "Play against the checker" : sanitize(loaded!.model.name),
+    start: loaded && startOf(loaded, flags),
+    checker: module === null ? checker : `${linkedScript(module)}\n${checker}`,
+    models: entries.map((entry) => viewOf(entry, sourceOf(entry.name, module))),
+    module,
+  };
+};
+
+const startOf = ({ model }: Loaded, flags: Choices): string => {
+  const { scenario, bug, property } = flags;
+  const link = {
+    model: model.name,
+    ...(scenario !== undefined && { scenario }),
+    ...(bug !== undefined && { bug }),
+    ...(property !== undefined && { property }),
+    parameters: Object.fromEntries(inModelNames(model, assignmentsOf(flags))),
+    moves: [],
+  };
+  // Wrong choices are reported in the terminal, before a page opens.
+  new Game(model, link).play(link.moves);
+  return fragmentOf(link);
+};
+
+const viewOf = (entry: ModelEntry, source: string): ModelView => ({
+  name: entry.name,
+  group: entry.group ?? "",
+  summary: sanitize(entry.summary ?? ""),
+  scenarios: entry.scenarios.map(({ name }) => name),
+  bugs: entry.bugs.map(({ name }) => name),
+  parameters: entry.parameters.map(({ name, range }) => ({ name, range })),
+  properties: entry.properties.map(({ name, kind }) => {
+    const doc = commentAbove(source, "properties", name);
+    return { name, isWitness: isWitnessKind(kind), doc: doc && sanitize(doc) };
+  }),
+});

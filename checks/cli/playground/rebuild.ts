@@ -1,0 +1,52 @@
+/**
+ * Builds the playground again whenever a file of the model is saved. Each build runs in a child
+ * process, since Node never unloads a module.
+ */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { sanitize } from "../../reports/text/terminal.ts";
+import { savedOf, sourcesOf } from "../input/module-files.ts";
+import type { PageServer } from "./server.ts";
+
+export interface Watched {
+  readonly file: string;
+  /** The options of `explore` that choose what is played. */
+  readonly options: readonly string[];
+  /** The model's files, as the served page has them. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** Ends when the signal is aborted. */
+export const rebuildOnSave = async (
+  watched: Watched,
+  server: PageServer,
+  signal: AbortSignal,
+): Promise<void> => {
+  let building = new AbortController();
+  for (let { sources } = watched; (await savedOf(sources, signal)) !== null;) {
+    sources = sourcesOf(watched.file);
+    building.abort();
+    building = new AbortController();
+    void rebuild(watched, server, building.signal);
+  }
+  building.abort();
+};
+
+const rebuild = async (
+  { file, options }: Watched,
+  server: PageServer,
+  signal: AbortSignal,
+): Promise<void> => {
+  const [, program = ""] = process.argv;
+  const args = [...process.execArgv, program, "explore", "--out", "-", ...options, "--", file];
+  const limits = { signal, maxBuffer: Infinity, killSignal: "SIGKILL" } as const;
+  try {
+    server.replace((await promisify(execFile)(process.execPath, args, limits)).stdout);
+    process.stderr.write(`${sanitize(file)} changed\n`);
+  } catch (error) {
+    if (signal.aborted) return;
+    const { stderr = "" } = error as { readonly stderr?: string };
+    process.stderr.write(stderr);
+    server.fail(stderr.trim().split("\n").map(sanitize).join("\n") || "The build failed.");
+  }
+};

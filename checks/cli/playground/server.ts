@@ -1,0 +1,79 @@
+/** Serves the playground on loopback, and tells open pages when it has changed. */
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { UsageError } from "../../base/errors.ts";
+import { BUILD_META, CHANGES, type Build } from "../../reports/page/explore/builds.ts";
+import { mayFetch } from "../../reports/page/html.ts";
+
+export interface PageServer {
+  readonly url: string;
+  readonly replace: (html: string) => void;
+  /** Keeps the page, and shows why it could not be built again. */
+  readonly fail: (failure: string) => void;
+  readonly close: () => Promise<void>;
+}
+
+const LOOPBACK = "127.0.0.1";
+
+const HEADERS = {
+  "cache-control": "no-store",
+  "x-content-type-options": "nosniff",
+  "cross-origin-resource-policy": "same-origin",
+};
+
+/** @throws UsageError if the port cannot be used. */
+export const servePage = async (
+  first: string,
+  { port, mayChange }: { readonly port: number; readonly mayChange: boolean },
+): Promise<PageServer> => {
+  const listeners = new Set<ServerResponse>();
+  let html = first;
+  let build: Build = { id: idOf(first), failure: null };
+  const tell = (response: ServerResponse) => response.write(`data: ${JSON.stringify(build)}\n\n`);
+  const announce = (next: Build): void => {
+    build = next;
+    listeners.forEach(tell);
+  };
+  const server = createServer(({ method, url = "", headers, socket }, response) => {
+    const answer = (status: number, type: string) =>
+      response.writeHead(status, { ...HEADERS, "content-type": `text/${type}; charset=utf-8` });
+    const [path] = url.split("?");
+    // The page holds the user's source. A site that rebinds its DNS name to loopback sends that name.
+    if (!hostsOf(socket.localPort!).includes(headers.host?.toLowerCase() ?? ""))
+      answer(403, "plain").end("the Host header does not name this server\n");
+    else if (method !== "GET" && method !== "HEAD")
+      answer(405, "plain").end("only GET is allowed\n");
+    else if (path === "/") answer(200, "html").end(mayChange ? watching(html, build) : html);
+    else if (path !== CHANGES) answer(404, "plain").end("not found\n");
+    else {
+      listeners.add(answer(200, "event-stream").on("close", () => listeners.delete(response)));
+      tell(response);
+    }
+  });
+  try {
+    await once(server.listen(port, LOOPBACK), "listening");
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new UsageError(`--port: ${code === "EADDRINUSE" ? `${port} is in use` : message}`);
+  }
+  return {
+    url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`,
+    replace: (next) => announce({ id: idOf((html = next)), failure: null }),
+    fail: (failure) => announce({ ...build, failure }),
+    close: async () => {
+      server.close().closeAllConnections();
+      await once(server, "close");
+    },
+  };
+};
+
+/** Browsers omit the default port. */
+const hostsOf = (port: number): readonly string[] =>
+  [LOOPBACK, "localhost"].flatMap((name) => [`${name}:${port}`, ...(port === 80 ? [name] : [])]);
+
+const idOf = (html: string): string => createHash("sha256").update(html).digest("hex");
+
+const watching = (html: string, { id }: Build): string =>
+  mayFetch(html).replace("<title>", `<meta name="${BUILD_META}" content="${id}" />$&`);

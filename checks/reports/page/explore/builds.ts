@@ -1,0 +1,14 @@
+/** How the server of `explore` tells its page that the model has changed. */
+
+/** The name of the `meta` element with the id of a served page. A page in a file has none. */
+export const BUILD_META = "build";
+
+/** The path of a stream of server-sent events, each of which is a `Build`. */
+export const CHANGES = "/changes";
+
+export interface Build {
+  /** Identifies the page that is served now. */
+  readonly id: string;
+  /** Why the model has failed to load since that page was built; null if it has not. */
+  readonly failure: string | null;
+}

@@ -1,0 +1,105 @@
+/** One play: the outlook, the timeline, the stage with its moves, and the history. */
+import { useEffect, useState } from "preact/hooks";
+import { fragmentOf } from "../../checks/analyses/play/link.ts";
+import type { ExplorePage } from "../../checks/reports/page/explore/document.ts";
+import { Controls } from "../parts/controls.tsx";
+import { useKeys } from "../parts/keys.ts";
+import { Board } from "./board.tsx";
+import { useBranches } from "./branches.ts";
+import { useAnswer, type Checker } from "./checker.ts";
+import { History, labelOf } from "./history.tsx";
+import { Outlook } from "./outlook.tsx";
+import { hashOf, type Place } from "./place.ts";
+import { SettingForm } from "./setting-form.tsx";
+import { TourText } from "./tour-text.tsx";
+import { Why } from "./why.tsx";
+
+interface Props {
+  readonly page: ExplorePage;
+  readonly checker: Checker;
+  readonly place: Place;
+}
+
+/** The time for which playback shows a move, in milliseconds. */
+const PACE = 1_400;
+
+export const Play = ({ page, checker, place }: Props) => {
+  const { link, visit } = place;
+  const setting = fragmentOf({ ...link, moves: [] });
+  const scripted = [...(visit?.stop.moves ?? []), ...(visit?.stop.script ?? [])];
+  const { lines, line, forget } = useBranches(setting, link.moves, scripted);
+  const { answer, problem, last } = useAnswer(checker, { ask: "position", link });
+  const position = answer ?? last;
+  const hashAt = (moves: readonly string[]): string => hashOf({ visit, link: { ...link, moves } });
+  // Moves do not enter the browser's history: its back button leaves a stop, or the page.
+  const show = (moves: readonly string[]): void => location.replace(hashAt(moves));
+  const { length: at } = link.moves;
+  const go = (length: number): void => show(line.slice(0, length));
+  const [isRunning, run] = useState(false);
+  const isPlaying = isRunning && at < line.length;
+  useEffect(() => {
+    if (!isPlaying) return run(false);
+    const timer = setTimeout(() => go(at + 1), PACE);
+    return () => clearTimeout(timer);
+  }, [isPlaying, at]);
+  useKeys(
+    line.length,
+    (next) => go(typeof next === "number" ? next : next(at)),
+    (key) =>
+      /^Arrow(?:Left|Right)$/.test(key) && !(document.activeElement instanceof HTMLInputElement),
+  );
+  const play = (move: string): void => void (answer && show([...answer.played, move]));
+  const model = page.models.find(({ name }) => page.module !== null || name === link.model);
+  return (
+    <div class="player" aria-busy={answer === null && problem === null}>
+      {visit === null ? (
+        <SettingForm {...{ page, link, model }} position={answer} />
+      ) : (
+        <TourText visit={visit} isWon={answer?.isOver === true} />
+      )}
+      <Outlook {...{ checker, link, model, problem, play }} position={answer} last={position}>
+        {position?.hasScenes && (
+          <Why
+            key={setting}
+            {...{ checker, link }}
+            file={page.module ?? link.model}
+            startsOpen={visit?.stop.explains === true}
+          />
+        )}
+      </Outlook>
+      <div class="moves-bar">
+        <Controls
+          step={at}
+          last={line.length}
+          go={go}
+          sentence={labelOf(link.moves.at(-1) ?? "the start")}
+        >
+          <button
+            type="button"
+            class={isPlaying ? "play playing" : "play"}
+            aria-disabled={at === line.length}
+            onClick={() => {
+              if (!isPlaying && at < line.length) go(at + 1);
+              run(!isPlaying);
+            }}
+          >
+            {isPlaying ? "Pause" : "Play"}
+          </button>
+        </Controls>
+        <button
+          type="button"
+          aria-disabled={at === 0}
+          onClick={() => {
+            if (at === 0) return;
+            forget(at - 1);
+            go(at - 1);
+          }}
+        >
+          Undo
+        </button>
+      </div>
+      {position && <Board position={position} play={play} isStale={problem !== null} />}
+      <History {...{ link, lines, line, hashAt, show }} position={answer} module={page.module} />
+    </div>
+  );
+};

@@ -1,0 +1,35 @@
+/** A tour is a list of positions with a text each. `test/pages/tours.full.test.ts` checks its claims. */
+import type { Setting } from "../../../checks/analyses/play/link.ts";
+import type { Json } from "../../../checks/results/trace.ts";
+
+export interface Tour {
+  /** Its name in links. */
+  readonly name: string;
+  readonly title: string;
+  /** The last one is the challenge. */
+  readonly stops: readonly Stop[];
+}
+
+export interface Stop {
+  readonly text: string;
+  readonly setting: Setting;
+  /** The moves that have been played when the stop opens. */
+  readonly moves?: readonly string[];
+  /** Further moves, through which the reader plays or steps. */
+  readonly script?: readonly string[];
+  /** What the text claims of the position after all those moves. */
+  readonly claim: Claim;
+  /** Fields of nodes that the text cites, as they are after all those moves. */
+  readonly shows?: Readonly<Record<string, Readonly<Record<string, Json>>>>;
+  /** Opens the table of all that traitors can do, or the proof that no decision rule works. */
+  readonly explains?: true;
+  /** Replaces the text once the reader has reached the goal. */
+  readonly won?: string;
+}
+
+type Claim =
+  /** The run violates this property, or meets it if it is the setting's `sometimes`. */
+  | { readonly ends: string }
+  /** It can do so, and the hints take this many steps. */
+  | { readonly reaches: string; readonly steps: number }
+  | "unreachable";

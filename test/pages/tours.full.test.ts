@@ -1,0 +1,48 @@
+/** Plays every stop of every tour as the page does, and checks what its text claims. */
+import { describe, expect, it } from "vitest";
+import { Session } from "../../checks/reports/page/explore/session.ts";
+import { finalStates } from "../../checks/semantics/explanation/step-effects.ts";
+import { catalogue } from "../../models/index.ts";
+import { TOURS } from "../../pages/explore/tours/index.ts";
+
+// The limit of states is the page's. That of time is left out, since it depends on the machine.
+const session = new Session(
+  async (name) => catalogue.find((model) => model.name === name)!,
+  Infinity,
+);
+const { signal } = new AbortController();
+
+describe.each(TOURS)("the tour $name", ({ stops }) => {
+  it.each(stops.map((stop, at) => [at + 1, stop] as const))(
+    "makes true claims at stop %i",
+    async (_, { setting, moves = [], script = [], claim, shows = {}, explains }) => {
+      const link = { ...setting, moves: [...moves, ...script] };
+      const { refusal, isOver, view, hasScenes } = await session.position(link);
+      expect(refusal).toBeNull();
+      expect(finalStates(view.trace)).toMatchObject(shows);
+      expect(hasScenes || !explains).toBe(true);
+      const ends = isOver ? view.trace.why!.property : null;
+      const outlook = isOver ? null : await session.outlook(link, "short", signal);
+      expect(
+        outlook === null
+          ? { ends }
+          : outlook.verdict === "reachable"
+            ? { reaches: outlook.property, steps: outlook.moves?.length }
+            : outlook.verdict,
+      ).toEqual(claim);
+    },
+  );
+
+  it("ends with a challenge, which the hints solve", async () => {
+    const { setting, moves = [], script, claim, won } = stops.at(-1)!;
+    expect({ script, claim, won }).toMatchObject({
+      script: undefined,
+      claim: { steps: expect.any(Number) },
+      won: expect.any(String),
+    });
+    const link = { ...setting, moves: [...moves] };
+    for (let left = (claim as { steps: number }).steps; left > 0; left--)
+      link.moves.push((await session.outlook(link, "short", signal)).moves![0]!);
+    expect(await session.position(link)).toMatchObject({ isOver: true, refusal: null });
+  });
+});
