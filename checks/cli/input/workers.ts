@@ -1,6 +1,5 @@
 /** The option `--workers`: the threads within one search. */
-import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { usableCores } from "../../base/host/cores.ts";
 import type { CheckOptions } from "../../results/report.ts";
 
 /** Threads take time to start and to warm up, which a shorter search would not win back. */
@@ -24,16 +23,3 @@ export const withThreads = <Options extends Pick<CheckOptions, "workers">>(
 
 export const coresForEach = (users: number, cores: number = usableCores()): number =>
   Math.max(1, Math.floor(cores / users));
-
-/**
- * Node 20 counts all cores of a container's host, whatever its CPU quota.
- * @param quotaFile holds the CPU time allowed in a period, or `max`, and then that period.
- */
-export const usableCores = (quotaFile = "/sys/fs/cgroup/cpu.max"): number => {
-  try {
-    const [time, period] = readFileSync(quotaFile, "utf8").split(" ").map(Number);
-    return Math.min(availableParallelism(), Math.ceil(time! / period!) || Infinity);
-  } catch {
-    return availableParallelism();
-  }
-};

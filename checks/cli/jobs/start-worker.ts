@@ -2,9 +2,9 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { realpathSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import type { Writable } from "node:stream";
 import type { CheckOptions } from "../../results/report.ts";
+import { usableCores } from "../../base/host/cores.ts";
 import { cacheFolder, moduleFile } from "../../base/host/paths.ts";
 import type { FromWorker, ModelRequest, Reply, ToWorker, ToWorldWorker } from "./messages.ts";
 
@@ -28,10 +28,10 @@ export interface Worker {
 
 /**
  * The number of processes to use. An in-process test, unlike the real CLI, cannot fork workers.
- * @param requested by default, the number of cores.
+ * @param requested by default, the number of usable cores.
  */
 export const jobsOf = (requested: number | undefined): number =>
-  isProgram() ? (requested ?? availableParallelism()) : 1;
+  isProgram() ? (requested ?? usableCores()) : 1;
 
 const isProgram = (): boolean => {
   try {
