@@ -2,7 +2,7 @@
  * Benchmarks the engine's speed and memory against other explorers on the same models: a naive BFS,
  * a BFS hand-written for a single model, SPIN, and an earlier revision of the engine.
  *
- *     npm run bench                  everything except `simulate`; takes minutes
+ *     npm run bench                  everything except `simulate` and `sizes`; takes minutes
  *     npm run bench -- --aims        only the cases that the targets need, measured once
  *     npm run bench -- --baseline REV  compares with this git revision; default: 8442776
  *     npm run bench -- --quick       only the fast cases, measured once
@@ -16,7 +16,7 @@
  *     npm run bench -- --only transactions  time and memory for a million transactions
  *     npm run bench -- --only validate  time and memory for a million lines of Raft's traces
  *     npm run bench -- --only threads  what all cores gain in one search
- *     npm run bench -- --only sizes  TwoPhase 9 to 11; only by name, since it needs 8 GiB
+ *     npm run bench -- --only sizes  TwoPhase 9 to 11; only by name, since it needs 12 GiB
  *     npm run bench -- --only start  start-up times of whole programs
  *     npm run bench -- --only simulate  time that guided simulation takes for each bug
  *     npm run bench -- --only harness  messages a second that `strategos test` routes
