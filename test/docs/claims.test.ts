@@ -71,7 +71,7 @@ const pinnedResults = (
   return Object.entries(model.properties).flatMap(([one, { kind }]) => {
     const isInReach = !outOfReach.includes(one);
     if (kind === "sometimes") return [`${isInReach ? "" : "never "}reaches \`${one}\`${slow}`];
-    return isInReach ? [`keeps \`${one}\`${slow}`] : [];
+    return isInReach ? [`satisfies \`${one}\`${slow}`] : [];
   });
 };
 
