@@ -34,8 +34,11 @@ export const useBranches = (setting: string, moves: Line, first: Line) => {
   const { lines, current } = kept.tree;
   // The URL changes some time after the click, and the line must not grow back in between.
   if (kept.undone === moves.length) {
-    const rest = lines.filter((line, at) => at !== current);
-    kept.tree = following({ setting, lines: rest.length > 0 ? rest : [moves], current: 0 }, moves);
+    const rest = lines.filter((_, at) => at !== current);
+    const isKept = rest.some((line) => startsWith(line, moves));
+    kept.tree = isKept
+      ? { setting, lines: rest, current: 0 }
+      : { setting, lines: lines.with(current, moves), current };
     kept.undone = -1;
   }
   kept.tree = following(kept.tree, moves);

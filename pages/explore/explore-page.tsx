@@ -16,7 +16,8 @@ interface Props {
 }
 
 export const ExplorePage = ({ page, checker }: Props) => {
-  const place = placeOrProblem(useHash(), page);
+  const hash = useHash();
+  const place = placeOrProblem(hash, page);
   const failure = useWatch();
   const visit = typeof place === "string" ? null : place.visit;
   const title = typeof place === "string" ? page.title : (visit?.tour.title ?? place.link.model);
@@ -41,7 +42,10 @@ export const ExplorePage = ({ page, checker }: Props) => {
             {place} <a href="#">Start again</a>
           </p>
         ) : (
-          <Play key={visit && stopHash(visit.tour, visit.number)} {...{ page, checker, place }} />
+          <Play
+            key={visit && stopHash(visit.tour, visit.number)}
+            {...{ page, checker, place, hash }}
+          />
         )}
       </main>
     </>

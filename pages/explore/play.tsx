@@ -18,12 +18,14 @@ interface Props {
   readonly page: ExplorePage;
   readonly checker: Checker;
   readonly place: Place;
+  /** The fragment that `place` was read from. */
+  readonly hash: string;
 }
 
 /** The time for which playback shows a move, in milliseconds. */
 const PACE = 1_400;
 
-export const Play = ({ page, checker, place }: Props) => {
+export const Play = ({ page, checker, place, hash }: Props) => {
   const { link, visit } = place;
   const setting = fragmentOf({ ...link, moves: [] });
   const scripted = [...(visit?.stop.moves ?? []), ...(visit?.stop.script ?? [])];
@@ -51,7 +53,7 @@ export const Play = ({ page, checker, place }: Props) => {
   const play = (move: string): void => void (answer && show([...answer.played, move]));
   const model = page.models.find(({ name }) => page.module !== null || name === link.model);
   return (
-    <div class="player" aria-busy={answer === null && problem === null}>
+    <div class="player" data-hash={hash} aria-busy={answer === null && problem === null}>
       {visit === null ? (
         <SettingForm {...{ page, link, model }} position={answer} />
       ) : (

@@ -100,7 +100,9 @@ const complaintsIn = (context: BrowserContext, url: string): string[] => {
   context.on("console", (message) => complaints.push(`${message.type()}: ${message.text()}`));
   context.on("weberror", (error) => complaints.push(`error: ${error.error().message}`));
   context.on("request", (request) => {
-    if (request.url() !== url) complaints.push(`request: ${request.url()}`);
+    // A blob is made by the page itself, for its worker.
+    if (request.url() !== url && !request.url().startsWith("blob:"))
+      complaints.push(`request: ${request.url()}`);
   });
   context.on("dialog", (dialog) => {
     complaints.push(`dialog: ${dialog.message()}`);

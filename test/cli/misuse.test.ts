@@ -8,7 +8,7 @@ const generals = "models/traitors/oral-messages.ts";
 describe("wrong usage exits with 2 and a one-line error", () => {
   it.each([
     [["lst"], 'unknown command "lst"; did you mean "list"?'],
-    [["explore", "x"], 'unknown command "explore"'],
+    [["prove", "x"], 'unknown command "prove"'],
     [["verify", "x"], 'unknown command "verify"; did you mean "check"?\n'],
     [["Model-Check"], 'unknown command "Model-Check"; did you mean "check"?\n'],
     [
@@ -169,7 +169,7 @@ describe("help", () => {
       .map((group) => group.match(/^\S.*|(?<=^ {2})\S+/gm));
     expect(groups).toEqual([
       ["Checking a model:", "check", "simulate", "bounds"],
-      ["Understanding a result:", "replay", "witness", "scenes"],
+      ["Understanding a result:", "explore", "replay", "witness", "scenes"],
       [
         "Real code and recorded histories:",
         "conform",

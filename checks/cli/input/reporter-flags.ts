@@ -35,7 +35,7 @@ export const addReporter = (command: Command, before = ""): Command =>
     )
     .option(
       "--output-file <FILE>",
-      `${before}write the report (JSON by default) to FILE, and progress to standard output`,
+      `${before}write the report (JSON by default) to FILE`,
       once("--output-file", asTyped),
     );
 

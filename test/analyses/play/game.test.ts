@@ -1,0 +1,129 @@
+import { describe, expect, it } from "vitest";
+import { followLink } from "../../../checks/analyses/play/follow-link.ts";
+import { Game } from "../../../checks/analyses/play/game.ts";
+import { fragmentOf, linkIn, type Setting } from "../../../checks/analyses/play/link.ts";
+import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
+import { Session } from "../../../checks/reports/page/explore/session.ts";
+import { catalogue } from "../../../models/index.ts";
+
+const modelNamed = (name: string) => catalogue.find((model) => model.name === name)!;
+const gameOf = (setting: Setting): Game => new Game(modelNamed(setting.model), setting);
+const outlookAfter = (setting: Setting, moves: readonly string[], maxStates = 100_000) => {
+  const game = gameOf(setting);
+  return outlookOf(game, game.play(moves), { maxStates });
+};
+
+const THREE = { model: "oral-messages", scenario: "three-generals-one-traitor" };
+const FOUR = { model: "oral-messages", scenario: "four-generals-one-traitor" };
+const OPENING = [
+  "start; betray with lieutenant2; give commander {order: attack}",
+  "turn commander",
+  "turn lieutenant1",
+];
+const relayed = (order: string): string =>
+  `turn lieutenant1; say Report {path: [lieutenant2], order: ${order}} from lieutenant2`;
+const CRASHES = { model: "two-phase-commit", scenario: "coordinator-crashes" };
+
+describe("a link of version 1", () => {
+  // These strings are stored by users: they must keep their meaning.
+  it.each([
+    [
+      "#v=1&model=oral-messages&do=start;+betray+with+lieutenant2;+give+commander+%7Border:+attack%7D" +
+        "&do=turn+commander&do=turn+lieutenant1" +
+        "&do=turn+lieutenant1;+say+Report+%7Bpath:+%5Blieutenant2%5D,+order:+retreat%7D+from+lieutenant2",
+      "ic2",
+    ],
+    [
+      "#v=1&model=two-phase-commit&scenario=coordinator-crashes&do=request+Begin+at+coordinator" +
+        "&do=crash+coordinator&do=deliver+Prepare+from+coordinator+to+participant1" +
+        "&do=request+VoteYes+at+participant1&do=timer+CoordinatorTimeout+at+participant2",
+      "nobody-blocked",
+    ],
+  ])("replays %s", (fragment, property) => {
+    const link = linkIn(`https://example.org/play.html${fragment}`);
+    expect(fragmentOf(link)).toBe(fragment);
+    expect(followLink(modelNamed(link.model), link)).toMatchObject({
+      outcome: "violates",
+      property,
+    });
+  });
+
+  it("keeps any text, and needs no escaping inside single quotes", () => {
+    const text = `a&b=c+d#e 'f' %41;\n拜`;
+    const link = { model: text, bug: text, parameters: { p: text }, moves: [text, text] };
+    expect(linkIn(fragmentOf(link))).toEqual(link);
+    expect(fragmentOf(link)).toMatch(/^#[\w%&=+:,;.*-]+$/);
+  });
+
+  it("is told from a later version", () => {
+    expect(() => linkIn("#v=2&model=paxos")).toThrow('link: expected version 1, actual "2"');
+  });
+});
+
+describe("a play", () => {
+  it("stops before the first move that is not enabled", () => {
+    const { moves, refusal } = gameOf(THREE).play([
+      OPENING[0]!,
+      "turn lieutenant1",
+      "turn commander",
+    ]);
+    expect([moves.length, refusal]).toEqual([1, '"turn lieutenant1" is not enabled']);
+  });
+
+  it("lets no traitor forge a signature", () => {
+    const game = gameOf({ model: "signed-messages", parameters: { nodes: "3", traitors: "1" } });
+    const offered = JSON.stringify(game.play(OPENING).run.moves[0]!.choices);
+    expect(offered).toContain("attack");
+    expect(offered).not.toContain("retreat");
+  });
+
+  it("names the properties that a bug's play does not check", () => {
+    const link = { ...CRASHES, bug: "decides-on-first-vote", moves: [] };
+    expect(followLink(modelNamed(link.model), link).notChecked).toContain("nobody-blocked");
+  });
+});
+
+describe("the outlook", () => {
+  it("of three generals is one lie, and is gone after the truth", async () => {
+    expect(await outlookAfter(THREE, OPENING)).toMatchObject({
+      property: "ic2",
+      moves: [expect.any(String)],
+    });
+    expect(gameOf(THREE).play([...OPENING, relayed("retreat")]).end?.property.name).toBe("ic2");
+    expect(await outlookAfter(THREE, [...OPENING, relayed("attack")])).toEqual({
+      verdict: "unreachable",
+    });
+  });
+
+  it("of four generals is no violation, before and after the choice of the traitor", async () => {
+    expect(await outlookAfter(FOUR, [])).toEqual({ verdict: "unreachable" });
+    expect(await outlookAfter(FOUR, OPENING)).toEqual({ verdict: "unreachable" });
+  });
+
+  it.each([
+    [FOUR, []],
+    [FOUR, OPENING],
+    [{ model: "two-phase-commit" }, []],
+  ])("is unknown if a limit stops the search: %j %j", async (setting, moves) => {
+    expect(await outlookAfter(setting, moves, 2)).toMatchObject({
+      verdict: "unknown",
+      isCut: true,
+    });
+  });
+
+  it.each([
+    CRASHES,
+    { model: "dueling-proposers", scenario: "two-proposers" },
+    { model: "oral-messages", bug: "one-round-too-few" },
+    { model: "two-phase-commit", property: "commits" },
+  ])("gives hints that end at the goal: %j", async (setting) => {
+    const session = new Session(async (name) => modelNamed(name), Infinity);
+    const link = { ...setting, moves: [] as string[] };
+    const outlook = () => session.outlook(link, "short", new AbortController().signal);
+    for (let left = (await outlook()).moves!.length; left > 0; left--) {
+      expect((await session.position(link)).isOver).toBe(false);
+      link.moves.push((await outlook()).moves![0]!);
+    }
+    expect(followLink(modelNamed(link.model), link).outcome).not.toBe("holds");
+  });
+});

@@ -1,0 +1,243 @@
+/** The playground, with the checker in its worker. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { stopHash } from "../../pages/explore/place.ts";
+import { TOURS } from "../../pages/explore/tours/index.ts";
+import { exploring, LOCK } from "../cli/exploring.ts";
+import { strategos, write } from "../cli/strategos.ts";
+import { violationsIn } from "./axe.ts";
+import { DESKTOP, PHONE, useBrowser, usePages, type Conditions } from "./browser.ts";
+import { flawsIn } from "./first-screen.ts";
+import { widthOf } from "./fitting.ts";
+import { expectNoInjection, SHORT } from "./injection.ts";
+import { focus } from "./tab-stops.ts";
+
+const cwd = mkdtempSync(join(tmpdir(), "strategos-explore-"));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
+const pageOf = async (...words: readonly string[]): Promise<string> => {
+  const { out, err } = await strategos(["explore", ...words, "--out", "-"], { cwd });
+  expect(err).toBe("");
+  return out;
+};
+
+/** Waits until the worker has answered for the page's address, and returns the outlook. */
+const outlookOf = async (page: Page): Promise<string> => {
+  await page.waitForFunction(
+    () =>
+      document.querySelector<HTMLElement>(".player")?.dataset["hash"] === location.hash &&
+      document.querySelector('[aria-busy="true"], .is-searching') === null,
+    null,
+    { timeout: 60_000 },
+  );
+  return page.locator(".outlook [role=status]").innerText();
+};
+
+const press = async (page: Page, name: string): Promise<string> => {
+  await page.getByRole("button", { name, exact: true }).click();
+  return outlookOf(page);
+};
+
+const movesOf = (page: Page): readonly string[] =>
+  new URLSearchParams(new URL(page.url()).hash.slice(1)).getAll("do");
+
+describe("the playground of the catalogue", () => {
+  const openPage = usePages();
+  let html = "";
+  beforeAll(async () => void (html = await pageOf()));
+  const open = async (hash: string, conditions: Conditions = {}): Promise<Page> => {
+    const page = await openPage(html, { hash, reducedMotion: "reduce", ...conditions });
+    await outlookOf(page);
+    return page;
+  };
+  const CRASHES = "#model=two-phase-commit&scenario=coordinator-crashes";
+
+  it("lets a traitor beat three generals, offline and by keyboard alone", async () => {
+    const page = await open("", { offline: true });
+    expect(await outlookOf(page)).toContain("ic2 can be violated in 1 step.");
+    await focus(page, "Undo");
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("ArrowDown");
+    await focus(page, "Send to lieutenant1");
+    await page.keyboard.press("Enter");
+    expect(await outlookOf(page)).toContain("violates ic2");
+    expect(await page.locator(".letter.is-lie").count()).toBe(1);
+    expect(await page.evaluate(() => document.activeElement?.ariaLabel)).toBe("your moves");
+    await page.keyboard.press("ArrowLeft");
+    expect(await outlookOf(page)).toContain("in 1 step");
+    expect(await press(page, "Send to lieutenant1")).toContain("within the bounds");
+  });
+
+  it("lets no traitor beat four generals, and shows why", async () => {
+    const page = await open("#model=oral-messages&scenario=four-generals-one-traitor");
+    await page.getByRole("radio", { name: "lieutenant3" }).check();
+    let outlook = await press(page, "Start");
+    const turn = page.locator(".move-list button");
+    for (let left = 10; left > 0 && (await turn.count()) > 0; left--) {
+      expect(outlook).toContain("No violation is reachable from here, within the bounds.");
+      for (const lie of await page.getByRole("radio", { name: "retreat" }).all()) await lie.check();
+      await turn.click();
+      outlook = await outlookOf(page);
+    }
+    expect(await page.locator(".letter.is-lie").count()).toBe(2);
+    expect(await page.locator(".your-moves").innerText()).toContain("No move is enabled");
+    await page.getByText("Why?").click();
+    await page.getByText("each loyal node counts at least 2 of 3 votes").waitFor();
+  });
+
+  it("blocks two-phase commit by clicks on the stage, in a link that replay understands", async () => {
+    const page = await open(CRASHES);
+    const click = async (target: string): Promise<string> => {
+      await page.locator(`${target}[data-enabled]`).first().click();
+      return outlookOf(page);
+    };
+    await click('[data-node="coordinator"]');
+    await click("[data-message]");
+    await page.getByRole("button", { name: "Crash", exact: true }).click();
+    let outlook = await click('[data-node="coordinator"]');
+    expect(movesOf(page)).toEqual([
+      expect.stringMatching(/^request \w+ at coordinator$/),
+      expect.stringMatching(/^deliver Prepare from coordinator to participant\d$/),
+      "crash coordinator",
+    ]);
+    for (let left = 10; left > 0 && outlook.includes("can be violated"); left--)
+      outlook = await press(page, "Hint");
+    expect(outlook).toContain("violates nobody-blocked");
+    const { status, out } = await strategos(["replay", page.url()]);
+    expect([status, out]).toEqual([0, expect.stringContaining("violates nobody-blocked")]);
+    await page.reload();
+    expect(await outlookOf(page)).toBe(outlook);
+  });
+
+  it("keeps a line when it is rewound or forked, and forgets a move that is undone", async () => {
+    const page = await open(CRASHES);
+    for (const _ of [1, 2, 3]) await press(page, "Hint");
+    const first = movesOf(page);
+    await press(page, "one step back");
+    await press(page, "one step back");
+    expect(await page.locator(".count").innerText()).toBe("step 1 of 3");
+    await page.locator(".move-list button").last().click();
+    await outlookOf(page);
+    const branches = page.getByRole("region", { name: "branches" }).getByRole("link");
+    expect(await branches.count()).toBe(2);
+    await branches.first().click();
+    await outlookOf(page);
+    expect(movesOf(page)).toEqual(first);
+    await press(page, "Undo");
+    expect(await page.locator(".count").innerText()).toBe("step 2 of 2");
+    expect(await branches.count()).toBe(2);
+  });
+
+  it("composes a lie in a model without rounds", async () => {
+    const page = await open("#model=pbft&do=start;+betray+with+replica1");
+    await page.locator('[data-node="replica1"]').click();
+    await page.getByRole("combobox", { name: /^to / }).selectOption("replica3");
+    expect(await violationsIn(page)).toEqual([]);
+    await press(page, "Send");
+    expect(movesOf(page).at(-1)).toMatch(/^say .* from replica1 to replica3$/);
+  });
+
+  it.each([
+    ["#model=nothing", 'there is no model "nothing"'],
+    ["#model=paxos&scenario=nothing", 'unknown scenario "nothing"'],
+    ["#model=oral-messages&param=nodes=99", "nodes"],
+  ])("says what is wrong with %s, and shows no verdict", async (hash, problem) => {
+    const page = await open(hash);
+    expect(await outlookOf(page)).toContain(problem);
+    expect(await page.locator(".is-problem").count()).toBe(1);
+  });
+
+  // At 150 % zoom, a window of 1280 x 720 has 853 x 480 CSS pixels.
+  it.each([
+    ["light", DESKTOP],
+    ["dark", PHONE],
+    ["dark", { width: 853, height: 480 }],
+  ] as const)(
+    "fits, without JSON, overlaps or axe findings: %s, %o",
+    async (colorScheme, viewport) => {
+      const page = await open("", { colorScheme, viewport });
+      const challenges = TOURS.map((tour) => stopHash(tour, tour.stops.length));
+      for (const hash of [stopHash(TOURS[0]!, 1), CRASHES, ...challenges]) {
+        await page.evaluate((next) => void (location.hash = next), hash);
+        await outlookOf(page);
+        const found = {
+          flaws: await flawsIn(page),
+          axe: await violationsIn(page),
+          width: await widthOf(page),
+        };
+        expect(found, hash).toEqual({ flaws: [], axe: [], width: viewport.width });
+      }
+    },
+  );
+
+  it("shows a model's names and values as text", async () => {
+    const words = SHORT.filter((word) => word !== "__proto__");
+    write(cwd, "words.json", JSON.stringify(words));
+    write(
+      cwd,
+      "hostile.ts",
+      `/** ${SHORT[1]} </script> */`,
+      `import { always, become, Schema as S, vocabulary } from "strategos/model";`,
+      `import words from "./words.json";`,
+      `const Word = S.Literal(...words);`,
+      `const { model, observe, rules } = vocabulary({ parameters: S.Struct({}),`,
+      `  roles: { a: { state: S.Struct({ word: Word }), requests: { Set: { word: Word } } } } });`,
+      `export default model({ name: "hostile", source: words[0], population: () => ({ a: 1 }),`,
+      `  initial: { a: () => words.slice(1, 3).map((word) => become({ word })) },`,
+      `  rules: { a: rules.a({ Set: (_, { word }) => become({ word }) }) },`,
+      `  properties: { [words[1]]: always(observe({ a: (n) => n.word }), ({ a }) => a[0] !== words[0]) },`,
+      `  scenarios: { [words[2]]: { parameters: {} } }, bugs: {} });`,
+    );
+    const page = await openPage(await pageOf("hostile.ts"));
+    await outlookOf(page);
+    await press(page, "Start");
+    await page.getByText("Goal and bounds").click();
+    await expectNoInjection(page);
+    expect(await press(page, "Hint")).toContain(`violates ${SHORT[1]}`);
+    await expectNoInjection(page);
+    expect(await page.locator("body").innerText()).not.toMatch(/[\u202e\u2066\u200b]/);
+  });
+});
+
+describe("the playground of a watched model", () => {
+  const open = useBrowser();
+
+  it("shows the same run under the changed rules, as far as it is possible", async (test) => {
+    const fenced = LOCK.replace(
+      "lease < node.fence ? node :",
+      "isStale(lease, node.fence) ? node :",
+    );
+    write(cwd, "lock.ts", `import { isStale } from "./stale.js";`, fenced);
+    const rule = (body: string) =>
+      write(cwd, "stale.ts", `export const isStale = (a: number, b: number) => ${body};`);
+    rule("a < b");
+    const { url } = await exploring(test, ["lock.ts"], cwd);
+    const { page } = await open(url);
+    expect(await outlookOf(page)).toContain("fenced cannot be violated");
+    await press(page, "request Lock at client1");
+    await press(page, "deliver Acquire from client1 to server");
+    await press(page, "timer LeaseEnd at server");
+    const moves = movesOf(page);
+    const shows = (text: string) => page.getByText(text).waitFor({ timeout: 60_000 });
+
+    rule("a <");
+    await shows("The page shows the last model that loaded.");
+    expect(await page.getByRole("alert").innerText()).toMatch(/stale\.ts:1:\d+/);
+
+    rule("a < b");
+    write(cwd, "lock.ts", LOCK.replace("(node.held ? become(", "(false ? become("));
+    await shows('The run stops before move 3: "timer LeaseEnd at server" is not enabled.');
+    expect(movesOf(page)).toEqual(moves);
+    expect(await page.locator(".history s").allInnerTexts()).toEqual([moves[2]]);
+
+    write(
+      cwd,
+      "lock.ts",
+      LOCK.replace("server, client, store }", "server, client, store: unfenced }"),
+    );
+    await shows("fenced can be violated in 6 steps.");
+  });
+});
