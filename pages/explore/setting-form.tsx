@@ -78,22 +78,25 @@ export const SettingForm = ({ page, link, model, position }: Props) => {
             ]}
             pick={(value) => change("property", value)}
           />
-          {model.parameters.map(({ name: parameter, range }) => (
-            <label key={parameter} title={sanitize(range)}>
-              {sanitize(parameter)}{" "}
-              <input
-                size={Math.max(2, (position?.parameters[parameter] ?? "").length)}
-                value={link.parameters?.[parameter] ?? position?.parameters[parameter] ?? ""}
-                onChange={({ currentTarget: { value } }) =>
-                  open({
-                    ...link,
-                    parameters: { ...link.parameters, [parameter]: value.trim() },
-                    moves: [],
-                  })
-                }
-              />
-            </label>
-          ))}
+          <details hidden={model.parameters.length === 0}>
+            <summary>Parameters</summary>
+            {model.parameters.map(({ name: parameter, range }) => (
+              <label key={parameter} title={sanitize(range)}>
+                {sanitize(parameter)}{" "}
+                <input
+                  size={Math.max(2, (position?.parameters[parameter] ?? "").length)}
+                  value={link.parameters?.[parameter] ?? position?.parameters[parameter] ?? ""}
+                  onChange={({ currentTarget: { value } }) =>
+                    open({
+                      ...link,
+                      parameters: { ...link.parameters, [parameter]: value.trim() },
+                      moves: [],
+                    })
+                  }
+                />
+              </label>
+            ))}
+          </details>
           <p class="faint">{model.summary}</p>
         </>
       )}

@@ -132,11 +132,13 @@ describe("the playground of the catalogue", () => {
   });
 
   it("composes a lie in a model without rounds", async () => {
-    const page = await open("#model=pbft&do=start;+betray+with+replica1");
-    await page.locator('[data-node="replica1"]').click();
-    await page.getByRole("combobox", { name: /^to / }).selectOption("replica3");
+    // The outlook takes long here, and nothing waits for it.
+    const page = await openPage(html, { hash: "#model=pbft&do=start;+betray+with+replica1" });
+    await page.locator('[data-node="replica1"]').click({ timeout: 60_000 });
+    await page.getByRole("combobox", { name: "to", exact: true }).selectOption("replica3");
     expect(await violationsIn(page)).toEqual([]);
-    await press(page, "Send");
+    await page.getByRole("button", { name: "Send" }).click();
+    await page.locator(".letter.is-lie").waitFor();
     expect(movesOf(page).at(-1)).toMatch(/^say .* from replica1 to replica3$/);
   });
 

@@ -22,7 +22,7 @@ const REQUIRE =
 export const linkedScript = (module: string): string => {
   const provided = new Set<string>(JSON.parse(builtPage("explore/provided.json")));
   const files = [resolve(module)];
-  const options = { fsCache: false, interopDefault: false };
+  const options = { fsCache: false };
   const jiti =
     orNull(() => createJiti(import.meta.url, { ...options, tsconfigPaths: dirname(files[0]!) })) ??
     createJiti(import.meta.url, options);
@@ -47,7 +47,7 @@ export const linkedScript = (module: string): string => {
           source,
           filename,
           ts: /\.[cm]?tsx?$/.test(filename),
-          interopDefault: false,
+          interopDefault: true,
         });
     const imports = [...code.matchAll(REQUIRE)].flatMap(([, , specifier]) =>
       specifier === undefined ? [] : [[specifier, idOf(specifier, filename)]],
