@@ -53,4 +53,4 @@ const pages = {
   ".strategos/four-generals/scenes.html": "why four generals tolerate one traitor",
 };
 for (const [file, shows] of Object.entries(pages)) console.log(`  ${file.padEnd(36)}  ${shows}`);
-console.log("\nNext: npx strategos check two-phase-commit");
+console.log("\nNext, play the traitor yourself: npx strategos explore");

@@ -8,6 +8,7 @@ import { Project } from "./project.ts";
 const pages = [
   "SKILL.md",
   "docs/READING-A-VERDICT.md",
+  "docs/EXPLORE.md",
   "docs/EXPORTS.md",
   "docs/HISTORIES.md",
   "docs/BRING-YOUR-OWN.md",
