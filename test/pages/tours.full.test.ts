@@ -12,6 +12,11 @@ const session = new Session(
 );
 const { signal } = new AbortController();
 
+it("has eight tours with distinct names", () => {
+  expect(TOURS).toHaveLength(8);
+  expect(new Set(TOURS.map(({ name }) => name)).size).toBe(8);
+});
+
 describe.each(TOURS)("the tour $name", ({ stops }) => {
   it.each(stops.map((stop, at) => [at + 1, stop] as const))(
     "makes true claims at stop %i",
@@ -32,6 +37,15 @@ describe.each(TOURS)("the tour $name", ({ stops }) => {
       ).toEqual(claim);
     },
   );
+
+  // The page shows this outlook beside the text, so the two must not contradict each other.
+  it("has the claimed outlook before each script, too", async () => {
+    for (const { setting, moves = [], script, claim } of stops) {
+      if (script === undefined) continue;
+      const { verdict } = await session.outlook({ ...setting, moves }, "short", signal);
+      expect(verdict).toBe(claim === "unreachable" ? claim : "reachable");
+    }
+  });
 
   it("ends with a challenge, which the hints solve", async () => {
     const { setting, moves = [], script, claim, won } = stops.at(-1)!;

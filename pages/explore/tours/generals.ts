@@ -1,29 +1,85 @@
+/** Oral messages: one traitor defeats three generals, but not four. */
 import type { Tour } from "./tour.ts";
 
-const three = { model: "oral-messages", scenario: "three-generals-one-traitor" };
-const four = { model: "oral-messages", scenario: "four-generals-one-traitor" };
+const model = "oral-messages";
+const three = { model, scenario: "three-generals-one-traitor" };
+const four = { model, scenario: "four-generals-one-traitor" };
+
+const loyalOrder = (traitor: string) => [
+  `start; betray with ${traitor}; give commander {order: attack}`,
+  "turn commander",
+  "turn lieutenant1",
+];
+const falseOrder = (lieutenant: string, order: string) =>
+  `turn ${lieutenant}; say Report {path: [], order: ${order}} from commander`;
 
 export const generals: Tour = {
   name: "generals",
-  title: "Three generals and four",
+  title: "Byzantine generals",
   stops: [
     {
       text:
-        "The commander orders attack. Each lieutenant relays the order and obeys the majority; a tie means retreat. " +
-        "You are lieutenant2, a traitor. Choose what you tell lieutenant1, so that it disobeys its loyal commander.",
+        "You are lieutenant2, a traitor. The commander has ordered attack. Lieutenants report the order to each " +
+        "other and obey the majority; a tie means retreat. Make the loyal lieutenant1 disobey: choose " +
+        "retreat under “Your move”, and send it.",
       setting: three,
-      moves: [
-        "start; betray with lieutenant2; give commander {order: attack}",
-        "turn commander",
-        "turn lieutenant1",
-      ],
+      moves: loyalOrder("lieutenant2"),
       claim: { reaches: "ic2", steps: 1 },
-      won: "You win. lieutenant1 has one attack and one retreat, and cannot tell which of the others lied.",
+      won:
+        "You win. lieutenant1 has no majority for attack, so it retreats against the order of a loyal commander. " +
+        "Does that work against four generals? Press Next.",
     },
     {
-      text: "Now there are four.",
+      text:
+        "Now there are four generals, and you are lieutenant3. Tell lieutenant1 and lieutenant2 whatever you " +
+        "like; Undo takes a move back. The model checker has already tried every lie, and reports below that " +
+        "none works. Next shows why.",
+      setting: four,
+      moves: [...loyalOrder("lieutenant3"), "turn lieutenant2"],
+      claim: "unreachable",
+    },
+    {
+      text:
+        "Each loyal lieutenant counts three orders, and at most one comes from the traitor: two true orders " +
+        "outvote the lie. The table below lists what one traitor can do among four generals, also as the " +
+        "commander. The loyal lieutenants always agree.",
       setting: four,
       claim: "unreachable",
+      explains: true,
+    },
+    {
+      text:
+        "Could a better rule than the majority save three generals? No: a lieutenant that hears two different " +
+        "orders cannot tell who lied. The proof below chains such indistinguishable runs into a contradiction. " +
+        "Lamport, Shostak and Pease proved that m traitors take more than 3m generals.",
+      setting: three,
+      claim: { reaches: "ic2", steps: 4 },
+      explains: true,
+    },
+    {
+      text:
+        "Back to four. This time the commander is the traitor: it orders two lieutenants to attack, and the third " +
+        "to retreat. Press Play. After the round of reports, each lieutenant has the same three orders, and all attack.",
+      setting: { ...four, property: "all-attack" },
+      moves: ["start; betray with commander"],
+      script: [
+        falseOrder("lieutenant1", "attack"),
+        falseOrder("lieutenant2", "attack"),
+        falseOrder("lieutenant3", "retreat"),
+        "turn lieutenant1",
+        "turn lieutenant2",
+        "turn lieutenant3",
+      ],
+      claim: { ends: "all-attack" },
+    },
+    {
+      text:
+        "In this faulty variant, the lieutenants skip the round of reports. You are the commander, and a " +
+        "traitor. Make the loyal lieutenants disagree. If you are stuck, Hint plays a move for you.",
+      setting: { model, bug: "one-round-too-few" },
+      moves: ["start; betray with commander"],
+      claim: { reaches: "ic1", steps: 3 },
+      won: "You have split the army. Four generals are not enough by themselves: they must also compare their orders.",
     },
   ],
 };

@@ -1,0 +1,107 @@
+/** The choice that a partition forces on a register, and what R + W > N does and does not buy. */
+import type { Tour } from "./tour.ts";
+
+const register = (scenario: string) => ({ model: "cap-register", scenario });
+/** Three replicas without read repair, one write and up to two reads. */
+const quorums = (size: string) => ({
+  model: "quorum-register",
+  scenario: "answers-at-once",
+  parameters: { nodes: "3", read: size, write: size },
+});
+
+const OLD = "{number: 0, by: null}";
+const NEW = "{number: 1, by: coordinator1}";
+const WRITE = "request Write at coordinator1";
+const READ = "request Read at coordinator2";
+
+const ask = (coordinator: number, replica: number, version: string) => [
+  `deliver Ask {call: 1} from coordinator${coordinator} to replica${replica}`,
+  `deliver Holds {call: 1, version: ${version}} from replica${replica} to coordinator${coordinator}`,
+];
+const store = (replica: number) =>
+  `deliver Store {call: 1, version: ${NEW}} from coordinator1 to replica${replica}`;
+const stored = (replica: number) =>
+  `deliver Stored {call: 1} from replica${replica} to coordinator1`;
+const writeReachesOne = [WRITE, ...ask(1, 1, OLD), ...ask(1, 2, OLD), store(1)];
+
+export const cap: Tour = {
+  name: "cap",
+  title: "CAP and quorums",
+  stops: [
+    {
+      text:
+        "Two nodes each keep a copy of one value. It is consistent (C) if reads return the latest write, and " +
+        "available (A) if every request gets a response. Press Play: node1 writes, and node2 reads. While the " +
+        "nodes are connected, both properties hold.",
+      setting: register("no-cut"),
+      script: [
+        "request Write at node1",
+        "step Answer at node1 with node2",
+        "request Read at node2",
+        "step Answer at node2 with node1",
+      ],
+      claim: "unreachable",
+      shows: { node2: { copy: { number: 1, by: "node1" }, call: "none" } },
+    },
+    {
+      text:
+        "A partition (P) cuts the network in two. These nodes answer only together, to stay consistent, and " +
+        "node1 has a write pending. Press Partition under Faults, and cut node1 off.",
+      setting: register("cut-keeps-consistency"),
+      moves: ["request Write at node1"],
+      claim: { reaches: "available", steps: 1 },
+      shows: { node1: { call: "write" } },
+      won: "The write waits for as long as the partition lasts. This design is called CP: it gives up availability.",
+    },
+    {
+      text:
+        "The other choice is AP: after a Timeout, a node answers from its own copy. Press Play: node1 completes " +
+        "a write, and then node2 reads the old value. Gilbert and Lynch proved that no design keeps both C and A " +
+        "in a partition: the CAP theorem.",
+      setting: { ...register("cut-keeps-availability"), property: "consistent" },
+      moves: ["partition node1"],
+      script: [
+        "request Write at node1",
+        "timer Timeout {peer: node2} at node1",
+        "request Read at node2",
+        "timer Timeout {peer: node1} at node2",
+      ],
+      claim: { ends: "consistent" },
+      shows: { node1: { copy: { number: 1 } }, node2: { copy: { number: 0 } } },
+    },
+    {
+      text:
+        "Quorums tune that choice. Of N replicas, a write waits for W and a read asks R. Here N = 3 and R = W = 1, " +
+        "and a write has completed at replica1 alone. Press Play: coordinator2 reads from replica3, and " +
+        "returns the old version.",
+      setting: quorums("1"),
+      moves: [WRITE, ...ask(1, 1, OLD), store(1), stored(1)],
+      script: [READ, ...ask(2, 3, OLD)],
+      claim: { ends: "linearizable" },
+      shows: { replica1: { version: { number: 1 } }, coordinator2: { version: { number: 0 } } },
+    },
+    {
+      text:
+        "Now R = W = 2, so R + W > N: every read quorum overlaps every write quorum. The write has completed at " +
+        "replica1 and replica2. Press Play: the read asks replica3 again, but needs a second answer, and " +
+        "returns the newer version. From here, no read is stale.",
+      setting: quorums("2"),
+      moves: [...writeReachesOne, store(2), stored(1), stored(2)],
+      script: [READ, ...ask(2, 3, OLD), ...ask(2, 2, NEW)],
+      claim: "unreachable",
+      shows: { coordinator2: { phase: "idle", version: { number: 1 } } },
+    },
+    {
+      text:
+        "Still R = W = 2, but this write is in progress: only replica1 has it. coordinator2 has just read the new " +
+        "version. Let it Read again, and deliver Ask and Holds messages so that it gets the old one.",
+      setting: quorums("2"),
+      moves: [...writeReachesOne, READ, ...ask(2, 1, NEW), ...ask(2, 2, OLD)],
+      claim: { reaches: "linearizable", steps: 5 },
+      shows: { coordinator2: { phase: "idle", version: { number: 1 } } },
+      won:
+        "New, then old: despite R + W > N, the reads are not linearizable, as those of a single copy would be. " +
+        "The remedy of Attiya, Bar-Noy and Dolev: a read writes its result back before it returns.",
+    },
+  ],
+};

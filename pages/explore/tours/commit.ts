@@ -1,0 +1,108 @@
+/** Two-phase commit blocks after a crash; three-phase commit splits in a partition. */
+import type { Tour } from "./tour.ts";
+
+const twoPhases = { model: "two-phase-commit", scenario: "coordinator-crashes" };
+const threePhases = { model: "three-phase-commit", scenario: "coordinator-crashes" };
+
+const bothVote = [
+  "request Begin at coordinator",
+  "deliver Prepare from coordinator to participant1",
+  "deliver Prepare from coordinator to participant2",
+  "request VoteYes at participant1",
+  "request VoteYes at participant2",
+];
+const firstYes = "deliver Yes from participant1 to coordinator";
+const secondYes = "deliver Yes from participant2 to coordinator";
+const firstCommit = "deliver Commit from coordinator to participant1";
+
+const onePreCommit = [
+  "request Begin at coordinator",
+  "request Tell {receiver: participant1} at coordinator",
+  "request Tell {receiver: participant2} at coordinator",
+  "deliver CanCommit from coordinator to participant1",
+  "deliver CanCommit from coordinator to participant2",
+  firstYes,
+  secondYes,
+  "request Tell {receiver: participant1} at coordinator",
+  "deliver PreCommit from coordinator to participant1",
+];
+
+export const commit: Tour = {
+  name: "commit",
+  title: "2PC and 3PC",
+  stops: [
+    {
+      text:
+        "A transaction must commit at all participants or at none: that is atomicity. In two-phase commit (2PC), " +
+        "a coordinator sends Prepare and collects votes. If all are Yes, it sends Commit. Press Play to watch, then Next.",
+      setting: { ...twoPhases, property: "commits" },
+      script: [
+        ...bothVote,
+        firstYes,
+        secondYes,
+        firstCommit,
+        "deliver Commit from coordinator to participant2",
+      ],
+      claim: { ends: "commits" },
+    },
+    {
+      text:
+        "Both participants have voted Yes and are prepared: they may no longer decide alone. The coordinator " +
+        "has not decided yet. Crash it: press Crash under Faults, then click the coordinator.",
+      setting: { ...twoPhases, property: "nobody-blocked" },
+      moves: [...bothVote, firstYes],
+      claim: { reaches: "nobody-blocked", steps: 1 },
+      won:
+        "You have blocked two-phase commit. A prepared participant does not know the outcome, and waits for as " +
+        "long as the coordinator is down. Why does it not just give up? Press Next.",
+    },
+    {
+      text:
+        "In this faulty variant, a prepared participant aborts when it is tired of waiting. Press Play: " +
+        "participant2 times out while its Yes is in flight, and the coordinator commits. Blocking is the price of atomicity in 2PC.",
+      setting: { model: twoPhases.model, bug: "times-out-after-yes" },
+      moves: bothVote,
+      script: [firstYes, "timer CoordinatorTimeout at participant2", secondYes],
+      claim: { ends: "atomicity" },
+      shows: { coordinator: { phase: "committed" }, participant2: { phase: "aborted" } },
+    },
+    {
+      text:
+        "Three-phase commit (3PC) puts PreCommit between the votes and Commit; it means that all voted Yes. " +
+        "Only participant1 has it so far. Press Play: the coordinator crashes, participant1 takes over, moves " +
+        "participant2 to its own phase, and both commit.",
+      setting: { ...threePhases, property: "survivors-commit" },
+      moves: onePreCommit,
+      script: [
+        "crash coordinator",
+        "timer PeerTimeout {peer: coordinator} at participant1",
+        "request Tell {receiver: participant2} at participant1",
+        "deliver Move {phase: prepared} from participant1 to participant2",
+        "deliver Moved from participant2 to participant1",
+        "request Tell {receiver: participant2} at participant1",
+        "deliver Commit from participant1 to participant2",
+      ],
+      claim: { ends: "survivors-commit" },
+    },
+    {
+      text:
+        "Try to block 3PC: crash the coordinator whenever you like (Tell sends one message). With two " +
+        "participants and this one crash, no run blocks or violates atomicity. But that assumes a perfect failure " +
+        "detector: a timeout fires only if the peer has really crashed.",
+      setting: threePhases,
+      claim: "unreachable",
+    },
+    {
+      text:
+        "Now nobody crashes, but a partition can cut the network in two, and timeouts mistake that for a crash. " +
+        "participant1 has PreCommit and participant2 does not. Choose a Partition under Faults, then fire " +
+        "timers until one side commits and the other aborts.",
+      setting: { ...threePhases, scenario: "network-falls-apart", property: "atomicity" },
+      moves: [...onePreCommit, "deliver Ack from participant1 to coordinator"],
+      claim: { reaches: "atomicity", steps: 4 },
+      won:
+        "Each side took the other for crashed, and they decided differently. Where 2PC would wait, 3PC " +
+        "loses atomicity. The next tour decides by majority instead.",
+    },
+  ],
+};

@@ -1,0 +1,80 @@
+/** Signed messages: a traitor cannot forge an order, but can reveal one late. */
+import type { Tour } from "./tour.ts";
+
+const model = "signed-messages";
+const three = { model, scenario: "three-generals-one-traitor" };
+
+const order = (lieutenant: string, order: string) =>
+  `turn ${lieutenant}; say Order {signed: {order: ${order}, by: [commander]}} from commander`;
+const twoTraitors = [
+  "start; betray with commander, lieutenant3",
+  order("lieutenant1", "attack"),
+  order("lieutenant2", "attack"),
+];
+
+export const signatures: Tour = {
+  name: "signatures",
+  title: "Signatures",
+  stops: [
+    {
+      text:
+        "Three generals, and you are lieutenant2, a traitor. Orders are now signed, and nobody can forge a loyal " +
+        "general's signature. The commander has signed attack, so you can only relay that or stay silent. " +
+        "Try both, with Undo in between: lieutenant1 attacks.",
+      setting: three,
+      moves: [
+        "start; betray with lieutenant2; give commander {order: attack}",
+        "turn commander",
+        "turn lieutenant1",
+      ],
+      claim: "unreachable",
+    },
+    {
+      text:
+        "A traitorous commander can sign two different orders. Press Play. Each lieutenant adds its signature and " +
+        "relays what it got, so both end up with both orders. That exposes the commander, and both fall back " +
+        "on the default: retreat.",
+      setting: { ...three, property: "all-retreat" },
+      moves: ["start; betray with commander"],
+      script: [
+        order("lieutenant1", "attack"),
+        order("lieutenant2", "retreat"),
+        "turn lieutenant1",
+        "turn lieutenant2",
+      ],
+      claim: { ends: "all-retreat" },
+      shows: {
+        lieutenant1: { orders: ["attack", "retreat"] },
+        lieutenant2: { orders: ["attack", "retreat"] },
+      },
+    },
+    {
+      text:
+        "The table below lists what one traitor can do among three generals who sign. The loyal lieutenants " +
+        "always agree, and obey a loyal commander. Without signatures, that takes four generals.",
+      setting: three,
+      claim: "unreachable",
+      explains: true,
+    },
+    {
+      text:
+        "Now two of four are traitors: the commander and lieutenant3, who can use each other's signatures. There " +
+        "are two rounds of relays, one for each traitor. Both loyal lieutenants were told to attack. Slip a " +
+        "retreat to just one: it still has time to relay it, and they agree.",
+      setting: { model, scenario: "four-generals-two-traitors" },
+      moves: twoTraitors,
+      claim: "unreachable",
+    },
+    {
+      text:
+        "The same two traitors, but only one round of relays, which begins now. Both loyal lieutenants hold a " +
+        "signed attack. Make them decide differently.",
+      setting: { model, scenario: "fewer-rounds-than-traitors" },
+      moves: twoTraitors,
+      claim: { reaches: "ic1", steps: 2 },
+      won:
+        "You win: one lieutenant saw a second order when it was too late to relay it. Signatures save generals, " +
+        "but not rounds: two traitors take two rounds of relays.",
+    },
+  ],
+};
