@@ -29,7 +29,10 @@ const following = (tree: Tree, moves: Line): Tree => {
  * @param first the line to begin with.
  */
 export const useBranches = (setting: string, moves: Line, first: Line) => {
-  const [kept] = useState({ tree: { setting, lines: [first], current: 0 } as Tree, undone: -1 });
+  const [kept] = useState<{ tree: Tree; undone: number }>({
+    tree: { setting, lines: [first], current: 0 },
+    undone: -1,
+  });
   if (kept.tree.setting !== setting) kept.tree = { setting, lines: [moves], current: 0 };
   const { lines, current } = kept.tree;
   // The URL changes some time after the click, and the line must not grow back in between.

@@ -24,7 +24,7 @@ export class Checker {
   /** Returns a function that withdraws the question. */
   ask(question: Question, onReply: (reply: Reply) => void): () => void {
     const id = ++this.#asked;
-    const post = (request: Request): void => this.#worker.postMessage(request);
+    const post = (request: Request): void => this.#worker.postMessage(request, []);
     this.#waiting.set(id, onReply);
     post({ id, question });
     return () => void (this.#waiting.delete(id) && post({ id }));

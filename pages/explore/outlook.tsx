@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
+import { counted } from "../../checks/base/counted.ts";
 import type { ModelView, PositionView } from "../../checks/reports/page/explore/document.ts";
 import { inWords } from "../trace/values.ts";
 import { useAnswer, type Checker } from "./checker.ts";
@@ -42,7 +43,7 @@ export const Outlook = ({
       <p role="status">
         {problem ??
           (position?.isOver ? (
-            <Ending position={position} />
+            <Ending position={position} model={model} />
           ) : answer === null ? (
             "Searching…"
           ) : (
@@ -83,14 +84,25 @@ export const Outlook = ({
   );
 };
 
-const Ending = ({ position: { view } }: { readonly position: PositionView }) => (
-  <>
-    <strong class={view.isBad ? "badge bad" : "badge good"}>{view.end}</strong>{" "}
-    {inWords(view.why ?? "")}
-  </>
-);
+type Shown = { readonly position: PositionView } & Pick<Props, "model">;
 
-const Terms = ({ position, model }: { readonly position: PositionView } & Pick<Props, "model">) => {
+/** The sentences of a report are not used: they count a trace's steps, and the page counts moves. */
+const Ending = ({ position: { view }, model }: Shown) => {
+  const { loop, steps, why } = view.trace;
+  const cycle = loop === undefined ? null : steps.length - loop;
+  return (
+    <>
+      <strong class={view.isBad ? "badge bad" : "badge good"}>{view.end}</strong>{" "}
+      {cycle === 0 && "A fair run can stay in this state forever. "}
+      {cycle !== null &&
+        cycle > 0 &&
+        `A fair run can repeat the last ${counted(cycle, "move")} forever. `}
+      <small>{docOf(model, why!.property)}</small>
+    </>
+  );
+};
+
+const Terms = ({ position, model }: Shown) => {
   const { title, goals, seeks, notChecked, bounds } = position;
   return (
     <>
