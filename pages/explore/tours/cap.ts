@@ -30,9 +30,9 @@ export const cap: Tour = {
   stops: [
     {
       text:
-        "Two nodes each keep a copy of one value. It is consistent (C) if reads return the latest write, and " +
-        "available (A) if every request gets a response. Press Play: node1 writes, and node2 reads. While the " +
-        "nodes are connected, both properties hold.",
+        "Two nodes each keep a copy of one value. It is consistent (C) if reads return the " +
+        "latest write, and available (A) if every request gets a response. Press Play: node1 " +
+        "writes, and node2 reads. While the nodes are connected, both properties hold.",
       setting: register("no-cut"),
       script: [
         "request Write at node1",
@@ -45,19 +45,22 @@ export const cap: Tour = {
     },
     {
       text:
-        "A partition (P) cuts the network in two. These nodes answer only together, to stay consistent, and " +
-        "node1 has a write pending. Press Partition under Faults, and cut node1 off.",
+        "A partition (P) cuts the network in two. These nodes answer only together, to stay " +
+        "consistent, and node1 has a write pending. Press Partition under Faults, and cut node1 " +
+        "off.",
       setting: register("cut-keeps-consistency"),
       moves: ["request Write at node1"],
       claim: { reaches: "available", steps: 1 },
       shows: { node1: { call: "write" } },
-      won: "The write waits for as long as the partition lasts. This design is called CP: it gives up availability.",
+      won:
+        "The request waits for as long as the partition lasts. This design is called CP: it " +
+        "gives up availability.",
     },
     {
       text:
-        "The other choice is AP: after a Timeout, a node answers from its own copy. Press Play: node1 completes " +
-        "a write, and then node2 reads the old value. Gilbert and Lynch proved that no design keeps both C and A " +
-        "in a partition: the CAP theorem.",
+        "The other choice is AP: after a Timeout, a node answers from its own copy. Press Play: " +
+        "node1 completes a write, and then node2 reads the old value. Gilbert and Lynch proved " +
+        "that no design keeps both C and A in a partition: the CAP theorem.",
       setting: { ...register("cut-keeps-availability"), property: "consistent" },
       moves: ["partition node1"],
       script: [
@@ -71,9 +74,10 @@ export const cap: Tour = {
     },
     {
       text:
-        "Quorums tune that choice. Of N replicas, a write waits for W and a read asks R. Here N = 3 and R = W = 1, " +
-        "and a write has completed at replica1 alone. Press Play: coordinator2 reads from replica3, and " +
-        "returns the old version.",
+        "With N replicas, a coordinator waits for a quorum of replies: W for a write (Store), R " +
+        "for a read (Ask). Here N = 3 and R = W = 1, and a write has completed at replica1 " +
+        "alone. Press Play: coordinator2 hears only from replica3, and reads the old version, " +
+        "number 0.",
       setting: quorums("1"),
       moves: [WRITE, ...ask(1, 1, OLD), store(1), stored(1)],
       script: [READ, ...ask(2, 3, OLD)],
@@ -82,9 +86,9 @@ export const cap: Tour = {
     },
     {
       text:
-        "Now R = W = 2, so R + W > N: every read quorum overlaps every write quorum. The write has completed at " +
-        "replica1 and replica2. Press Play: the read asks replica3 again, but needs a second answer, and " +
-        "returns the newer version. From here, no read is stale.",
+        "Now R = W = 2, so R + W > N: read and write quorums overlap. The write has completed at " +
+        "replica1 and replica2. Press Play: the read needs a second reply, and returns the newer " +
+        "version. From here, no read misses this write.",
       setting: quorums("2"),
       moves: [...writeReachesOne, store(2), stored(1), stored(2)],
       script: [READ, ...ask(2, 3, OLD), ...ask(2, 2, NEW)],
@@ -93,15 +97,17 @@ export const cap: Tour = {
     },
     {
       text:
-        "Still R = W = 2, but this write is in progress: only replica1 has it. coordinator2 has just read the new " +
-        "version. Let it Read again, and deliver Ask and Holds messages so that it gets the old one.",
+        "Still R = W = 2, but the write is in progress: only replica1 has it. coordinator2 has " +
+        "just read the new version. Let it Read again, and deliver Ask and Holds messages of " +
+        "call 2 so that it gets the old one.",
       setting: quorums("2"),
       moves: [...writeReachesOne, READ, ...ask(2, 1, NEW), ...ask(2, 2, OLD)],
       claim: { reaches: "linearizable", steps: 5 },
       shows: { coordinator2: { phase: "idle", version: { number: 1 } } },
       won:
-        "New, then old: despite R + W > N, the reads are not linearizable, as those of a single copy would be. " +
-        "The remedy of Attiya, Bar-Noy and Dolev: a read writes its result back before it returns.",
+        "New, then old: despite R + W > N, the reads are not linearizable, as those of a single " +
+        "copy would be. The remedy of Attiya, Bar-Noy and Dolev: a read writes its result back " +
+        "before it returns.",
     },
   ],
 };

@@ -33,8 +33,9 @@ export const commit: Tour = {
   stops: [
     {
       text:
-        "A transaction must commit at all participants or at none: that is atomicity. In two-phase commit (2PC), " +
-        "a coordinator sends Prepare and collects votes. If all are Yes, it sends Commit. Press Play to watch, then Next.",
+        "A transaction must commit at all participants or at none: that is atomicity. In " +
+        "two-phase commit (2PC), a coordinator sends Prepare and collects votes. If all are Yes, " +
+        "it sends Commit. Press Play to watch, then Next.",
       setting: { ...twoPhases, property: "commits" },
       script: [
         ...bothVote,
@@ -47,19 +48,27 @@ export const commit: Tour = {
     },
     {
       text:
-        "Both participants have voted Yes and are prepared: they may no longer decide alone. The coordinator " +
-        "has not decided yet. Crash it: press Crash under Faults, then click the coordinator.",
+        "Both participants have voted Yes and are prepared: they may no longer decide alone. The " +
+        "coordinator has not decided yet. Crash it: press Crash under Faults, then click the " +
+        "coordinator.",
       setting: { ...twoPhases, property: "nobody-blocked" },
       moves: [...bothVote, firstYes],
       claim: { reaches: "nobody-blocked", steps: 1 },
+      shows: {
+        coordinator: { phase: "collecting" },
+        participant1: { phase: "prepared" },
+        participant2: { phase: "prepared" },
+      },
       won:
-        "You have blocked two-phase commit. A prepared participant does not know the outcome, and waits for as " +
-        "long as the coordinator is down. Why does it not just give up? Press Next.",
+        "You have blocked two-phase commit. A prepared participant does not know the outcome, " +
+        "and waits for as long as the coordinator is down. Why does it not just give up? Press " +
+        "Next.",
     },
     {
       text:
-        "In this faulty variant, a prepared participant aborts when it is tired of waiting. Press Play: " +
-        "participant2 times out while its Yes is in flight, and the coordinator commits. Blocking is the price of atomicity in 2PC.",
+        "In this faulty variant, a prepared participant aborts after a timeout. Press Play: " +
+        "participant2 times out while its Yes is in flight, and the coordinator commits. " +
+        "Blocking is the price of atomicity in 2PC.",
       setting: { model: twoPhases.model, bug: "times-out-after-yes" },
       moves: bothVote,
       script: [firstYes, "timer CoordinatorTimeout at participant2", secondYes],
@@ -68,9 +77,9 @@ export const commit: Tour = {
     },
     {
       text:
-        "Three-phase commit (3PC) puts PreCommit between the votes and Commit; it means that all voted Yes. " +
-        "Only participant1 has it so far. Press Play: the coordinator crashes, participant1 takes over, moves " +
-        "participant2 to its own phase, and both commit.",
+        "Three-phase commit (3PC) puts PreCommit between the votes and Commit; it means that all " +
+        "voted Yes. Only participant1 has it so far. Press Play: the coordinator crashes, " +
+        "participant1 takes over, moves participant2 to its own phase, and both commit.",
       setting: { ...threePhases, property: "survivors-commit" },
       moves: onePreCommit,
       script: [
@@ -86,23 +95,25 @@ export const commit: Tour = {
     },
     {
       text:
-        "Try to block 3PC: crash the coordinator whenever you like (Tell sends one message). With two " +
-        "participants and this one crash, no run blocks or violates atomicity. But that assumes a perfect failure " +
-        "detector: a timeout fires only if the peer has really crashed.",
+        "Try to block 3PC: crash the coordinator whenever you like (Tell sends one message). " +
+        "With two participants and this one crash, no run blocks or violates atomicity. But that " +
+        "assumes a perfect failure detector: a timeout fires only if the peer has really " +
+        "crashed.",
       setting: threePhases,
       claim: "unreachable",
     },
     {
       text:
-        "Now nobody crashes, but a partition can cut the network in two, and timeouts mistake that for a crash. " +
-        "participant1 has PreCommit and participant2 does not. Choose a Partition under Faults, then fire " +
+        "Nobody crashes, but timeouts now mistake a partition, a cut in the network, for a " +
+        "crash. Only participant1 has PreCommit. Choose a Partition under Faults, then fire " +
         "timers until one side commits and the other aborts.",
       setting: { ...threePhases, scenario: "network-falls-apart", property: "atomicity" },
       moves: [...onePreCommit, "deliver Ack from participant1 to coordinator"],
       claim: { reaches: "atomicity", steps: 4 },
+      shows: { participant1: { phase: "prepared" }, participant2: { phase: "waiting" } },
       won:
-        "Each side took the other for crashed, and they decided differently. Where 2PC would wait, 3PC " +
-        "loses atomicity. The next tour decides by majority instead.",
+        "Each side took the other for crashed, and they decided differently. Where 2PC would " +
+        "wait, 3PC loses atomicity. The next tour decides by majority instead.",
     },
   ],
 };

@@ -19,47 +19,49 @@ export const generals: Tour = {
   stops: [
     {
       text:
-        "You are lieutenant2, a traitor. The commander has ordered attack. Lieutenants report the order to each " +
-        "other and obey the majority; a tie means retreat. Make the loyal lieutenant1 disobey: choose " +
-        "retreat under “Your move”, and send it.",
+        "You are lieutenant2, a traitor. The commander has ordered attack. Lieutenants report " +
+        "the order to each other and obey the majority; a tie means retreat. Make the loyal " +
+        "lieutenant1 disobey: choose retreat under “Your move”, and send it.",
       setting: three,
       moves: loyalOrder("lieutenant2"),
       claim: { reaches: "ic2", steps: 1 },
       won:
-        "You win. lieutenant1 has no majority for attack, so it retreats against the order of a loyal commander. " +
-        "Does that work against four generals? Press Next.",
+        "You win. lieutenant1 has no majority for attack, so it retreats against the order of a " +
+        "loyal commander. Does that work against four generals? Press Next.",
     },
     {
       text:
-        "Now there are four generals, and you are lieutenant3. Tell lieutenant1 and lieutenant2 whatever you " +
-        "like; Undo takes a move back. The model checker has already tried every lie, and reports below that " +
-        "none works. Next shows why.",
+        "Now there are four generals, and you are lieutenant3. Tell the other lieutenants " +
+        "whatever you like; Undo takes a move back. The model checker has tried every lie within " +
+        "these bounds, and reports below that none works. Next shows why.",
       setting: four,
       moves: [...loyalOrder("lieutenant3"), "turn lieutenant2"],
       claim: "unreachable",
     },
     {
       text:
-        "Each loyal lieutenant counts three orders, and at most one comes from the traitor: two true orders " +
-        "outvote the lie. The table below lists what one traitor can do among four generals, also as the " +
-        "commander. The loyal lieutenants always agree.",
+        "The table lists what one traitor can do among four generals. Each loyal lieutenant " +
+        "counts three votes. If a lieutenant lies, two true votes outweigh it. If the commander " +
+        "lies, all count the same votes. Either way they agree. Press Next.",
       setting: four,
       claim: "unreachable",
       explains: true,
     },
     {
       text:
-        "Could a better rule than the majority save three generals? No: a lieutenant that hears two different " +
-        "orders cannot tell who lied. The proof below chains such indistinguishable runs into a contradiction. " +
-        "Lamport, Shostak and Pease proved that m traitors take more than 3m generals.",
+        "Could a better rule save three generals? No: a lieutenant that hears two orders cannot " +
+        "tell who lied. The proof below chains three such runs into a contradiction. Lamport, " +
+        "Shostak and Pease proved that, without signatures, m traitors take more than 3m " +
+        "generals.",
       setting: three,
       claim: { reaches: "ic2", steps: 4 },
       explains: true,
     },
     {
       text:
-        "Back to four. This time the commander is the traitor: it orders two lieutenants to attack, and the third " +
-        "to retreat. Press Play. After the round of reports, each lieutenant has the same three orders, and all attack.",
+        "Back to four. This time the commander is the traitor: it orders two lieutenants to " +
+        "attack, and the third to retreat. Press Play. After the round of reports, each " +
+        "lieutenant has the same three orders, and all attack.",
       setting: { ...four, property: "all-attack" },
       moves: ["start; betray with commander"],
       script: [
@@ -74,12 +76,15 @@ export const generals: Tour = {
     },
     {
       text:
-        "In this faulty variant, the lieutenants skip the round of reports. You are the commander, and a " +
-        "traitor. Make the loyal lieutenants disagree. If you are stuck, Hint plays a move for you.",
+        "In this faulty variant, the lieutenants skip the round of reports. You are the " +
+        "commander, and a traitor. Make the loyal lieutenants disagree. If you are stuck, Hint " +
+        "plays a move for you.",
       setting: { model, bug: "one-round-too-few" },
       moves: ["start; betray with commander"],
       claim: { reaches: "ic1", steps: 3 },
-      won: "You have split the army. Four generals are not enough by themselves: they must also compare their orders.",
+      won:
+        "You have split the army. Four generals are not enough by themselves: they must also " +
+        "compare their orders.",
     },
   ],
 };

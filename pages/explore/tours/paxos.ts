@@ -39,9 +39,9 @@ export const paxos: Tour = {
   stops: [
     {
       text:
-        "Consensus means choosing one value for good. A first attempt: a client writes its value to three nodes, " +
-        "and counts it as stored once a majority has replied. Press Play: client2 overwrites node2, and both " +
-        "clients believe that their value won.",
+        "Consensus means choosing one value for good. A first attempt: a client writes its value " +
+        "to three nodes, and counts it as stored once a majority has replied. Press Play: " +
+        "client2 overwrites node2, and both clients believe that their value won.",
       setting: majority("nodes-overwrite"),
       moves: [propose(1), propose(2)],
       script: overwrite,
@@ -50,18 +50,21 @@ export const paxos: Tour = {
     },
     {
       text:
-        "Second attempt: a node keeps the first value that it gets. Now three clients compete. Click messages " +
-        "to deliver them, so that each node gets a different Write. Then deliver the replies.",
+        "Second attempt: a node keeps the first value that it gets. Now three clients compete. " +
+        "Click messages to deliver them, so that each node gets a different Write. Then deliver " +
+        "the replies.",
       setting: majority("three-ways"),
       moves: [propose(1), propose(2), propose(3)],
       claim: { reaches: "decides", steps: 6 },
-      won: "A split vote: no value has a majority, and no node may change its mind. Nothing will ever be chosen.",
+      won:
+        "A split vote: no value has a majority, and no node may change its mind. Nothing will " +
+        "ever be chosen.",
     },
     {
       text:
-        "Third attempt: nodes overwrite again, but a client first reads from a majority, and writes only if it " +
-        "finds nothing. Both clients have just found nothing. Press Play: both win again, since a read does " +
-        "not stop another writer.",
+        "Third attempt: nodes overwrite again, but a client first reads from a majority, and " +
+        "writes only if it finds nothing. Both clients have just found nothing. Press Play: both " +
+        "win again, since a read does not stop another writer.",
       setting: majority("read-before-write"),
       moves: [propose(1), propose(2), ...read(1, 1), ...read(1, 2), ...read(2, 2), ...read(2, 3)],
       script: overwrite,
@@ -70,18 +73,19 @@ export const paxos: Tour = {
     },
     {
       text:
-        "Paxos numbers the attempts, as ballots, and makes the read binding. An acceptor answers Prepare with a " +
-        "Promise to refuse lower ballots. With promises from a majority, the proposer sends Accept. A value " +
-        "is chosen once a majority accepts it in one ballot. Press Play.",
+        "In Paxos, clients are proposers, nodes are acceptors, and attempts are numbered " +
+        "ballots. The read (Prepare) gets a Promise to refuse lower ballots. With a majority of " +
+        "those, a proposer writes (Accept). What a majority accepts in one ballot is chosen. " +
+        "Press Play.",
       setting: { ...twoBallots, property: "chooses-the-first" },
       script: firstIsChosen,
       claim: { ends: "chooses-the-first" },
     },
     {
       text:
-        "Value 1 is chosen, but proposer2 wants value 2. Press Play. Any two majorities share an acceptor, here " +
-        "acceptor2, whose Promise reports what it has accepted. A proposer must adopt the reported value of the " +
-        "highest ballot, so proposer2 proposes 1 as well.",
+        "Value 1 is chosen, but proposer2 wants 2. Press Play. Any two majorities share an " +
+        "acceptor, here acceptor2, whose Promise reports what it accepted. A proposer must adopt " +
+        "the reported value of the highest ballot, so proposer2 proposes 1 too.",
       setting: twoBallots,
       moves: firstIsChosen,
       script: [
@@ -96,9 +100,9 @@ export const paxos: Tour = {
     },
     {
       text:
-        "Another run: proposer2 overtook proposer1, and value 2 is chosen. Try to get value 1 chosen too; you may " +
-        "crash and restart one node. From here you cannot: acceptor2 and acceptor3 have promised ballot 2, and " +
-        "keep that promise on disk.",
+        "Another run: proposer2 overtook proposer1, and value 2 is chosen. Try to get value 1 " +
+        "chosen too; you may crash and restart one node. From here you cannot: acceptor2 and " +
+        "acceptor3 have promised ballot 2, and keep that promise on disk.",
       setting: { ...twoBallots, scenario: "restarts" },
       moves: secondOvertakes,
       claim: "unreachable",
@@ -106,12 +110,15 @@ export const paxos: Tour = {
     },
     {
       text:
-        "The same position in a faulty variant, whose acceptors keep their promise only in memory. Value 2 is " +
-        "chosen, and proposer1's Accept is still in flight. Get a majority to accept value 1 as well. Crash is under Faults.",
+        "The same position in a faulty variant, whose acceptors keep their promise only in " +
+        "memory. Value 2 is chosen, and proposer1's Accept is still in flight. Get a majority to " +
+        "accept value 1 as well. Crash is under Faults.",
       setting: { model: "paxos", bug: "forgets-its-promise" },
       moves: secondOvertakes,
       claim: { reaches: "agreement", steps: 4 },
-      won: "Two values are chosen, because one acceptor forgot its promise. A promise must be on disk before it is sent.",
+      won:
+        "Two values are chosen, because one acceptor forgot its promise. A promise must be on " +
+        "disk before it is sent.",
     },
   ],
 };

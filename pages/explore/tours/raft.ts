@@ -20,9 +20,9 @@ export const raft: Tour = {
   stops: [
     {
       text:
-        "Raft replicates a log. A majority elects a leader for a numbered term (Elect). The leader appends entries, " +
-        "each marked with its term (Write), and sends its log to followers (Copy). Press Play: once two of three " +
-        "servers store the entries, they are committed, which means final.",
+        "Raft replicates a log. A majority elects a leader for a numbered term (Elect). The " +
+        "leader appends entries marked with its term (Write), and sends its log to followers " +
+        "(Copy). Press Play: once a majority stores these entries, they are committed, or final.",
       setting: { ...correct, property: "commits-both" },
       script: [...firstEntry, write(1), copy(1, "server2")],
       claim: { ends: "commits-both" },
@@ -30,9 +30,9 @@ export const raft: Tour = {
     },
     {
       text:
-        "One entry is committed, and server3 lacks it. Try to elect server3: there is no such move. A server " +
-        "votes only for a log that is as up to date as its own, by the term of the last entry and then by " +
-        "length. From here, every leader has the entry.",
+        "One entry is committed, and server3 lacks it. Look for the move “Elect at server3”: " +
+        "there is none. A server votes only for a log at least as new as its own, by the last " +
+        "entry's term and then by length. From here, every new leader has the entry.",
       setting: correct,
       moves: [...firstEntry, copy(1, "server2")],
       claim: "unreachable",
@@ -40,9 +40,10 @@ export const raft: Tour = {
     },
     {
       text:
-        "Figure 8 of the Raft paper, on three servers. server1 has written an entry in term 1. Press Play: " +
-        "server2 wins term 2 and writes a rival entry; server1 wins term 3 and copies its old entry to server3. " +
-        "A majority now stores that entry, yet Raft does not commit it.",
+        "Figure 8 of the Raft paper, on three servers. server1 has written an entry in term 1. " +
+        "Press Play: server2 wins term 2 and writes a rival entry; server1 wins term 3 and " +
+        "copies its old entry to server3. A majority now stores that entry, yet Raft does not " +
+        "commit it.",
       setting: correct,
       moves: firstEntry,
       script: [...rivalEntry, ...oldEntrySpreads],
@@ -55,9 +56,9 @@ export const raft: Tour = {
     },
     {
       text:
-        "Here is why. The last entry of server2 has the higher term, so server2 can still be elected. Press Play: " +
-        "it wins term 4, and overwrites the entry that a majority stored. That does no harm, since the entry " +
-        "was never committed.",
+        "Here is why. The last entry of server2 has the higher term, so server2 can still be " +
+        "elected. Press Play: it wins term 4, and overwrites the entry that a majority stored. " +
+        "That does no harm, since the entry was never committed.",
       setting: correct,
       moves: [...firstEntry, ...rivalEntry, ...oldEntrySpreads],
       script: [elect(2, 3, 2), copy(2, "server1, server3")],
@@ -66,24 +67,29 @@ export const raft: Tour = {
     },
     {
       text:
-        "So a leader counts copies only for entries of its own term; older entries are committed along with " +
-        "them. In this run, server1 leads term 2, and a majority stores its entry of term 1. Commit that entry: " +
-        "Write a new one, and Copy.",
+        "So a leader counts copies only for entries of its own term; older entries are committed " +
+        "along with them. In this run, server1 leads term 2, and a majority stores its entry of " +
+        "term 1. Commit that entry: Write a new one, and Copy.",
       setting: { ...correct, property: "commits-both" },
       moves: [...firstEntry, elect(1, 2, 1), copy(1, "server2")],
       claim: { reaches: "commits-both", steps: 2 },
       shows: { server1: { term: 2, log: [1], committed: 0 }, server2: { log: [1] } },
-      won: "Both entries are committed: the new one by a majority, and the old one because it comes before it.",
+      won:
+        "Both entries are committed: the new one by a majority, and the old one because it comes " +
+        "before it.",
     },
     {
       text:
-        "This faulty variant commits any entry that a majority stores, whatever its term. server1 and server2 " +
-        "have rival entries, and two elections remain. Get an entry committed, then elect a leader that lacks it.",
+        "This faulty variant commits any entry that a majority stores, whatever its term. " +
+        "server1 and server2 have rival entries, and two elections remain. Get an entry " +
+        "committed, then elect a leader that lacks it.",
       setting: { model, bug: "commits-old-entries" },
       moves: [...firstEntry, ...rivalEntry],
       claim: { reaches: "keeps-what-is-committed", steps: 3 },
       shows: { server1: { log: [1] }, server2: { log: [2] } },
-      won: "The new leader lacks a committed entry. That is the loss in Figure 8, which Raft's commit rule prevents.",
+      won:
+        "The new leader lacks a committed entry. That is the loss in Figure 8, which Raft's " +
+        "commit rule prevents.",
     },
   ],
 };

@@ -18,9 +18,9 @@ export const signatures: Tour = {
   stops: [
     {
       text:
-        "Three generals, and you are lieutenant2, a traitor. Orders are now signed, and nobody can forge a loyal " +
-        "general's signature. The commander has signed attack, so you can only relay that or stay silent. " +
-        "Try both, with Undo in between: lieutenant1 attacks.",
+        "Three generals, and you are lieutenant2, a traitor. Orders are now signed, and nobody " +
+        "can forge a loyal general's signature. The commander has signed attack, so you can only " +
+        "relay that or stay silent. Try both, with Undo in between: lieutenant1 attacks.",
       setting: three,
       moves: [
         "start; betray with lieutenant2; give commander {order: attack}",
@@ -31,9 +31,9 @@ export const signatures: Tour = {
     },
     {
       text:
-        "A traitorous commander can sign two different orders. Press Play. Each lieutenant adds its signature and " +
-        "relays what it got, so both end up with both orders. That exposes the commander, and both fall back " +
-        "on the default: retreat.",
+        "A traitorous commander can sign two different orders. Press Play. Each lieutenant adds " +
+        "its signature and relays what it got, so both end up with both orders. That exposes the " +
+        "commander, and both fall back on the default: retreat.",
       setting: { ...three, property: "all-retreat" },
       moves: ["start; betray with commander"],
       script: [
@@ -50,31 +50,32 @@ export const signatures: Tour = {
     },
     {
       text:
-        "The table below lists what one traitor can do among three generals who sign. The loyal lieutenants " +
-        "always agree, and obey a loyal commander. Without signatures, that takes four generals.",
+        "The table below lists what one traitor can do among three generals who sign. The loyal " +
+        "lieutenants always agree, and obey a loyal commander. Without signatures, that takes " +
+        "four generals.",
       setting: three,
       claim: "unreachable",
       explains: true,
     },
     {
       text:
-        "Now two of four are traitors: the commander and lieutenant3, who can use each other's signatures. There " +
-        "are two rounds of relays, one for each traitor. Both loyal lieutenants were told to attack. Slip a " +
-        "retreat to just one: it still has time to relay it, and they agree.",
+        "Two of four are traitors: the commander and lieutenant3, who share their signatures. " +
+        "Two rounds of relays begin, one for each traitor. Send a signed retreat to just one " +
+        "loyal lieutenant now: it has a round left to relay it, and both agree.",
       setting: { model, scenario: "four-generals-two-traitors" },
       moves: twoTraitors,
       claim: "unreachable",
     },
     {
       text:
-        "The same two traitors, but only one round of relays, which begins now. Both loyal lieutenants hold a " +
-        "signed attack. Make them decide differently.",
+        "The same two traitors, but only one round of relays, which begins now. Both loyal " +
+        "lieutenants hold a signed attack. Make them decide differently.",
       setting: { model, scenario: "fewer-rounds-than-traitors" },
       moves: twoTraitors,
       claim: { reaches: "ic1", steps: 2 },
       won:
-        "You win: one lieutenant saw a second order when it was too late to relay it. Signatures save generals, " +
-        "but not rounds: two traitors take two rounds of relays.",
+        "You win: one lieutenant saw a second order when it was too late to relay it. Signatures " +
+        "save generals, but not rounds: two traitors take two rounds of relays.",
     },
   ],
 };

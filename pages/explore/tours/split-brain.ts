@@ -11,17 +11,21 @@ export const splitBrain: Tour = {
   stops: [
     {
       text:
-        "server1 leads, and server2 stands by to take over when it loses contact. But it cannot tell a dead leader " +
-        "from a broken cable. Break a server's cable (CableBreaks), then let server2 take over (TakeOver).",
+        "server1 leads; server2 stands by, and takes over when it loses contact. Each has a " +
+        "cable to link 1. A broken cable looks just like a dead leader. Break a cable " +
+        "(CableBreaks), then let server2 take over (TakeOver).",
       setting: { model, scenario: "two-servers" },
       claim: { reaches: "one-writes", steps: 2 },
       shows: { server1: { leads: true }, server2: { leads: false } },
-      won: "That is split brain: both servers lead and write, so their data can diverge. Next come the remedies.",
+      won:
+        "That is split brain: both servers lead and write, so their data can diverge. Next come " +
+        "the remedies.",
     },
     {
       text:
-        "First remedy: a second link, with a cable of its own to each server. One cable is already broken, and " +
-        "server2 has no reason to take over. Break one more, and cause split brain anyway.",
+        "First remedy: a second link. Two servers are connected as long as they share one, and " +
+        "“links” shows which each still has. One cable is broken, and no takeover is possible. " +
+        "Break one more, and cause split brain anyway.",
       setting: { model, scenario: "both-links-fail" },
       moves: [cutLeaderOff],
       claim: { reaches: "one-writes", steps: 2 },
@@ -29,17 +33,17 @@ export const splitBrain: Tour = {
     },
     {
       text:
-        "Second remedy: a quorum. To take over, and for each write, a server must reach a majority. Break " +
-        "cables as you like: server2 never gets to write, since one of two is no majority. That prevents split " +
-        "brain, but also every failover.",
+        "Second remedy: a quorum. To take over, and for each write, a server must reach a " +
+        "majority. Break cables as you like: server2 never gets to write, since one of two is no " +
+        "majority. That prevents split brain, but also every failover.",
       setting: { model, scenario: "quorum-of-two", property: "standby-writes" },
       claim: "unreachable",
     },
     {
       text:
-        "With three servers, two are a majority. Press Play: server1 is cut off, and server2 takes over. Both now " +
-        "lead, since server1 does not know that it was replaced. But without a majority it cannot write, so " +
-        "there is still only one writer.",
+        "With three servers, two are a majority. Press Play: server1 is cut off, and server2 " +
+        "takes over (the arrows are not messages). Both now lead, since server1 is not told. But " +
+        "without a majority it cannot write, so there is only one writer.",
       setting: { model, scenario: "quorum-of-three" },
       script: [cutLeaderOff, "step TakeOver at server2 with server1, server3"],
       claim: "unreachable",
@@ -47,8 +51,9 @@ export const splitBrain: Tour = {
     },
     {
       text:
-        "Third remedy: fencing, which needs no majority. Each new leader gets a higher token, and the shared storage " +
-        "rejects writes with an older one. Press Play: both servers lead, but only server2, with token 2, can write.",
+        "Third remedy: fencing, which needs no majority. Each new leader gets a higher token, " +
+        "and the shared storage rejects writes with an older one. Press Play: both servers lead, " +
+        "but only server2, with token 2, can write.",
       setting: { model, scenario: "fencing" },
       script: [cutLeaderOff, "step TakeOver at server2 with server1"],
       claim: "unreachable",
@@ -56,14 +61,14 @@ export const splitBrain: Tour = {
     },
     {
       text:
-        "Three servers, two links and a quorum. Two servers are connected if they share a link. In this faulty " +
-        "variant, a standby takes over without asking its neighbours whether they still reach the leader. Break " +
-        "two cables so that two leaders each reach a majority.",
+        "Three servers, two links and a quorum. In this faulty variant, a standby takes over " +
+        "without asking its neighbours whether they still reach the leader. Break two cables and " +
+        "take over, so that two leaders each reach a majority.",
       setting: { model, bug: "asks-nobody" },
       claim: { reaches: "one-writes", steps: 3 },
       won:
-        "A partial partition: the leaders cannot reach each other, but both count the third server. Reaching a " +
-        "majority is not enough, if its members back two leaders at once.",
+        "A partial partition: the leaders cannot reach each other, but both count the third " +
+        "server. Reaching a majority is not enough, if its members back two leaders at once.",
     },
   ],
 };

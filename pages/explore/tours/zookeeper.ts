@@ -3,6 +3,7 @@ import type { Tour } from "./tour.ts";
 
 const scenario = (name: string) => ({ model: "fast-leader-election", scenario: name });
 const three = scenario("three-servers");
+const oneQuorum = { ...three, property: "one-leader-has-a-quorum" };
 
 const start = (server: number) => `request Start at server${server}`;
 const finalize = (server: number) => `timer FinalizeWait at server${server}`;
@@ -22,19 +23,21 @@ export const zookeeper: Tour = {
   stops: [
     {
       text:
-        "A ZooKeeper server votes for itself, announces that in a Notification, and adopts any better vote. With " +
-        "equal data, the higher id is better. Once a quorum (a majority) agrees, it waits briefly for a better " +
-        "vote (FinalizeWait), then decides. Press Play: two of three elect server2.",
-      setting: scenario("two-of-three"),
+        "A ZooKeeper server votes for itself, announces that in a Notification, and adopts any " +
+        "better vote. With equal data, the higher id is better. Once a quorum (a majority) " +
+        "agrees, it waits briefly for a better vote (FinalizeWait), then decides. Press Play: " +
+        "two of three elect server2.",
+      setting: { ...scenario("two-of-three"), property: "elects" },
       script: [...secondLeads, finalize(1)],
       claim: "unreachable",
       shows: { server1: { phase: "following" }, server2: { phase: "leading" } },
     },
     {
       text:
-        "server3 has the highest id, but starts late. Press Play. The others answer its vote with the leader " +
-        "that they already have, and server3 follows server2. The highest id wins only if its vote arrives in time.",
-      setting: three,
+        "server3 has the highest id, but starts late. Press Play. The others answer its vote " +
+        "with the leader that they already have, and server3 follows server2. The highest id " +
+        "wins only if its vote arrives in time.",
+      setting: oneQuorum,
       moves: [...secondLeads, finalize(1)],
       script: [
         start(3),
@@ -48,12 +51,14 @@ export const zookeeper: Tour = {
     },
     {
       text:
-        "Data counts before ids. Votes are ranked by epoch (the number of the leadership that wrote the last " +
-        "entry), then by zxid (the last transaction's number), then by id. server3 has the highest zxid, but of " +
-        "an older epoch. Press Play: server1 wins.",
-      setting: scenario("logs-differ"),
+        "Data counts before ids: a vote is ranked by epoch (the leadership that wrote the last " +
+        "transaction), then by zxid (that transaction's number). server1 has epoch 2 and zxid 1, " +
+        "server2 has 2 and 0, server3 has 1 and 2. Press Play: server1 wins.",
+      setting: { ...scenario("logs-differ"), property: "is-up-to-date" },
       moves: [start(1), start(2), start(3)],
       script: [
+        notify(3, 1, "{leader: server3, epoch: 1, zxid: 2}"),
+        notify(2, 1, "{leader: server2, epoch: 2, zxid: 0}"),
         notify(1, 2, FOR_FIRST),
         notify(1, 3, FOR_FIRST),
         notify(2, 1, FOR_FIRST),
@@ -70,9 +75,9 @@ export const zookeeper: Tour = {
     },
     {
       text:
-        "Four servers, of which two never start. Press Play: the other two agree on server2, but half is not a " +
-        "quorum, so they keep looking. Four servers tolerate no more failures than three, which is why " +
-        "clusters usually have an odd size.",
+        "Four servers, of which two never start. Press Play: the other two agree on server2, but " +
+        "half is not a quorum, so they keep looking. Four servers tolerate no more failures than " +
+        "three, which is why clusters usually have an odd size.",
       setting: scenario("half-of-four"),
       script: twoAgree,
       claim: { ends: "elects" },
@@ -83,24 +88,26 @@ export const zookeeper: Tour = {
     },
     {
       text:
-        "Three servers again. server2 leads, but server1 is still in its final wait. Start server3, and try to " +
-        "get two leaders that are each followed by a quorum. From here you cannot: two quorums share a server, " +
-        "and it follows only one leader.",
-      setting: { ...three, property: "one-leader-has-a-quorum" },
+        "Three servers again. server2 leads, but server1 is still in its final wait. Start " +
+        "server3, and try to get two leaders that are each followed by a quorum. From here you " +
+        "cannot: two quorums share a server, and it follows only one leader.",
+      setting: oneQuorum,
       moves: secondLeads,
       claim: "unreachable",
       shows: { server1: { phase: "looking", isDeciding: true }, server2: { phase: "leading" } },
     },
     {
       text:
-        "It is often said that ZooKeeper never has two leaders. This is the same position, with no bug and no " +
-        "fault: server2 leads, and server1 is still open to a better vote. Make a second server believe that it leads.",
+        "It is often said that ZooKeeper never has two leaders. This is the same position, with " +
+        "no bug and no fault: server2 leads, and server1 is still open to a better vote. Make a " +
+        "second server believe that it leads.",
       setting: { ...three, property: "two-believe-they-lead" },
       moves: secondLeads,
       claim: { reaches: "two-believe-they-lead", steps: 4 },
       won:
-        "server2 and server3 both believe that they lead, since server1 changed its vote. At most one of them " +
-        "can be followed by a quorum, so winning the election is not yet the right to write.",
+        "server2 and server3 both believe that they lead, since server1 changed its vote. At " +
+        "most one of them can be followed by a quorum, so winning the election is not yet the " +
+        "right to write.",
     },
   ],
 };
