@@ -9,7 +9,8 @@ export const moveOf = (interpreter: Interpreter, action: Action): Move => {
   const { kind, leaving, said, subject } = action;
   const { nodes, partitions } = interpreter.instance;
   const side = kind === "partition" || kind === "one-way" ? partitions[subject]!.side : [];
-  const node = nodes[side[0] ?? action.node]?.id ?? null;
+  const rest = nodes.find(({ index }) => !side.includes(index));
+  const node = (2 * side.length > nodes.length ? rest : nodes[side[0] ?? action.node])?.id ?? null;
   const head = headOf(interpreter, action);
   if (leaving !== undefined)
     return { head: part("crash", node!, "during", head), kind: "mid-step", node, choices: [] };

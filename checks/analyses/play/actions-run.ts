@@ -65,6 +65,7 @@ class ActionsRun implements Run {
     return Array.from(this.#actions, ([head, { action, move }]) => ({
       ...move,
       head,
+      ...(this.#repeats(action) && { isRepeat: true }),
       choices: [...this.#sendsOf(action).keys()].map((name) => ({
         label: name,
         options: [
@@ -125,6 +126,14 @@ class ActionsRun implements Run {
       })),
       ({ move }) => move.head,
     ));
+  }
+
+  #repeats(action: Action): boolean {
+    return (
+      action.kind === "deliver" &&
+      this.#context.interpreter.envelopes.kind(action.subject) === "set" &&
+      this.#path.actions.some((earlier) => isSameAction(action, earlier))
+    );
   }
 
   /** For a crash in mid-step, the messages that the step may still send, each with its bit. */

@@ -10,10 +10,12 @@ import type { ActionKind, Message } from "../../results/trace.ts";
 export interface Move {
   readonly head: string;
   readonly kind: ActionKind | "start" | "lie" | "mid-step";
-  /** The node that acts or is affected; of a partition, the first of its side. */
+  /** The node that acts or is affected; of a partition, the first of its smaller side. */
   readonly node: string | null;
   /** The message that is delivered, discarded, dropped, duplicated or forged. */
   readonly message?: Message;
+  /** Set if an earlier move delivered the message, which a `set` network keeps in flight. */
+  readonly isRepeat?: true;
   /** What the player decides; each option adds parts to the name. */
   readonly choices: readonly Choice[];
 }

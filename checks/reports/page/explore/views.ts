@@ -39,14 +39,23 @@ export const positionView = (
     refusal: refusal && sanitize(refusal),
     view: { ...view, heading: "run" },
     isOver: end !== null,
-    moves: end === null ? run.moves.map(moveView) : [],
+    moves: end === null ? run.moves.map(moveView).toSorted(repeatsLast) : [],
   };
+};
+
+const repeatsLast = (a: Move, b: Move): number => Number(a.isRepeat ?? 0) - Number(b.isRepeat ?? 0);
+
+/** Completes the names that would be unclear on a button. */
+const ENDINGS: Partial<Record<Move["kind"], string>> = {
+  partition: " from the others",
+  "one-way": ": block their messages to the others",
+  elapse: " (let time pass)",
 };
 
 const moveView = ({ head, choices, ...move }: Move): MoveView => ({
   ...sanitizeReport(move),
   head,
-  label: sanitize(head),
+  label: `${sanitize(head)}${move.isRepeat ? " again" : (ENDINGS[move.kind] ?? "")}`,
   choices: choices.map(({ label, options }) => ({
     label: sanitize(label),
     options: options.map((option) => ({ ...option, label: sanitize(option.label) })),
