@@ -1,6 +1,9 @@
 /** Generates the gallery of famous bugs from the checker's counterexamples. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { check } from "../checks/index.ts";
+import { packageRoot, shownPath } from "../checks/base/host/paths.ts";
+import { check, type CheckReport } from "../checks/index.ts";
 import { choiceOf, foundBug, fixedModelOf } from "../checks/reports/gallery/found-bug.ts";
 import type { FamousBugView, GalleryPage } from "../checks/reports/page/document.ts";
 import { pageOfGallery } from "../checks/reports/page/gallery-page.ts";
@@ -15,12 +18,25 @@ const modelOf = (name: string): Model => catalogue.find((model) => model.name ==
 
 /** @param runCheck `check`, or a memoised version of it. */
 export const galleryPage = async (runCheck: typeof check = check): Promise<GalleryPage> => {
-  const found = [];
-  for (const famous of gallery) {
+  const reports: CheckReport[] = [];
+  for (const famous of gallery)
+    reports.push(await runCheck(modelOf(famous.model), choiceOf(famous)));
+  allowExcerpts();
+  const found = gallery.map((famous, at) => {
     const [model, sound] = [modelOf(famous.model), modelOf(fixedModelOf(famous))];
-    found.push(foundBug({ model, sound }, famous, await runCheck(model, choiceOf(famous)))!);
-  }
+    return foundBug({ model, sound }, famous, reports[at]!)!;
+  });
   return withoutLineNumbers(pageOfGallery(found));
+};
+
+/**
+ * Excerpts are read only from files whose path this process has shown, but a memoised report may
+ * come from another process.
+ */
+const allowExcerpts = (): void => {
+  const folder = join(packageRoot, "models");
+  for (const file of readdirSync(folder, { encoding: "utf8", recursive: true }))
+    shownPath(join(folder, file));
 };
 
 /**
