@@ -9,6 +9,7 @@ import { ofProtocols } from "./gallery/shared/protocols.ts";
 export type { FamousBug };
 
 /** All bugs of the gallery, sorted by year. */
-export const gallery: readonly FamousBug[] = [...ofProtocols, ...ofProducts].toSorted(
-  (one, other) => one.year - other.year,
-);
+export const gallery: readonly (FamousBug & { readonly origin: "protocol" | "product" })[] = [
+  ...ofProtocols.map((bug) => ({ ...bug, origin: "protocol" as const })),
+  ...ofProducts.map((bug) => ({ ...bug, origin: "product" as const })),
+].toSorted((one, other) => one.year - other.year);

@@ -3,6 +3,7 @@ import { render } from "preact";
 import type { PageDocument } from "../checks/reports/page/document.ts";
 import { BoundsPage } from "./bounds/bounds-page.tsx";
 import { ClusterPage } from "./cluster/cluster-page.tsx";
+import { ComparisonPage } from "./compare/comparison-page.tsx";
 import { GalleryPage } from "./gallery/gallery-page.tsx";
 import { RunPage } from "./harness/run-page.tsx";
 import { HistoriesPage } from "./histories/histories-page.tsx";
@@ -21,6 +22,9 @@ const Page = ({ shown }: { readonly shown: PageDocument }) => {
       return <BoundsPage page={shown} />;
     case "gallery":
       return <GalleryPage page={shown} />;
+    case "compare":
+    case "split-brain":
+      return <ComparisonPage page={shown} />;
     case "linearize":
       return <HistoriesPage page={shown} />;
     case "transactions":

@@ -42,6 +42,8 @@ export const comparisonPage = async (): Promise<string> => {
     "## CAP and BASE",
     `\`${commandLine("compare", capAndBase.model)}\` shows what a register loses in a partition:`,
     block("text", sideBySideText(registers).trimEnd()).join("\n"),
+    "## Your own protocol",
+    ...OWN,
     "## Not in the table",
     [...leftOut, ...notCompared()].map(leftOutText).join("\n"),
     "## The runs",
@@ -59,6 +61,44 @@ const INTRODUCTION =
   "or one is partitioned away, after any step of that run. Each row links to its run. " +
   "`npx strategos compare` recomputes the table. Protocols of " +
   "[the catalogue](protocols/README.md) that are not in it are listed below, with the reason.";
+
+const OWN = [
+  "Export `agreement` beside your model. Then `npx strategos compare my-model.ts` shows its runs, " +
+    "and `npx strategos compare my-model.ts raft paxos` a table. `--out DIR` writes either as a " +
+    "page that plays the runs.",
+  block(
+    "ts",
+    `export const agreement = {
+  decided: observe({ server: (node) => (node.value === null ? [] : [node.value]) }),
+};`,
+  ).join("\n"),
+  tableOf(
+    ["field", "meaning", "default"],
+    [
+      [
+        "`decided`",
+        'by role, a node\'s decisions so far, as texts or numbers. The cost of `"abort"` is not measured',
+        "required",
+      ],
+      [
+        "`scenario`",
+        "bounds for one decision, without faults. Its limits start again after a fault",
+        "the first scenario, without faults and traitors, and with `silence` for `perfect`",
+      ],
+      [
+        "`shared`",
+        "`true` if nodes with the same number, such as `acceptor1` and `learner1`, are one server",
+        "each node is a server",
+      ],
+      ["`again`", "parameters that allow a second decision", "**next** repeats **messages**"],
+      ["`lies`", "parameters that keep the search with traitors small", "those of `scenario`"],
+      ["`because`", "a sentence to show with the results", "none"],
+    ],
+  ).join("\n"),
+  "A model is refused, with exit status 2, if it has rounds, joint steps or time, fewer than 2 or " +
+    "more than 6 servers, or if without faults its nodes never decide, or decide differently. A " +
+    "search that does not finish gives `unknown`, and exit status 3.",
+];
 
 const RUNS =
   "Each protocol has a shortest fault-free run to a decision, followed by a table with a column " +

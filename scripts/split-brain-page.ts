@@ -41,6 +41,8 @@ export const splitBrainPage = async (runCheck: typeof check = check): Promise<st
     INTRODUCTION,
     resultsTable(results),
     OLD_LEADER_NOTE,
+    "## Your own election",
+    ...OWN,
     "## Remedies",
     REMEDIES,
     await remediesTable(runCheck),
@@ -70,6 +72,23 @@ const INTRODUCTION =
 const OLD_LEADER_NOTE =
   "A leader elected before the partition may stay active on the minority side for a while. With " +
   "majority quorums, it can no longer commit anything there.";
+
+const OWN = [
+  "Export `election` beside your model. Then `npx strategos split-brain my-model.ts` shows its " +
+    "runs, and `npx strategos split-brain my-model.ts raft bully` a table. `--out DIR` writes " +
+    "either as a page that plays the runs.",
+  block(
+    "ts",
+    'export const election = { leads: observe({ server: (node) => node.phase === "leader" }) };',
+  ).join("\n"),
+  "The model's first scenario is checked with 3, 4 and 5 nodes, without its faults and traitors, " +
+    "and with `silence` for `perfect`. Its other parameters and its limits stay as they are. If a " +
+    "quorum size must grow too, or the limits allow only one election, add " +
+    "`among: (nodes) => SCENARIO`. `because` adds a sentence to the results.",
+  "A model is refused, with exit status 2, if it has rounds or nodes of several roles, or if no " +
+    "node leads even without a partition. A search that does not finish gives `unknown`, and exit " +
+    "status 3.",
+];
 
 const REMEDIES =
   "A standby takes over when the leader is silent, but cannot distinguish a partition " +

@@ -1,48 +1,115 @@
-/** Runs one analysis on several catalogue protocols, for `compare` and `split-brain`. */
+/** Runs one analysis on several models, for `compare` and `split-brain`, and reports the results. */
 import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
-import type { RunCheck } from "../analyses/compare/run-check.ts";
+import type { OwnModule } from "../analyses/compare/own-model.ts";
+import type { Analysed, Checked, RunCheck } from "../analyses/compare/run-check.ts";
+import type { ComparisonPage } from "../reports/page/document.ts";
+import { assumptionsIn } from "../reports/text/checked-text.ts";
+import { jsonText, sanitize } from "../reports/text/terminal.ts";
 import { explore, onInterrupt } from "./explore.ts";
-import { loadModel } from "./input/load-model.ts";
+import { exportsAt, isPath, loadModel, modelIn } from "./input/load-model.ts";
 import { modelsMeant } from "./input/topics.ts";
+import { discardingOnError } from "./output/destination.ts";
+import { destinationOf, type OutFlags, writePage } from "./output/page-files.ts";
+import { writtenText } from "./output/trace-folder.ts";
 
-interface Entry {
-  /** The name of a catalogue model. */
-  readonly model: string;
+/** The flags of both commands, as parsed by `commander`. */
+export interface ComparisonFlags extends OutFlags {
+  readonly json?: true;
+}
+
+/** The analysis of one model, whose name is that in the catalogue, or its path. */
+export interface Analysis<Result> {
+  readonly name: string;
+  readonly run: (runCheck: RunCheck) => Promise<Result>;
+}
+
+export const analysisOf = <E extends { readonly model: string }, Result>(
+  entry: E,
+  analyse: (model: Model, entry: E, runCheck: RunCheck) => Promise<Result>,
+): Analysis<Result> => ({
+  name: entry.model,
+  run: async (runCheck) => analyse((await loadModel(entry.model)).model, entry, runCheck),
+});
+
+interface Choices<Result> {
+  readonly kind: string;
+  readonly catalogue: readonly Analysis<Result>[];
+  /** Names that the command takes besides those of `catalogue`. */
+  readonly others?: readonly string[];
+  readonly own: (module: OwnModule, runCheck: RunCheck) => Promise<Result>;
 }
 
 /**
- * Selects the entries of the named protocol, or all entries if no name is given.
- * @param others names that the command takes besides those of the entries.
+ * Selects the analyses of the named models and files, or the whole catalogue if there is no name.
  * @throws UsageError for an unknown name.
  */
-export const selectEntries = <E extends Entry>(
-  entries: readonly E[],
-  name: string | undefined,
-  kind: string,
-  others: readonly string[] = [],
-): readonly E[] => {
-  if (name === undefined) return entries;
-  const selected = entries.filter(({ model }) => model === name);
-  if (selected.length > 0) return selected;
-  const known = [...new Set(entries.map(({ model }) => model)), ...others];
-  throw new UsageError(unknownName(kind, name, known, { meant: modelsMeant(name, known) }));
+export const selectAnalyses = <Result>(
+  names: readonly string[],
+  { kind, catalogue, others = [], own }: Choices<Result>,
+): readonly Analysis<Result>[] => {
+  if (names.length === 0) return catalogue;
+  return [...new Set(names)].flatMap((name) => {
+    if (isPath(name)) return [{ name, run: async (check) => own(await moduleAt(name), check) }];
+    const selected = catalogue.filter((analysis) => analysis.name === name);
+    if (selected.length > 0) return selected;
+    const known = [...new Set(catalogue.map((analysis) => analysis.name)), ...others];
+    throw new UsageError(unknownName(kind, name, known, { meant: modelsMeant(name, known) }));
+  });
 };
 
-/** Loads and analyses the model of each protocol, in order. Ctrl-C stops all remaining searches. */
-export const analyseEach = async <E extends Entry, Result>(
-  entries: readonly E[],
-  analyse: (model: Model, entry: E, runCheck: RunCheck) => Promise<Result>,
+const moduleAt = async (path: string): Promise<OwnModule> => {
+  const exports = await exportsAt(path);
+  // `loadModel` says why a module has no model.
+  const { model } = (await modelIn(exports, path)) ?? (await loadModel(path));
+  return { path, model, exports: Object(exports) };
+};
+
+/** The forms of a command's results. Only those that the flags ask for are built. */
+interface Forms {
+  readonly document: object;
+  readonly text: () => string;
+  readonly page: () => ComparisonPage;
+}
+
+/** Runs the analyses, prints their results, and writes the files of `--out`. */
+export const reportEach = async <Result>(
+  kind: ComparisonPage["kind"],
+  analyses: readonly Analysis<Result>[],
+  flags: ComparisonFlags,
+  formsOf: (all: readonly Analysed<Result>[]) => Forms,
 ): Promise<readonly Result[]> => {
+  const destination = destinationOf(kind, flags);
+  const all = await discardingOnError(destination, () => analyseEach(analyses));
+  const { document, text, page } = formsOf(all);
+  if (destination !== null) writePage(destination, document, page());
+  const written = destination === null ? "" : writtenText(destination);
+  process.stdout.write(flags.json ? jsonText(document) : text() + written);
+  return all.map(({ result }) => result);
+};
+
+/** Ctrl-C stops all remaining searches. */
+const analyseEach = async <Result>(
+  analyses: readonly Analysis<Result>[],
+): Promise<readonly Analysed<Result>[]> => {
   const { signal, stopListening } = onInterrupt();
-  const results: Result[] = [];
-  for (const entry of entries) {
-    const { model } = await loadModel(entry.model);
-    const runCheck: RunCheck = (variant, options) =>
-      explore(variant, options, signal, `${entry.model}, ${Object.keys(variant.scenarios)[0]}`);
-    results.push(await analyse(model, entry, runCheck));
+  const all: Analysed<Result>[] = [];
+  try {
+    for (const { name, run } of analyses) {
+      const checks: Checked[] = [];
+      const result = await run(async (model, options) => {
+        const scenario = options.scenario ?? Object.keys(model.scenarios)[0];
+        const report = await explore(model, options, signal, `${name}, ${scenario}`);
+        checks.push({ model, report });
+        return report;
+      });
+      all.push({ result, checks });
+      for (const text of isPath(name) ? assumptionsIn(checks) : [])
+        process.stderr.write(`${sanitize(name)}: ${text}\n`);
+    }
+    return all;
+  } finally {
+    stopListening();
   }
-  stopListening();
-  return results;
 };

@@ -2,8 +2,9 @@
  * Shows the table of verdicts by parameter values, or the details of one check (a counterexample or
  * all traitor behaviours). The URL hash selects the check.
  */
-import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import type { BoundsPage as Page, CellView } from "../../checks/reports/page/document.ts";
+import { useReturningFocus } from "../parts/focus.ts";
 import { useHash } from "../parts/hash.ts";
 import { Head } from "../parts/head.tsx";
 import { CellPage } from "./cell-page.tsx";
@@ -15,7 +16,7 @@ export const BoundsPage = ({ page }: { readonly page: Page }) => {
   const { title, bounds, rows } = page;
   const opening = useMemo(() => rows.flatMap(({ cells }) => cells).filter(hasDetails), [rows]);
   const shown = useShown(opening);
-  useReturningFocus(shown);
+  useReturningFocus(shown && `open-${idOf(shown)}`);
   useEffect(() => {
     const of = shown === null ? "" : ` · ${shown.place}`;
     document.title = `${title}${of} · Strategos`;
@@ -41,17 +42,4 @@ export const BoundsPage = ({ page }: { readonly page: Page }) => {
 const useShown = (opening: readonly CellView[]): CellView | null => {
   const hash = useHash();
   return opening.find((cell) => `#${idOf(cell)}` === hash) ?? null;
-};
-
-/**
- * When the reader returns to the table of verdicts, moves the keyboard focus to the cell whose
- * details were open.
- */
-const useReturningFocus = (shown: CellView | null): void => {
-  const before = useRef<CellView | null>(null);
-  useLayoutEffect(() => {
-    if (shown === null && before.current !== null)
-      document.getElementById(`open-${idOf(before.current)}`)?.focus();
-    before.current = shown;
-  }, [shown]);
 };

@@ -2,8 +2,9 @@
  * Detail page for one cell of the verdict table: its counterexample or all traitor behaviours, with
  * links to the table and to the other cells that have details.
  */
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { CellView, Excerpts } from "../../checks/reports/page/document.ts";
+import { useOpeningFocus } from "../parts/focus.ts";
 import { ScenesBody } from "../scenes/scenes-page.tsx";
 import { Player } from "../trace/player.tsx";
 import { Story } from "../trace/story.tsx";
@@ -16,8 +17,7 @@ interface Props {
 }
 
 export const CellPage = ({ cell, opening, excerpts }: Props) => {
-  const heading = useRef<HTMLHeadingElement>(null);
-  useLayoutEffect(() => heading.current?.focus(), []);
+  const heading = useOpeningFocus();
   useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
       if (event.key === "Escape") location.hash = GRID;

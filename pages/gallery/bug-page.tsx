@@ -1,6 +1,7 @@
 /** Shows one published bug: its report, the counterexample, and the faulty and the fixed rule. */
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import type { Excerpts, FamousBugView, PassageView } from "../../checks/reports/page/document.ts";
+import { useOpeningFocus } from "../parts/focus.ts";
 import { Source } from "../parts/source.tsx";
 import { Player } from "../trace/player.tsx";
 import { Story } from "../trace/story.tsx";
@@ -12,42 +13,50 @@ interface Props {
 
 export const BugPage = ({ bug, excerpts }: Props) => {
   const { name, year, where, sentence, report, because, changes, counterexample } = bug;
-  const heading = useRef<HTMLHeadingElement>(null);
-  useLayoutEffect(() => heading.current?.focus(), []);
+  const heading = useOpeningFocus();
+  const fix = useRef<HTMLHeadingElement>(null);
   return (
     <article class="famous">
       <nav>
         <a href="#">← all bugs</a>
+        <h2 ref={heading} tabIndex={-1}>{`${name}, ${year}, ${where}`}</h2>
+        <button type="button" onClick={() => fix.current!.focus()}>
+          The fix ↓
+        </button>
       </nav>
-      <h2 ref={heading} tabIndex={-1}>{`${name}, ${year}, ${where}`}</h2>
       <p>
         {sentence} <a href={report.url}>{report.title}</a>
       </p>
       <Story view={counterexample} />
       <Player view={counterexample} excerpts={excerpts} />
+      <h2 ref={fix} tabIndex={-1}>
+        The fix
+      </h2>
       {because === null ? null : <p>{because}</p>}
-      {changes.map((passages) => (
-        <div key={passages[0].title} class="change">
-          {passages.map((passage) => (
-            <Passage key={passage.title} passage={passage} />
-          ))}
+      {changes.map(([faulty, mended]) => (
+        <div key={faulty.title} class="change">
+          <Passage passage={faulty} Mark="del" />
+          <Passage passage={mended} Mark="ins" />
         </div>
       ))}
     </article>
   );
 };
 
-const Passage = ({ passage: { title, source, text } }: { readonly passage: PassageView }) => (
+const Passage = ({
+  passage: { title, source, text, changed },
+  Mark,
+}: {
+  readonly passage: PassageView;
+  readonly Mark: "del" | "ins";
+}) => (
   <section>
     <h3>{title}</h3>
-    {source === null ? (
-      <figure class="source">
-        <pre>
-          <code class="line">{text}</code>
-        </pre>
-      </figure>
-    ) : (
-      <Source place={source} section={null} excerpt={{ line: 0, text }} />
-    )}
+    <Source
+      place={source}
+      section={null}
+      excerpt={{ line: 0, text }}
+      change={{ Mark, lines: changed }}
+    />
   </section>
 );

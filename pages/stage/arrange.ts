@@ -60,6 +60,8 @@ export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
   if (room.width < NARROW && nodes.length <= 8) {
     const levels = nodes.length <= 2 ? nodes.length : Math.floor(nodes.length / 2) + 1;
     const width = Math.min(170, nodes.length <= 2 ? room.width : room.width / 2 - 30);
+    // A diamond would leave no room between its two middle cards, where all wires cross.
+    if (nodes.length === 4) return stacked(2, Math.min(most, 3), 210, width, corners);
     const rows = Math.min(most, Math.max(2, 6 - levels));
     return stacked(levels, rows, levels > 2 ? 56 : 92, width, twoColumns);
   }
@@ -101,6 +103,12 @@ const twoColumns: Placing = (count, { width, height }) =>
   Array.from({ length: count }, (_, at) => ({
     x: at === 0 ? 0 : (Math.sign(2 * at - count) * width) / 2,
     y: count === 1 ? 0 : height * (Math.min(at, count - at) / Math.floor(count / 2) - 0.5),
+  }));
+
+const corners: Placing = (count, { width, height }) =>
+  Array.from({ length: count }, (_, at) => ({
+    x: (at < 2 ? -width : width) / 2,
+    y: (at === 0 || at === 3 ? -height : height) / 2,
   }));
 
 const grid =

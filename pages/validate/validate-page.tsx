@@ -32,7 +32,6 @@ const Verdict = ({ page }: { readonly page: Page }) => (
     <p>
       <strong class={`tone ${page.tone}`}>{page.headline}</strong> {page.sentences.join(" ")}
     </p>
-    {page.logged === null ? null : <pre class="logged">{page.logged}</pre>}
     {page.reasons.map(({ rule, text, guard }) => (
       <div class="reason">
         <div>
@@ -47,5 +46,11 @@ const Verdict = ({ page }: { readonly page: Page }) => (
     {page.advice.map((text) => (
       <p>{text}</p>
     ))}
+    {page.logged === null ? null : (
+      <details>
+        <summary>The line as it was logged</summary>
+        <pre class="logged">{page.logged}</pre>
+      </details>
+    )}
   </section>
 );

@@ -32,6 +32,13 @@ const GALLERY: Interactions = [
   ...TRACE,
   (page) => page.getByRole("link", { name: "all bugs" }).click(),
 ];
+const COMPARISON: Interactions = [
+  async (page) => {
+    await page.locator("tbody th a").first().click();
+    await page.locator(".player").waitFor();
+    await page.keyboard.press("End");
+  },
+];
 
 const PAGES: readonly (readonly [what: string, command: string, ways: Interactions])[] = [
   ["a trace", "check two-phase-commit --bug decides-on-first-vote", TRACE],
@@ -44,6 +51,8 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Interactio
   ["all traitor behaviours", "scenes oral-messages --nodes 4 --traitors 1", []],
   ["no scenes", "scenes oral-messages --nodes 4 --traitors 1 --param m=2", []],
   ["famous bugs", "gallery tidb-retry", GALLERY],
+  ["a comparison", "compare three-phase-commit", COMPARISON],
+  ["split brain", "split-brain zen-discovery", COMPARISON],
 ];
 
 describe.each(PAGES)("the page of %s", (_, command, interactions) => {

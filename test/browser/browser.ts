@@ -21,6 +21,8 @@ const TIMEOUT = 10_000;
 
 export const DESKTOP = { width: 1280, height: 720 } as const;
 export const PHONE = { width: 360, height: 740 } as const;
+/** The desktop at 150 %. */
+export const ZOOMED = { width: 853, height: 480 } as const;
 /** Size of A4 paper in CSS pixels. */
 export const A4 = { width: 794, height: 1123 } as const;
 

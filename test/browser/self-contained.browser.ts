@@ -51,6 +51,7 @@ describe("a page", () => {
       "no chain: some decision rule works",
     ],
     ["famous bugs", "gallery tidb-retry", "2019, TiDB 2.1"],
+    ["a comparison", "compare cap-register", "BASE, partitioned"],
   ])("of %s renders offline without errors or warnings", async (_, command, expectedText) => {
     const html = await written(...command.split(" "));
     const { page, complaints } = await open(save(html), { offline: true });

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/page/html.ts";
 import { ringTrace, syntheticPage } from "../pages/synthetic.ts";
 import { violationsIn } from "./axe.ts";
-import { DESKTOP, PHONE, usePages } from "./browser.ts";
+import { DESKTOP, PHONE, usePages, ZOOMED } from "./browser.ts";
 import { flawsIn } from "./first-screen.ts";
 import { widthOf } from "./fitting.ts";
 import { stepOf, toEnd } from "./shown.ts";
@@ -16,12 +16,10 @@ const checked = (words: string): Promise<string> => written("check", ...words.sp
 
 const figure8 = await checked("figure-8 --bug commits-old-entries");
 const generals = await checked("oral-messages --scenario three-generals-one-traitor");
+const four = await checked("oral-messages --scenario four-generals-one-round-too-many");
 const splitBrain = await checked("bully --scenario network-is-cut");
 const lasso = await checked("dueling-proposers --scenario two-proposers");
 const crash = await checked("two-phase-commit --scenario coordinator-crashes");
-
-/** The desktop at 150 %. */
-const ZOOMED = { width: 853, height: 480 } as const;
 
 const textsOf = (page: Page, selector: string): Promise<readonly string[]> =>
   page
@@ -33,7 +31,7 @@ describe.each([
   ["Figure 8", figure8],
   ["Raft", await checked("raft --bug votes-twice")],
   ["three generals", generals],
-  ["four generals", await checked("oral-messages --scenario four-generals-one-round-too-many")],
+  ["four generals", four],
   ["a crash", crash],
   ["a partition", splitBrain],
   ["a lasso", lasso],
@@ -99,6 +97,15 @@ describe("the stage shows", () => {
     expect(await textsOf(page, ".letter.is-lie")).toEqual([
       "lie: Report retreat, path L2 loyal: attack lieutenant2 to lieutenant1, delivered",
     ]);
+  });
+
+  it("four generals in the corners of a phone, with the lies between them", async () => {
+    const page = await toEnd(await open(four, { viewport: PHONE, reducedMotion: "reduce" }));
+    const cards = await Promise.all(
+      (await page.locator(".actor").all()).map((one) => one.boundingBox()),
+    );
+    expect(new Set(cards.map((card) => card!.x)).size).toBe(2);
+    expect(await page.locator(".letter.is-lie", { hasText: "loyal: attack" }).count()).toBe(2);
   });
 
   it("a crashed node as down", async () => {

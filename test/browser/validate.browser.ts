@@ -55,6 +55,13 @@ it("a rejection shows the guard's line, and the steps with their places in the l
   expect(await page.locator(".again pre").textContent()).toContain("--scenario two-terms");
 });
 
+it("a rejection shows the raw line only on demand", async () => {
+  const page = await open(rejected);
+  expect(await page.locator(".logged").isVisible()).toBe(false);
+  await page.getByText("The line as it was logged").press("Enter");
+  expect(await page.locator(".logged").innerText()).toBe(JSON.stringify(vote("server3")));
+});
+
 it("a step shows only its own changes, although the excerpt omits steps before it", async () => {
   const logs = { writer: [writes, writes], store: [put(2), { on: "Read" }, put(1)] };
   const report = await validateNodes(register, logs, { bug: "takes-old-values" });

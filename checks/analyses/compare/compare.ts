@@ -4,6 +4,7 @@
  * still decide if all others crash.
  */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
@@ -79,22 +80,43 @@ const UNKNOWN = {
   betrayal: null,
 };
 
-/** @param runCheck the model checker, or a cache of its reports. */
+/** Every subset of the servers is checked after every step. */
+const MAX_SERVERS = 6;
+
+/**
+ * @param runCheck the model checker, or a cache of its reports.
+ * @param isSafe whether the protocol is known to keep agreement unless two sides of a partition
+ * decide separately. Otherwise agreement is checked without faults, and in every partition.
+ * @throws UsageError if the protocol cannot be measured.
+ */
 export const comparedProtocol = async (
   model: Model,
   agreement: Agreement,
   runCheck: RunCheck,
+  isSafe = true,
 ): Promise<ComparedProtocol> => {
-  const { because, scenario } = agreement;
+  const { model: name, because, scenario } = agreement;
+  const refusal = (why: string) => new UsageError(`${name} cannot be compared: ${why}`);
   const faultless = { ...model, bugs: {}, scenarios: { "no-fault": scenario } };
   const plain = decidingModel(faultless, agreement, (_, decision) => decision !== "abort");
-  const { witness: run } = await findWitness(runCheck, plain, DECIDES);
-  const known = { model: model.name, because, run };
+  const { status, witness: run } = await findWitness(runCheck, plain, DECIDES);
+  if (status === "not-met")
+    throw refusal('no node decides anything but "abort", even without faults');
+  const known = { model: name, because, run };
   if (run === null) return { ...known, ...UNKNOWN };
+  if (run.length === 0) throw refusal("a node has decided before the first step");
   const servers = serversOf(agreement, run);
+  if (servers.length < 2 || servers.length > MAX_SERVERS)
+    throw refusal(`expected 2 to ${MAX_SERVERS} servers, actual ${servers.length}`);
+  const agrees = async (variant: Model): Promise<CheckReport> =>
+    assertValid(await runCheck(agreeingModel(variant, agreement), {}));
+  const connected = isSafe ? null : await agrees(plain);
+  if (connected?.counterexample) throw refusal("two nodes decide differently, even without faults");
   const instance = instanceOf(plain, {});
+  // This predicate selects among true initial states, and could exclude a snapshot.
+  const { initially: _initially, ...resumable } = plain;
   const snapshots = Array.from({ length: run.length + 1 }, (_, after) => ({
-    ...plain,
+    ...resumable,
     initial: initialAfter(instance, run, after),
   }));
   const { messages, chain } = messageCostOf(run, (node) => serverOf(agreement, node));
@@ -117,12 +139,14 @@ export const comparedProtocol = async (
     });
   }
   const partitions = partitionsIn(servers, remaining);
-  const lost = await partitionLoss(partitions, servers[0]!, async ({ server, after }) => {
+  const lost = await partitionLoss(partitions, servers[0]!, async (partition) => {
+    const { server, after, isolatedDecides, othersDecide } = partition;
+    if (isSafe && !(isolatedDecides && othersDecide)) return null;
     // Network partitions rule out the reduction that delivers a quorum in one step. Dropping the
     // reduction keeps the verdict.
     const { countsVotes: _, ...delivering } = scenario;
     const cut = { ...snapshots[after]!, scenarios: { cut: { ...delivering, apart: server } } };
-    return assertValid(await runCheck(agreeingModel(cut, agreement), {}));
+    return agrees(cut);
   });
   return {
     ...known,
@@ -136,6 +160,7 @@ export const comparedProtocol = async (
       remaining.find((one) => isComplementOf(one, servers[0]!, servers))!.decide,
     ),
     ...lost,
+    ...(connected?.stopped && lost.disagreement === null && { loss: null }),
     ...(await toleratedTraitors(plain, agreement, servers.length, runCheck)),
   };
 };
@@ -241,18 +266,18 @@ const partitionsIn = (
 
 /**
  * Determines whether a network partition costs availability (and on which side) or agreement.
- * Agreement is checked only for partitions in which both sides can reach a decision.
+ * @param agree checks agreement in a partition; null if it needs no check.
  */
 const partitionLoss = async (
   partitions: readonly Partition[],
   leader: Server,
-  agree: (cut: Partition) => Promise<CheckReport>,
+  agree: (cut: Partition) => Promise<CheckReport | null>,
 ): Promise<Pick<ComparedProtocol, "loss" | "disagreement">> => {
   let isKnown = true;
-  for (const cut of partitions.filter(
-    ({ isolatedDecides, othersDecide }) => isolatedDecides && othersDecide,
-  )) {
-    const { counterexample, stopped } = await agree(cut);
+  for (const cut of partitions) {
+    const report = await agree(cut);
+    if (report === null) continue;
+    const { counterexample, stopped } = report;
     if (counterexample !== null) {
       const disagreement = { after: cut.after, run: withoutSource(counterexample) };
       return { loss: "agreement", disagreement };

@@ -1,13 +1,26 @@
 /** Helpers for checking the model variants that `compare` and `split-brain` derive. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { witnessOf, type WitnessReport } from "../../results/witness-report.ts";
 
 export type RunCheck = (model: Model, options: CheckOptions) => Promise<CheckReport>;
 
+/** A model variant, and the report of its check. */
+export interface Checked {
+  readonly model: Model;
+  readonly report: CheckReport;
+}
+
+/** The result of an analysis, with all the checks that it ran. */
+export interface Analysed<Result> {
+  readonly result: Result;
+  readonly checks: readonly Checked[];
+}
+
 /**
  * Searches for a shortest run that satisfies a `sometimes` property added to a model.
- * @throws Error if the derived model is invalid.
+ * @throws InvalidModel if the derived model is invalid.
  */
 export const findWitness = async (
   runCheck: RunCheck,
@@ -19,10 +32,14 @@ export const findWitness = async (
   return { status, witness: witness && withoutSource(witness), states };
 };
 
-/** Returns the report unchanged. @throws Error if it says that the model is invalid. */
+/** Returns the report unchanged. @throws InvalidModel if it says that the model is invalid. */
 export const assertValid = (report: CheckReport): CheckReport => {
-  if (report.problem !== null) throw new Error(`${report.model}: ${report.problem.message}`);
-  return report;
+  if (report.problem === null) return report;
+  const { message, source, rule, field } = report.problem;
+  throw new InvalidModel(message, {
+    rule: `${source ?? report.model}: ${rule}`,
+    field: field ?? "",
+  });
 };
 
 /**

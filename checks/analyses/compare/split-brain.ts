@@ -33,7 +33,7 @@ export interface PartitionedElection {
 }
 
 /** The partitions to try: majority against minority for 3, 4 and 5 nodes, and an even split. */
-const SIDES: readonly Sides[] = [
+export const SIDES: readonly Sides[] = [
   [2, 1],
   [2, 2],
   [3, 1],
@@ -96,6 +96,8 @@ const partsOf = ({ leads }: Election, [one, other]: Sides) => {
   return [new Set(nodes.slice(0, one)), new Set(nodes.slice(one))] as const;
 };
 
+export const scenarioNameOf = (sides: Sides): string => sides.join("-and-");
+
 const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
 
 /** A variant of the election model with a partition that exists from the start and never heals. */
@@ -111,7 +113,7 @@ const partitionedModel = (model: Model, election: Election, [one, other]: Sides)
     ...(cutFrom && { initial: partitionInStates(model, role, parts, cutFrom) }),
     properties: { [NAMES[1]]: atLeast(1), [NAMES[2]]: atLeast(2) },
     scenarios: {
-      [`${one}-and-${other}`]: cutFrom ? scenario : { ...scenario, apart: [...parts[1]] },
+      [scenarioNameOf([one, other])]: cutFrom ? scenario : { ...scenario, apart: [...parts[1]] },
     },
     bugs: {},
   };

@@ -1,36 +1,62 @@
 /** `strategos compare`: the message cost and fault tolerance of each agreement protocol. */
+import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
 import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
+import { pageOfComparison, pageOfSideBySide } from "../../reports/page/comparison-page.ts";
 import { comparedText, comparisonText } from "../../reports/terminal/compare-text.ts";
 import { sideBySideText } from "../../reports/terminal/side-by-side-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { checkedBounds } from "../../reports/text/checked-text.ts";
 import { comparedProtocol } from "../../analyses/compare/compare.ts";
+import { compareOwn } from "../../analyses/compare/own-agreement.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { analyseEach, selectEntries } from "../analyse-each.ts";
+import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";
+import { assertForceHasOut } from "../output/page-files.ts";
 
 export const runCompare = async (
-  name: string | undefined,
-  { json }: { readonly json?: true },
+  names: readonly string[],
+  flags: ComparisonFlags,
 ): Promise<ExitStatus> => {
-  if (name === capAndBase.model) return runSideBySide(json);
-  const reason = leftOut.find(({ names }) => name !== undefined && names.includes(name));
-  if (reason !== undefined)
-    throw new UsageError(`compare does not cover ${name}: ${reason.because}`);
-  const selected = selectEntries(agreements, name, "protocol", [capAndBase.model]);
-  const protocols = await analyseEach(selected, comparedProtocol);
-  const text = (): string =>
-    name === undefined ? comparisonText(protocols) : protocols.map(comparedText).join("");
-  process.stdout.write(json ? jsonText({ version: 1, protocols }) : text());
-  const isUnknown = protocols.some(({ next, mayStop, mayLie, loss }) =>
-    [next, mayStop, mayLie, loss].includes(null),
+  assertForceHasOut(flags);
+  const command = commandLine("compare", ...names);
+  if (names.includes(capAndBase.model)) {
+    if (names.length === 1) return runSideBySide(flags, command);
+    throw new UsageError(`${capAndBase.model} has a table of its own: compare it alone`);
+  }
+  for (const name of names) {
+    const reason = leftOut.find((group) => group.names.includes(name));
+    if (reason !== undefined)
+      throw new UsageError(`compare does not cover ${name}: ${reason.because}`);
+  }
+  const analyses = selectAnalyses(names, {
+    kind: "protocol",
+    catalogue: agreements.map((agreement) => analysisOf(agreement, comparedProtocol)),
+    others: [capAndBase.model],
+    own: compareOwn,
+  });
+  const results = await reportEach("compare", analyses, flags, (all) => {
+    const protocols = all.map(({ result }) => result);
+    return {
+      document: { version: 1, protocols },
+      text: () =>
+        names.length === 1
+          ? comparedText(protocols[0]!, checkedBounds(all[0]!.checks[0]!))
+          : comparisonText(protocols),
+      page: () => pageOfComparison(all, command),
+    };
+  });
+  const isUnknown = results.some(({ next, mayStop, mayLie, withoutLeader, loss }) =>
+    [next, mayStop, mayLie, withoutLeader, loss].includes(null),
   );
   return isUnknown ? 3 : 0;
 };
 
-const runSideBySide = async (json: true | undefined): Promise<ExitStatus> => {
-  const found = (await analyseEach([capAndBase], sideBySide))[0]!;
-  const document = { version: 1, protocols: [], sideBySide: found };
-  process.stdout.write(json ? jsonText(document) : sideBySideText(found));
-  return found.sides.some(({ statuses }) => statuses.includes("unknown")) ? 3 : 0;
+const runSideBySide = async (flags: ComparisonFlags, command: string): Promise<ExitStatus> => {
+  const analyses = [analysisOf(capAndBase, sideBySide)];
+  const [found] = await reportEach("compare", analyses, flags, ([only]) => ({
+    document: { version: 1, protocols: [], sideBySide: only!.result },
+    text: () => sideBySideText(only!.result),
+    page: () => pageOfSideBySide(only!, command),
+  }));
+  return found!.sides.some(({ statuses }) => statuses.includes("unknown")) ? 3 : 0;
 };

@@ -1,22 +1,43 @@
 /** `strategos split-brain`: how many leaders each election protocol allows under a partition. */
 import { elections } from "../../../models/split-brain.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { pageOfSplitBrain } from "../../reports/page/comparison-page.ts";
 import { dividedElectionText, splitBrainText } from "../../reports/terminal/split-brain-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { checkSplitBrain } from "../../analyses/compare/split-brain.ts";
-import { analyseEach, selectEntries } from "../analyse-each.ts";
+import { partitionBounds } from "../../reports/text/checked-text.ts";
+import { splitOwn } from "../../analyses/compare/own-election.ts";
+import type { Analysed } from "../../analyses/compare/run-check.ts";
+import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
+import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";
 import type { ExitStatus } from "../exit-status.ts";
+import { isPath } from "../input/load-model.ts";
+import { assertForceHasOut } from "../output/page-files.ts";
 
 export const runSplitBrain = async (
-  name: string | undefined,
-  { json }: { readonly json?: true },
+  names: readonly string[],
+  flags: ComparisonFlags,
 ): Promise<ExitStatus> => {
-  const selected = selectEntries(elections, name, "election");
-  const results = await analyseEach(selected, checkSplitBrain);
-  const text = (): string =>
-    name === undefined ? splitBrainText(results) : results.map(dividedElectionText).join("\n");
-  process.stdout.write(json ? jsonText({ version: 1, elections: results }) : text());
+  assertForceHasOut(flags);
+  const analyses = selectAnalyses(names, {
+    kind: "election",
+    catalogue: elections.map((election) => analysisOf(election, checkSplitBrain)),
+    own: splitOwn,
+  });
+  const results = await reportEach("split-brain", analyses, flags, (all) => {
+    const found = all.map(({ result }) => result);
+    return {
+      document: { version: 1, elections: found },
+      text: () => (names.length === 1 ? all.map(detailsOf).join("\n") : splitBrainText(found)),
+      page: () => pageOfSplitBrain(all, commandLine("split-brain", ...names)),
+    };
+  });
   const isUnknown = results.some(({ divisions }) =>
     divisions.some(({ leaders }) => leaders === null),
   );
   return isUnknown ? 3 : 0;
 };
+
+/** A user's scenario may have any kind of bound, so all are printed. */
+const detailsOf = ({ result, checks }: Analysed<PartitionedElection>): string =>
+  isPath(result.model)
+    ? dividedElectionText(result, (division) => partitionBounds(checks, division))
+    : dividedElectionText(result);

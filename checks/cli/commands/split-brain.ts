@@ -1,22 +1,27 @@
 /** The command-line options of `split-brain`. */
 import type { Command } from "commander";
-import { exampleText } from "../input/options.ts";
+import type { ComparisonFlags } from "../analyse-each.ts";
+import { addPage, exampleText } from "../input/options.ts";
 
 const note = `
 The network is partitioned in two before the election starts, and never heals. "two" means that each
-side elects its own leader: a split brain. With MODEL, a shortest run is shown for each partition.
-Protocols that can repeat elections indefinitely are limited to two elections.
+side elects its own leader: a split brain. With one MODEL, a shortest run is shown for each
+partition. The catalogue's protocols are limited to two elections, if they can repeat them.
+
+A file exports, beside its model, which nodes lead (docs/SPLIT-BRAIN.md):
+  export const election = { leads: { server: (node) => node.phase === "leader" } };
 `;
 
 export const addSplitBrain = (program: Command, done: (status: number) => void): void => {
-  program
+  const command = program
     .command("split-brain")
     .description("check which leader elections allow two leaders in a network partition")
-    .argument("[MODEL]", "show details for this election protocol only")
+    .argument("[MODEL...]", "elections of the catalogue, or files (default: all of the catalogue)");
+  addPage(command, "split-brain")
     .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos split-brain raft", note))
-    .action(async (model: string | undefined, flags: { json?: true }) => {
+    .action(async (models: readonly string[], flags: ComparisonFlags) => {
       const { runSplitBrain } = await import("../actions/split-brain.ts");
-      done(await runSplitBrain(model, flags));
+      done(await runSplitBrain(models, flags));
     });
 };

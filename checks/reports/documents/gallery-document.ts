@@ -17,6 +17,12 @@ export const FamousBug = S.Struct({
   name: S.String,
   year: count,
   where: S.String.annotations({ description: "The paper or product in which the bug was found." }),
+  origin: S.optionalWith(
+    S.Literal("protocol", "product").annotations({
+      description: "Whether the bug is in a published protocol or in a product.",
+    }),
+    { exact: true },
+  ),
   sentence: S.String,
   report: S.Struct({ title: S.String, url: S.String }),
   model: S.String,

@@ -23,6 +23,7 @@ export type PageDocument =
   | BoundsPage
   | ScenesPage
   | GalleryPage
+  | ComparisonPage
   | HistoriesPage
   | TransactionsPage
   | RunPage
@@ -201,6 +202,7 @@ export interface FamousBugView {
   readonly where: string;
   readonly sentence: string;
   readonly report: { readonly title: string; readonly url: string };
+  readonly kinds: BugKinds;
   /**
    * For a flaw of the protocol itself, why a variant of the protocol or scenario avoids it; null if
    * the bug is an injected faulty rule.
@@ -209,6 +211,48 @@ export interface FamousBugView {
   /** Parts of the model, each with the bug and without it. */
   readonly changes: readonly (readonly [faulty: PassageView, mended: PassageView])[];
   readonly counterexample: TraceView;
+}
+
+/** What the gallery filters by: `safety`, the faults of the counterexample, `product`. */
+export type BugKinds = Readonly<Record<"property" | "fault" | "origin", readonly string[]>>;
+
+/** Data of the HTML reports of `compare` and `split-brain`: a table, and the runs behind it. */
+export interface ComparisonPage extends Page {
+  readonly kind: "compare" | "split-brain";
+  readonly about: string;
+  /** The first is the head of the rows' names. */
+  readonly heads: readonly string[];
+  readonly rows: readonly ComparedRow[];
+  readonly legend: readonly (readonly [term: string, meaning: string])[];
+  readonly excerpts: Excerpts;
+  readonly command: string;
+}
+
+export interface ComparedRow {
+  readonly name: string;
+  /** The reason for the results, and their caveats. */
+  readonly notes: readonly string[];
+  readonly cells: readonly {
+    readonly text: string;
+    /** Null for a figure or a fact that is no verdict. */
+    readonly tone: ScenesResult["tone"] | null;
+    /** The index of the finding behind it; null if there is none. */
+    readonly finding: number | null;
+  }[];
+  readonly findings: readonly [Finding, ...Finding[]];
+}
+
+/** The result of one search, with its run if it found one. */
+export interface Finding {
+  readonly title: string;
+  /** A `TraceView`, or a sentence on why there is no run. */
+  readonly run: TraceView | string;
+  readonly bounds: readonly string[];
+  /** Whether some servers can still decide if all others crash after each step; null if unknown. */
+  readonly survivors?: readonly {
+    readonly servers: string;
+    readonly decide: readonly (boolean | null)[];
+  }[];
 }
 
 /** Data of the HTML report of `linearize`: a consistency verdict for each history. */
@@ -309,6 +353,8 @@ export interface PassageView {
   /** Source location such as `models/consensus/paxos.ts:88`; null if the text is generated. */
   readonly source: string | null;
   readonly text: string;
+  /** The indexes of the lines that differ from the other version. */
+  readonly changed: readonly number[];
 }
 
 export interface TraceView {

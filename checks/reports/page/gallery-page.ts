@@ -1,6 +1,8 @@
 /** Builds the page of `gallery`: famous bugs, each with its counterexample. */
+import { changedLines } from "../gallery/changed-lines.ts";
 import { titlesOf } from "../gallery/changes.ts";
 import type { FoundBug } from "../gallery/found-bug.ts";
+import { kindsOf } from "../gallery/kinds.ts";
 import type { FamousBugView, GalleryPage } from "./document.ts";
 import { excerptsIn } from "./trace-page.ts";
 import { traceView } from "./trace-view.ts";
@@ -16,14 +18,8 @@ export const pageOfGallery = (found: readonly FoundBug[]): GalleryPage => {
   };
 };
 
-const viewOf = ({
-  famous,
-  instance,
-  property,
-  changes,
-  counterexample,
-  command,
-}: FoundBug): FamousBugView => {
+const viewOf = (found: FoundBug): FamousBugView => {
+  const { famous, instance, property, changes, counterexample, command } = found;
   const { name, year, where, sentence, report, shown } = famous;
   return {
     name,
@@ -31,12 +27,14 @@ const viewOf = ({
     where,
     sentence,
     report,
+    kinds: kindsOf(found),
     because: "bug" in shown ? null : shown.because,
     changes: changes.map((change) => {
       const [faulty, fixed] = titlesOf(change, famous);
+      const [removed, added] = changedLines(change.faulty.text, change.mended.text);
       return [
-        { title: faulty, ...change.faulty },
-        { title: fixed, ...change.mended },
+        { title: faulty, ...change.faulty, changed: removed },
+        { title: fixed, ...change.mended, changed: added },
       ];
     }),
     counterexample: traceView(counterexample, instance, {

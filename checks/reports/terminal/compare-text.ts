@@ -3,7 +3,7 @@ import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
-import { aligned, paint, wrapped } from "../text/terminal.ts";
+import { aligned, paint, sanitize, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 import { assumingText } from "../text/caveats.ts";
 
@@ -54,7 +54,7 @@ export const cellsOf = (protocol: ComparedProtocol): readonly string[] => {
     value === null ? "unknown" : text(value);
   const ofServers = (most: number): string => `${most} of ${servers.length}`;
   return [
-    model,
+    sanitize(model),
     known(messages, String),
     known(chain, String),
     known(next, String),
@@ -69,11 +69,17 @@ export const cellsOf = (protocol: ComparedProtocol): readonly string[] => {
 export const assumedOf = (protocol: ComparedProtocol): readonly string[] =>
   protocol.assumptions === undefined
     ? []
-    : [`In ${protocol.model} this many Byzantine servers are tolerated${assumingText(protocol)}.`];
+    : [
+        sanitize(
+          `In ${protocol.model} this many Byzantine servers are tolerated${assumingText(protocol)}.`,
+        ),
+      ];
+
+export const SUBJECT = "message cost of a decision, and fault tolerance, by protocol";
 
 export const comparisonText = (protocols: readonly ComparedProtocol[]): string =>
   `${[
-    "message cost of a decision, and fault tolerance, by protocol:",
+    `${SUBJECT}:`,
     "",
     ...aligned([
       HEADS,
@@ -84,55 +90,65 @@ export const comparisonText = (protocols: readonly ComparedProtocol[]): string =
     ...protocols.flatMap(assumedOf).map((text) => wrapped("", text, 2)),
     "",
     "to see why, with the shortest run:",
-    `  ${commandLine("compare", protocols[0]!.model)}`,
+    `  ${sanitize(commandLine("compare", protocols[0]!.model))}`,
   ].join("\n")}\n`;
 
 /**
  * Renders one protocol in detail: its shortest deciding run, and which servers can still decide if
  * the others crash after each step.
  */
-export const comparedText = (protocol: ComparedProtocol): string => {
+export const comparedText = (protocol: ComparedProtocol, bounds: readonly string[]): string => {
+  const [name = "", ...cells] = cellsOf(protocol);
   const parts = [
     [
-      paint("strong", protocol.model),
-      wrapped("", protocol.because),
-      ...assumedOf(protocol).map((text) => wrapped("", text)),
+      paint("strong", name),
+      ...notesOf(protocol).map((text) => wrapped("", text)),
+      wrapped("bounds  ", bounds.join("; ")),
     ],
+    aligned([HEADS.slice(1), cells]),
     ...evidenceOf(protocol),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-export const evidenceOf = ({
-  run,
-  remaining,
-  disagreement,
-  betrayal,
-}: ComparedProtocol): readonly (readonly string[])[] => {
-  if (run === null) return [["the search did not finish"]];
-  const title = "a decision without faults";
-  const lost = [
+export const notesOf = (protocol: ComparedProtocol): readonly string[] =>
+  [sanitize(protocol.because), ...assumedOf(protocol)].filter((text) => text !== "");
+
+export const FAULTLESS = "a decision without faults";
+export const UNFINISHED = "the search did not finish";
+export const DISAGREES = "two nodes decide differently";
+
+/** The runs that break agreement, each with the head of the column that it explains. */
+export const disagreementsOf = ({ disagreement, betrayal }: ComparedProtocol) =>
+  [
     disagreement && {
-      ...disagreement,
+      run: disagreement.run,
+      head: "partition costs",
       cause: `the network is partitioned after ${counted(disagreement.after, "step")}`,
     },
     betrayal && {
-      ...betrayal,
+      run: betrayal.run,
+      head: "may lie",
       cause: `${counted(betrayal.traitors, "server")} ${betrayal.traitors === 1 ? "lies" : "lie"}`,
     },
-  ].filter((one) => one !== null);
+  ]
+    .filter((one) => one !== null)
+    .map(({ run, head, cause }) => ({ run, head, title: `agreement is lost if ${cause}` }));
+
+export const evidenceOf = (protocol: ComparedProtocol): readonly (readonly string[])[] => {
+  const { run, remaining } = protocol;
+  if (run === null) return [[UNFINISHED]];
   return [
-    briefText(sanitizeReport(run), { title, end: paint("good", "decides") }, false),
+    briefText(sanitizeReport(run), { title: FAULTLESS, end: paint("good", "decides") }, false),
     remainingText(remaining),
-    ...lost.map(({ run, cause }) =>
-      briefText(
-        sanitizeReport(run),
-        { title: `agreement is lost if ${cause}`, end: "two nodes decide differently" },
-        false,
-      ),
+    ...disagreementsOf(protocol).map(({ run, title }) =>
+      briefText(sanitizeReport(run), { title, end: DISAGREES }, false),
     ),
   ];
 };
+
+export const survivorsText = ({ servers }: Remaining): string =>
+  sanitize(servers.flat().join(", "));
 
 /**
  * Renders a table of who can still decide: a row for each set of survivors, a column for each step.
@@ -146,9 +162,9 @@ const remainingText = (remaining: readonly Remaining[]): readonly string[] => {
     ),
     ...aligned([
       ["", ...steps],
-      ...remaining.map(({ servers, decide }) => [
-        servers.flat().join(", "),
-        ...decide.map((can) => (can === null ? "?" : can ? "●" : "·")),
+      ...remaining.map((row) => [
+        survivorsText(row),
+        ...row.decide.map((can) => (can === null ? "?" : can ? "●" : "·")),
       ]),
     ]),
   ];

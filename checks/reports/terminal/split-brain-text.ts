@@ -4,56 +4,71 @@ import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { limitsText, parametersText } from "../text/bounds-text.ts";
 import { sanitizeReport } from "../text/sanitize-report.ts";
-import { aligned, paint, wrapped, type Style } from "../text/terminal.ts";
+import { aligned, paint, sanitize, wrapped } from "../text/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 export const leadersText = ({ leaders }: PartitionResult): string =>
   leaders === null ? "unknown" : (["none", "one", "two"] as const)[leaders];
 
-const styleOf = ({ leaders }: PartitionResult): Style => (leaders === 2 ? "bad" : "good");
+export const toneOf = ({ leaders }: PartitionResult) =>
+  leaders === null ? "doubtful" : leaders === 2 ? "bad" : "good";
+
+export const SUBJECT = "simultaneous leaders if the network is partitioned before the election";
 
 /** Formats the sizes of the two sides of a partition, such as `3 | 1`. */
-const sidesText = ({ sides }: PartitionResult): string => sides.join(" | ");
+export const sidesText = ({ sides }: PartitionResult): string => sides.join(" | ");
 
 export const splitBrainText = (elections: readonly PartitionedElection[]): string => {
   const [first] = elections;
   const rows = elections.map(({ model, setting, divisions }) => [
-    paint("strong", model) + (setting === undefined ? "" : paint("faint", `, ${setting}`)),
-    ...divisions.map((division) => paint(styleOf(division), leadersText(division))),
+    paint("strong", sanitize(model)) +
+      (setting === undefined ? "" : paint("faint", `, ${setting}`)),
+    ...divisions.map((division) => paint(toneOf(division), leadersText(division))),
   ]);
   return `${[
-    "simultaneous leaders if the network is partitioned before the election:",
+    `${SUBJECT}:`,
     "",
     ...aligned([["nodes on each side", ...first!.divisions.map(sidesText)], ...rows]),
     "",
     "to see why, with the shortest runs:",
-    `  ${commandLine("split-brain", first!.model)}`,
+    `  ${sanitize(commandLine("split-brain", first!.model))}`,
     "to see how split brain is prevented:",
     `  ${commandLine("check", "--all", "failover")}`,
   ].join("\n")}\n`;
 };
 
-/** Renders one election protocol in detail, with a shortest run for each partition. */
-export const dividedElectionText = ({ model, because, divisions }: PartitionedElection): string => {
-  const parts = [[paint("strong", model), wrapped("", because)], ...divisions.map(runText)];
+/**
+ * Renders one election protocol in detail, with a shortest run for each partition.
+ * @param boundsIn the bounds to print for a partition. Default: its parameters and limits.
+ */
+export const dividedElectionText = (
+  { model, because, divisions }: PartitionedElection,
+  boundsIn?: (division: PartitionResult) => readonly string[],
+): string => {
+  const parts = [
+    [paint("strong", sanitize(model)), ...(because === "" ? [] : [wrapped("", sanitize(because))])],
+    ...divisions.map((division) => runText(division, boundsIn?.(division))),
+  ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-export const runText = (division: PartitionResult): readonly string[] => {
-  const { leaders, run, states, parameters, limits } = division;
-  const bounds = wrapped(
-    "bounds  ",
-    [...parametersText(parameters), ...limitsText(limits)].join("; "),
-  );
+export const runText = (
+  division: PartitionResult,
+  clauses = [
+    ...parametersText(division.parameters),
+    ...limitsText(division.limits),
+  ] as readonly string[],
+): readonly string[] => {
+  const { run } = division;
+  const bounds = wrapped("bounds  ", clauses.join("; "));
   const title = `${sidesText(division)}, simultaneous leaders: ${leadersText(division)}`;
-  if (run !== null) {
-    const end =
-      leaders === 2 ? paint("bad", "two leaders") : paint("good", "one leader, and never two");
-    return [...briefText(sanitizeReport(run), { title, end }, false), bounds];
-  }
-  const text =
-    leaders === null
-      ? "the search did not finish"
-      : `no leader in any of ${counted(states, "state")}`;
-  return [paint("strong", title), text, bounds];
+  if (run === null) return [paint("strong", title), outcomeText(division), bounds];
+  const end = paint(toneOf(division), outcomeText(division));
+  return [...briefText(sanitizeReport(run), { title, end }, false), bounds];
+};
+
+export const outcomeText = ({ leaders, states }: PartitionResult): string => {
+  if (leaders === null) return "the search did not finish";
+  if (leaders === 0) return `no leader in any of ${counted(states, "state")}`;
+  return leaders === 2 ? "two leaders" : "one leader, and never two";
 };

@@ -1,0 +1,74 @@
+/** Completes the export `agreement` of a user's module, and refuses what `compare` cannot measure. */
+import type { Agreement, Model, Scenario } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { declaresCountdown } from "../../model/schema/countdowns.ts";
+import {
+  anything,
+  callable,
+  each,
+  oneOf,
+  optional,
+  record,
+  table,
+  text,
+} from "../../model/validators.ts";
+import { comparedProtocol, type ComparedProtocol } from "./compare.ts";
+import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
+import type { RunCheck } from "./run-check.ts";
+
+type Given = Pick<Agreement, "decided"> & Partial<Omit<Agreement, "model">>;
+
+const validateGiven = record<Given>({
+  decided: each(callable),
+  because: optional(text),
+  scenario: optional(anything),
+  shared: optional(oneOf(true)),
+  again: optional(table),
+  lies: optional(table),
+});
+
+/** @throws UsageError */
+export const compareOwn = (
+  { path, model, exports }: OwnModule,
+  runCheck: RunCheck,
+): Promise<ComparedProtocol> => {
+  if (exports["agreement"] === undefined)
+    throw new UsageError(
+      `${path} must say what its nodes have decided: ` +
+        "export const agreement = { decided: { ROLE: (node) => [...] } }",
+    );
+  validateGiven(exports["agreement"], path, "agreement");
+  const given = exports["agreement"] as Given;
+  const scenario =
+    given.scenario === undefined
+      ? defaultScenario(model)
+      : givenScenario(model, given.scenario, `${path}: agreement`);
+  const obstacle = obstacleIn(model, scenario);
+  if (obstacle !== null) throw new UsageError(`${path} cannot be compared: ${obstacle}`);
+  const decided = strictly(model, given.decided, `${path}: agreement: decided`, [
+    (value) =>
+      Array.isArray(value) && value.every((one) => ["string", "number"].includes(typeof one)),
+    "a list of texts or numbers",
+  ]);
+  const because = [given.because ?? [], given.again === undefined ? NEXT : []].flat().join(" ");
+  return comparedProtocol(
+    model,
+    { ...given, model: path, because, scenario, decided },
+    runCheck,
+    false,
+  );
+};
+
+const NEXT = 'Without "again", the next decision is taken to cost as much as the first.';
+
+/** Searches resume from the states and messages of a run, which is not enough for these models. */
+const obstacleIn = ({ vocabulary, joint, traitors }: Model, scenario: Scenario): string | null => {
+  if (vocabulary.synchronous) return "it runs in synchronous rounds, in which no node crashes";
+  if (joint !== undefined) return "it has joint steps, whose messages cannot be counted";
+  if (typeof traitors === "object") return "it confines traitors to roles, but any server may lie";
+  const isTimed = Object.values(vocabulary.roles).some(({ state }) => declaresCountdown(state.ast));
+  if (isTimed || scenario.delay !== undefined) return "it measures time";
+  return scenario.within?.observation["history"] === undefined
+    ? null
+    : "its scenario is bounded by the history variable";
+};

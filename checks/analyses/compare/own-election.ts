@@ -1,0 +1,98 @@
+/** Completes the export `election` of a user's module, and refuses what cannot be partitioned. */
+import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { callModel } from "../../model/apply.ts";
+import { instanceOf } from "../../model/instance.ts";
+import { rangesOf } from "../../model/parameters.ts";
+import { callable, each, optional, record, text } from "../../model/validators.ts";
+import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
+import { findWitness, type RunCheck } from "./run-check.ts";
+import { checkSplitBrain, type PartitionedElection, SIDES } from "./split-brain.ts";
+
+type Given = Pick<Election, "leads"> & Partial<Pick<Election, "because" | "among">>;
+
+const validateGiven = record<Given>({
+  leads: each(callable),
+  because: optional(text),
+  among: optional(callable),
+});
+
+/** @throws UsageError */
+export const splitOwn = async (
+  module: OwnModule,
+  runCheck: RunCheck,
+): Promise<PartitionedElection> => {
+  const { path, model } = module;
+  const election = electionOf(module);
+  const [role = ""] = Object.keys(election.leads);
+  const among = (nodes: number): Model => ({
+    ...model,
+    properties: { leads: sometimes(election.leads, (seen) => seen[role]!.includes(true)) },
+    scenarios: { [`${nodes}-nodes`]: election.among(nodes) },
+    bugs: {},
+  });
+  const sizes = SIDES.map(([one, other]) => one + other);
+  for (const size of sizes) {
+    const { nodes } = instanceOf(among(size), {});
+    if (nodes.length !== size || nodes.some((node) => node.role !== role))
+      throw refusal(
+        path,
+        `expected ${size} nodes, all of role ${role}, actual ${nodes.map(({ id }) => id).join(", ")}`,
+      );
+  }
+  // A predicate that is never true, or bounds too tight for an election, would pass for a safe one.
+  for (const size of new Set(sizes))
+    if ((await findWitness(runCheck, among(size), "leads")).status === "not-met")
+      throw refusal(path, `none of ${size} nodes ever leads, even without a partition`);
+  return checkSplitBrain(model, election, runCheck);
+};
+
+const refusal = (path: string, why: string): UsageError =>
+  new UsageError(`${path} cannot be checked for split brain: ${why}`);
+
+const electionOf = ({ path, model, exports }: OwnModule): Election => {
+  if (exports["election"] === undefined)
+    throw new UsageError(
+      `${path} must say which nodes lead: export const election = { leads: { ROLE: (node) => ... } }`,
+    );
+  validateGiven(exports["election"], path, "election");
+  const { leads, because = "", among } = exports["election"] as Given;
+  if (model.vocabulary.synchronous)
+    throw refusal(path, "it runs in synchronous rounds, which have no partitions");
+  const [role, ...others] = Object.keys(leads);
+  if (role === undefined || others.length > 0) throw refusal(path, "leads must name one role");
+  const place = `${path}: election`;
+  return {
+    model: path,
+    because,
+    leads: strictly(model, leads, `${place}: leads`, [
+      (value) => typeof value === "boolean",
+      "true or false",
+    ]),
+    among:
+      among === undefined
+        ? defaultAmong(path, model, role)
+        : (nodes) => {
+            const scenario = callModel(() => among(nodes), { rule: `${place}: among` });
+            return givenScenario(model, scenario, `${place}: among`);
+          },
+  };
+};
+
+/** The default scenario, in which only the parameter that counts the role's nodes varies. */
+const defaultAmong = (path: string, model: Model, role: string): Election["among"] => {
+  const scenario = defaultScenario(model);
+  const { parameters } = instanceOf({ ...model, scenarios: { first: scenario } }, {});
+  const sizeWith = (name: string, nodes: number) =>
+    callModel(() => model.population({ ...parameters, [name]: nodes }), { rule: "population" })[
+      role
+    ];
+  const size = rangesOf(model).find(
+    ({ name }) =>
+      typeof parameters[name] === "number" &&
+      [3, 4].every((nodes) => sizeWith(name, nodes) === nodes),
+  );
+  if (size === undefined)
+    throw refusal(path, `no parameter is the number of nodes; add among: (nodes) => SCENARIO`);
+  return (nodes) => ({ ...scenario, parameters: { ...scenario.parameters, [size.name]: nodes } });
+};
