@@ -87,7 +87,7 @@ const OWN = [
     "`among: (nodes) => SCENARIO`. `because` adds a sentence to the results.",
   "A model is refused, with exit status 2, if it has rounds or nodes of several roles, or if no " +
     "node leads even without a partition. A search that does not finish gives `unknown`, and exit " +
-    "status 3.",
+    "status 3: give smaller limits in `among`.",
 ];
 
 const REMEDIES =

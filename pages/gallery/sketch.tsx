@@ -76,7 +76,7 @@ export const Sketch = ({ view }: { readonly view: TraceView }) =>
             <p key={id}>{names.short(id)}</p>
           ))}
         </div>
-        <svg height={height}>
+        <svg height={height} aria-hidden="true">
           <marker
             id="sketch-tip"
             viewBox="0 0 6 6"

@@ -61,7 +61,7 @@ export const arrange = ({ nodes }: Cast, room: Size): Arrangement => {
     const levels = nodes.length <= 2 ? nodes.length : Math.floor(nodes.length / 2) + 1;
     const width = Math.min(170, nodes.length <= 2 ? room.width : room.width / 2 - 30);
     // A diamond would leave no room between its two middle cards, where all wires cross.
-    if (nodes.length === 4) return stacked(2, Math.min(most, 3), 210, width, corners);
+    if (nodes.length === 4) return stacked(2, Math.min(most, 3), 190, width, corners);
     const rows = Math.min(most, Math.max(2, 6 - levels));
     return stacked(levels, rows, levels > 2 ? 56 : 92, width, twoColumns);
   }

@@ -23,7 +23,7 @@ export const pageOfComparison = (
 ): ComparisonPage =>
   pageOf(protocols.map(protocolRow), {
     kind: "compare",
-    title: "Agreement protocols compared",
+    title: "Protocols compared",
     about: `${capitalised(compare.SUBJECT)}. ${BOUNDED}`,
     heads: compare.HEADS,
     legend: compare.COLUMNS,
