@@ -31,7 +31,7 @@ export const ComparisonPage = ({ page }: { readonly page: Page }) => {
 const Table = ({ page: { about, heads, rows, legend, command } }: { readonly page: Page }) => (
   <>
     <p>{about}</p>
-    <div class="wide" role="region" aria-label="results" tabIndex={0}>
+    <div class="compared" role="region" aria-label="results" tabIndex={0}>
       <table>
         <thead>
           <tr>

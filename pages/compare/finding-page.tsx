@@ -51,7 +51,7 @@ const Survivors = ({ rows }: { readonly rows: NonNullable<Finding["survivors"]> 
     <h3 id="survivors">
       Can these servers still decide, if all others crash after this many steps?
     </h3>
-    <div class="wide survivors" role="region" aria-labelledby="survivors" tabIndex={0}>
+    <div class="compared survivors" role="region" aria-labelledby="survivors" tabIndex={0}>
       <table>
         <thead>
           <tr>
