@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** Size limits in bytes, with about 20% headroom. */
-const LIMITS = { tarball: 5_200_000, installed: 48_000_000, page: 180_000 };
+const LIMITS = { tarball: 5_200_000, installed: 48_000_000, page: 180_000, playground: 750_000 };
 const TIMEOUT_MS = 5 * 60_000;
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -138,6 +138,8 @@ function tryTraces(project, model) {
   expectIn(strategos(...again.split(" ")), /^violates fenced \(/m);
   expectIn(strategos("simulate", model), /^nothing found$/m);
   expectIn(strategos("simulate", model, ...bug), /^violated: fenced$/m);
+  strategos("explore", model, "--out", "play.html");
+  assertSize("the playground", bytesOf(join(project, "play.html")), LIMITS.playground);
   const several = strategos("check", model, ...bug, "--counterexamples", "2");
   expectIn(several, /^another counterexample: \d+ actions$/m);
 }
