@@ -223,11 +223,10 @@ describe("the playground of a watched model", () => {
     await press(page, "deliver Acquire from client1 to server");
     await press(page, "timer LeaseEnd at server");
     const moves = movesOf(page);
-    const shows = (text: string) => page.getByText(text).waitFor({ timeout: 60_000 });
+    const shows = (text: string | RegExp) => page.getByText(text).waitFor({ timeout: 60_000 });
 
     rule("a <");
-    await shows("The page shows the last model that loaded.");
-    expect(await page.getByRole("alert").innerText()).toMatch(/stale\.ts:1:\d+/);
+    await shows(/The page shows the last model that loaded.*stale\.ts:1:\d+/);
 
     rule("a < b");
     write(cwd, "lock.ts", LOCK.replace("(node.held ? become(", "(false ? become("));

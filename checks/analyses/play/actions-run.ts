@@ -19,7 +19,7 @@ import {
   traceOf,
   type PlainPath,
 } from "../../semantics/traces/counterexample.ts";
-import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
+import { canReach, endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { actionOf } from "../../semantics/traces/trace-actions.ts";
 import { columnsOf } from "../check/continue-trace.ts";
@@ -32,18 +32,25 @@ interface Context {
   readonly interpreter: Interpreter;
   readonly properties: readonly CheckedProperty[];
   readonly isOutside: (world: World) => boolean;
+  readonly maxFollowing: number;
 }
 
-export const actionsRuns = (instance: Instance, properties: readonly CheckedProperty[]): Begin => {
+export const actionsRuns = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+  maxFollowing: number,
+): Begin => {
   const keepsHistory = readsHistory(instance, properties);
   const tables = tablesOf(instance, keepsHistory);
   const bounds = new StateChecker(tables, []);
   const interpreter = new Interpreter(instance, keepsHistory, tables.envelopes);
   const isOutside = (world: World): boolean => bounds.isOutside(columnsOf(tables, world));
   return ({ outcomes, traitors }) =>
-    new ActionsRun({ interpreter, properties, isOutside }, { outcomes, traitors, actions: [] }, [
-      interpreter.start(outcomes, traitors),
-    ]);
+    new ActionsRun(
+      { interpreter, properties, isOutside, maxFollowing },
+      { outcomes, traitors, actions: [] },
+      [interpreter.start(outcomes, traitors)],
+    );
 };
 
 class ActionsRun implements Run {
@@ -93,7 +100,11 @@ class ActionsRun implements Run {
   }
 
   ending(property: CheckedProperty): Counterexample | null | undefined {
-    const { interpreter, properties } = this.#context;
+    const { interpreter, properties, maxFollowing } = this.#context;
+    if (property.definition.kind === "alwaysPossible") {
+      const isPossible = canReach(interpreter, property, this.#worlds[0], maxFollowing);
+      if (isPossible !== false) return isPossible ? null : undefined;
+    }
     if (propertyScope(property) === "run") {
       const ending = endingOf(interpreter, property, this.#path);
       return ending && livenessTrace(interpreter, this.#path, { property, properties }, ending);

@@ -1,7 +1,10 @@
 /** Replays the moves of a link, for `replay`. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { CannotHappen } from "../../base/errors.ts";
+import { isSupported } from "../../model/checkable.ts";
+import { declaredName } from "../../model/for-each.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
 import { identityOf } from "../check/identity.ts";
 import type { Followed } from "../simulate/follow.ts";
 import { Game } from "./game.ts";
@@ -9,18 +12,24 @@ import type { Link } from "./link.ts";
 
 /** @throws UsageError naming the first move that is impossible. */
 export const followLink = (model: Model, link: Link): Followed => {
-  const game = new Game(model, link);
-  const { moves, run, refusal, ...position } = game.play(link.moves);
-  let { end } = position;
-  if (end === null && refusal !== null)
+  const game = new Game(model, link, MAX_FOLLOWING);
+  const position = game.play(link.moves);
+  const { moves, run, refusal } = position;
+  if (!position.isFinal && refusal !== null)
     throw new CannotHappen(`link: move ${moves.length + 1}: ${refusal}`);
-  const notChecked = [...game.notChecked];
-  for (const property of game.goals) {
-    if (end !== null || property.definition.kind !== "alwaysPossible") continue;
-    const trace = run.isOutside ? undefined : run.ending(property);
-    if (trace === undefined) notChecked.push(property.name);
-    if (trace) end = { property, trace };
-  }
+  // With a bug, only the property that it breaks ends a play. The others are checked afterwards.
+  const isPartial = position.end === null && link.property === undefined;
+  const names = game.notChecked.filter(
+    (name) => isPartial && isSupported(model, model.properties[declaredName(model, name)]!),
+  );
+  const others = names.map((property) =>
+    new Game(model, { ...link, property }, MAX_FOLLOWING).play(moves),
+  );
+  const end = [position, ...others].find((one) => one.end !== null)?.end ?? null;
+  const notChecked = [
+    ...game.notChecked.filter((name) => !names.includes(name)),
+    ...[position, ...others].flatMap(({ undecided }) => undecided),
+  ];
   return {
     ...identityOf(model, game.options),
     parameters: toJsonRecord(game.instance.parameters),

@@ -23,8 +23,12 @@ export interface Position {
   /** The moves that were possible, and the run after them. */
   readonly moves: readonly string[];
   readonly run: Run;
-  /** Set if the run violates a property, or meets the goal. No move follows. */
+  /** Set if the run violates a property, or meets the goal. */
   readonly end: { readonly property: CheckedProperty; readonly trace: Counterexample } | null;
+  /** Whether no move may follow that end. A lasso is only one way to go on, so a play may leave it. */
+  readonly isFinal: boolean;
+  /** The `alwaysPossible` goals that too many states kept from being decided, here or earlier. */
+  readonly undecided: readonly string[];
   /** Why the next of the given moves is impossible; null if all were played. */
   readonly refusal: string | null;
 }
@@ -47,8 +51,15 @@ export class Game {
   /** The positions of the last play, which the next one mostly repeats. */
   #line: readonly Position[];
 
-  /** @throws UsageError for an unknown name or an invalid parameter; InvalidModel. */
-  constructor(model: Model, { scenario, bug, property, parameters }: Omit<Setting, "model">) {
+  /**
+   * @param maxFollowing the states that are explored after each move, to decide an `alwaysPossible`.
+   * @throws UsageError for an unknown name or an invalid parameter; InvalidModel.
+   */
+  constructor(
+    model: Model,
+    { scenario, bug, property, parameters }: Omit<Setting, "model">,
+    maxFollowing = 500,
+  ) {
     const values = Object.entries(parameters ?? {}).map(([name, text]) => [
       name,
       textToParameter(model, name, text),
@@ -71,8 +82,10 @@ export class Game {
         ? []
         : [name],
     );
-    const begin = (instance.inRounds ? roundsRuns : actionsRuns)(instance, this.goals);
-    this.#line = [this.#positionOf([], firstRunOf(instance, begin))];
+    const begin = instance.inRounds
+      ? roundsRuns(instance, this.goals)
+      : actionsRuns(instance, this.goals, maxFollowing);
+    this.#line = [this.#positionOf([], firstRunOf(instance, begin), [])];
   }
 
   /** @throws InvalidModel */
@@ -82,10 +95,10 @@ export class Game {
     this.#line = line;
     for (const name of moves.slice(line.length - 1)) {
       const last = line.at(-1)!;
-      if (last.end !== null) return { ...last, refusal: "the run has already ended" };
+      if (last.isFinal) return { ...last, refusal: "the run has already ended" };
       if (last.run.isOutside) return { ...last, refusal: OUTSIDE };
       try {
-        line.push(this.#positionOf([...last.moves, name], last.run.after(name)));
+        line.push(this.#positionOf([...last.moves, name], last.run.after(name), last.undecided));
       } catch (error) {
         if (!(error instanceof CannotHappen)) throw error;
         return { ...last, refusal: error.message };
@@ -94,14 +107,25 @@ export class Game {
     return line.at(-1)!;
   }
 
-  /** `alwaysPossible` is left to the callers: it takes a search to decide. */
-  #positionOf(moves: readonly string[], run: Run): Position {
+  #positionOf(moves: readonly string[], run: Run, earlier: readonly string[]): Position {
+    const undecided = new Set(earlier);
+    let end: Position["end"] = null;
     for (const property of this.goals) {
-      const { kind } = property.definition;
-      if (kind === "alwaysPossible" || (run.isOutside && !ALSO_OUTSIDE.has(kind))) continue;
+      if (run.isOutside && !ALSO_OUTSIDE.has(property.definition.kind)) continue;
       const trace = run.ending(property);
-      if (trace) return { moves, run, end: { property, trace }, refusal: null };
+      if (trace === undefined) undecided.add(property.name);
+      if (!trace) continue;
+      if (trace.loop === undefined)
+        return {
+          moves,
+          run,
+          end: { property, trace },
+          isFinal: true,
+          undecided: [],
+          refusal: null,
+        };
+      end ??= { property, trace };
     }
-    return { moves, run, end: null, refusal: null };
+    return { moves, run, end, isFinal: false, undecided: [...undecided], refusal: null };
   }
 }

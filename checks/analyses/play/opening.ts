@@ -16,6 +16,9 @@ export type Begin = (start: Pick<PlainPath, "outcomes" | "traitors">) => Run;
 
 const START = "start";
 
+/** The most combinations of initial states that a form lists. A link or a hint may name others. */
+const MAX_STARTS = 200;
+
 /** The run before any move: an `Opening`, or the only start. */
 export const firstRunOf = (instance: Instance, begin: Begin): Run => {
   const opening = new Opening(instance, begin);
@@ -43,11 +46,33 @@ export class Opening implements Run {
     const label = instance.traitors === 1 ? "the traitor is" : "the traitors are";
     const choices = [
       choiceOf(label, "betray with ", this.#coalitions),
-      ...instance.nodes.map(({ id, index }) =>
-        choiceOf(`${id} starts with`, `${part("give", id)} `, this.#outcomes[index]!),
-      ),
+      ...(instance.model.initially === undefined
+        ? instance.nodes.map(({ id, index }) =>
+            choiceOf(`${id} starts with`, `${part("give", id)} `, this.#outcomes[index]!),
+          )
+        : [this.#allowedStarts()]),
     ].filter(({ options }) => options.length > 1);
     this.moves = [{ head: START, kind: "start", node: null, choices }];
+  }
+
+  /** With `initially`, the nodes' states are chosen together, since most combinations are excluded. */
+  #allowedStarts(): Choice {
+    const all = this.#outcomes.map((named) => [...named]);
+    const options: Choice["options"][number][] = [];
+    for (const chosen of combinations(all.map(({ length }) => length))) {
+      const picked = all.map((some, node) => some[chosen[node]!]!);
+      if (
+        !mayStart(
+          this.#instance,
+          picked.map(([, outcome]) => outcome),
+        )
+      )
+        continue;
+      const parts = picked.flatMap(([name], node) => (all[node]!.length > 1 ? [name] : []));
+      const label = parts.map((name) => name.slice("give ".length)).join(", ");
+      if (options.push({ label, parts }) === MAX_STARTS) break;
+    }
+    return { label: "the nodes start with", options };
   }
 
   /** Shows the default start, in which nobody is marked as a traitor yet. */

@@ -1,5 +1,6 @@
 /** Searches onwards from a position: can the goal still be reached, and by which moves? */
 import { CannotHappen, InvalidModel } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { check } from "../check/check.ts";
@@ -7,15 +8,14 @@ import { OUTSIDE, type Game, type Position } from "./game.ts";
 import { Opening } from "./opening.ts";
 import { continueRounds } from "./rounds-outlook.ts";
 import { RoundsRun } from "./rounds-run.ts";
-import type { Run } from "./run.ts";
 
 export type Outlook =
   | {
       readonly verdict: "reachable";
       readonly property: string;
       /**
-       * The rest of a minimal counterexample. Empty if the position is one from which the goal of
-       * an `alwaysPossible` is unreachable. Null if it has steps that the scenario's reductions hide.
+       * The rest of a minimal counterexample. Empty if the position violates an `alwaysPossible` that
+       * it left undecided. Null if it has steps that the scenario's reductions hide.
        */
       readonly moves: readonly string[] | null;
     }
@@ -33,10 +33,11 @@ export type OutlookLimits = Required<Pick<CheckOptions, "maxStates">> &
 /** @throws InvalidModel if the search meets a defect of the model. */
 export const outlookOf = async (
   game: Game,
-  { run }: Position,
+  position: Position,
   limits: OutlookLimits,
 ): Promise<Outlook> => {
   const { instance, options, goals, seeks } = game;
+  const { run } = position;
   if (goals.length === 0) return { verdict: "unknown", reason: "there is no property to violate" };
   if (run.isOutside) return { verdict: "unknown", reason: OUTSIDE };
   if (run instanceof RoundsRun) {
@@ -44,7 +45,7 @@ export const outlookOf = async (
     if (found === undefined) return STOPPED;
     return found === null
       ? { verdict: "unreachable" }
-      : reachable(run, found.property, found.trace);
+      : reachable(game, position, found.property, found.trace);
   }
   const names = goals.map(({ name }) => name);
   const report = await check(instance.model, {
@@ -56,7 +57,7 @@ export const outlookOf = async (
     reduce: false,
   });
   const { counterexample, property, problem } = report;
-  if (counterexample !== null) return reachable(run, property!, counterexample);
+  if (counterexample !== null) return reachable(game, position, property!, counterexample);
   if (report.verdict === "invalid-model")
     throw new InvalidModel(problem!.message, placeOf(problem!));
   return report.verdict === "budget-exceeded" ? STOPPED : unviolated(report);
@@ -83,16 +84,25 @@ const unviolated = ({ properties, assumptions }: CheckReport): Outlook => {
     : { verdict: "unknown", reason: `the bounds leave ${open.name} undecided` };
 };
 
-const reachable = (from: Run, property: string, trace: Counterexample): Outlook => {
-  const moves: string[] = [];
+/** Plays the rest of a trace. A goal may come before its end, as when a cycle closes on earlier moves. */
+const reachable = async (
+  game: Game,
+  from: Position,
+  property: string,
+  trace: Counterexample,
+): Promise<Outlook> => {
+  let position = from;
   try {
-    for (let run = from, name = run.nextIn(trace); name !== null; name = run.nextIn(trace)) {
-      moves.push(name);
-      run = run.after(name);
+    for (let name = from.run.nextIn(trace); name !== null; name = position.run.nextIn(trace)) {
+      position = game.play([...position.moves, name]);
+      if (position.refusal !== null) throw new CannotHappen(position.refusal);
+      if (position.end !== null) break;
+      await host.pause();
     }
   } catch (error) {
     if (!(error instanceof CannotHappen) || trace.without === undefined) throw error;
     return { verdict: "reachable", property, moves: null };
   }
-  return { verdict: "reachable", property, moves };
+  const moves = position.moves.slice(from.moves.length);
+  return { verdict: "reachable", property: position.end?.property.name ?? property, moves };
 };

@@ -80,6 +80,17 @@ const acceptedOf = (
   return accepted;
 };
 
+/** Of more alternatives than this, a form offers only one at a time, or all. */
+const MAX_COMBINED = 4;
+
+/** The non-empty subsets, smallest first. */
+const subsetsOf = (names: readonly string[]): readonly (readonly string[])[] =>
+  names.length > MAX_COMBINED
+    ? [...names.map((name) => [name]), names]
+    : Array.from({ length: 2 ** names.length - 1 }, (_, at) =>
+        names.filter((_name, bit) => ((at + 1) >> bit) % 2 === 1),
+      ).toSorted((a, b) => a.length - b.length);
+
 /** One choice for each message that a loyal node would send or the receiver would accept. */
 export const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly Choice[] => {
   const useful = [...offers].filter(([, { isTrue, isAccepted }]) => isTrue || isAccepted);
@@ -87,13 +98,13 @@ export const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly Choice[]
     const messages = slot.map(([, { message }]) => message);
     const { from, to, tag } = messages[0]!;
     const truths = slot.filter(([, { isTrue }]) => isTrue).map(([name]) => name);
-    const sets = [truths, ...slot.map(([name]) => [name]), slot.map(([name]) => name), []];
+    const sets = [truths, ...subsetsOf(slot.map(([name]) => name)), []];
     const labelOf = (name: string): string => contentOf(offers.get(name)!.message, messages);
     return {
       label: `${from} sends ${tag} to ${to}`,
       options: [...new Map(sets.map((parts) => [parts.join(), parts])).values()].map(
         (parts, at) => {
-          const isAll = at > 0 && parts.length > 1;
+          const isAll = at > 0 && parts.length > 1 && parts.length === slot.length;
           const text = isAll
             ? `${parts.length > 2 ? "all" : "both"} of these`
             : parts.map(labelOf).join(" and ") || "nothing";

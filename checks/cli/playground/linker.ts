@@ -3,7 +3,7 @@
  * compiler that loads models, so that users need no bundler.
  */
 import { isBuiltin } from "node:module";
-import { dirname, resolve } from "node:path";
+import { dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { createJiti } from "jiti";
@@ -16,7 +16,7 @@ import { readText } from "../input/text-file.ts";
 
 /** Matches comments and strings too, so that a `require` inside one is skipped. */
 const REQUIRE =
-  /\/\/.*|\/\*[^]*?\*\/|\brequire\((["'])([^"'\n]+)\1\)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'/g;
+  /\/\/.*|\/\*[^]*?\*\/|\brequire\((["'])([^"'\n]+)\1\)|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`/g;
 
 /** @throws UsageError if a module imports what a page cannot have, such as `node:fs`. */
 export const linkedScript = (module: string): string => {
@@ -26,13 +26,15 @@ export const linkedScript = (module: string): string => {
   const jiti =
     orNull(() => createJiti(import.meta.url, { ...options, tsconfigPaths: dirname(files[0]!) })) ??
     createJiti(import.meta.url, options);
-  const idOf = (specifier: string, importer: string): number | string => {
+  const idOf = (specifier: string, importer: string): number | string | undefined => {
     if (provided.has(specifier)) return specifier;
     const isOurs = /^(?:strategos|@effect\/schema)(?:\/|$)/.test(specifier);
     const url =
       isOurs || isBuiltin(specifier)
         ? undefined
         : jiti.esmResolve(specifier, { parentURL: importer, try: true });
+    // A package may try an import and do without it. If it cannot, the page says so.
+    if (url === undefined && importer.split(sep).includes("node_modules")) return undefined;
     if (url === undefined)
       throw new UsageError(`${shownPath(importer)}: a page cannot import ${specifier}`);
     const file = url.startsWith("file:") ? fileURLToPath(url) : url;

@@ -41,7 +41,10 @@ const rebuild = async (
   const args = [...process.execArgv, program, "explore", "--out", "-", ...options, "--", file];
   const limits = { signal, maxBuffer: Infinity, killSignal: "SIGKILL" } as const;
   try {
-    server.replace((await promisify(execFile)(process.execPath, args, limits)).stdout);
+    server.fail(`${sanitize(file)} has changed, and is loading…`);
+    const { stdout } = await promisify(execFile)(process.execPath, args, limits);
+    // The model may have printed something first.
+    server.replace(stdout.slice(stdout.indexOf("<!doctype html>")));
     process.stderr.write(`${sanitize(file)} changed\n`);
   } catch (error) {
     if (signal.aborted) return;

@@ -10,7 +10,7 @@ import { mayFetch } from "../../reports/page/html.ts";
 export interface PageServer {
   readonly url: string;
   readonly replace: (html: string) => void;
-  /** Keeps the page, and shows why it could not be built again. */
+  /** Keeps the page, and shows why it is out of date. */
   readonly fail: (failure: string) => void;
   readonly close: () => Promise<void>;
 }

@@ -4,6 +4,13 @@ import { Game } from "../../../checks/analyses/play/game.ts";
 import { fragmentOf, linkIn, type Setting } from "../../../checks/analyses/play/link.ts";
 import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
 import { Session } from "../../../checks/reports/page/explore/session.ts";
+import {
+  alwaysPossible,
+  become,
+  int,
+  Schema as S,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
 
 const modelNamed = (name: string) => catalogue.find((model) => model.name === name)!;
@@ -77,9 +84,39 @@ describe("a play", () => {
     expect(offered).not.toContain("retreat");
   });
 
-  it("names the properties that a bug's play does not check", () => {
-    const link = { ...CRASHES, bug: "decides-on-first-vote", moves: [] };
-    expect(followLink(modelNamed(link.model), link).notChecked).toContain("nobody-blocked");
+  it("with a bug is replayed against the other properties too", () => {
+    const moves = [
+      "request Begin at coordinator",
+      "deliver Prepare from coordinator to participant1",
+      "request VoteYes at participant1",
+      "deliver Yes from participant1 to coordinator",
+    ];
+    const link = { model: "two-phase-commit", bug: "decides-on-first-vote", moves };
+    expect(gameOf(link).play(moves).end).toBeNull();
+    expect(followLink(modelNamed(link.model), link).property).toBe("validity-commit");
+  });
+
+  it("ends where a goal becomes unreachable, although a fault leads out again", () => {
+    const { model, observe, rules } = vocabulary({
+      parameters: S.Struct({}),
+      roles: { a: { state: S.Struct({ x: int(0, 2) }), durable: [], timers: { A: {}, B: {} } } },
+    });
+    const set = (x: number) => (node: { x: number }) => (node.x === 0 ? become({ x }) : null);
+    const trap = model({
+      name: "trap",
+      source: "this test",
+      population: () => ({ a: 1 }),
+      initial: { a: () => [become({ x: 0 })] },
+      rules: { a: rules.a({ A: set(1), B: set(2) }) },
+      properties: { p: alwaysPossible(observe({ a: ({ x }) => x }), ({ a }) => a[0] === 2) },
+      scenarios: { s: { parameters: {}, faults: { crash: 1, restart: 1 } } },
+      bugs: {},
+    });
+    const moves = ["timer A at a", "crash a", "restart a", "timer B at a"];
+    expect(followLink(trap, { model: "trap", moves })).toMatchObject({
+      outcome: "violates",
+      trace: { length: 1 },
+    });
   });
 });
 
@@ -114,6 +151,7 @@ describe("the outlook", () => {
   it.each([
     CRASHES,
     { model: "dueling-proposers", scenario: "two-proposers" },
+    { model: "cap-register", scenario: "cut-keeps-availability" },
     { model: "oral-messages", bug: "one-round-too-few" },
     { model: "two-phase-commit", property: "commits" },
   ])("gives hints that end at the goal: %j", async (setting) => {

@@ -77,8 +77,10 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
         }
         if (outlook.verdict === "reachable" && outlook.moves !== null) {
           const last = game.play([...position.moves, ...outlook.moves]);
-          const goal = game.goals.find(({ name }) => name === outlook.property)!;
-          expect(last.end ?? last.run.ending(goal), place).toBeTruthy();
+          expect(last.refusal, place).toBeNull();
+          expect(last.end ? [last.end.property.name] : last.undecided, place).toContain(
+            outlook.property,
+          );
           // With traitors, fewer lies come before fewer steps.
           if (distance !== null && game.instance.traitors === 0)
             expect(outlook.moves, place).toHaveLength(distance);

@@ -9,6 +9,6 @@ export const CHANGES = "/changes";
 export interface Build {
   /** Identifies the page that is served now. */
   readonly id: string;
-  /** Why the model has failed to load since that page was built; null if it has not. */
+  /** Why that page is out of date: the model is loading, or has failed to; null if it is current. */
   readonly failure: string | null;
 }

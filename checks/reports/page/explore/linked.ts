@@ -23,7 +23,7 @@ export const evaluate = async (
   const loaded = new Map<number | string, Module>();
   for (const name of modules.flatMap(({ imports }) => Object.values(imports)))
     if (typeof name === "string")
-      loaded.set(name, { exports: { ...(await provided[name]!()), __esModule: true } });
+      loaded.set(name, { exports: strict(name, await provided[name]!()) });
   const exportsOf = (id: number | string): object => {
     const known = loaded.get(id);
     if (known !== undefined) return known.exports;
@@ -38,3 +38,15 @@ export const evaluate = async (
   };
   return exportsOf(0);
 };
+
+/** A page has only part of the schema library, so a missing export must not read as `undefined`. */
+const strict = (name: string, exports: object): object =>
+  new Proxy(
+    { ...exports, __esModule: true },
+    {
+      get: (all, key) => {
+        if (key in all || name !== "@effect/schema") return Reflect.get(all, key);
+        throw new Error(`a page has no ${String(key)} of ${name}`);
+      },
+    },
+  );

@@ -15,7 +15,7 @@ import type { MoveView, OutlookView, PositionView } from "./document.ts";
 
 export const positionView = (
   { instance, goals, seeks, notChecked }: Game,
-  { moves, run, end, refusal }: Position,
+  { moves, run, end, isFinal, refusal }: Position,
 ): PositionView => {
   const { model, parameters, scenarioName: scenario, bug } = instance;
   const view = traceView(end?.trace ?? run.trace, instance, {
@@ -39,7 +39,7 @@ export const positionView = (
     refusal: refusal && sanitize(refusal),
     view: { ...view, heading: "run" },
     isOver: end !== null,
-    moves: end === null ? run.moves.map(moveView).toSorted(repeatsLast) : [],
+    moves: isFinal ? [] : run.moves.map(moveView).toSorted(repeatsLast),
   };
 };
 
