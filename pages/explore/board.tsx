@@ -49,7 +49,12 @@ export const Board = ({ position, isStale, play }: Props) => {
     const isTraitor = moment.nodes.get(clicked?.dataset["node"] ?? "")?.isTraitor;
     if (some.length === 1 && some[0]!.choices.length === 0) return play(some[0]!.head);
     const mayLie = isTraitor === true && moves.some((move) => toolOf(move) === "lie");
-    select({ position, tool: mayLie ? "lie" : tool, narrowed: some.length > 0 ? some : null });
+    const isMessage = clicked?.dataset["message"] !== undefined;
+    select({
+      position,
+      tool: mayLie ? "lie" : tool,
+      narrowed: some.length > 0 || isMessage ? some : null,
+    });
     if (some.length > 0 || isTraitor) panel.current!.focus();
   };
   // The button that played a move disappears with it, and must not take the focus along.
@@ -73,10 +78,15 @@ export const Board = ({ position, isStale, play }: Props) => {
           pick={(next) => select({ position, tool: next, narrowed: null })}
         />
         <MoveList
-          key={JSON.stringify([position.played, position.title, tool, narrowed?.[0]?.head])}
+          key={JSON.stringify([
+            position.played,
+            position.title,
+            tool,
+            narrowed?.map(({ head }) => head),
+          ])}
           moves={narrowed ?? offered}
           play={playAndStay}
-          none={noneText(position)}
+          none={narrowed === null || offered.length === 0 ? noneText(position) : STUCK}
         />
         {narrowed !== null && narrowed.length < offered.length && (
           <button type="button" onClick={() => select({ position, tool, narrowed: null })}>
@@ -87,6 +97,9 @@ export const Board = ({ position, isStale, play }: Props) => {
     </div>
   );
 };
+
+const STUCK =
+  "That message has no such move now. It has arrived, or waits: its receiver is down, cut off, or not ready for it.";
 
 const noneText = ({ isOver, moves }: PositionView): string => {
   if (moves.length > 0) return "Only faults are enabled.";

@@ -39,7 +39,7 @@ export const Outlook = ({
   const hint = answer?.moves?.[0];
   const state = problem ? "problem" : position?.isOver ? "over" : (answer?.verdict ?? "searching");
   return (
-    <section class={`outlook is-${state}`} aria-label="outlook">
+    <section class={`outlook is-${state}${position?.seeks ? " seeks" : ""}`} aria-label="outlook">
       <p role="status">
         {problem ??
           (position?.isOver ? (
@@ -50,7 +50,7 @@ export const Outlook = ({
             <>
               <b>{answer.sentence}</b>{" "}
               <small>
-                {answer.property === null ? answer.details : docOf(model, answer.property)}
+                {answer.property === null ? answer.details : demandOf(model, answer.property)}
               </small>
             </>
           ))}
@@ -97,7 +97,7 @@ const Ending = ({ position: { view }, model }: Shown) => {
       {cycle !== null &&
         cycle > 0 &&
         `A fair run can repeat the last ${counted(cycle, "move")} forever. `}
-      <small>{docOf(model, why!.property)}</small>
+      <small>{demandOf(model, why!.property)}</small>
     </>
   );
 };
@@ -122,3 +122,9 @@ const Terms = ({ position, model }: Shown) => {
 /** The property of one node has the node in brackets after the declared name. */
 const docOf = (model: Props["model"], goal: string): string =>
   model?.properties.find(({ name }) => name === goal.replace(/\[.*\]$/, ""))?.doc ?? "";
+
+/** Alone, the comment of a violated property would read as what has happened. */
+const demandOf = (model: Props["model"], goal: string): string => {
+  const doc = docOf(model, goal);
+  return doc === "" ? "" : `The property says: “${doc}”`;
+};
