@@ -7,7 +7,7 @@ import type { Analysed, Checked, RunCheck } from "../analyses/compare/run-check.
 import type { ComparisonPage } from "../reports/page/document.ts";
 import { assumptionsIn } from "../reports/text/checked-text.ts";
 import { jsonText, sanitize } from "../reports/text/terminal.ts";
-import { explore, onInterrupt } from "./explore.ts";
+import { explore, onInterrupt } from "./search-model.ts";
 import { exportsAt, isPath, loadModel, modelIn } from "./input/load-model.ts";
 import { modelsMeant } from "./input/topics.ts";
 import { discardingOnError } from "./output/destination.ts";

@@ -4,7 +4,7 @@ import { progressLine } from "../reports/terminal/progress.ts";
 import { secondsText } from "../reports/text/numbers.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
 import { simulateWith } from "../sim/search/simulate.ts";
-import { onInterrupt } from "./explore.ts";
+import { onInterrupt } from "./search-model.ts";
 import type { LoadedWorld } from "./input/load-world.ts";
 import type { QueueFlags } from "./input/queue-option.ts";
 import { worldRunnerFor } from "./jobs/world-pool.ts";

@@ -12,7 +12,7 @@ import { progressLine } from "../reports/terminal/progress.ts";
 import { assignmentWords } from "../reports/text/command-lines.ts";
 import { jsonText, sanitize } from "../reports/text/terminal.ts";
 import type { ExitStatus } from "./exit-status.ts";
-import { onInterrupt } from "./explore.ts";
+import { onInterrupt } from "./search-model.ts";
 import { reporterIn } from "./input/reporter-flags.ts";
 import { flagOf } from "./input/run-options.ts";
 import { destinationIn } from "./output/destination.ts";

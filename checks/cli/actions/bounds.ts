@@ -21,7 +21,7 @@ import { boundsWith, type BoundsOptions, type CellSize } from "../../analyses/bo
 import { casesInCells } from "../../analyses/bounds/cell-cases.ts";
 import { planGrid } from "../../analyses/bounds/cells.ts";
 import { statusOfCell, worstOf, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt, progressOf } from "../explore.ts";
+import { onInterrupt, progressOf } from "../search-model.ts";
 import { chosenParameters, inModelNames } from "../input/assignments.ts";
 import type { Assignment } from "../../reports/text/command-lines.ts";
 import { limitsGiven } from "../input/limit-flags.ts";

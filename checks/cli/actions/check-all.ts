@@ -10,7 +10,7 @@ import {
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { ShardChoice } from "../../analyses/suite/shards.ts";
 import { statusOfAll, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt, progressOf } from "../explore.ts";
+import { onInterrupt, progressOf } from "../search-model.ts";
 import { loadCatalogue } from "../input/catalogue.ts";
 import type { CheckpointFlags } from "../input/checkpoint-flags.ts";
 import { limitsGiven } from "../input/limit-flags.ts";

@@ -34,7 +34,7 @@ import {
 } from "../../analyses/suite/expectation.ts";
 import { statusOf, type ExitStatus } from "../exit-status.ts";
 import { famousBugsOf } from "../famous-bugs.ts";
-import { explore, onInterrupt } from "../explore.ts";
+import { explore, onInterrupt } from "../search-model.ts";
 import { drawingIn } from "../output/drawing.ts";
 import type { CheckpointFlags } from "../input/checkpoint-flags.ts";
 import { limitsGiven } from "../input/limit-flags.ts";

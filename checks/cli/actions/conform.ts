@@ -27,7 +27,7 @@ import {
 import { problemLine } from "../../reports/text/problem-text.ts";
 import { loadAdapter, type LoadedAdapter } from "../input/conform-adapter.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { loadModel } from "../input/load-model.ts";
 import { randomGiven } from "../input/random-flags.ts";

@@ -6,7 +6,7 @@ import { htmlOf } from "../../reports/page/html.ts";
 import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
 import { sanitize } from "../../reports/text/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import { isPath } from "../input/load-model.ts";
 import { sourcesOf } from "../input/module-files.ts";
 import { destinationIn, discardingOnError } from "../output/destination.ts";

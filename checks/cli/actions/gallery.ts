@@ -14,7 +14,7 @@ import { pageOfGallery } from "../../reports/page/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/terminal/gallery-text.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { explore, onInterrupt } from "../explore.ts";
+import { explore, onInterrupt } from "../search-model.ts";
 import { loadModel } from "../input/load-model.ts";
 import { discardingOnError } from "../output/destination.ts";
 import {

@@ -22,7 +22,7 @@ import { progressLine } from "../../reports/terminal/progress.ts";
 import { jsonText } from "../../reports/text/terminal.ts";
 import type { Json } from "../../results/trace.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import { inFile, readAll, readHistoryFile } from "../input/history-file.ts";
 import { runReportOf } from "../input/run-folder.ts";
 import { discardingOnError } from "../output/destination.ts";

@@ -17,7 +17,7 @@ import {
   type ParameterFlags,
 } from "../../reports/text/command-lines.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { type LimitOptions } from "../../results/report.ts";
 import { loadModel } from "../input/load-model.ts";

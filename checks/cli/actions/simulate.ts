@@ -22,7 +22,7 @@ import { checkErrorText } from "../output/check-errors.ts";
 import { problemLine } from "../../reports/text/problem-text.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { discardingOnError } from "../output/destination.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import type { Loaded } from "../input/load-model.ts";
 import type { QueueFlags } from "../input/queue-option.ts";
 import { randomGiven } from "../input/random-flags.ts";

@@ -14,7 +14,7 @@ import { jsonText } from "../../reports/text/terminal.ts";
 import type { FileReport } from "../../reports/transactions/transactions-summary.ts";
 import { transactionsText } from "../../reports/transactions/transactions-text.ts";
 import { type ExitStatus, worstOf } from "../exit-status.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import { inFile, readAll, readTransactionFile } from "../input/history-file.ts";
 import { runReportOf } from "../input/run-folder.ts";
 import { discardingOnError } from "../output/destination.ts";

@@ -15,7 +15,7 @@ import { jsonText } from "../../reports/text/terminal.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { type Interrupt, onInterrupt } from "../explore.ts";
+import { type Interrupt, onInterrupt } from "../search-model.ts";
 import { chosenParameters } from "../input/assignments.ts";
 import { FollowedLogs } from "../input/followed-logs.ts";
 import { limitsGiven } from "../input/limit-flags.ts";

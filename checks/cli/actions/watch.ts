@@ -10,7 +10,7 @@ import { shownPath } from "../../base/host/paths.ts";
 import { progressLine } from "../../reports/terminal/progress.ts";
 import { sanitize } from "../../reports/text/terminal.ts";
 import { exitWith, INTERRUPTED, TERMINATED } from "../process-exit.ts";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 import { isPath } from "../input/load-model.ts";
 import { ABSENT, savedOf, sourcesOf } from "../input/module-files.ts";
 

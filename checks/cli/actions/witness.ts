@@ -22,7 +22,7 @@ import { checkErrorText } from "../output/check-errors.ts";
 import { problemLine } from "../../reports/text/problem-text.ts";
 import { discardingOnError } from "../output/destination.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { explore, onInterrupt } from "../explore.ts";
+import { explore, onInterrupt } from "../search-model.ts";
 import { loadModel } from "../input/load-model.ts";
 import { limitsGiven } from "../input/limit-flags.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";

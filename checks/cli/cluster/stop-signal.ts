@@ -1,6 +1,6 @@
 /** The signals that stop a long-running command gracefully. */
 import { once } from "node:events";
-import { onInterrupt } from "../explore.ts";
+import { onInterrupt } from "../search-model.ts";
 
 export const stopSignal = (): { signal: AbortSignal; received: Promise<unknown> } => {
   const terminated = new AbortController();
