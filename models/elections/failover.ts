@@ -218,4 +218,12 @@ export default model({
       },
     },
   },
+  view: {
+    server: ({ leads, token, links }, { parameters }) => ({
+      role: leads ? "leader" : "standby",
+      ...(parameters.fencing && { token }),
+      "cable 1": links.has(1) ? "works" : "broken",
+      ...(parameters.links > 1 && { "cable 2": links.has(2) ? "works" : "broken" }),
+    }),
+  },
 });

@@ -417,4 +417,12 @@ export default model({
       rules: { server: { Notification: skipsTheFinalWait } },
     },
   },
+  view: {
+    server: ({ phase, vote, clock, isDeciding }) => ({
+      phase: isDeciding ? "final wait" : phase,
+      "votes for": vote?.leader ?? null,
+      "with epoch, zxid": vote && `${vote.epoch}, ${vote.zxid}`,
+      clock,
+    }),
+  },
 });

@@ -204,4 +204,5 @@ export default model({
       joint: { Compare: { role: "node", with: "node", rule: () => null } },
     },
   },
+  view: { node: ({ copy, call }) => ({ call, version: copy.number, "written by": copy.by }) },
 });

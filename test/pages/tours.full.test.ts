@@ -23,7 +23,7 @@ describe.each(TOURS)("the tour $name", ({ stops }) => {
     async (_, { setting, moves = [], script = [], claim, shows = {}, explains }) => {
       const link = { ...setting, moves: [...moves, ...script] };
       const { refusal, isOver, view, hasScenes } = await session.position(link);
-      expect(refusal).toBeNull();
+      expect([refusal, view.ownView?.problem]).toEqual([null, undefined]);
       expect(finalStates(view.trace)).toMatchObject(shows);
       expect(hasScenes || !explains).toBe(true);
       const ends = isOver ? view.trace.why!.property : null;

@@ -24,7 +24,7 @@ export const splitBrain: Tour = {
     {
       text:
         "First remedy: a second link. Two servers are connected as long as they share one, and " +
-        "“links” shows which each still has. One cable is broken, and no takeover is possible. " +
+        "each has a cable to both. One cable is broken, and no takeover is possible. " +
         "Break one more, and cause split brain anyway.",
       setting: { model, scenario: "both-links-fail" },
       moves: [cutLeaderOff],
