@@ -7,7 +7,7 @@ import { root, temporaryFolder } from "../cli/strategos.ts";
 
 const FOLDERS = ["models", "checks", "impl", "pages"];
 const FILES = ["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"];
-const SCRIPTS = ["scripts/build.mjs", "scripts/bundle.mjs"];
+const SCRIPTS = ["scripts/build.mjs", "scripts/bundle.mjs", "scripts/bundle-checker.mjs"];
 
 /** @param models paths at which to create empty model files. */
 const build = (command: string, models: readonly string[] = []) => {
