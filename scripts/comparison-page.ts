@@ -96,7 +96,7 @@ const OWN = [
     ],
   ).join("\n"),
   "A model is refused, with exit status 2, if it has rounds, joint steps or time, fewer than 2 or " +
-    "more than 6 servers, or if without faults its nodes never decide, or decide differently. A " +
+    "more than 6 servers, only one deciding node, or if without faults its nodes never decide, or decide differently. A " +
     "search that does not finish gives `unknown`, and exit status 3: give a smaller `scenario`.",
 ];
 

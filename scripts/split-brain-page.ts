@@ -65,7 +65,8 @@ const INTRODUCTION =
   "writes, and the replicas diverge. For every election protocol in [the " +
   "catalogue](protocols/README.md), the table shows how many nodes can lead simultaneously if " +
   "the network is permanently partitioned before the election; each column gives the number of " +
-  "nodes on the two sides. The checker explored every interleaving of messages and timeouts; " +
+  "nodes on the two sides, of which the second has the highest ids. " +
+  "The checker explored every interleaving of messages and timeouts; " +
   "where elections can repeat forever, it bounded them to two. Each row links to its shortest " +
   "runs. `npx strategos split-brain` recomputes the table.";
 
@@ -84,8 +85,9 @@ const OWN = [
   "The model's first scenario is checked with 3, 4 and 5 nodes, without its faults and traitors, " +
     "and with `silence` for `perfect`. Its other parameters and its limits stay as they are. If a " +
     "quorum size must grow too, or the limits allow only one election, add " +
-    "`among: (nodes) => SCENARIO`. `because` adds a sentence to the results.",
-  "A model is refused, with exit status 2, if it has rounds or nodes of several roles, or if no " +
+    "`among: (nodes) => SCENARIO`. `because` adds a sentence to the results. " +
+    "Every way to divide the nodes is tried, and the worst is shown.",
+  "A model is refused, with exit status 2, if it has rounds, joint steps or nodes of several roles, or if no " +
     "node leads even without a partition. A search that does not finish gives `unknown`, and exit " +
     "status 3: give smaller limits in `among`.",
 ];

@@ -5,8 +5,8 @@ import { unknownName } from "../base/names.ts";
 import type { OwnModule } from "../analyses/compare/own-model.ts";
 import type { Analysed, Checked, RunCheck } from "../analyses/compare/run-check.ts";
 import type { ComparisonPage } from "../reports/page/document.ts";
-import { assumptionsIn } from "../reports/text/checked-text.ts";
-import { jsonText, sanitize } from "../reports/text/terminal.ts";
+import { assumptionsIn, checkedBounds } from "../reports/text/checked-text.ts";
+import { jsonText, sanitize, wrapped } from "../reports/text/terminal.ts";
 import { explore, onInterrupt } from "./search-model.ts";
 import { exportsAt, isPath, loadModel, modelIn } from "./input/load-model.ts";
 import { modelsMeant } from "./input/topics.ts";
@@ -85,9 +85,24 @@ export const reportEach = async <Result>(
   const { document, text, page } = formsOf(all);
   if (destination !== null) writePage(destination, document, page());
   const written = destination === null ? "" : writtenText(destination);
-  process.stdout.write(flags.json ? jsonText(document) : text() + written);
+  process.stdout.write(
+    flags.json ? jsonText(document) : text() + ownBoundsText(analyses, all) + written,
+  );
   return all.map(({ result }) => result);
 };
+
+/** A table has no room for bounds, and a limit in a user's scenario may explain a good result. */
+const ownBoundsText = (
+  analyses: readonly Analysis<unknown>[],
+  all: readonly Analysed<unknown>[],
+): string =>
+  analyses
+    .flatMap(({ name }, at) => {
+      if (analyses.length === 1 || !isPath(name)) return [];
+      const bounds = checkedBounds(all[at]!.checks[0]!).join("; ");
+      return [`\n${wrapped("", `${sanitize(name)} starts from these bounds: ${bounds}`, 2)}\n`];
+    })
+    .join("");
 
 /** Ctrl-C stops all remaining searches. */
 const analyseEach = async <Result>(

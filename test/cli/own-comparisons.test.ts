@@ -34,7 +34,42 @@ const OUTCOME = '({ phase }) => ({ committed: ["commit"], aborted: ["abort"] })[
 const COMMITS = `coordinator: ${OUTCOME}, participant: ${OUTCOME}`;
 const TWO = "scenario: { parameters: { participants: 2 } }";
 
+/** Runs a command on a model of servers whose timer `Silent` expires for a peer that is cut off. */
+const withServers = (command: string, state: string, events: string, rest: readonly string[]) => {
+  const cwd = temporaryFolder();
+  write(
+    cwd,
+    "mine.js",
+    `import { Schema as S, become, int, Peer, vocabulary } from "strategos/model";`,
+    `const { model, to } = vocabulary({ parameters: S.Struct({ nodes: int(2, 6) }), roles: {`,
+    `  server: { state: S.Struct(${state}), timers: { Silent: { peer: Peer } }, ${events} } } });`,
+    `const base = { name: "mine", source: "a test", population: ({ nodes }) => ({ server: nodes }),`,
+    `  properties: {}, scenarios: { s: { parameters: { nodes: 2 }, silence: ["Silent"] } }, bugs: {} };`,
+    ...rest,
+  );
+  return strategosHere([command, "mine.js"], { cwd });
+};
+
 describe("split-brain FILE", () => {
+  it("also separates the first two nodes", async () => {
+    const { out } = await withServers("split-brain", "{ leads: S.Boolean }", "", [
+      `const Silent = (_, { peer }, { self }) => self + peer === "server2server1" ? become({ leads: true }) : null;`,
+      `const initial = { server: ({ self }) => [become({ leads: self === "server1" })] };`,
+      `export default model({ ...base, initial, rules: { server: { Silent } } });`,
+      election("server: (node) => node.leads"),
+    ]);
+    expect(out.match(/(?<=simultaneous leaders: )\w+/g)).toEqual(Array(4).fill("two"));
+  });
+
+  it("prints its bounds below a table", async () => {
+    const own = election(
+      'node: (node) => node.phase === "leader"',
+      "among: (nodes) => ({ parameters: { nodes } })",
+    );
+    const { out } = await withOwn("split-brain mine.ts le-lann", "chang-roberts", own);
+    expect(out).toContain("mine.ts starts from these bounds: nodes = 3");
+  });
+
   it("derives the scenarios, in which perfect failure detectors notice the partition", async () => {
     const scenarios = `scenarios: { crash: { parameters: { nodes: 6 }, faults: { crash: 1 }, perfect: ["Silence"] } }`;
     const { status, out } = await withOwn(
@@ -85,6 +120,7 @@ describe("split-brain FILE", () => {
 
   it.each([
     ["oral-messages", "lieutenant", "synchronous rounds"],
+    ["zen-discovery", "node", "joint steps"],
     [
       "two-phase-commit",
       "participant",
@@ -102,6 +138,22 @@ describe("split-brain FILE", () => {
 });
 
 describe("compare FILE", () => {
+  it("finds a loss of agreement that the shortest run does not lead to", async () => {
+    const events = "requests: { One: {}, Two: {} }, receives: { Offer: {}, Ack: {} }";
+    const { out } = await withServers("compare", "{ offer: int(0, 2), value: int(0, 2) }", events, [
+      `const offering = (offer) => (node, _, { self, peers }) =>`,
+      `  self === "server1" && !node.offer && !node.value ? become({ ...node, offer }, to(peers, "Offer")) : null;`,
+      `const server = { One: offering(1), Two: offering(2),`,
+      `  Offer: (node, { from }) => become(node, to(from, "Ack")),`,
+      `  Ack: (node) => become({ ...node, value: node.value || node.offer }),`,
+      `  Silent: (node) => (node.value ? null : become({ ...node, value: 1 })) };`,
+      `const initial = { server: () => [become({ offer: 0, value: 0 })] };`,
+      `export default model({ ...base, initial, rules: { server } });`,
+      agreement("server: ({ value }) => (value ? [value] : [])"),
+    ]);
+    expect(out).toContain("agreement is lost if the network is partitioned");
+  });
+
   it("measures a copy of a protocol like the catalogue's, from a scenario with faults", async () => {
     const scenarios =
       "scenarios: { crash: { parameters: { participants: 2 }, faults: { crash: 1 } } }";
@@ -148,6 +200,7 @@ describe("compare FILE", () => {
       "two nodes decide differently, even without faults",
     ],
     ["oral-messages", agreement("lieutenant: () => []"), "synchronous rounds"],
+    ["two-phase-commit", agreement(`coordinator: ${OUTCOME}`), "must cover at least two nodes"],
     ["raft-atomic", agreement("server: () => []"), "joint steps"],
     [
       "two-phase-commit",

@@ -86,7 +86,7 @@ const MAX_SERVERS = 6;
 /**
  * @param runCheck the model checker, or a cache of its reports.
  * @param isSafe whether the protocol is known to keep agreement unless two sides of a partition
- * decide separately. Otherwise agreement is checked without faults, and in every partition.
+ * decide separately. Otherwise agreement is checked without faults, and with any one partition.
  * @throws UsageError if the protocol cannot be measured.
  */
 export const comparedProtocol = async (
@@ -139,15 +139,20 @@ export const comparedProtocol = async (
     });
   }
   const partitions = partitionsIn(servers, remaining);
+  // Network partitions rule out the reduction that delivers a quorum in one step. Dropping the
+  // reduction keeps the verdict.
+  const { countsVotes: _, ...delivering } = scenario;
   const lost = await partitionLoss(partitions, servers[0]!, async (partition) => {
     const { server, after, isolatedDecides, othersDecide } = partition;
     if (isSafe && !(isolatedDecides && othersDecide)) return null;
-    // Network partitions rule out the reduction that delivers a quorum in one step. Dropping the
-    // reduction keeps the verdict.
-    const { countsVotes: _, ...delivering } = scenario;
     const cut = { ...snapshots[after]!, scenarios: { cut: { ...delivering, apart: server } } };
     return agrees(cut);
   });
+  // The cuts above follow one run, and another may be the one that loses agreement.
+  const anywhere =
+    isSafe || lost.disagreement !== null
+      ? null
+      : await agrees({ ...plain, scenarios: { cut: { ...delivering, faults: { partition: 1 } } } });
   return {
     ...known,
     messages,
@@ -160,9 +165,15 @@ export const comparedProtocol = async (
       remaining.find((one) => isComplementOf(one, servers[0]!, servers))!.decide,
     ),
     ...lost,
-    ...(connected?.stopped && lost.disagreement === null && { loss: null }),
+    ...(anywhere && (anywhere.stopped || connected?.stopped) && { loss: null }),
+    ...(anywhere?.counterexample && lostIn(anywhere.counterexample)),
     ...(await toleratedTraitors(plain, agreement, servers.length, runCheck)),
   };
+};
+
+const lostIn = (run: Counterexample): Pick<ComparedProtocol, "loss" | "disagreement"> => {
+  const cut = run.steps.findIndex(({ action }) => action === "partition");
+  return { loss: "agreement", disagreement: { after: Math.max(0, cut), run: withoutSource(run) } };
 };
 
 /**

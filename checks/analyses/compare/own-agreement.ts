@@ -1,6 +1,7 @@
 /** Completes the export `agreement` of a user's module, and refuses what `compare` cannot measure. */
 import type { Agreement, Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { instanceOf } from "../../model/instance.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import {
   anything,
@@ -41,7 +42,7 @@ export const compareOwn = (
   const given = exports["agreement"] as Given;
   const scenario =
     given.scenario === undefined
-      ? defaultScenario(model)
+      ? defaultScenario(withQuorums(model))
       : givenScenario(model, given.scenario, `${path}: agreement`);
   const obstacle = obstacleIn(model, scenario);
   if (obstacle !== null) throw new UsageError(`${path} cannot be compared: ${obstacle}`);
@@ -50,6 +51,9 @@ export const compareOwn = (
       Array.isArray(value) && value.every((one) => ["string", "number"].includes(typeof one)),
     "a list of texts or numbers",
   ]);
+  const { nodes } = instanceOf({ ...model, scenarios: { given: scenario }, bugs: {} }, {});
+  if (nodes.filter(({ role }) => role in decided).length < 2)
+    throw new UsageError(`${path}: agreement: decided must cover at least two nodes`);
   const because = [given.because ?? [], given.again === undefined ? NEXT : []].flat().join(" ");
   return comparedProtocol(
     model,
@@ -57,6 +61,12 @@ export const compareOwn = (
     runCheck,
     false,
   );
+};
+
+/** Fills in the first scenario's defaults, so that quorums keep their size without the traitors. */
+const withQuorums = (model: Model): Model => {
+  const { scenario, parameters } = instanceOf(model, {});
+  return { ...model, scenarios: { first: { ...scenario, parameters: { ...parameters } } } };
 };
 
 const NEXT = 'Without "again", the next decision is taken to cost as much as the first.';

@@ -31,7 +31,7 @@ export const splitOwn = async (
     scenarios: { [`${nodes}-nodes`]: election.among(nodes) },
     bugs: {},
   });
-  const sizes = SIDES.map(([one, other]) => one + other);
+  const sizes = new Set(SIDES.map(([one, other]) => one + other));
   for (const size of sizes) {
     const { nodes } = instanceOf(among(size), {});
     if (nodes.length !== size || nodes.some((node) => node.role !== role))
@@ -41,10 +41,10 @@ export const splitOwn = async (
       );
   }
   // A predicate that is never true, or bounds too tight for an election, would pass for a safe one.
-  for (const size of new Set(sizes))
+  for (const size of sizes)
     if ((await findWitness(runCheck, among(size), "leads")).status === "not-met")
       throw refusal(path, `none of ${size} nodes ever leads, even without a partition`);
-  return checkSplitBrain(model, election, runCheck);
+  return checkSplitBrain(model, election, runCheck, "any");
 };
 
 const refusal = (path: string, why: string): UsageError =>
@@ -59,6 +59,8 @@ const electionOf = ({ path, model, exports }: OwnModule): Election => {
   const { leads, because = "", among } = exports["election"] as Given;
   if (model.vocabulary.synchronous)
     throw refusal(path, "it runs in synchronous rounds, which have no partitions");
+  if (model.joint !== undefined)
+    throw refusal(path, "it has joint steps, which a partition may disable on both sides");
   const [role, ...others] = Object.keys(leads);
   if (role === undefined || others.length > 0) throw refusal(path, "leads must name one role");
   const place = `${path}: election`;

@@ -3,6 +3,7 @@ import { type Election, type Model, sometimes } from "../../../models/language/p
 import { predecessorsOf } from "../../semantics/explanation/causality.ts";
 import { finalClocks } from "../../semantics/explanation/causal-past.ts";
 import type { Counterexample, Json } from "../../results/report.ts";
+import { subsetsOf } from "../../model/schema/domain.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { type RunCheck, findWitness } from "./run-check.ts";
 
@@ -40,25 +41,39 @@ export const SIDES: readonly Sides[] = [
   [3, 2],
 ];
 
-/** @param runCheck the model checker, or a cache of its reports. */
+/**
+ * @param runCheck the model checker, or a cache of its reports.
+ * @param cutOff which nodes form the smaller side: the last, or any, of which the worst case counts.
+ */
 export const checkSplitBrain = async (
   model: Model,
   election: Election,
   runCheck: RunCheck,
+  cutOff: "last" | "any" = "last",
 ): Promise<PartitionedElection> => {
   const divisions: PartitionResult[] = [];
-  for (const sides of SIDES) divisions.push(await checkPartition(model, election, sides, runCheck));
+  for (const sides of SIDES) {
+    const results: PartitionResult[] = [];
+    for (const parts of placementsOf(election, sides).slice(0, cutOff === "last" ? 1 : undefined))
+      if (results.at(-1)?.leaders !== 2)
+        results.push(await checkPartition(model, election, parts, runCheck));
+    divisions.push(results.toSorted((a, b) => severityOf(b) - severityOf(a))[0]!);
+  }
   const { because, setting } = election;
   return { model: election.model, because, ...(setting !== undefined && { setting }), divisions };
 };
 
+/** An unfinished search may hide two leaders. */
+const severityOf = ({ leaders }: PartitionResult): number => leaders ?? 1.5;
+
 const checkPartition = async (
   model: Model,
   election: Election,
-  sides: Sides,
+  parts: Parts,
   runCheck: RunCheck,
 ): Promise<PartitionResult> => {
-  const partitioned = partitionedModel(model, election, sides);
+  const sides = [parts[0].size, parts[1].size] as const;
+  const partitioned = partitionedModel(model, election, parts);
   const { parameters, limits = {} } = election.among(sides[0] + sides[1]);
   const setup = {
     sides,
@@ -70,7 +85,7 @@ const checkPartition = async (
     const { status, witness, states } = await findWitness(runCheck, partitioned, NAMES[leaders]);
     if (status === "unknown") return { ...setup, leaders: null, run: null, states };
     if (witness === null) return { ...result, states };
-    const run = election.cutFrom ? withPartition(witness, partsOf(election, sides)[1]) : witness;
+    const run = election.cutFrom ? withPartition(witness, parts[1]) : witness;
     result = { ...setup, leaders, run, states };
   }
   return result;
@@ -89,11 +104,16 @@ const withPartition = (run: Counterexample, far: ReadonlySet<string>): Counterex
   return { ...cut, why: run.why && { ...run.why, heard: finalClocks(cut, predecessorsOf(cut)) } };
 };
 
-/** The nodes on each side of the partition. */
-const partsOf = ({ leads }: Election, [one, other]: Sides) => {
+/** The nodes on each side of a partition. */
+type Parts = readonly [ReadonlySet<string>, ReadonlySet<string>];
+
+/** All ways to divide the nodes into sides of these sizes. The first cuts off the last nodes. */
+const placementsOf = ({ leads }: Election, [one, other]: Sides): readonly Parts[] => {
   const [role = ""] = Object.keys(leads);
   const nodes = Array.from({ length: one + other }, (_, at) => `${role}${at + 1}`);
-  return [new Set(nodes.slice(0, one)), new Set(nodes.slice(one))] as const;
+  return subsetsOf(nodes, one)
+    .filter((near) => near.length === one && (one !== other || near.includes(nodes[0]!)))
+    .map((near) => [new Set(near), new Set(nodes.filter((node) => !near.includes(node)))]);
 };
 
 export const scenarioNameOf = (sides: Sides): string => sides.join("-and-");
@@ -101,10 +121,10 @@ export const scenarioNameOf = (sides: Sides): string => sides.join("-and-");
 const NAMES = { 1: "one-leads", 2: "two-lead" } as const;
 
 /** A variant of the election model with a partition that exists from the start and never heals. */
-const partitionedModel = (model: Model, election: Election, [one, other]: Sides): Model => {
+const partitionedModel = (model: Model, election: Election, parts: Parts): Model => {
   const { leads, among, cutFrom } = election;
   const [role = ""] = Object.keys(leads);
-  const parts = partsOf(election, [one, other]);
+  const [one, other] = [parts[0].size, parts[1].size];
   const atLeast = (leaders: number) =>
     sometimes(leads, (seen) => seen[role]!.filter(Boolean).length >= leaders);
   const scenario = among(one + other);
@@ -123,7 +143,7 @@ const partitionedModel = (model: Model, election: Election, [one, other]: Sides)
 const partitionInStates = (
   { initial }: Model,
   role: string,
-  [near, far]: readonly [ReadonlySet<string>, ReadonlySet<string>],
+  [near, far]: Parts,
   cutFrom: NonNullable<Election["cutFrom"]>,
 ): Model["initial"] => ({
   ...initial,

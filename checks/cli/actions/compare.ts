@@ -20,7 +20,7 @@ export const runCompare = async (
   assertForceHasOut(flags);
   const command = commandLine("compare", ...names);
   if (names.includes(capAndBase.model)) {
-    if (names.length === 1) return runSideBySide(flags, command);
+    if (new Set(names).size === 1) return runSideBySide(flags, command);
     throw new UsageError(`${capAndBase.model} has a table of its own: compare it alone`);
   }
   for (const name of names) {
@@ -39,7 +39,7 @@ export const runCompare = async (
     return {
       document: { version: 1, protocols },
       text: () =>
-        names.length === 1
+        new Set(names).size === 1
           ? comparedText(protocols[0]!, checkedBounds(all[0]!.checks[0]!))
           : comparisonText(protocols),
       page: () => pageOfComparison(all, command),

@@ -26,7 +26,8 @@ export const runSplitBrain = async (
     const found = all.map(({ result }) => result);
     return {
       document: { version: 1, elections: found },
-      text: () => (names.length === 1 ? all.map(detailsOf).join("\n") : splitBrainText(found)),
+      text: () =>
+        new Set(names).size === 1 ? all.map(detailsOf).join("\n") : splitBrainText(found),
       page: () => pageOfSplitBrain(all, commandLine("split-brain", ...names)),
     };
   });
