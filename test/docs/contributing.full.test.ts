@@ -57,7 +57,7 @@ describe("a protocol added by following CONTRIBUTING.md", () => {
     for (const [name, text] of Object.entries(NO_PAGES)) write(name, text);
     write(
       "models/gallery.ts",
-      read("models/gallery.ts").replace("...ofProtocols, ...ofProducts", ""),
+      read("models/gallery.ts").replaceAll(/^ {2}\.\.\.of(?:Protocols|Products)\b.*\n/gm, ""),
     );
   });
 
