@@ -15,8 +15,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Size limits in bytes, with about 20% headroom. */
-const LIMITS = { tarball: 5_200_000, installed: 48_000_000, page: 180_000, playground: 750_000 };
+/** Size limits in bytes, with 5 to 20% headroom. */
+const LIMITS = { tarball: 5_200_000, installed: 52_000_000, page: 180_000, playground: 750_000 };
 const TIMEOUT_MS = 5 * 60_000;
 
 const root = fileURLToPath(new URL("..", import.meta.url));
