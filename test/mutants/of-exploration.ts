@@ -168,7 +168,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-two.ts",
     find: "else if ((flags & FAULT) === 0) quiet = false;",
     replace: "else if ((flags & FAULT) === 0 && n0 !== w0) quiet = false;",
-    tests: ["test/analyses/check/properties.test.ts"],
+    tests: ["test/engine/memos/history.test.ts"],
   },
   {
     name: "idle-action-keeps-a-wide-row-from-being-quiescent",
@@ -183,7 +183,8 @@ export const EXPLORATION: readonly Mutant[] = [
     class: "wrong parent link",
     file: "checks/engine/expand/walk-two.ts",
     find: "items[item + 3] = row;",
-    replace: "items[item + 3] = row + 1;",
+    // With `row + 1` a state can be its own parent, and the test runs out of memory instead of failing.
+    replace: "items[item + 3] = Math.max(0, row - 1);",
     tests: ["test/semantics/order.test.ts"],
   },
   {
@@ -192,7 +193,7 @@ export const EXPLORATION: readonly Mutant[] = [
     file: "checks/engine/expand/walk-any.ts",
     find: "items[to + words + 1] = row;",
     replace: "items[to + words + 1] = row + 1;",
-    tests: ["test/engine/store/wide.full.test.ts"],
+    tests: ["test/semantics/adversary/signatures.full.test.ts"],
   },
   {
     name: "forbidden-action-is-taken",
