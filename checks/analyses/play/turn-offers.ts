@@ -4,6 +4,7 @@ import { applyRule } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
+import { subsetsOf } from "../../model/schema/domain.ts";
 import { sameJson } from "../../model/schema/to-json.ts";
 import { isRecord } from "../../base/records.ts";
 import type { Message } from "../../results/trace.ts";
@@ -83,13 +84,8 @@ const acceptedOf = (
 /** Of more alternatives than this, a form offers only one at a time, or all. */
 const MAX_COMBINED = 4;
 
-/** The non-empty subsets, smallest first. */
-const subsetsOf = (names: readonly string[]): readonly (readonly string[])[] =>
-  names.length > MAX_COMBINED
-    ? [...names.map((name) => [name]), names]
-    : Array.from({ length: 2 ** names.length - 1 }, (_, at) =>
-        names.filter((_name, bit) => ((at + 1) >> bit) % 2 === 1),
-      ).toSorted((a, b) => a.length - b.length);
+const combinationsOf = (names: readonly string[]): readonly (readonly string[])[] =>
+  names.length > MAX_COMBINED ? [...names.map((name) => [name]), names] : subsetsOf(names).slice(1);
 
 /** One choice for each message that a loyal node would send or the receiver would accept. */
 export const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly Choice[] => {
@@ -98,7 +94,7 @@ export const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly Choice[]
     const messages = slot.map(([, { message }]) => message);
     const { from, to, tag } = messages[0]!;
     const truths = slot.filter(([, { isTrue }]) => isTrue).map(([name]) => name);
-    const sets = [truths, ...subsetsOf(slot.map(([name]) => name)), []];
+    const sets = [truths, ...combinationsOf(slot.map(([name]) => name)), []];
     const labelOf = (name: string): string => contentOf(offers.get(name)!.message, messages);
     return {
       label: `${from} sends ${tag} to ${to}`,
@@ -115,7 +111,7 @@ export const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly Choice[]
   });
 };
 
-/** Prints a message without its tag, and without the empty fields that its alternatives share. */
+/** Prints a message without its tag, and without the fields in which its alternatives agree. */
 const contentOf = ({ tag, payload }: Message, others: readonly Message[]): string => {
   const fields = Object.entries(isRecord(payload) ? payload : {}).filter(([name, value]) =>
     others.some((one) => !isRecord(one.payload) || !sameJson(one.payload[name] ?? null, value)),
