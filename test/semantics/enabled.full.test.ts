@@ -11,6 +11,7 @@ import { driftOf, isFault, type Action } from "../../checks/semantics/actions.ts
 import { forgeriesFor } from "../../checks/semantics/adversary/forgeries.ts";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, keyOf, type World } from "../../checks/semantics/interpreter/world.ts";
+import { connectedSends } from "../../checks/semantics/network/connections.ts";
 import { traceOf } from "../../checks/semantics/traces/counterexample.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { endOf } from "../../checks/semantics/traces/replay.ts";
@@ -212,7 +213,7 @@ const accepted = (interpreter: Interpreter, world: World): readonly Action[] => 
 
 /**
  * Expects that the engine lists only enabled actions, and omits one for these reasons only:
- * - "stuttering": it changes nothing and sends nothing.
+ * - "stuttering": it changes nothing, and sends nothing or only over broken connections.
  * - "equivalent": it delivers a forged message or counts votes, and the engine lists another such
  *   action of that node with the same successor state and the same messages sent.
  */
@@ -231,7 +232,8 @@ const omissions = (
   };
   const stutters = (action: Action): boolean => {
     const { changesState, sends } = interpreter.transition(world, action);
-    return !changesState && sends.length === 0;
+    const inbox = world.inboxes[action.node] ?? [];
+    return !changesState && connectedSends(sends, inbox, envelopes).length === 0;
   };
   const isLieOrVote = ({ kind, node, subject, said }: Action): boolean =>
     kind === "deliver" &&
