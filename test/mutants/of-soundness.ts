@@ -69,10 +69,10 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "rules-are-permuted-by-one-swap",
     class: "unsound verdict",
-    file: "checks/model/permutations.ts",
-    find: "new Set([2, group.length])",
-    replace: "new Set([2])",
-    tests: reductions,
+    file: "checks/engine/states/equivariance.ts",
+    find: "symmetry.generators.map(",
+    replace: "symmetry.generators.slice(0, 1).map(",
+    tests: ["test/engine/reductions/symmetry.test.ts"],
   },
   {
     name: "symmetry-of-rules-is-sampled",

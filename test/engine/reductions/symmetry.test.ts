@@ -108,6 +108,14 @@ describe("a symmetric scenario", () => {
     expect(states).toBe((await check(partial, { scenario: "plain" })).states);
   });
 
+  it.each([1, 2, 3, 4])("detects a rule that names node%i of four", async (at) => {
+    const Begin = (state: object, _: unknown, { self }: { self: string }) =>
+      self === `node${at}` ? null : become(state as never);
+    const partial = { ...calling, rules: { node: { ...calling.rules["node"], Begin } } } as Model;
+    const { fallbacks } = await check(partial, { ...inSymmetric, parameters: { nodes: 4 } });
+    expect(fallbacks?.[0]?.reason).toMatch(/^node.Begin distinguishes node/);
+  });
+
   it("falls back even if a rule is asymmetric only outside the stored representatives", async () => {
     // Of the three symmetric states in which exactly one node has sent, the search stores one.
     const Begin = (state: object) => become({ ...state, called: true } as never);

@@ -53,6 +53,13 @@ describe("a state limit", () => {
     expect((await check(forked, { maxStates: 4 })).verdict).toBe("violated");
   });
 
+  it("discards the quiescence of a state whose crash exceeds the limit", async () => {
+    const properties = { ends: atQuiescence(seen, ({ walker }) => walker.includes("d")) };
+    const stuck = graph({}, { properties, faults: { crash: 1 } });
+    expect(statusOf(await check(stuck, { maxStates: 1 }))).toEqual({ ends: "unknown" });
+    expect(statusOf(await check(stuck, { maxStates: 2 }))).toEqual({ ends: "violated at 1" });
+  });
+
   it("counts initial states too", async () => {
     const start = graph({}, { from: ["a", "b", "c"] });
     expect(await check(start, { maxStates: 2 })).toMatchObject({ stopped: "states", states: 2 });
