@@ -4,10 +4,14 @@
  * @typedef {object} Stage
  * @property {readonly string[]} args arguments for Node.
  * @property {readonly string[]} smoke extra arguments that make the stage finish within seconds.
+ * @property {(index: number, count: number) => readonly string[]} [shard] extra arguments that
+ * select one of `count` equal parts, numbered from 1. Only stages that take hours have it.
  */
 
 const CHECK = ["dist/checks/cli/main.js", "check"];
 const FEW_STATES = ["--max-states", "100", "--expect", "budget-exceeded"];
+/** Random models for each family of the fuzzer, and for each law. */
+const MODELS = { fuzz: 20_000, laws: 10_000 };
 
 /** @type {Readonly<Record<string, Stage>>} */
 export const STAGES = {
@@ -24,12 +28,19 @@ export const STAGES = {
   tests: {
     args: ["node_modules/vitest/vitest.mjs", "run", "--mode", "nightly"],
     smoke: ["test/support/tiers.test.ts"],
+    shard: (index, count) => [`--shard=${index}/${count}`],
   },
   fuzz: {
-    args: ["--import", "tsx", "test/fuzz/main.ts", "--runs", "20000"],
+    args: ["--import", "tsx", "test/fuzz/main.ts"],
     smoke: ["--runs", "1"],
+    shard: (index, count) => ["--seed", `${index}`, "--runs", `${Math.ceil(MODELS.fuzz / count)}`],
   },
-  laws: { args: ["--import", "tsx", "test/laws/main.ts"], smoke: ["--models", "1"] },
+  laws: {
+    args: ["--import", "tsx", "test/laws/main.ts"],
+    smoke: ["--models", "1"],
+    // Each shard takes its seed from the clock, and prints it.
+    shard: (_, count) => ["--models", `${Math.ceil(MODELS.laws / count)}`],
+  },
   mutants: {
     args: ["--import", "tsx", "test/mutants/main.ts"],
     smoke: ["--only", "every-wide-row-is-new"],

@@ -1,4 +1,6 @@
 /** Smoke tests for every nightly stage and every benchmark. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { STAGES } from "../../scripts/nightly-stages.mjs";
 import { root } from "../cli/strategos.ts";
@@ -13,10 +15,35 @@ it.concurrent.each(Object.keys(STAGES))("the stage %s passes at a tiny size", as
   expect(status).toBe(0);
 });
 
-it("rejects an unknown stage", async () => {
-  expect(await nightly("fuss")).toEqual({
+it("gives a shard of the fuzzer its own seed, and its part of the runs", async () => {
+  const { status, out } = await nightly("fuzz", "--shard", "7/20000");
+  expect(out).toContain("test/fuzz/main.ts --seed 7 --runs 1\n");
+  expect(out).toContain("\n1 runs, 0 differences");
+  expect(status).toBe(0);
+});
+
+it.each([
+  [["fuss"], /^nightly: expected a stage \(.*fuzz.*\), actual "fuss"\n$/],
+  [["--fast"], /^nightly: Unknown option '--fast'/],
+  [["fuzz", "--shard", "3/2"], /^nightly: --shard: expected K\/N .*, actual "3\/2"\n$/],
+  [["fuzz", "--shard", "2"], /^nightly: --shard: expected K\/N .*, actual "2"\n$/],
+  [["fuzz", "bench", "--shard", "1/2"], /^nightly: --shard: bench has no parts\n$/],
+])("rejects %j", async (args, message) => {
+  expect(await nightly(...args)).toEqual({
     status: 2,
     out: "",
-    err: expect.stringMatching(/^nightly: expected --smoke or a stage \(.*fuzz.*\), actual "fuss"/),
+    err: expect.stringMatching(message),
   });
+});
+
+it("the workflow runs every stage, and every shard of it", () => {
+  const workflow = readFileSync(join(root, ".github/workflows/nightly.yml"), "utf8");
+  const jobs = [...workflow.matchAll(/^ {10}- ([a-z -]+?)(?: --shard (\d+)\/(\d+))?$/gm)];
+  for (const name of Object.keys(STAGES)) {
+    const own = jobs.filter(([, names]) => names!.split(" ").includes(name));
+    expect(own.length, name).toBeGreaterThan(0);
+    expect(own.map(([, , index = "1", count = "1"]) => `${index}/${count}`)).toEqual(
+      own.map((_, at) => `${at + 1}/${own.length}`),
+    );
+  }
 });
