@@ -1,6 +1,6 @@
 /** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
 import type { NodeId, Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel, type DefectLocation } from "../base/errors.ts";
+import { InvalidModel, OutsideSchema, type DefectLocation } from "../base/errors.ts";
 import { accepts } from "./schema/explain.ts";
 import { hasSignatures, type Shape } from "./schema/shape.ts";
 import { type AnyRule, checkedOutcome } from "./apply.ts";
@@ -77,6 +77,21 @@ export const uncheckedOf = (rule: AnyRule): AnyRule =>
   (rule as { readonly unchecked?: AnyRule }).unchecked ?? rule;
 
 /**
+ * The keys of the signed values that a node has, and of those they pass for. In trace validation it
+ * may have values beyond the bounds of their schemas, which have no key and equal none that has.
+ */
+const keysOf = (signatures: Signatures, given: readonly SignedValue[]): ReadonlySet<string> => {
+  const keys = (values: readonly SignedValue[]) =>
+    new Set(signatures.withLookalikes(values).map(signatures.keyOf));
+  try {
+    return keys(given);
+  } catch (error) {
+    if (!(error instanceof OutsideSchema)) throw error;
+    return keys(given.filter(({ schema, value }) => accepts(signatures.shape(schema), value)));
+  }
+};
+
+/**
  * Checks that a step forges no signature.
  * @param before the node's previous state, and the signed values that it has received.
  * @param signers the nodes that may sign in this step; several in an atomic multi-node step.
@@ -95,9 +110,7 @@ export const assertNoForgery = (
   let keys: ReadonlySet<string> | undefined;
   const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
   const has = (key: string): boolean =>
-    (keys ??= new Set(
-      signatures.withLookalikes((given ??= before.given())).map(signatures.keyOf),
-    )).has(key);
+    (keys ??= keysOf(signatures, (given ??= before.given()))).has(key);
   // Most signed values are passed on as the very objects that were given, which saves their keys.
   const isPassedOn = ({ schema, value }: SignedValue): boolean =>
     (given ??= before.given()).some((one) => one.value === value && one.schema === schema);

@@ -130,7 +130,8 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
     (expected.states ?? Infinity) < sized(1_000, 20_000);
   const scenarios = catalogue.flatMap((one) =>
     Object.entries(one.scenarios)
-      .filter(([, { symmetric, expect }]) => symmetric && isSmall(expect))
+      // These searches ignore `reduce`, so the states pinned with it say nothing about their size.
+      .filter(([, { symmetric, reduce, expect }]) => symmetric && !reduce && isSmall(expect))
       .filter(([scenario]) => hasSymmetricStart(instanceOf(one, { scenario })))
       .slice(0, sized(1, Infinity))
       .map(([scenario]) => [one.name, scenario, one] as const),

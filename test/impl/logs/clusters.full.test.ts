@@ -32,6 +32,11 @@ it("multi-paxos-open explains a restart with chosen slots after a lost snapshot"
   expect((await validate()).verdict).toBe("explained");
 });
 
+it("pbft explains a replica with signed values both within and beyond its schemas", async () => {
+  const { validate } = await runOf(SUBJECTS.pbft, 53);
+  expect((await validate()).verdict).toBe("explained");
+});
+
 it("a trace's first line chooses the model, and its number of nodes", async () => {
   const first = { input: { kind: "start", protocol: "zab", peers: [0, 1, 2, 3, 4] } };
   const { model, load } = MAPPINGS[mappingOf(first)!]!;
