@@ -2,7 +2,7 @@
 import { isRecord } from "../base/records.ts";
 import type { Model, Within } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../base/errors.ts";
-import { amountOf, namesOf } from "./amounts.ts";
+import { amountOf, expectNames, namesOf } from "./amounts.ts";
 import { FAULTS, limitableTags } from "./budgets.ts";
 import { NOTICES } from "./connections.ts";
 import { assertCheckable } from "./checkable.ts";
@@ -101,8 +101,10 @@ const validateDurable = (
   role: string,
   fields?: readonly string[],
 ): void => {
-  const { durable = [], unsynced = {} } = model.vocabulary.roles[role]!;
-  const needed = new Set(Object.entries(unsynced).flat());
+  const declared = model.vocabulary.roles[role]!;
+  const durable = declared.durable ?? [];
+  expectNames(`role ${role}, durable`, durable);
+  const needed = new Set(Object.entries(declared.unsynced ?? {}).flat());
   const missing = durable.filter((name) => needed.has(name) && fields?.includes(name) === false);
   if (missing.length > 0)
     throw new UsageError(

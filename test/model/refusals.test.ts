@@ -105,6 +105,13 @@ const OF_ANOTHER =
   'write it with import { Schema } from "strategos/model"';
 
 describe("a model is rejected", () => {
+  it("with malformed durable fields that a bug replaces", async () => {
+    const bugs = { forgets: { breaks: "few", in: "only", durable: { node: [] } } };
+    await expect(
+      check({ ...withRole({ durable: "saved" }), bugs }, { bug: "forgets" }),
+    ).rejects.toThrow("role node, durable: expected a list of names");
+  });
+
   it.each([
     [withRole({ durable: ["safe"] }), 'role node, durable: unknown name "safe"'],
     [withRole({ durable: "saved" }), "role node, durable: expected a list of names"],
