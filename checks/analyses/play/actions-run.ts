@@ -2,13 +2,14 @@
 import { CannotHappen } from "../../base/errors.ts";
 import { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
+import { firstDifference } from "../../model/difference.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
   propertyScope,
   readsHistory,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
-import { settles } from "../../model/properties/evaluate.ts";
+import { observe, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { isSameAction, type Action } from "../../semantics/actions.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -104,7 +105,7 @@ class ActionsRun implements Run {
     if (property.definition.kind === "alwaysPossible") {
       const isPossible = canReach(interpreter, property, this.#worlds[0], maxFollowing);
       if (isPossible !== false) return isPossible ? null : undefined;
-    }
+    } else if (this.#seesLostMessages(property)) return null;
     if (propertyScope(property) === "run") {
       const ending = endingOf(interpreter, property, this.#path);
       return ending && livenessTrace(interpreter, this.#path, { property, properties }, ending);
@@ -137,6 +138,28 @@ class ActionsRun implements Run {
       })),
       ({ move }) => move.head,
     ));
+  }
+
+  /**
+   * Whether a property about the end of a run reads `inboxEmpty` of a node that could still receive.
+   * A `lossy` run ends there only if those messages are lost, but the property would still see them.
+   */
+  #seesLostMessages(property: CheckedProperty): boolean {
+    const { interpreter } = this.#context;
+    const [[world], scope] = [this.#worlds, propertyScope(property)];
+    if (!interpreter.envelopes.isLossy || scope === "state" || scope === "step") return false;
+    const now = interpreter.snapshot(world);
+    const canReceive = (node: number): boolean =>
+      [...this.#actions.values()].some(
+        ({ action }) =>
+          action.kind === "deliver" &&
+          action.node === node &&
+          action.leaving === undefined &&
+          (scope === "deadlock" || interpreter.transition(world, action).changesState),
+      );
+    const isInboxEmpty = (node: number): boolean => now.isInboxEmpty(node) || canReceive(node);
+    const afterLoss = observe({ ...now, isInboxEmpty }, property);
+    return firstDifference(observe(now, property), afterLoss) !== null;
   }
 
   #repeats(action: Action): boolean {

@@ -6,12 +6,17 @@ import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
 import { Session } from "../../../checks/reports/page/explore/session.ts";
 import {
   alwaysPossible,
+  atQuiescence,
   become,
+  eventually,
   int,
+  noDeadlock,
   Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
+import { check } from "../../../checks/index.ts";
+import { logged, mail } from "../../support/toys.ts";
 
 const modelNamed = (name: string) => catalogue.find((model) => model.name === name)!;
 const gameOf = (setting: Setting): Game => new Game(modelNamed(setting.model), setting);
@@ -165,3 +170,35 @@ describe("the outlook", () => {
     expect(followLink(modelNamed(link.model), link).outcome).not.toBe("holds");
   });
 });
+
+describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))(
+  "in a lossy play, %s",
+  (_, kind) => {
+    const played = async (property, takes = () => true) => {
+      const model = mail([[1]], { lossy: true, takes, properties: { property } });
+      return [
+        (await check(model)).verdict === "violated",
+        new Game(model, {}).play([]).end !== null,
+      ];
+    };
+    const isDrained = kind(
+      { reader: (__, { inboxEmpty }) => inboxEmpty },
+      ({ reader: [isEmpty] }) => isEmpty,
+    );
+
+    it("sees no message that would have to be lost", async () => {
+      expect(await played(isDrained)).toEqual([false, false]);
+    });
+
+    it("sees a message that is declined", async () => {
+      expect(await played(isDrained, () => false)).toEqual([true, true]);
+    });
+
+    it("is violated by a loss", async () => {
+      expect(await played(kind(logged, ({ reader: [log] }) => log.length > 0))).toEqual([
+        true,
+        true,
+      ]);
+    });
+  },
+);

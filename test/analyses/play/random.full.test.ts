@@ -81,8 +81,8 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
           expect(last.end ? [last.end.property.name] : last.undecided, place).toContain(
             outlook.property,
           );
-          // With traitors, fewer lies come before fewer steps.
-          if (distance !== null && game.instance.traitors === 0)
+          // With traitors, fewer lies come before fewer steps; in rounds, fewer messages too.
+          if (distance !== null && game.instance.traitors === 0 && !game.instance.inRounds)
             expect(outlook.moves, place).toHaveLength(distance);
           compared.reachable++;
         }
