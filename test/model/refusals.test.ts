@@ -106,7 +106,7 @@ const OF_ANOTHER =
 
 describe("a model is rejected", () => {
   it("with malformed durable fields that a bug replaces", async () => {
-    const bugs = { forgets: { breaks: "few", in: "only", durable: { node: [] } } };
+    const bugs = { forgets: { breaks: "few", in: "only", length: 1, durable: { node: [] } } };
     await expect(
       check({ ...withRole({ durable: "saved" }), bugs }, { bug: "forgets" }),
     ).rejects.toThrow("role node, durable: expected a list of names");

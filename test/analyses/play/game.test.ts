@@ -10,6 +10,7 @@ import {
   become,
   eventually,
   int,
+  type Model,
   noDeadlock,
   Schema as S,
   vocabulary,
@@ -174,16 +175,15 @@ describe("the outlook", () => {
 describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))(
   "in a lossy play, %s",
   (_, kind) => {
-    const played = async (property, takes = () => true) => {
+    const played = async (property: Model["properties"][string], takes = (): boolean => true) => {
       const model = mail([[1]], { lossy: true, takes, properties: { property } });
       return [
         (await check(model)).verdict === "violated",
         new Game(model, {}).play([]).end !== null,
       ];
     };
-    const isDrained = kind(
-      { reader: (__, { inboxEmpty }) => inboxEmpty },
-      ({ reader: [isEmpty] }) => isEmpty,
+    const isDrained = kind({ reader: (__, { inboxEmpty }) => inboxEmpty }, ({ reader }) =>
+      reader.every(Boolean),
     );
 
     it("sees no message that would have to be lost", async () => {
@@ -195,7 +195,7 @@ describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))(
     });
 
     it("is violated by a loss", async () => {
-      expect(await played(kind(logged, ({ reader: [log] }) => log.length > 0))).toEqual([
+      expect(await played(kind(logged, ({ reader: [log] }) => log!.length > 0))).toEqual([
         true,
         true,
       ]);
