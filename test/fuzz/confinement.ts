@@ -31,9 +31,11 @@ export const sharesOf = (recipe: Recipe): readonly (readonly [string, number])[]
   return traitors > 0 && shares.every(fits) ? shares : [];
 };
 
-export const isAllTraitors = (recipe: Recipe, role: string): boolean => {
-  const { population } = recipe.roles.find(({ name }) => name === role)!;
-  return sharesOf(recipe).some(([one, count]) => one === role && count === population);
+/** Whether these roles have nodes, and all of them are traitors in every run. */
+export const areAllTraitors = (recipe: Recipe, roles: readonly string[]): boolean => {
+  const shares = new Map(sharesOf(recipe));
+  const present = recipe.roles.filter((one) => roles.includes(one.name) && one.population > 0);
+  return present.length > 0 && present.every((one) => shares.get(one.name) === one.population);
 };
 
 /** The model's `traitors`, and the schemas and values of the parameters that it adds. */

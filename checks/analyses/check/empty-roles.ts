@@ -48,10 +48,13 @@ export const blindProperties = (
   properties: readonly CheckedProperty[],
 ): readonly string[] =>
   properties.flatMap(({ name, definition }) => {
-    const observed = Object.keys(definition.observation);
+    const observed = Object.keys(definition.observation).filter(
+      (role) => idsOf(instance, role).length > 0,
+    );
     const isEmpty = (role: string): boolean =>
       mayBetray(instance, role) && instance.confinement?.get(role) === idsOf(instance, role).length;
-    const roles = observed.every(isEmpty) ? observed : (definition.forEach ?? []).filter(isEmpty);
+    const isBlind = observed.length > 0 && observed.every(isEmpty);
+    const roles = isBlind ? observed : (definition.forEach ?? []).filter(isEmpty);
     return roles.length > 0
       ? [`${name} sees no node, since every ${roles.join(" and every ")} is a traitor`]
       : [];

@@ -1,5 +1,5 @@
 /** Differential test of one random synchronous model: the engine against the reference. */
-import { isAllTraitors } from "../confinement.ts";
+import { areAllTraitors } from "../confinement.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
 import type { Engine } from "../compare.ts";
 import { SCENARIO } from "../names.ts";
@@ -89,8 +89,8 @@ export const verdictOf = (recipe: Recipe, result: ReferenceResult): CheckReport[
   if (result.loyal < 2) return "vacuous";
   if (cheapestIn(recipe, result) !== null) return "violated";
   const isNonVacuous = checkedIn(recipe).every(({ name, kind, clauses }) => {
-    if (clauses.length > 0 && clauses.every(({ role }) => isAllTraitors(recipe, role)))
-      return false;
+    const observed = clauses.map(({ role }) => role);
+    if (areAllTraitors(recipe, observed)) return false;
     if (kind === "atQuiescence") return result.ended.size > 0;
     return kind !== "sometimes" || recipe.outOfReach.includes(name) || result.costs.has(name);
   });

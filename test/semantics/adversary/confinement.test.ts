@@ -143,6 +143,21 @@ describe("a property that sees no node of a role", () => {
     });
   });
 
+  it("is vacuous too if it observes another role, which has no nodes", async () => {
+    const observation = { oracle: () => true, client: () => true };
+    const properties = { none: always(observation, ({ oracle }) => oracle.length === 0) };
+    const roles = { ...oracles.vocabulary.roles, idle: oracles.vocabulary.roles.client! };
+    const report = await check({
+      ...oracles,
+      vocabulary: { ...oracles.vocabulary, roles },
+      initial: { ...oracles.initial, idle: oracles.initial.client! },
+      rules: { ...oracles.rules, idle: oracles.rules.client! },
+      population: () => ({ oracle: 1, client: 0, idle: 2 }),
+      properties,
+    });
+    expect(report.vacuity).toEqual(["none sees no node, since every oracle is a traitor"]);
+  });
+
   it("suggests it if it throws", async () => {
     const observation = { client: () => "some" };
     const properties = { named: always(observation, ({ client }) => client[0]!.length > 0) };
