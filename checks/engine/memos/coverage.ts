@@ -103,12 +103,9 @@ export class Coverage implements Observer {
   /** Action counts by kind, for each node; the last entry counts actions that belong to no node. */
   get kinds(): readonly ReadonlyMap<Kind, number>[] {
     return this.#taken.map((taken) => {
-      const kinds = new Map<Kind, number>();
-      for (const [index, times] of taken.entries()) {
-        const kind = ALL_KINDS[index] === "induced" ? "timer" : ALL_KINDS[index]!;
-        if (times !== 0) kinds.set(kind, (kinds.get(kind) ?? 0) + times);
-      }
-      return kinds;
+      const kinds = new Map<Kind, number>(ALL_KINDS.map((kind, at) => [kind, taken[at]!]));
+      kinds.set("timer", kinds.get("timer")! + kinds.get("induced")!).delete("induced");
+      return new Map([...kinds].filter(([, times]) => times !== 0));
     });
   }
 

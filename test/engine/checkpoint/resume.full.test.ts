@@ -25,6 +25,13 @@ describe("a resumed check has the report of an uninterrupted one", () => {
     expect(resumes).toBeGreaterThanOrEqual(wanted);
   });
 
+  it("if a timer expires both by itself and because of a traitor", async () => {
+    const prng = prngOf(5, 334);
+    const model = GENERATORS.traitors(prng);
+    const options = { maxStates: 400, goOn: prng.chance(0.5), samples: 1 };
+    expect((await expectSameWhenResumed(model, options, prng)).resumes).toBeGreaterThan(0);
+  });
+
   const models = catalogue.filter((_, at) => sized(at % 6 === 0, true));
   const checks = models.flatMap((model) => {
     const some = checksOfModel(model, false).filter(({ scenario = "" }) => {
