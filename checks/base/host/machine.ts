@@ -40,8 +40,20 @@ const numberIn = (file: string, pattern: RegExp): number => {
   }
 };
 
-/** The part of the heap limit that V8 reserves for the young generation, in bytes. */
+/** The part of the heap limit that Node 20 reserves for the young generation, in bytes. */
 const YOUNG = 48 * 2 ** 20;
+
+/**
+ * The limit of V8's old generation, in bytes. V8 reports only its sum with that of the young
+ * generation, which is up to 192 MiB in Node 24: too far off for a small limit, so the flag counts.
+ */
+export const heapLimit = (): number => {
+  const flags = `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`;
+  const given = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];
+  const { heap_size_limit: sum } = getHeapStatistics();
+  return given === undefined ? sum - YOUNG : Math.min(sum, Number(given) * 2 ** 20);
+};
+
 const FULL_RATIO = 0.75;
 /**
  * Heap usage ratio at which a garbage collection is forced, to measure how much of the heap is
@@ -50,10 +62,7 @@ const FULL_RATIO = 0.75;
 const COLLECT_RATIO = 0.85;
 
 const isHeapFull = (): boolean => {
-  const filled = (): number => {
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    return used / (limit - YOUNG);
-  };
+  const filled = (): number => getHeapStatistics().used_heap_size / heapLimit();
   if (filled() < COLLECT_RATIO) return false;
   collectGarbage();
   return filled() > FULL_RATIO;

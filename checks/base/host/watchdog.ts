@@ -10,7 +10,7 @@ import { threadId } from "node:worker_threads";
 import { beginCall, endCall, heartbeat, resetAfterTermination } from "./calls.ts";
 import { runningCall, type UserCall } from "./calls.ts";
 import { locateSite } from "./locate.ts";
-import { collectGarbage, host } from "./machine.ts";
+import { collectGarbage, heapLimit, host } from "./machine.ts";
 import { type CallSite, isOurs, isUserCode, pathOf, sitesBelow } from "./stack.ts";
 import { startThread } from "./thread.ts";
 import { SIGNALS, watch, type Watched } from "./watchdog-thread.ts";
@@ -178,7 +178,7 @@ const heapSize = (): number => getHeapStatistics().used_heap_size;
 
 /** A loop that keeps what it allocates would abort the process before the timeout. */
 const hasOutgrown = (): boolean => {
-  const most = seen.heap + Math.min(MAX_GROWTH, getHeapStatistics().heap_size_limit / 4);
+  const most = seen.heap + Math.min(MAX_GROWTH, heapLimit() / 4);
   if (heapSize() < most) return false;
   collectGarbage();
   return heapSize() >= most;

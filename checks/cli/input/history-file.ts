@@ -1,7 +1,7 @@
 /** Reads histories from files, folders of runs and standard input, with one-line error messages. */
 import { closeSync } from "node:fs";
-import { getHeapStatistics } from "node:v8";
 import { Interrupted, UsageError } from "../../base/errors.ts";
+import { heapLimit, host } from "../../base/host/machine.ts";
 import type { Consumed, Consumer } from "../../histories/formats/event.ts";
 import { readEvents } from "../../histories/formats/read-events.ts";
 import { printError } from "../print-error.ts";
@@ -65,10 +65,9 @@ type ErrorClass = new (message: string) => Error;
 /** Refuses a history before V8 would abort the process for it. */
 function* whileMemoryLasts(chunks: Iterable<string>, TooLarge: ErrorClass): Generator<string> {
   for (const chunk of chunks) {
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    if (used > 0.8 * limit)
+    if (host.isHeapFull())
       throw new TooLarge(
-        `too large for a heap of ${Math.round(limit / 2 ** 20)} MiB: ` +
+        `too large for a heap of ${Math.round(heapLimit() / 2 ** 20)} MiB: ` +
           "raise it with NODE_OPTIONS=--max-old-space-size=MIB",
       );
     yield chunk;
