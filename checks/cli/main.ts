@@ -38,7 +38,10 @@ if (command === "validate") (await import("./small-memory.ts")).limitHeapGrowth(
 reportUnexpectedExits();
 exitOnClosedPipe(process.stdout);
 exitOnClosedPipe(process.stderr);
-process.exitCode = await run(process.argv.slice(2));
-await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
-// Exit explicitly: timers or sockets of a user's module could keep the process alive.
-exitWith();
+// No top-level await: if a user's promise never settled, Node would print a warning about this line.
+void run(process.argv.slice(2)).then(async (status) => {
+  process.exitCode = status;
+  await Promise.all([flushed(process.stdout), flushed(process.stderr)]);
+  // Exit explicitly: timers or sockets of a user's module could keep the process alive.
+  exitWith();
+});
