@@ -34,7 +34,8 @@ describe("the command that bounds suggests for a model without traitors", () => 
   const others = catalogue
     .filter(({ traitors, grid }) => traitors === undefined && grid === undefined)
     .filter((model) => rangesOf(model).some(({ range }) => range.includes("..")))
-    .filter((_, at) => sized(at % 4 === 0, true));
+    // The first scenario of `bully-with-quorum` names its last node.
+    .filter(({ name }, at) => sized(at % 4 === 0 || name === "bully-with-quorum", true));
 
   it.each(others)("runs as printed: $name", async ({ name }) => {
     const { err } = await strategosHere(["bounds", name]);

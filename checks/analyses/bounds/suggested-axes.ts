@@ -1,6 +1,8 @@
 /** Suggests a working `bounds` command when the model lacks the parameters to sweep. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/command-line.ts";
+import { UsageError } from "../../base/errors.ts";
+import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/parameters.ts";
 import { fileOf } from "../../base/host/host.ts";
 import {
@@ -10,7 +12,7 @@ import {
   rangesOfList,
   type AxisOptions,
 } from "./ranges.ts";
-import { namesReadBy, defaultParameters } from "../suite/node-count.ts";
+import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 interface GridRequest extends AxisOptions {
@@ -94,7 +96,7 @@ const isRelated = (model: Model, name: string): boolean =>
 /**
  * A short range near the parameter's value in the first scenario. It extends upwards if the model
  * predicts verdicts, to show the trend; otherwise downwards, so that no check of the sweep takes
- * longer than the scenario.
+ * longer than the scenario, unless the scenario names a node that would be missing.
  */
 const rangeNear = (model: Model, name: string, known: Values): Range => {
   const { least, most } = allowedRange(model, name, known);
@@ -102,7 +104,21 @@ const rangeNear = (model: Model, name: string, known: Values): Range => {
   // A parameter bounded by another, such as a quorum size, is varied from its minimum.
   if (!/\.\.\d*$/.test(declared)) return { least, most: Math.min(most, least + DEFAULT_SPAN) };
   const usual = Number(known[name] ?? least);
-  const first = model.predicts === undefined ? usual - 1 : usual;
+  const isDownwards = model.predicts === undefined && fitsScenario(model, { [name]: usual - 1 });
+  const first = isDownwards ? usual - 1 : usual;
   const start = Math.max(least, Math.min(first, most - 1));
   return { least: start, most: Math.min(most, start + 1) };
+};
+
+const fitsScenario = (model: Model, parameters: Values): boolean => {
+  // A value that the parameters reject is clamped to their range later.
+  if (validParametersOf(model, Object.values(model.scenarios)[0]!.parameters, parameters) === null)
+    return true;
+  try {
+    instanceOf(model, { parameters });
+    return true;
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
 };
