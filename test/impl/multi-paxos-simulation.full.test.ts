@@ -26,6 +26,13 @@ describe("simulated Multi-Paxos servers", () => {
     expect(Math.min(mean("installed"), mean("terms"))).toBeGreaterThan(1);
   });
 
+  it("elect a leader although two lagging servers need many pages of promises", () => {
+    const protocol = multiPaxos({ ...SMALL, preVote: false });
+    expect(runRandomSchedule(protocol, prngOf(1, 725), { size: 5 }).acknowledged).toBeGreaterThan(
+      0,
+    );
+  });
+
   it("never serve a stale read under an expired lease", () => {
     const options = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };
     for (let run = 0; run < RUNS; run++) {

@@ -251,6 +251,11 @@ export class Server {
     if (first === null) return this.#leadIfPromised(campaign);
     this.#restartsTimer = true;
     this.#outbox.send(from, { kind: "continue", ballot, first });
+    // Acceptors whose promise is complete get an empty page to send, which restarts their timeout.
+    // Otherwise two lagging servers could preempt each other's long campaigns forever.
+    for (const peer of campaign.promises)
+      if (peer !== this.#self)
+        this.#outbox.send(peer, { kind: "continue", ballot, first: campaign.last + 1 });
   }
 
   #leadIfPromised(campaign: Campaign): void {
