@@ -25,11 +25,12 @@ describe("a resumed check has the report of an uninterrupted one", () => {
     expect(resumes).toBeGreaterThanOrEqual(wanted);
   });
 
-  it("if a timer expires both by itself and because of a traitor", async () => {
+  it("if traitors induce timeouts, which are counted as timers", async () => {
     const prng = prngOf(5, 334);
-    const model = GENERATORS.traitors(prng);
+    const model = GENERATORS.traitors!(prng);
     const options = { maxStates: 400, goOn: prng.chance(0.5), samples: 1 };
-    expect((await expectSameWhenResumed(model, options, prng)).resumes).toBeGreaterThan(0);
+    const { whole } = await expectSameWhenResumed(model, options, prng);
+    expect(whole.coverage?.actions.map(({ action }) => action)).toContain("timer");
   });
 
   const models = catalogue.filter((_, at) => sized(at % 6 === 0, true));
