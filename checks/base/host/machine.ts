@@ -47,7 +47,10 @@ const YOUNG = 48 * 2 ** 20;
  * The limit of V8's old generation, in bytes. V8 reports only its sum with that of the young
  * generation, which is up to 192 MiB in Node 24: too far off for a small limit, so the flag counts.
  */
-export const heapLimit = (): number => {
+export const heapLimit = (): number => (knownHeapLimit ??= readHeapLimit());
+let knownHeapLimit: number | undefined;
+
+const readHeapLimit = (): number => {
   const flags = `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`;
   const given = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];
   const { heap_size_limit: sum } = getHeapStatistics();
