@@ -111,7 +111,7 @@ const rangeNear = (model: Model, name: string, known: Values): Range => {
 };
 
 const fitsScenario = (model: Model, parameters: Values): boolean => {
-  // A value that the parameters reject is clamped to their range later.
+  // The sweep itself skips combinations that the parameters reject.
   if (validParametersOf(model, Object.values(model.scenarios)[0]!.parameters, parameters) === null)
     return true;
   try {
