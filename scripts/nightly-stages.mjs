@@ -10,6 +10,8 @@
 
 const CHECK = ["dist/checks/cli/main.js", "check"];
 const FEW_STATES = ["--max-states", "100", "--expect", "budget-exceeded"];
+/** Runs TypeScript as the tests do, which is faster than with `tsx`. */
+const AS_TESTS = ["--max-semi-space-size=64", "--import", "./test/support/native-source.mjs"];
 /** Random models for each family of the fuzzer, and for each law. */
 const MODELS = { fuzz: 20_000, laws: 10_000 };
 
@@ -31,12 +33,12 @@ export const STAGES = {
     shard: (index, count) => [`--shard=${index}/${count}`],
   },
   fuzz: {
-    args: ["--import", "tsx", "test/fuzz/main.ts"],
+    args: [...AS_TESTS, "test/fuzz/main.ts"],
     smoke: ["--runs", "1"],
     shard: (index, count) => ["--seed", `${index}`, "--runs", `${Math.ceil(MODELS.fuzz / count)}`],
   },
   laws: {
-    args: ["--import", "tsx", "test/laws/main.ts"],
+    args: [...AS_TESTS, "test/laws/main.ts"],
     smoke: ["--models", "1"],
     // Each shard takes its seed from the clock, and prints it.
     shard: (_, count) => ["--models", `${Math.ceil(MODELS.laws / count)}`],
