@@ -16,6 +16,11 @@ import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world
 
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
 export const MAX_FOLLOWING = 20_000;
+/**
+ * A state with an inbox of n times this length counts as n^2 more, which is what listing its
+ * deliveries can cost. Otherwise a queue that grows without bound would take hours to reach the limit.
+ */
+const LONG_INBOX = 50;
 
 /**
  * Returns how a path violates a liveness property (a lasso or an unreachable goal), or null if it
@@ -195,10 +200,12 @@ export const canReach = (
 ): boolean | null => {
   if (!isTriggered(interpreter.snapshot(from), property, false)) return true;
   const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
+  let surcharge = 0;
   for (const world of worlds.values()) {
     if (!settles(interpreter.snapshot(world), property)) return true;
     if (limitedIn(interpreter, world, false).length > 0) return true;
-    if (worlds.size > most) return null;
+    for (const { length } of world.inboxes) surcharge += Math.floor(length / LONG_INBOX) ** 2;
+    if (worlds.size + surcharge > most) return null;
     for (const action of interpreter.enabled.faultFree(world)) {
       if (isTraitorControlled(action)) continue;
       const next = interpreter.take(world, action).world;
