@@ -6,8 +6,9 @@ import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { isFault } from "../../semantics/actions.ts";
-import { pathText, type Path } from "../../engine/states/path.ts";
+import { pathText } from "../../engine/states/path.ts";
 import { isQuiescent, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
+import { seesLostMessages } from "../../engine/evaluation/lost-messages.ts";
 import type { RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { StatePredicate } from "../../engine/evaluation/state-predicate.ts";
 import {
@@ -85,7 +86,7 @@ export class LivenessChecker {
    * that ends there, or can no longer reach the goal. Returns null if there is no violation, and
    * undefined if too many states are reachable to decide.
    */
-  counterexampleOf(path: Path): Counterexample | null | undefined {
+  counterexampleOf(path: WalkedPath): Counterexample | null | undefined {
     const { property } = this;
     // Convert the path to a trace and replay it, as `replay` would. This drops the auxiliary steps
     // that compute what traitors would send if honest.
@@ -95,7 +96,9 @@ export class LivenessChecker {
     );
     const ending = endingOf(this.#interpreter, property, run);
     if (ending === null || ending === undefined) return ending;
-    const { properties } = this.#walker;
+    const { properties, tables } = this.#walker;
+    const { columns } = path.moments.at(-1)!;
+    if (ending.trap === undefined && seesLostMessages(tables, columns, property)) return null;
     const trace = livenessTrace(this.#interpreter, run, { property, properties }, ending);
     return { ...trace, path: pathText(path) };
   }

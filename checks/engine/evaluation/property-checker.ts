@@ -3,6 +3,7 @@ import { isDeadlock } from "../states/deadlock.ts";
 import type { Tables } from "../states/tables.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { seesLostMessages } from "./lost-messages.ts";
 import { StatePredicate } from "./state-predicate.ts";
 import { isRetransmitting } from "../states/quiescence.ts";
 
@@ -39,10 +40,16 @@ export class PropertyChecker {
           !isOutside &&
           isQuiescent() &&
           !this.#predicate.holds(columns) &&
-          !isRetransmitting(this.#tables, columns)
+          !isRetransmitting(this.#tables, columns) &&
+          !seesLostMessages(this.#tables, columns, this.property)
         );
       case "deadlock":
-        return !isOutside && isDeadlock(this.#tables, columns) && !this.#predicate.holds(columns);
+        return (
+          !isOutside &&
+          isDeadlock(this.#tables, columns) &&
+          !this.#predicate.holds(columns) &&
+          !seesLostMessages(this.#tables, columns, this.property)
+        );
       case "step":
       case "run":
         return false;

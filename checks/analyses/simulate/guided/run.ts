@@ -4,6 +4,7 @@
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { InFlightLimits } from "../../../engine/evaluation/in-flight-limits.ts";
+import { seesLostMessages } from "../../../engine/evaluation/lost-messages.ts";
 import { PropertyChecker } from "../../../engine/evaluation/property-checker.ts";
 import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -198,7 +199,8 @@ export class Run implements Position {
       }
       if (!isPending || this.violation !== null) continue;
       const loop = this.mayStutter() ? this.length : this.#cycles.loopFrom(obligation.since);
-      if (loop >= 0) this.violation = { property: obligation.property, loop };
+      if (loop >= 0 && !seesLostMessages(this.#tables, this.state, obligation.property))
+        this.violation = { property: obligation.property, loop };
     }
   }
 

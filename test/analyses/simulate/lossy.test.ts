@@ -1,0 +1,45 @@
+/** `lossy` leaves lost messages in flight: simulations must not take them for undelivered ones. */
+import { describe, expect, it } from "vitest";
+import { check, follow, simulate } from "../../../checks/index.ts";
+import { atQuiescence, eventually, noDeadlock } from "../../../models/language/protocol.ts";
+import { LAWS } from "../../laws/all.ts";
+import { runLaw } from "../../laws/law.ts";
+import { mail } from "../../support/toys.ts";
+
+describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_, kind) => {
+  const isDrained = kind({ reader: (__, { inboxEmpty }) => inboxEmpty }, ({ reader }) =>
+    reader.every(Boolean),
+  );
+  const violations = async (isTaken: boolean) => {
+    const model = mail([[1]], { lossy: true, takes: () => isTaken, properties: { isDrained } });
+    return {
+      check: (await check(model)).verdict === "violated",
+      random: (await simulate(model, { runs: 20 })).verdict === "violated",
+      guided: (await simulate(model, { runs: 20, guided: true })).verdict === "violated",
+      path: follow(model, "0").outcome === "violates",
+    };
+  };
+
+  it("does not see a message that would have to be lost", async () => {
+    expect(await violations(true)).toEqual({
+      check: false,
+      random: false,
+      guided: false,
+      path: false,
+    });
+  });
+
+  it("sees a message that is declined", async () => {
+    expect(await violations(false)).toEqual({
+      check: true,
+      random: true,
+      guided: true,
+      path: true,
+    });
+  });
+});
+
+it("a replay ends although a queue can grow without bound before the goal is lost", async () => {
+  const guided = LAWS.find(({ name }) => name === "guided")!;
+  expect((await runLaw(guided, 958_923_229, 1, 191)).get("alwaysPossible")).toBe(1);
+});
