@@ -37,13 +37,15 @@ const phases = observe({ asker: ({ phase }) => phase });
 interface Echo {
   /** The replies that block the toy model's client forever. A loyal server replies with 1 or 2. */
   readonly fatal: readonly number[];
+  /** A reply that the client only forwards to itself. It ignores all that are not fatal. */
+  readonly forwarded?: number;
   /** Whether the toy model's server has a timer that sends an unbounded number of messages. */
   readonly beats?: boolean;
   readonly scenario?: Partial<Scenario>;
 }
 
 /** Toy model: a client pings a server (`echo`), and blocks forever on certain replies. */
-const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
+const echoing = ({ fatal, forwarded, beats = false, scenario }: Echo): Model => ({
   ...model({
     name: "echo",
     source: "none",
@@ -60,10 +62,12 @@ const echoing = ({ fatal, beats = false, scenario }: Echo): Model => ({
           if (phase === "idle") return become({ phase: "asked" }, to(nodes.echo, "Ping"));
           return phase === "asked" ? become({ phase: "done" }) : null;
         },
-        Pong: ({ phase }, { from, value }, { nodes }) =>
-          phase === "asked" && from === nodes.echo[0] && fatal.includes(value)
-            ? become({ phase: "stuck" })
-            : null,
+        Pong: ({ phase }, { from, value }, { nodes, self }) => {
+          if (phase !== "asked" || from !== nodes.echo[0]) return null;
+          if (fatal.includes(value)) return become({ phase: "stuck" });
+          if (forwarded === undefined) return null;
+          return become({ phase }, ...(value === forwarded ? [to(self, "Pong", { value })] : []));
+        },
       }),
       bystander: rules.bystander({}),
       echo: rules.echo({
@@ -127,6 +131,19 @@ describe("a message of a traitor in a counterexample to a liveness property", ()
     expect(forgedIn(await traceOf({ fatal: [2], ...unbounded }, "live"))).toEqual(['{"value":2}']);
     expect(forgedIn(await traceOf({ fatal: [0], ...unbounded }, "live"))).toEqual(['{"value":0}!']);
   });
+});
+
+it("an honest message does not replace a lie that makes its receiver send to itself", async () => {
+  const inboxes = observe({ asker: (_, { inboxEmpty }) => inboxEmpty, echo: () => true });
+  const drained = always(inboxes, ({ asker, echo }) => echo.length > 0 || asker.every(Boolean));
+  const forwarding = { ...echoing({ fatal: [], forwarded: 0 }), properties: { drained } };
+  const { counterexample } = await simulate(forwarding, { guided: true, runs: 2_000 });
+  expect(forgedIn(counterexample!)).toEqual(['{"value":0}!']);
+});
+
+it("messages to and from a traitor do not count towards caps when lies are minimised", async () => {
+  const trace = await traceOf({ fatal: [2], scenario: { caps: { inFlight: 0 } } }, "safe");
+  expect([trace.minimal, forgedIn(trace)]).toEqual([true, ['{"value":2}']]);
 });
 
 it("sample traces never mark an honest message as a lie", async () => {

@@ -55,7 +55,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
   // The path may come from a search without traitors' loyal copies, whose messages it adds.
-  const stateChecker = new StateChecker(walker.tables, checkedProperties, true);
+  const stateChecker = new StateChecker(walker.tables, checkedProperties);
   const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
   if (initial >= length)

@@ -8,15 +8,8 @@ export class InFlightLimits {
   readonly #copies: number;
   /** Memo of message counts by node and inbox id; Infinity if a message has too many copies. */
   readonly #counts: readonly number[][];
-  readonly #ignoresShadows: boolean;
 
-  /** @param ignoresShadows whether to leave out messages to and from traitors' loyal copies. */
-  constructor(
-    tables: Tables,
-    { inFlight, copies }: NonNullable<Scenario["caps"]>,
-    ignoresShadows = false,
-  ) {
-    this.#ignoresShadows = ignoresShadows;
+  constructor(tables: Tables, { inFlight, copies }: NonNullable<Scenario["caps"]>) {
     this.#tables = tables;
     this.#inFlight = inFlight ?? Infinity;
     this.#copies = copies ?? Infinity;
@@ -27,7 +20,7 @@ export class InFlightLimits {
   holds(cellOf: (node: number) => number): boolean {
     let inFlight = 0;
     for (const [node, cells] of this.#tables.cells.entries())
-      inFlight += this.#ignoresShadows
+      inFlight += this.#tables.turns.counting
         ? this.#countAmongLoyal(node, cellOf(node))
         : this.#countIn(node, cells.inbox(cellOf(node)));
     return inFlight <= this.#inFlight && inFlight < Infinity;
@@ -39,6 +32,7 @@ export class InFlightLimits {
     ));
   }
 
+  /** Messages to and from traitors' loyal copies serve only to count lies, and are not in flight. */
   #countAmongLoyal(node: number, cell: number): number {
     const { cells, coalitions, envelopes } = this.#tables;
     const traitors = coalitions[cells[node]!.coalition(cell)]!;

@@ -25,12 +25,11 @@ export class StateChecker {
   readonly #within: StatePredicate | null;
   readonly #caps: InFlightLimits | null;
 
-  /** @param ignoresShadows whether `caps` leaves out messages to and from traitors' loyal copies. */
-  constructor(tables: Tables, properties: readonly CheckedProperty[], ignoresShadows = false) {
+  constructor(tables: Tables, properties: readonly CheckedProperty[]) {
     const { within, caps } = tables.instance.scenario;
     this.#tables = tables;
     this.#within = within === undefined ? null : new StatePredicate(tables, "within", within);
-    this.#caps = caps === undefined ? null : new InFlightLimits(tables, caps, ignoresShadows);
+    this.#caps = caps === undefined ? null : new InFlightLimits(tables, caps);
     this.#checkers = properties.map((property) => new PropertyChecker(tables, property));
   }
 

@@ -132,8 +132,14 @@ class Shadows {
     if (same?.action.said !== "lie") return same === undefined ? [] : [same];
     const { node } = action;
     const cells = this.#tables.cells[node]!;
+    // The inboxes differ by the truthful message, but must agree on what the node sends to itself.
+    const effectOn = (cell: number): string => {
+      const inbox = cells.envelopesIn(cells.inbox(cell));
+      const { sender } = this.#tables.envelopes;
+      return `${cells.local(cell)} ${inbox.filter((envelope) => sender(envelope) === node).join()}`;
+    };
     const hasSameEffect = ({ columns }: Move): boolean =>
-      cells.local(columns[node]!) === cells.local(same.columns[node]!) &&
+      effectOn(columns[node]!) === effectOn(same.columns[node]!) &&
       columns.every((column, at) => at === node || column === same.columns[at]);
     const truths = moves.filter(({ action: one }) => one.node === node && one.said === "truth");
     return [same, ...truths.filter(hasSameEffect)];
