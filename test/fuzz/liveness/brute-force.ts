@@ -98,13 +98,7 @@ const reachedFrom = (
  * disables it.
  */
 const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boolean): boolean => {
-  const obligationsAt = (at: number): readonly string[] => {
-    const { edges, limited } = graph[at]!;
-    const steps = edges.flatMap(({ isRequired, fairnessClasses }) =>
-      isRequired ? fairnessClasses : [],
-    );
-    return withLimited ? [...steps, ...limited] : steps;
-  };
+  const obligationsAt = (at: number) => obligationsOf(graph[at]!, withLimited);
   const obligations = [...new Set(obligationsAt(home))];
   if (obligations.length === 0) return true;
   // Search for a fair cycle. Each search node pairs a state with the conditions that are still
@@ -126,5 +120,14 @@ const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boole
     }
   return false;
 };
+
+/** The fairness conditions that are enabled in a state. */
+export const obligationsOf = (
+  { edges, limited }: UnlabelledVertex,
+  withLimited: boolean,
+): readonly string[] => [
+  ...edges.flatMap(({ isRequired, fairnessClasses }) => (isRequired ? fairnessClasses : [])),
+  ...(withLimited ? limited : []),
+];
 
 const sorted = (names: readonly string[]): string[] => [...new Set(names)].toSorted();

@@ -23,6 +23,7 @@ import {
   checkEventuallyAlways,
   checkLeadsTo,
   isStrong,
+  obligationsOf,
   type Vertex,
 } from "./brute-force.ts";
 import { graphFor, statesOf } from "./graph.ts";
@@ -31,6 +32,8 @@ import { graphFor, statesOf } from "./graph.ts";
 const MAX_STATES = 200;
 /** The oracle takes time exponential in the number of strong fairness conditions. */
 const MAX_STRONG = 6;
+/** It is also exponential in the number of fairness conditions that are enabled in one state. */
+const MAX_ENABLED = 16;
 
 export interface Comparison {
   /** The liveness verdicts compared, such as `eventually violated`, for coverage statistics. */
@@ -47,6 +50,7 @@ export const compareLiveness = async (model: Model, engine: Engine): Promise<Com
   if (states === null || states.length === 0) return null;
   const classes = states.flatMap(({ edges }) => edges.flatMap((edge) => edge.fairnessClasses));
   if (new Set(classes.filter(isStrong)).size > MAX_STRONG) return null;
+  if (states.some((state) => new Set(obligationsOf(state, true)).size > MAX_ENABLED)) return null;
   const expected = new Map(
     Object.entries(model.properties).map(([name, property]) => {
       const graph = graphFor(property, system, states);
