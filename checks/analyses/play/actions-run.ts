@@ -2,14 +2,13 @@
 import { CannotHappen } from "../../base/errors.ts";
 import { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
-import { firstDifference } from "../../model/difference.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
   propertyScope,
   readsHistory,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
-import { observe, settles } from "../../model/properties/evaluate.ts";
+import { settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { isSameAction, type Action } from "../../semantics/actions.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -21,6 +20,7 @@ import {
   type PlainPath,
 } from "../../semantics/traces/counterexample.ts";
 import { canReach, endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
+import { seesLostMessages } from "../../semantics/traces/lost-messages.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { actionOf } from "../../semantics/traces/trace-actions.ts";
 import { columnsOf } from "../check/continue-trace.ts";
@@ -105,11 +105,14 @@ class ActionsRun implements Run {
     if (property.definition.kind === "alwaysPossible") {
       const isPossible = canReach(interpreter, property, this.#worlds[0], maxFollowing);
       if (isPossible !== false) return isPossible ? null : undefined;
-    } else if (this.#seesLostMessages(property)) return null;
-    if (propertyScope(property) === "run") {
+    }
+    const scope = propertyScope(property);
+    if (scope === "run") {
       const ending = endingOf(interpreter, property, this.#path);
       return ending && livenessTrace(interpreter, this.#path, { property, properties }, ending);
     }
+    const isAboutEnd = scope === "final" || scope === "deadlock";
+    if (isAboutEnd && seesLostMessages(interpreter, this.#worlds[0], property)) return null;
     const [now, before] = this.#worlds.map((world) => interpreter.snapshot(world!));
     const options = { property, properties, minimal: false };
     return settles(now!, property, before)
@@ -138,28 +141,6 @@ class ActionsRun implements Run {
       })),
       ({ move }) => move.head,
     ));
-  }
-
-  /**
-   * Whether a property about the end of a run reads `inboxEmpty` of a node that could still receive.
-   * A `lossy` run ends there only if those messages are lost, but the property would still see them.
-   */
-  #seesLostMessages(property: CheckedProperty): boolean {
-    const { interpreter } = this.#context;
-    const [[world], scope] = [this.#worlds, propertyScope(property)];
-    if (!interpreter.envelopes.isLossy || scope === "state" || scope === "step") return false;
-    const now = interpreter.snapshot(world);
-    const canReceive = (node: number): boolean =>
-      [...this.#actions.values()].some(
-        ({ action }) =>
-          action.kind === "deliver" &&
-          action.node === node &&
-          action.leaving === undefined &&
-          (scope === "deadlock" || interpreter.transition(world, action).changesState),
-      );
-    const isInboxEmpty = (node: number): boolean => now.isInboxEmpty(node) || canReceive(node);
-    const afterLoss = observe({ ...now, isInboxEmpty }, property);
-    return firstDifference(observe(now, property), afterLoss) !== null;
   }
 
   #repeats(action: Action): boolean {

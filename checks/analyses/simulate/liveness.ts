@@ -8,7 +8,6 @@ import { endOf } from "../../semantics/traces/replay.ts";
 import { isFault } from "../../semantics/actions.ts";
 import { pathText } from "../../engine/states/path.ts";
 import { isQuiescent, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
-import { seesLostMessages } from "../../engine/evaluation/lost-messages.ts";
 import type { RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { StatePredicate } from "../../engine/evaluation/state-predicate.ts";
 import {
@@ -96,9 +95,7 @@ export class LivenessChecker {
     );
     const ending = endingOf(this.#interpreter, property, run);
     if (ending === null || ending === undefined) return ending;
-    const { properties, tables } = this.#walker;
-    const { columns } = path.moments.at(-1)!;
-    if (ending.trap === undefined && seesLostMessages(tables, columns, property)) return null;
+    const { properties } = this.#walker;
     const trace = livenessTrace(this.#interpreter, run, { property, properties }, ending);
     return { ...trace, path: pathText(path) };
   }

@@ -1,14 +1,11 @@
-/** The `lossy` reduction leaves lost messages in flight, where `inboxEmpty` can still see them. */
+/** The test of `semantics/traces/lost-messages.ts`, on state vectors. */
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { successors } from "../states/path.ts";
 import { isSame } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
 import { dependsOnInbox } from "./projections.ts";
 
-/**
- * Whether a property sees a message that must be lost for a run to stay in this state. A violation
- * at the end of such a run may be spurious.
- */
+/** Whether a violation by a run that stays in this state, or cycles through it, may be spurious. */
 export const seesLostMessages = (
   tables: Tables,
   columns: readonly number[],

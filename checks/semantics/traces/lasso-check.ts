@@ -10,6 +10,7 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { isTriggered, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
+import { seesLostMessages } from "./lost-messages.ts";
 import { inputAction } from "../interpreter/enabled.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world.ts";
@@ -39,13 +40,22 @@ export const endingOf = (
     if (isPossible === null) return undefined;
     return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
   }
-  // Try the shortest cycle first.
-  const begins = loop === undefined ? [...worlds.keys()].toReversed() : [loop];
+  const begins = loop === undefined ? cycleStarts(interpreter, property, worlds) : [loop];
   const { actions } = path;
   const found = begins.find((at) =>
     violatesLiveness(interpreter, property, { worlds, actions, loop: at }),
   );
   return found === undefined ? null : { loop: found };
+};
+
+/** Where a cycle that ends in the last state may begin, for the shortest cycle first. */
+const cycleStarts = (
+  interpreter: Interpreter,
+  property: CheckedProperty,
+  worlds: readonly World[],
+): readonly number[] => {
+  const spurious = worlds.findLastIndex((world) => seesLostMessages(interpreter, world, property));
+  return [...worlds.keys()].slice(spurious + 1).toReversed();
 };
 
 type Ending = Pick<Counterexample, "loop" | "trap">;

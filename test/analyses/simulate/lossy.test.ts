@@ -4,6 +4,7 @@ import { check, follow, simulate } from "../../../checks/index.ts";
 import { atQuiescence, eventually, noDeadlock } from "../../../models/language/protocol.ts";
 import { LAWS } from "../../laws/all.ts";
 import { runLaw } from "../../laws/law.ts";
+import { modelOf } from "../../laws/table-models.ts";
 import { mail } from "../../support/toys.ts";
 
 describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_, kind) => {
@@ -37,6 +38,25 @@ describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_
       path: true,
     });
   });
+});
+
+it("a cycle does not see a message that would have to be lost", async () => {
+  // The goal is an empty inbox at x = 0. `Pong` is delivered there, and discarded at x = 1.
+  const model = modelOf({
+    nodes: 1,
+    tables: {
+      "hub.A": { "00": [1, "nodes", "Pong"] },
+      "node.Pick": { "00": [1], "10": [0] },
+      "node.Pong": { "00": [0] },
+    },
+    starts: [0],
+    pings: false,
+    properties: [{ kind: "infinitelyOften", of: "some", x: 2, readsInbox: true }],
+    scenario: { network: "fifo", lossy: true },
+  });
+  expect((await check(model)).verdict).toBe("holds-within-bounds");
+  expect((await simulate(model, { runs: 200, guided: true })).verdict).toBe("nothing-found");
+  expect(follow(model, "0.0.1.0.1").outcome).toBe("holds");
 });
 
 it("a replay ends although a queue can grow without bound before the goal is lost", async () => {

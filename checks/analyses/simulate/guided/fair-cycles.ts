@@ -84,6 +84,11 @@ export class FairCycles {
     return -1;
   }
 
+  /** The states of the run after its first `length` steps. */
+  statesFrom(length: number): readonly Columns[] {
+    return this.#states.slice(length - this.#first, this.#ids.length);
+  }
+
   #isStronglyFairFrom(begin: number): boolean {
     for (const [name, at] of this.#lastEnabled)
       if (at >= begin && (this.#lastTaken.get(name) ?? -1) < begin) return false;

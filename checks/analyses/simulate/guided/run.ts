@@ -199,8 +199,11 @@ export class Run implements Position {
       }
       if (!isPending || this.violation !== null) continue;
       const loop = this.mayStutter() ? this.length : this.#cycles.loopFrom(obligation.since);
-      if (loop >= 0 && !seesLostMessages(this.#tables, this.state, obligation.property))
-        this.violation = { property: obligation.property, loop };
+      if (loop < 0) continue;
+      const { property } = obligation;
+      const cycle = this.#cycles.statesFrom(loop);
+      if (!cycle.some((state) => seesLostMessages(this.#tables, state, property)))
+        this.violation = { property, loop };
     }
   }
 
