@@ -35,12 +35,10 @@ const pick = ({ left }: { readonly left?: number }, { up, inboxEmpty, parameters
  * Reads one state field for a property; a set of votes becomes a map. A crashed node's sets are
  * reversed, to test that iteration order does not affect equality.
  */
-const show = (of: object, view: View): Observed => {
-  const known = new Map<string, unknown>(Object.entries(of));
-  const value = known.get(view) ?? null;
+const show = (of: Readonly<Record<string, unknown>>, view: View): Observed => {
+  const value = of[view] ?? null;
   if (!(value instanceof Set)) return value as Observed;
-  const members: readonly Observed[] =
-    known.get("up") === false ? [...value].toReversed() : [...value];
+  const members: readonly Observed[] = of["up"] === false ? [...value].toReversed() : [...value];
   return view === "votes" ? new Map(members.map((vote) => [vote, true])) : new Set(members);
 };
 

@@ -62,13 +62,14 @@ const isOpen = (
   context: Surroundings,
 ): boolean => {
   const who = whoIn(event, context);
-  const [first = []] = Object.values(context.nodes);
-  const heard = new Set([...seen, who].filter((node) => first.includes(node)));
+  if (guard === "quorum") {
+    const [first = []] = Object.values(context.nodes);
+    return context.quorum(new Set([...seen, who].filter((node) => first.includes(node))), first);
+  }
   return {
     none: true,
     count: count > 0,
     fresh: !seen.has(who),
-    quorum: context.quorum(heard, first),
     value: Boolean(event.value) && event.value !== context.self,
     expired: left === 0,
     running: left > 0,

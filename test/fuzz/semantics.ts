@@ -1,6 +1,6 @@
 /**
  * The reference semantics: a model's next-state relation, implemented as literally as possible,
- * without interning, memoisation or packing. The fuzz test relies on two independent
+ * without interning, memoised steps or packing. The fuzz test relies on two independent
  * implementations, so this file and those in `semantics/` must not import or copy from `checks/`.
  */
 import type { Model, Observation, Outcome, Scenario } from "../../models/language/protocol.ts";

@@ -4,12 +4,12 @@ import { BoundsId, type NodeId, type Setting } from "../../models/language/proto
 
 /** Returns a canonical string key, independent of the order of fields and set members. */
 export const keyOf = (value: unknown): string => {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
   if (value instanceof Map) return keyOf(new Set(value));
   if (value instanceof Set) return `{${[...value].map(keyOf).toSorted().join()}}`;
   if (Array.isArray(value)) return `[${value.map(keyOf).join()}]`;
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  const fields = Object.entries(value).map(([name, field]) => `${name}:${keyOf(field)}`);
-  return `(${fields.toSorted().join()})`;
+  const names = Object.keys(value).toSorted();
+  return `(${names.map((name) => `${name}:${keyOf(Reflect.get(value, name))}`).join()})`;
 };
 
 /** Returns the Cartesian product of the given lists. */
@@ -21,10 +21,10 @@ export const product = <T>(columns: readonly (readonly T[])[]): readonly (readon
 
 /** Returns the payload field that names a failure detector timer's peer. */
 export const firstNodeField = (fields: S.Struct.Fields): string => {
-  const { ast } = S.Struct(fields);
-  const parts = AST.isTypeLiteral(ast) ? ast.propertySignatures : [];
-  const found = parts.find(({ type }) => AST.getBrandAnnotation(type)._tag === "Some");
-  return String(found?.name);
+  const found = Object.entries(fields).find(
+    ([, field]) => S.isSchema(field) && AST.getBrandAnnotation(field.ast)._tag === "Some",
+  );
+  return String(found?.[0]);
 };
 
 /** Enumerates all payloads that conform to the given field schemas. */

@@ -38,8 +38,8 @@ export const isStrong = (name: string): boolean => name.endsWith("!");
 export type Verdict = "holds" | "violated" | "undecided";
 
 /** Checks AG (trigger => EF goal), reaching the goal without faults. All vertices must be reachable. */
-export const checkAlwaysPossible = (graph: readonly Vertex[]): Verdict => {
-  const verdicts = graph.map((vertex, from): Verdict => {
+export const checkAlwaysPossible = (graph: readonly Vertex[]): Verdict =>
+  worstOf(graph, (vertex, from) => {
     if (vertex.isOutside || !vertex.isTrigger) return "holds";
     const reached = reachedFrom([from], (at) =>
       graph[at]!.edges.flatMap(({ to, isFault }) => (isFault ? [] : [to])),
@@ -48,8 +48,6 @@ export const checkAlwaysPossible = (graph: readonly Vertex[]): Verdict => {
     const isOpen = reached.some(({ isOutside, isCutShort }) => isOutside || isCutShort);
     return isOpen ? "undecided" : "violated";
   });
-  return worstOf(verdicts);
-};
 
 /** Checks leads-to: every fair run reaches the goal after each trigger. */
 export const checkLeadsTo = (graph: readonly Vertex[]): Verdict => {
@@ -57,30 +55,32 @@ export const checkLeadsTo = (graph: readonly Vertex[]): Verdict => {
   const starts = [...graph.keys()].filter((at) => graph[at]!.isTrigger && isPending(at));
   const onwards = (at: number): readonly number[] =>
     graph[at]!.edges.map(({ to }) => to).filter(isPending);
-  const obligations = reachedFrom(starts, onwards);
-  return worstOf(
-    obligations.map((at) => {
-      if (graph[at]!.isOutside) return "undecided";
-      if (hasFairCycle(graph, at, true)) return "violated";
-      return hasFairCycle(graph, at, false) ? "undecided" : "holds";
-    }),
-  );
+  return worstOf(reachedFrom(starts, onwards), (at) => {
+    if (graph[at]!.isOutside) return "undecided";
+    if (hasFairCycle(graph, at, true)) return "violated";
+    return hasFairCycle(graph, at, false) ? "undecided" : "holds";
+  });
 };
 
 /** Checks <>[] goal: no fair run leaves the goal infinitely often, or may do so past a bound. */
 export const checkEventuallyAlways = (graph: readonly Vertex[]): Verdict => {
   const whole = graph.map((vertex) => ({ ...vertex, isGoal: false }));
-  return worstOf(
-    graph.map(({ isOutside, isGoal, limited }, at) => {
-      if (isOutside) return "undecided";
-      if (!isGoal && hasFairCycle(whole, at, true)) return "violated";
-      return limited.length > 0 && hasFairCycle(whole, at, false) ? "undecided" : "holds";
-    }),
-  );
+  return worstOf(graph, ({ isOutside, isGoal, limited }, at) => {
+    if (isOutside) return "undecided";
+    if (!isGoal && hasFairCycle(whole, at, true)) return "violated";
+    return limited.length > 0 && hasFairCycle(whole, at, false) ? "undecided" : "holds";
+  });
 };
 
-const worstOf = (verdicts: readonly Verdict[]): Verdict =>
-  (["violated", "undecided"] as const).find((one) => verdicts.includes(one)) ?? "holds";
+const worstOf = <T>(items: readonly T[], verdictOf: (item: T, at: number) => Verdict): Verdict => {
+  let worst: Verdict = "holds";
+  for (const [at, item] of items.entries()) {
+    const verdict = verdictOf(item, at);
+    if (verdict === "violated") return verdict;
+    if (verdict === "undecided") worst = verdict;
+  }
+  return worst;
+};
 
 const reachedFrom = (
   starts: readonly number[],
@@ -98,7 +98,8 @@ const reachedFrom = (
  * disables it.
  */
 const hasFairCycle = (graph: readonly Vertex[], home: number, withLimited: boolean): boolean => {
-  const obligationsAt = (at: number) => obligationsOf(graph[at]!, withLimited);
+  const known: (readonly string[])[] = [];
+  const obligationsAt = (at: number) => (known[at] ??= obligationsOf(graph[at]!, withLimited));
   const obligations = [...new Set(obligationsAt(home))];
   if (obligations.length === 0) return true;
   // Search for a fair cycle. Each search node pairs a state with the conditions that are still

@@ -177,8 +177,17 @@ const settingOf = (model: Model, scenario: Scenario): Setting<string, object> =>
   return { nodes, everyone: Object.values(nodes).flat(), quorum, parameters };
 };
 
+const keys = new WeakMap<object, string>();
+
+/** Memoised `keyOf`, for the immutable parts that a state shares with its successors. */
+const keyOfPart = (part: object): string => {
+  let key = keys.get(part);
+  if (key === undefined) keys.set(part, (key = keyOf(part)));
+  return key;
+};
+
 export const cellOf = (state: object, inbox: Cell["inbox"], up: boolean): Cell => {
-  const key = `${keyOf(state)}${up ? "" : "down"}[${inbox.map((envelope) => envelope.key).join()}]`;
+  const key = `${keyOfPart(state)}${up ? "" : "down"}[${inbox.map((envelope) => envelope.key).join()}]`;
   return { key, state, inbox, up };
 };
 
@@ -189,9 +198,18 @@ export const withCell = (world: World, at: number, cell: Cell): World => ({
 });
 
 /** Returns a canonical string key for a global state. */
-export const keyOfWorld = ({ cells, cut, paused, broken, ...rest }: World): string => {
-  const environment = [cut.join(), keyOf(new Set(paused)), keyOf(new Set(broken)), keyOf(rest)];
-  return [...cells.map(({ key }) => key), ...environment].join("\n");
+export const keyOfWorld = (world: World): string => {
+  const parts: Record<keyof World, string | boolean> = {
+    cells: world.cells.map(({ key }) => key).join("\n"),
+    cut: world.cut.join(),
+    paused: world.paused.toSorted().join(),
+    broken: world.broken.map(keyOfPart).toSorted().join(),
+    left: keyOfPart(world.left),
+    history: keyOfPart(world.history),
+    traitors: world.traitors.join(),
+    isTimely: world.isTimely,
+  };
+  return Object.values(parts).join("\n");
 };
 
 /** Returns the power set in binary counting order, with the first element as the lowest bit. */

@@ -49,6 +49,7 @@ const enter = (arena: Arena, inbox: Cell["inbox"], envelope: Envelope): Cell["in
  * to and, if crashes reset links, of crashed nodes.
  */
 export const post = (arena: Arena, world: World, from: NodeId, sends: readonly Sent[]): World => {
+  if (sends.length === 0) return world;
   const cells = world.cells.map((cell, at) => {
     if (isTraitor(world, arena.nodes[at]!.self)) return cell;
     if (!cell.up && arena.scenario.resetsLinks) return cell;

@@ -106,14 +106,16 @@ const eventsOf = (arena: Arena, world: World, at: number): readonly Event[] => [
   ...arena.nodes[at]!.spontaneous.flatMap((input): readonly Event[] => {
     if (isDetectorDisabled(arena, world, at, input)) return [];
     const fired = fireSpontaneous(arena, world, at, input);
+    if (fired === null) return [];
+    const event = { kind: input.kind, from: null, tag: input.tag, payload: input.payload, fired };
+    if (world.traitors.length === 0) return [event];
     // Flag failure detector timeouts that fire only because the monitored peer is Byzantine: they
     // would be disabled if it were correct and up.
     const cells = world.cells.map((cell) => ({ ...cell, up: true }));
     const isInduced =
-      world.traitors.length > 0 &&
       isDetectorDisabled(arena, { ...world, cells, traitors: [] }, at, input) &&
       !isDetectorDisabled(arena, { ...world, cells }, at, input);
-    return fired === null ? [] : [{ ...input, from: null, fired, ...(isInduced && { isInduced }) }];
+    return [isInduced ? { ...event, isInduced } : event];
   }),
 ];
 
