@@ -49,7 +49,7 @@ export const blindProperties = (
 ): readonly string[] =>
   properties.flatMap(({ name, definition }) => {
     const observed = Object.keys(definition.observation).filter(
-      (role) => idsOf(instance, role).length > 0,
+      (role) => role === "history" || idsOf(instance, role).length > 0,
     );
     const isEmpty = (role: string): boolean =>
       mayBetray(instance, role) && instance.confinement?.get(role) === idsOf(instance, role).length;
@@ -65,7 +65,7 @@ const idsOf = ({ nodes }: Instance, role: string): readonly string[] =>
 
 const observedRoles = (instance: Instance, property: string): readonly string[] =>
   Object.keys(instance.model.properties[property]?.observation ?? {}).filter(
-    (role) => idsOf(instance, role).length > 0,
+    (role) => role === "history" || idsOf(instance, role).length > 0,
   );
 
 const hints = (

@@ -10,7 +10,7 @@ import { plain } from "../../../checks/reports/text/terminal.ts";
 import { recordedOf } from "../../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
 import { agreements } from "../../../models/compare.ts";
-import { always, type Model } from "../../../models/language/protocol.ts";
+import { always, Schema as S, type Model } from "../../../models/language/protocol.ts";
 import generals from "../../../models/traitors/oral-messages.ts";
 import oracles from "../../reference/price-oracles.ts";
 
@@ -156,6 +156,18 @@ describe("a property that sees no node of a role", () => {
       properties,
     });
     expect(report.vacuity).toEqual(["none sees no node, since every oracle is a traitor"]);
+  });
+
+  it("is not vacuous if it also observes the history", async () => {
+    const observation = { oracle: () => true, history: ({ isBad }) => isBad };
+    const report = await check({
+      ...oracles,
+      vocabulary: { ...oracles.vocabulary, history: S.Struct({ isBad: S.Boolean }) },
+      history: { initial: { isBad: false }, record: { client: (history) => history } },
+      population: () => ({ oracle: 1, client: 2 }),
+      properties: { fine: always(observation, ({ history }) => !history) },
+    });
+    expect(report).toMatchObject({ verdict: "holds-within-bounds", vacuity: [] });
   });
 
   it("suggests it if it throws", async () => {
