@@ -91,7 +91,7 @@ const whyAgreed = (cases: readonly Case[]): string | null => {
   if (areEqual && isOneVote)
     return `${whateverSaid(traitors)}, all loyal nodes end with the same information, and agree.`;
   return areEqual
-    ? `${whateverSaid(traitors)}, loyal nodes count equally many votes for each order, and ` +
+    ? `${whateverSaid(traitors)}, all loyal nodes reach the same tally of votes, and ` +
         "therefore agree."
     : null;
 };

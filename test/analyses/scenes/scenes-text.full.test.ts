@@ -137,7 +137,7 @@ loyal commander, order attack; traitor lieutenant3
     lieutenant2  attack     attack       -            retreat      attack
 
 traitor commander
-  Whatever commander says, loyal nodes count equally many votes for each order, and therefore agree.
+  Whatever commander says, all loyal nodes reach the same tally of votes, and therefore agree.
   votes from     commander  lieutenant1  lieutenant2  lieutenant3  decides
   case 4: 2 runs
     lieutenant1  attack     -            attack       attack       attack
