@@ -27,7 +27,7 @@ export interface Position {
   readonly end: { readonly property: CheckedProperty; readonly trace: Counterexample } | null;
   /** Whether no move may follow that end. A lasso is only one way to go on, so a play may leave it. */
   readonly isFinal: boolean;
-  /** The `alwaysPossible` goals that too many states kept from being decided, here or earlier. */
+  /** The liveness goals that could not be decided, here or earlier. */
   readonly undecided: readonly string[];
   /** Why the next of the given moves is impossible; null if all were played. */
   readonly refusal: string | null;

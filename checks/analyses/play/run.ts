@@ -15,7 +15,7 @@ export interface Run {
   after(name: string): Run;
   /**
    * The explained trace, if the run violates or meets the property at its end; else null. Undefined
-   * if too many states follow to decide an `alwaysPossible`.
+   * if a liveness property is undecided (`endingOf`).
    */
   ending(property: CheckedProperty): Counterexample | null | undefined;
   /** Names the next move of a trace that continues this run; null if it has no more steps. */

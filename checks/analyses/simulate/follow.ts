@@ -36,7 +36,8 @@ export interface Followed {
   readonly trace: Counterexample;
   /**
    * Properties that could not be checked on a path without violations: kinds that synchronous
-   * models do not support, and `alwaysPossible` if too many states are reachable. Absent if empty.
+   * models do not support, `alwaysPossible` if too many states are reachable, and liveness that
+   * depends on which messages a `lossy` network loses. Absent if empty.
    */
   readonly notChecked?: readonly string[];
 }
@@ -54,7 +55,6 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const instance = instanceOf(model, choice);
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
-  // The path may come from a search without traitors' loyal copies, whose messages it adds.
   const stateChecker = new StateChecker(walker.tables, checkedProperties);
   const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
@@ -79,7 +79,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const liveness = checkedProperties
     .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
-  const { violation, tooLarge } = checkLiveness(
+  const { violation, undecided } = checkLiveness(
     walker,
     stateChecker,
     walked,
@@ -89,7 +89,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const header = { ...identityOf(model, choice), parameters: toJsonRecord(instance.parameters) };
   if (violation !== null) return { ...header, outcome: "violates", ...violation };
   const notChecked =
-    violated.length > 0 ? [] : [...uncheckableNames(model, properties), ...tooLarge];
+    violated.length > 0 ? [] : [...uncheckableNames(model, properties), ...undecided];
   return {
     ...header,
     ...(notChecked.length > 0 && { notChecked }),
@@ -115,8 +115,7 @@ const amongLoyal = ({ moments, traitors }: WalkedPath): RunState => {
 interface LivenessResult {
   /** The first property that the path violates. */
   readonly violation: Pick<Followed, "property" | "trace"> | null;
-  /** Properties left undecided because too many states are reachable from the end of the path. */
-  readonly tooLarge: readonly string[];
+  readonly undecided: readonly string[];
 }
 
 /**
@@ -129,13 +128,13 @@ const checkLiveness = (
   path: WalkedPath,
   properties: readonly CheckedProperty[],
 ): LivenessResult => {
-  const tooLarge: string[] = [];
+  const undecided: string[] = [];
   for (const property of stateChecker.isOutside(path.moments.at(-1)!.columns) ? [] : properties) {
     const trace = new LivenessChecker(walker, stateChecker, property).counterexampleOf(path);
-    if (trace) return { violation: { property: property.name, trace }, tooLarge };
-    if (trace === undefined) tooLarge.push(property.name);
+    if (trace) return { violation: { property: property.name, trace }, undecided };
+    if (trace === undefined) undecided.push(property.name);
   }
-  return { violation: null, tooLarge };
+  return { violation: null, undecided };
 };
 
 /** Whether a property can be violated and affects the verdict, so its violation ends the replay. */

@@ -83,7 +83,7 @@ export class LivenessChecker {
   /**
    * Returns the liveness counterexample for a path that stutters in its last state, repeats a cycle
    * that ends there, or can no longer reach the goal. Returns null if there is no violation, and
-   * undefined if too many states are reachable to decide.
+   * undefined if that is undecided.
    */
   counterexampleOf(path: WalkedPath): Counterexample | null | undefined {
     const { property } = this;

@@ -197,20 +197,6 @@ export const nodeProjection = (
   return projection;
 };
 
-/** Whether an observation of a node would differ if the node's inbox were empty. */
-export const dependsOnInbox = (
-  tables: Tables,
-  node: number,
-  cell: number,
-  observation: Observation,
-): boolean => {
-  const look = observation[tables.instance.nodes[node]!.role] as ObserveFunction | undefined;
-  const standing = standingOf(tables, node, cell);
-  if (look === undefined || standing === TRAITOR) return false;
-  const projection = nodeProjection(tables, node, look, true);
-  return projection.idOf(standing) !== projection.idOf(standing | 1);
-};
-
 const historyProjection = (tables: Tables, look: ObserveFunction): Projection => {
   const { instance, history } = tables;
   const place = { rule: "observation of history" };

@@ -25,8 +25,9 @@ const LONG_INBOX = 50;
 
 /**
  * Returns how a path violates a liveness property (a lasso or an unreachable goal), or null if it
- * does not. Returns undefined if there are too many states to decide whether the goal is reachable.
- * @param loop the length of the lasso's prefix; by default, all lengths are tried.
+ * does not. Returns undefined if that is undecided: too many states follow the path, or a lasso
+ * found here misses its goal only by messages that may have to be lost.
+ * @param loop the length of a recorded lasso's prefix; by default, all lengths are tried.
  */
 export const endingOf = (
   interpreter: Interpreter,
@@ -40,22 +41,17 @@ export const endingOf = (
     if (isPossible === null) return undefined;
     return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
   }
-  const begins = loop === undefined ? cycleStarts(interpreter, property, worlds) : [loop];
+  // Try the shortest cycle first.
+  const begins = loop === undefined ? [...worlds.keys()].toReversed() : [loop];
   const { actions } = path;
   const found = begins.find((at) =>
     violatesLiveness(interpreter, property, { worlds, actions, loop: at }),
   );
-  return found === undefined ? null : { loop: found };
-};
-
-/** Where a cycle that ends in the last state may begin, for the shortest cycle first. */
-const cycleStarts = (
-  interpreter: Interpreter,
-  property: CheckedProperty,
-  worlds: readonly World[],
-): readonly number[] => {
-  const spurious = worlds.findLastIndex((world) => seesLostMessages(interpreter, world, property));
-  return [...worlds.keys()].slice(spurious + 1).toReversed();
+  if (found === undefined) return null;
+  const isInDoubt =
+    loop === undefined &&
+    worlds.slice(found).some((world) => seesLostMessages(interpreter, world, property));
+  return isInDoubt ? undefined : { loop: found };
 };
 
 type Ending = Pick<Counterexample, "loop" | "trap">;

@@ -1,33 +1,70 @@
 /** The `lossy` reduction leaves lost messages in flight, where `inboxEmpty` can still see them. */
-import { firstDifference } from "../../model/difference.ts";
+import type { Instance } from "../../model/instance.ts";
+import { kindOfNetwork } from "../../model/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import { observe } from "../../model/properties/evaluate.ts";
+import { observedValues, settles, type Snapshot } from "../../model/properties/evaluate.ts";
+import { subsetsOf } from "../../model/schema/domain.ts";
+import type { Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import type { World } from "../interpreter/world.ts";
+import { discardsDeclined } from "../network/inbox.ts";
+
+/** With more inboxes than this, their subsets are not tried, and a violation stays in doubt. */
+const MAX_INBOXES = 8;
+
+/** What is in flight to a node, and what the node can do. */
+type Pending = (node: number) => {
+  readonly tags: readonly string[];
+  readonly steps: readonly { readonly action: Action; readonly changesState: boolean }[];
+};
 
 /**
- * Whether a property sees a message that may have to be lost for a run to stay in this state, or to
- * return to it forever. A violation by such a run may be spurious.
+ * Whether a property fails in a state only because it sees messages that may have to be lost for a
+ * run to stay there, or to return there forever. A violation by such a run may be spurious.
  */
+export const holdsAfterLoss = (
+  now: Snapshot,
+  property: CheckedProperty,
+  pending: Pending,
+): boolean => {
+  if (!settles(now, property)) return false;
+  const scope = propertyScope(property);
+  const mustLose = (node: number): boolean => {
+    const { tags, steps } = pending(node);
+    return (
+      tags.some((tag) => neverWaits(now.instance, tag)) ||
+      steps.some(
+        ({ action: { kind, leaving }, changesState }) =>
+          kind === "deliver" && leaving === undefined && (changesState || scope === "deadlock"),
+      )
+    );
+  };
+  const losing = observedValues(now, property.definition.observation)
+    .flatMap(({ node, looksAtInbox }) => (looksAtInbox ? [node!.index] : []))
+    .filter((node) => now.isUp(node) && !now.isInboxEmpty(node) && mustLose(node));
+  const holdsWithout = (emptied: readonly number[]): boolean => {
+    const isInboxEmpty = (node: number) => emptied.includes(node) || now.isInboxEmpty(node);
+    return !settles({ ...now, isInboxEmpty }, property);
+  };
+  if (scope !== "run") return holdsWithout(losing);
+  // A liveness goal also counts between two losses, and a cycle may deliver some of the messages.
+  return losing.length > MAX_INBOXES || subsetsOf(losing).some(holdsWithout);
+};
+
+/** Whether a declined message would be discarded, were it not for `lossy`. */
+const neverWaits = ({ scenario: { network = "bag" } }: Instance, tag: string): boolean =>
+  discardsDeclined(kindOfNetwork({ network }, tag));
+
+/** `holdsAfterLoss` for a state of the interpreter. */
 export const seesLostMessages = (
   interpreter: Interpreter,
   world: World,
   property: CheckedProperty,
-): boolean => {
-  if (!interpreter.envelopes.isLossy) return false;
-  const countsStuttering = propertyScope(property) === "deadlock";
-  const canReceive = (node: number): boolean =>
-    interpreter.enabled
-      .all(world)
-      .some(
-        (action) =>
-          action.kind === "deliver" &&
-          action.node === node &&
-          action.leaving === undefined &&
-          (countsStuttering || interpreter.transition(world, action).changesState),
-      );
-  const now = interpreter.snapshot(world);
-  const isInboxEmpty = (node: number): boolean => now.isInboxEmpty(node) || canReceive(node);
-  const afterLoss = observe({ ...now, isInboxEmpty }, property);
-  return firstDifference(observe(now, property), afterLoss) !== null;
-};
+): boolean =>
+  interpreter.envelopes.isLossy &&
+  holdsAfterLoss(interpreter.snapshot(world), property, (node) => ({
+    tags: Array.from(world.inboxes[node]!, (sent) => interpreter.envelopes.type(sent).tag),
+    steps: [...interpreter.enabled.faultFree(world)]
+      .filter((action) => action.node === node)
+      .map((action) => interpreter.transition(world, action)),
+  }));

@@ -106,8 +106,8 @@ const replayLiveness = (
   const ending = endingOf(interpreter, selection.property, run, recorded.loop ?? length);
   if (ending === undefined)
     throw new UsageError(
-      `${name}: more than ${grouped(MAX_FOLLOWING)} states follow the end of the trace; ` +
-        "check the model instead",
+      `${name}: more than ${grouped(MAX_FOLLOWING)} states follow the end of the trace, ` +
+        "or fewer with long inboxes; check the model instead",
     );
   if (ending === null)
     return { outcome: "holds", property: name, length, show: () => traceOf(interpreter, run) };

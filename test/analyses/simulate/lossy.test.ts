@@ -1,5 +1,6 @@
 /** `lossy` leaves lost messages in flight: simulations must not take them for undelivered ones. */
 import { describe, expect, it } from "vitest";
+import { Game } from "../../../checks/analyses/play/game.ts";
 import { check, follow, simulate } from "../../../checks/index.ts";
 import { atQuiescence, eventually, noDeadlock } from "../../../models/language/protocol.ts";
 import { LAWS } from "../../laws/all.ts";
@@ -11,32 +12,38 @@ describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_
   const isDrained = kind({ reader: (__, { inboxEmpty }) => inboxEmpty }, ({ reader }) =>
     reader.every(Boolean),
   );
-  const violations = async (isTaken: boolean) => {
-    const model = mail([[1]], { lossy: true, takes: () => isTaken, properties: { isDrained } });
-    return {
+  /** The analyses that find a violation. */
+  const violatedIn = async (property, options = {}) => {
+    const model = mail([[1]], { lossy: true, properties: { property }, ...options });
+    const found = {
       check: (await check(model)).verdict === "violated",
       random: (await simulate(model, { runs: 20 })).verdict === "violated",
       guided: (await simulate(model, { runs: 20, guided: true })).verdict === "violated",
       path: follow(model, "0").outcome === "violates",
+      play: new Game(model, {}).play([]).end !== null,
     };
+    return Object.entries(found).flatMap(([name, isViolated]) => (isViolated ? [name] : []));
   };
+  const ALL = ["check", "random", "guided", "path", "play"];
 
   it("does not see a message that would have to be lost", async () => {
-    expect(await violations(true)).toEqual({
-      check: false,
-      random: false,
-      guided: false,
-      path: false,
-    });
+    expect(await violatedIn(isDrained)).toEqual([]);
   });
 
   it("sees a message that is declined", async () => {
-    expect(await violations(false)).toEqual({
-      check: true,
-      random: true,
-      guided: true,
-      path: true,
-    });
+    expect(await violatedIn(isDrained, { takes: () => false })).toEqual(ALL);
+  });
+
+  it("does not see a declined message that a fifo would discard", async () => {
+    expect(await violatedIn(isDrained, { takes: () => false, network: "fifo" })).toEqual([]);
+  });
+
+  it("is violated if it reads the inbox, and still fails after the loss", async () => {
+    const isDone = kind(
+      { reader: ({ log }, { inboxEmpty }) => [log.length > 0, inboxEmpty] },
+      ({ reader }) => reader.flat().every(Boolean),
+    );
+    expect(await violatedIn(isDone)).toEqual(ALL);
   });
 });
 
@@ -56,7 +63,10 @@ it("a cycle does not see a message that would have to be lost", async () => {
   });
   expect((await check(model)).verdict).toBe("holds-within-bounds");
   expect((await simulate(model, { runs: 200, guided: true })).verdict).toBe("nothing-found");
-  expect(follow(model, "0.0.1.0.1").outcome).toBe("holds");
+  expect(follow(model, "0.0.1.0.1")).toMatchObject({
+    outcome: "holds",
+    notChecked: Object.keys(model.properties),
+  });
 });
 
 it("a replay ends although a queue can grow without bound before the goal is lost", async () => {
