@@ -139,6 +139,14 @@ export const SOUNDNESS: readonly Mutant[] = [
     tests: reductions,
   },
   {
+    name: "any-loss-excuses-a-violation",
+    class: "unsound verdict",
+    file: "checks/semantics/traces/lost-messages.ts",
+    find: "return !settles({ ...now, isInboxEmpty }, property);",
+    replace: "return emptied.length > 0;",
+    tests: ["test/analyses/simulate/lossy.test.ts"],
+  },
+  {
     name: "votes-are-never-mixed",
     class: "unsound verdict",
     file: "checks/engine/reductions/vote-simulation.ts",

@@ -2,7 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { Game } from "../../../checks/analyses/play/game.ts";
 import { check, follow, simulate } from "../../../checks/index.ts";
-import { atQuiescence, eventually, noDeadlock } from "../../../models/language/protocol.ts";
+import {
+  atQuiescence,
+  eventually,
+  noDeadlock,
+  type Property,
+} from "../../../models/language/protocol.ts";
 import { LAWS } from "../../laws/all.ts";
 import { runLaw } from "../../laws/law.ts";
 import { modelOf } from "../../laws/table-models.ts";
@@ -13,7 +18,7 @@ describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_
     reader.every(Boolean),
   );
   /** The analyses that find a violation. */
-  const violatedIn = async (property, options = {}) => {
+  const violatedIn = async (property: Property, options = {}) => {
     const model = mail([[1]], { lossy: true, properties: { property }, ...options });
     const found = {
       check: (await check(model)).verdict === "violated",
@@ -40,7 +45,7 @@ describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_
 
   it("is violated if it reads the inbox, and still fails after the loss", async () => {
     const isDone = kind(
-      { reader: ({ log }, { inboxEmpty }) => [log.length > 0, inboxEmpty] },
+      { reader: ({ log }: { log: number[] }, { inboxEmpty }) => [log.length > 0, inboxEmpty] },
       ({ reader }) => reader.flat().every(Boolean),
     );
     expect(await violatedIn(isDone)).toEqual(ALL);

@@ -159,7 +159,7 @@ describe("a property that sees no node of a role", () => {
   });
 
   it("is not vacuous if it also observes the history", async () => {
-    const observation = { oracle: () => true, history: ({ isBad }) => isBad };
+    const observation = { oracle: () => true, history: ({ isBad }: { isBad: boolean }) => isBad };
     const report = await check({
       ...oracles,
       vocabulary: { ...oracles.vocabulary, history: S.Struct({ isBad: S.Boolean }) },
