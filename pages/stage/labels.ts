@@ -49,11 +49,19 @@ const rankOf = (message: StageMessage): number =>
 
 export const drawingOf = (moment: Moment, stage: Arrangement, names: Names): Drawing => {
   const taken = [...stage.cards.values()];
-  const place = (forms: readonly (readonly string[])[], anchors: Line, reach: number) => {
+  const place = (
+    forms: readonly (readonly string[])[],
+    anchors: Line,
+    reach: number,
+    avoided: readonly Box[] = [],
+  ) => {
     // A shorter label on the wire is clearer than a longer one far from it.
     for (const limit of new Set([Math.min(reach, NEAR), reach]))
       for (const lines of forms) {
-        const label = freePlace(sizeOf(lines, stage), anchors, limit, stage, taken);
+        const label = freePlace(sizeOf(lines, stage), anchors, limit, stage, [
+          ...taken,
+          ...avoided,
+        ]);
         if (label === null) continue;
         taken.push(label.box);
         return { ...label, lines };
@@ -74,29 +82,39 @@ export const drawingOf = (moment: Moment, stage: Arrangement, names: Names): Dra
   const known = moment.messages.filter(
     ({ from, to }) => stage.cards.has(from) && stage.cards.has(to),
   );
-  let quiet = 0;
-  const messages = known
+  const wired = known
     .toSorted((a, b) => rankOf(a) - rankOf(b))
     .slice(0, MAX_MESSAGES)
-    .map((message) => {
-      const wire = wireOf(message.from, message.to, stage);
-      const isMinor = isQuiet(message) && !message.lie;
-      if (isMinor && quiet++ >= MAX_QUIET_LABELS) return { message, wire, label: null };
-      const share = isBlocked(message, moment) ? 0.2 : (SHARES[message.status] ?? 0.5);
-      const anchors = ALONG.toSorted((a, b) => Math.abs(a - share) - Math.abs(b - share)).map((t) =>
-        pointAt(wire, t),
-      );
-      const reach = isMinor ? (message.status === "read" ? ON_WIRE : NEAR) : FAR;
-      return {
-        message,
-        wire,
-        label: place(formsOf(message, names), anchors, reach),
-      };
-    });
+    .map((message) => ({ message, wire: wireOf(message.from, message.to, stage) }));
+  let quiet = 0;
+  const messages = wired.map(({ message, wire }) => {
+    const isMinor = isQuiet(message) && !message.lie;
+    if (isMinor && quiet++ >= MAX_QUIET_LABELS) return { message, wire, label: null };
+    const share = isBlocked(message, moment) ? 0.2 : (SHARES[message.status] ?? 0.5);
+    const anchors = ALONG.toSorted((a, b) => Math.abs(a - share) - Math.abs(b - share)).map((t) =>
+      pointAt(wire, t),
+    );
+    const reach = isMinor ? (message.status === "read" ? ON_WIRE : NEAR) : FAR;
+    const forms = formsOf(message, names);
+    // A lie that covers the wire between two other nodes would read as theirs.
+    const clear =
+      message.lie && place(forms.slice(0, -1), anchors, NEAR, otherWires(message, wired));
+    return { message, wire, label: clear || place(forms, anchors, reach) };
+  });
   const isDue = ({ status }: StageMessage): boolean => status !== "read";
   const labelled = messages.filter(({ message, label }) => label !== null && isDue(message));
   return { messages, walls, unlabelled: moment.messages.filter(isDue).length - labelled.length };
 };
+
+/** Points on the wires that do not join the two nodes of a message. */
+const otherWires = (
+  { from, to }: StageMessage,
+  all: readonly { readonly message: StageMessage; readonly wire: Line }[],
+): readonly Box[] =>
+  all
+    .filter(({ message }) => [message.from, message.to].some((end) => end !== from && end !== to))
+    .flatMap(({ wire }) => wire.filter((_, at) => at % 4 === 0))
+    .map(({ x, y }) => ({ x, y, width: 0, height: 0 }));
 
 const isBlocked = ({ from, to, status }: StageMessage, { partitions }: Moment): boolean =>
   (status === "waiting" || status === "sent") &&

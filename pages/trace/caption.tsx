@@ -15,7 +15,9 @@ const MAX_PAYLOAD = 24;
 export const Caption = ({ view, step, lap }: Props) => {
   const { trace, steps, end, isBad, heading } = view;
   const { sentence, time } = steps[step - 1] ?? { sentence: `The start of the ${heading}.` };
-  const { round = null, node = null } = trace.steps[step - 1] ?? {};
+  const { round = null, node = null, reads = [] } = trace.steps[step - 1] ?? {};
+  // The sentence of a turn may name only the first message that the node reads.
+  const liars = new Set(reads.slice(1).flatMap(({ from, lie }) => (lie ? [from] : [])));
   const when = round === null ? time : `round ${round}`;
   return (
     <div class="caption">
@@ -25,6 +27,7 @@ export const Caption = ({ view, step, lap }: Props) => {
         ) : null}
         {when === undefined ? null : <span class="faint">{`${when}: `}</span>}
         {sentence === null ? `${node} has ${IDLE}` : inWords(sentence, MAX_PAYLOAD)}
+        {liars.size > 0 && ` (lied to by ${[...liars].join(", ")})`}
       </p>
       {trace.loop === undefined ? null : (
         <Cycle first={trace.loop + 1} last={steps.length} step={step} lap={lap} />
