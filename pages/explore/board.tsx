@@ -39,6 +39,7 @@ export const Board = ({ position, isStale, play }: Props) => {
   const [selection, select] = useState<Selection | null>(null);
   const { tool = null, narrowed = null } = selection?.position === position ? selection : {};
   const offered = moves.filter((move) => toolOf(move) === tool);
+  const listed = narrowed ?? offered;
   useLayoutEffect(() => {
     for (const target of frame.current!.querySelectorAll<HTMLElement>(TARGETS))
       target.toggleAttribute("data-enabled", movesOn(target, offered, moment).length > 0);
@@ -82,9 +83,9 @@ export const Board = ({ position, isStale, play }: Props) => {
             position.played,
             position.title,
             tool,
-            narrowed?.map(({ head }) => head),
+            listed.map(({ head }) => head),
           ])}
-          moves={narrowed ?? offered}
+          moves={listed}
           play={playAndStay}
           none={narrowed === null || offered.length === 0 ? noneText(position) : STUCK}
         />

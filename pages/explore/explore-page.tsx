@@ -1,11 +1,11 @@
 /** The playground: its header, the text of a tour or the choice of a model, and the play. */
 import { useEffect } from "preact/hooks";
-import { fragmentOf } from "../../checks/analyses/play/link.ts";
+import { fragmentOf, isLink } from "../../checks/analyses/play/link.ts";
 import type { ExplorePage as Page } from "../../checks/reports/page/explore/document.ts";
 import { useHash } from "../parts/hash.ts";
 import { ThemeChoice } from "../parts/theme-choice.tsx";
 import type { Checker } from "./checker.ts";
-import { placeOf, stopHash, type Place } from "./place.ts";
+import { hashOf, placeOf, stopHash, type Place } from "./place.ts";
 import { Play } from "./play.tsx";
 import { TOURS } from "./tours/index.ts";
 import { useWatch } from "./watch.ts";
@@ -24,6 +24,11 @@ export const ExplorePage = ({ page, checker }: Props) => {
   useEffect(() => {
     document.title = `${title} · Strategos`;
   }, [title]);
+  // `replay` knows no tours, so the address must name the model and the moves from the start.
+  useEffect(() => {
+    if (typeof place !== "string" && hash === location.hash && !isLink(hash))
+      location.replace(hashOf(place));
+  }, [hash]);
   return (
     <>
       <header class="head">

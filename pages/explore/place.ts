@@ -32,7 +32,9 @@ export const placeOf = (hash: string, { start, module }: ExplorePage): Place => 
   const given = Number(fields.get("stop"));
   const number = tour.stops[given - 1] === undefined ? 1 : given;
   const stop = tour.stops[number - 1]!;
-  const link = isLink(hash) ? linkIn(hash) : { ...stop.setting, moves: stop.moves ?? [] };
+  const link = linkIn(
+    isLink(hash) ? hash : fragmentOf({ ...stop.setting, moves: stop.moves ?? [] }),
+  );
   return { link, visit: { tour, number, stop } };
 };
 

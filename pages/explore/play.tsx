@@ -57,7 +57,7 @@ export const Play = ({ page, checker, place, hash }: Props) => {
       {visit === null ? (
         <SettingForm {...{ page, link, model }} position={answer} />
       ) : (
-        <TourText visit={visit} isWon={answer?.isOver === true} />
+        <TourText visit={visit} position={answer} />
       )}
       <Outlook {...{ checker, link, model, problem, play }} position={answer} last={position}>
         {position?.hasScenes && (

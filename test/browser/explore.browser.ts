@@ -71,6 +71,29 @@ describe("the playground of the catalogue", () => {
     expect(await press(page, "Send to lieutenant1")).toContain("within the bounds");
   });
 
+  it("keeps a chosen lie when its receiver is clicked", async () => {
+    const page = await open("");
+    await page.getByRole("radio", { name: "retreat" }).check();
+    await page.locator('[data-node="lieutenant1"]').click();
+    expect(await press(page, "Send to lieutenant1")).toContain("violates ic2");
+  });
+
+  it("leads to the moves on a phone, and says when a tour's game is lost", async () => {
+    const page = await open("", { viewport: PHONE });
+    await press(page, "Your move ↓");
+    const send = await page.getByRole("button", { name: "Send" }).boundingBox();
+    expect(send!.y + send!.height).toBeLessThan(PHONE.height);
+    await press(page, "Send to lieutenant1");
+    expect(await page.locator(".tour").innerText()).toContain("ended short of the goal");
+  });
+
+  it("has an address that replay understands before the first move of a tour", async () => {
+    const page = await open("#tour=commit&stop=2");
+    await page.waitForURL(/model=/);
+    const { status, out } = await strategos(["replay", page.url()]);
+    expect([status, out]).toEqual([1, expect.stringContaining("receives Prepare")]);
+  });
+
   it("lets no traitor beat four generals, and shows why", async () => {
     const page = await open("#model=oral-messages&scenario=four-generals-one-traitor");
     await page.getByRole("radio", { name: "lieutenant3" }).check();
@@ -84,6 +107,7 @@ describe("the playground of the catalogue", () => {
     }
     expect(await page.locator(".letter.is-lie").count()).toBe(2);
     expect(await page.locator(".your-moves").innerText()).toContain("No move is enabled");
+    expect(await page.locator(".caption").innerText()).toContain("lied to by lieutenant3");
     await page.getByText("Why?").click();
     await page.getByText("each loyal node counts at least 2 of 3 votes").waitFor();
   });

@@ -37,6 +37,9 @@ export const generals: Tour = {
       setting: four,
       moves: [...loyalOrder("lieutenant3"), "turn lieutenant2"],
       claim: "unreachable",
+      lost:
+        "The loyal lieutenants agree. Each counts three votes, so a lying lieutenant is outvoted. Undo to " +
+        "try other lies, or press Next to see them all.",
     },
     {
       text:

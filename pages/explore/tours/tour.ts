@@ -25,6 +25,8 @@ export interface Stop {
   readonly explains?: true;
   /** Replaces the text once the reader has reached the goal. */
   readonly won?: string;
+  /** Replaces the text once no move is left, and the goal is not reached. */
+  readonly lost?: string;
 }
 
 type Claim =
