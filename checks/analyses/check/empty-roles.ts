@@ -65,7 +65,7 @@ const idsOf = ({ nodes }: Instance, role: string): readonly string[] =>
 
 const observedRoles = (instance: Instance, property: string): readonly string[] =>
   Object.keys(instance.model.properties[property]?.observation ?? {}).filter(
-    (role) => role === "history" || idsOf(instance, role).length > 0,
+    (role) => idsOf(instance, role).length > 0,
   );
 
 const hints = (

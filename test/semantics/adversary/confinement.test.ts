@@ -170,6 +170,16 @@ describe("a property that sees no node of a role", () => {
     expect(report).toMatchObject({ verdict: "holds-within-bounds", vacuity: [] });
   });
 
+  it("does not take the history for a role of traitors", async () => {
+    const { verdict, warnings } = await check({
+      ...confined(oracles, Object.values(oracles.traitors!)[0]),
+      vocabulary: { ...oracles.vocabulary, history: S.Struct({}) },
+      history: { initial: {}, record: { client: (history) => history } },
+      properties: { never: always({ history: () => false }, ({ history }) => history) },
+    });
+    expect([verdict, warnings]).toEqual(["violated", []]);
+  });
+
   it("suggests it if it throws", async () => {
     const observation = { client: () => "some" };
     const properties = { named: always(observation, ({ client }) => client[0]!.length > 0) };
