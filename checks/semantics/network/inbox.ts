@@ -105,13 +105,17 @@ export const isDeliverable = (
   at: number,
   envelopes: Envelopes,
   length = inbox.length,
-): boolean => {
+): boolean =>
+  isNext(inbox, at, envelopes) &&
+  !(envelopes.hasNotices && isBehindNotice(inbox.slice(0, length), inbox[at]!, envelopes));
+
+const isNext = (inbox: Inbox, at: number, envelopes: Envelopes): boolean => {
   const here = inbox[at]!;
-  if (envelopes.hasNotices && isBehindNotice(inbox.slice(0, length), here, envelopes)) return false;
   if (!isInOrder(envelopes.kind(here))) return at === 0 || inbox[at - 1] !== here;
   if (!envelopes.isLossy) return at === 0 || !isSameQueue(inbox[at - 1]!, here, envelopes);
-  for (let earlier = headOfQueue(inbox, at, envelopes); earlier < at; earlier++)
-    if (inbox[earlier] === here) return false;
+  // Scan backwards: an equal copy is usually near, so listing a long queue takes linear time.
+  for (let before = at - 1; before >= 0 && isSameQueue(inbox[before]!, here, envelopes); before--)
+    if (inbox[before] === here) return false;
   return true;
 };
 

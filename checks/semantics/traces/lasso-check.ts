@@ -18,10 +18,10 @@ import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
 export const MAX_FOLLOWING = 20_000;
 /**
- * A state with an inbox of n times this length counts as n^2 more, which is what listing its
- * deliveries can cost. Otherwise a queue that grows without bound would take hours to reach the limit.
+ * A state counts once more for every this many messages by which the inboxes have grown. Otherwise
+ * a queue that grows without bound would take a gigabyte to reach the limit.
  */
-const LONG_INBOX = 50;
+const GROWTH_PER_STATE = 1_000;
 
 /**
  * Returns how a path violates a liveness property (a lasso or an unreachable goal), or null if it
@@ -210,7 +210,7 @@ export const canReach = (
   for (const world of worlds.values()) {
     if (!settles(interpreter.snapshot(world), property)) return true;
     if (limitedIn(interpreter, world, false).length > 0) return true;
-    for (const { length } of world.inboxes) surcharge += Math.floor(length / LONG_INBOX) ** 2;
+    surcharge += Math.max(0, Math.floor((inFlight(world) - inFlight(from)) / GROWTH_PER_STATE));
     if (worlds.size + surcharge > most) return null;
     for (const action of interpreter.enabled.faultFree(world)) {
       if (isTraitorControlled(action)) continue;
@@ -221,3 +221,6 @@ export const canReach = (
   }
   return false;
 };
+
+const inFlight = ({ inboxes }: World): number =>
+  inboxes.reduce((sum, { length }) => sum + length, 0);

@@ -107,7 +107,7 @@ const replayLiveness = (
   if (ending === undefined)
     throw new UsageError(
       `${name}: more than ${grouped(MAX_FOLLOWING)} states follow the end of the trace, ` +
-        "or fewer with long inboxes; check the model instead",
+        "or its inboxes grow by thousands of messages; check the model instead",
     );
   if (ending === null)
     return { outcome: "holds", property: name, length, show: () => traceOf(interpreter, run) };
