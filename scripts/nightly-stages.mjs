@@ -3,7 +3,8 @@
 /**
  * @typedef {object} Stage
  * @property {readonly string[]} args arguments for Node.
- * @property {readonly string[]} smoke extra arguments that make the stage finish within seconds.
+ * @property {readonly string[]} smoke extra arguments that make the stage finish within seconds,
+ * and the same way every time.
  * @property {(index: number, count: number) => readonly string[]} [shard] extra arguments that
  * select one of `count` equal parts, numbered from 1. Only stages that take hours have it.
  */
@@ -14,6 +15,8 @@ const FEW_STATES = ["--max-states", "100", "--expect", "budget-exceeded"];
 const AS_TESTS = ["--max-semi-space-size=64", "--import", "./test/support/native-source.mjs"];
 /** Random models for each family of the fuzzer, and for each law. */
 const MODELS = { fuzz: 20_000, laws: 10_000 };
+/** The fuzzer's seeds follow this one, so that each night tries other models. */
+const SEED_OF_THE_DAY = Math.floor(Date.now() / 86_400_000) * 1_000;
 
 /** @type {Readonly<Record<string, Stage>>} */
 export const STAGES = {
@@ -34,12 +37,17 @@ export const STAGES = {
   },
   fuzz: {
     args: [...AS_TESTS, "test/fuzz/main.ts"],
-    smoke: ["--runs", "1"],
-    shard: (index, count) => ["--seed", `${index}`, "--runs", `${Math.ceil(MODELS.fuzz / count)}`],
+    smoke: ["--seed", "1", "--runs", "1"],
+    shard: (index, count) => [
+      "--seed",
+      `${SEED_OF_THE_DAY + index}`,
+      "--runs",
+      `${Math.ceil(MODELS.fuzz / count)}`,
+    ],
   },
   laws: {
     args: [...AS_TESTS, "test/laws/main.ts"],
-    smoke: ["--models", "1"],
+    smoke: ["--seed", "1", "--models", "1"],
     // Each shard takes its seed from the clock, and prints it.
     shard: (_, count) => ["--models", `${Math.ceil(MODELS.laws / count)}`],
   },

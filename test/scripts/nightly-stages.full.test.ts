@@ -15,9 +15,10 @@ it.concurrent.each(Object.keys(STAGES))("the stage %s passes at a tiny size", as
   expect(status).toBe(0);
 });
 
-it("gives a shard of the fuzzer its own seed, and its part of the runs", async () => {
-  const { status, out } = await nightly("fuzz", "--shard", "7/20000");
-  expect(out).toContain("test/fuzz/main.ts --seed 7 --runs 1\n");
+it("gives a shard of the fuzzer its own seed each day, and its part of the runs", async () => {
+  const { status, out } = await nightly("fuzz", "--shard", "7/8", "--smoke");
+  const day = /test\/fuzz\/main.ts --seed (\d+)007 --runs 2500 /.exec(out)?.[1];
+  expect(Math.abs(Number(day) - Date.now() / 86_400_000)).toBeLessThan(2);
   expect(out).toContain("\n1 runs, 0 differences");
   expect(status).toBe(0);
 });
