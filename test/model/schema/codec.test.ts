@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from "node:util";
+import { inspect, isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -76,9 +76,11 @@ describe("canonical bytes", () => {
       }),
     );
     const two = fc.tuple(arbitraryOf(few, nodes), arbitraryOf(few, nodes));
+    // Node 24.16's `isDeepStrictEqual` throws for sets that hold both `null` and objects.
+    const textOf = (value: unknown) => inspect(value, { sorted: true, depth: null });
     fc.assert(
       fc.property(two, ([one, other]) => {
-        expect(encoded(few, one) === encoded(few, other)).toBe(isDeepStrictEqual(one, other));
+        expect(encoded(few, one) === encoded(few, other)).toBe(textOf(one) === textOf(other));
       }),
       { numRuns: 2 * RUNS },
     );
