@@ -7,6 +7,7 @@ import { Game, type Position } from "../../../checks/analyses/play/game.ts";
 import { joined } from "../../../checks/analyses/play/moves.ts";
 import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
 import { UsageError } from "../../../checks/base/errors.ts";
+import { check } from "../../../checks/index.ts";
 import { combinations } from "../../../checks/model/initial.ts";
 import { propertyScope } from "../../../checks/model/properties/checked-property.ts";
 import type { Model } from "../../../models/language/protocol.ts";
@@ -21,6 +22,7 @@ import { sized } from "../../support/tiers.ts";
 const MODELS = sized(60, 600);
 /** The brute-force search gives up after this many positions. */
 const MAX_POSITIONS = 150;
+const MAX_STATES = 2_000;
 
 function* namesIn({ run, end }: Position): Generator<string> {
   for (const { head, choices } of end === null ? run.moves : [])
@@ -38,6 +40,14 @@ const distanceFrom = (game: Game, from: Position): number | null => {
       if (next.refusal === null && queue.push(next) > MAX_POSITIONS) return null;
     }
   return Infinity;
+};
+
+/** Whether the search falls back from `lossy`: a loss is then a step, which a play does not need. */
+const countsLosses = async ({ instance: { model, scenario }, goals }: Game): Promise<boolean> => {
+  if (scenario.lossy !== true) return false;
+  const properties = goals.map(({ name }) => name);
+  const { fallbacks = [] } = await check(model, { properties, maxStates: MAX_STATES });
+  return fallbacks.some(({ reduction }) => reduction === "lossy");
 };
 
 const gameOf = (model: Model, setting = {}): Game | null => {
@@ -68,7 +78,7 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
       let position = game.play([]);
       for (let left = 5; left > 0 && position.end === null && !position.run.isOutside; left--) {
         const place = `model ${number}, after ${position.moves.join(" | ")}`;
-        const outlook = await outlookOf(game, position, { maxStates: 2_000 });
+        const outlook = await outlookOf(game, position, { maxStates: MAX_STATES });
         const isSafety = game.goals.every((goal) => propertyScope(goal) !== "run");
         const distance = isSafety ? distanceFrom(game, position) : null;
         if (outlook.verdict === "unreachable" && distance !== null) {
@@ -82,7 +92,8 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
             outlook.property,
           );
           // With traitors, fewer lies come before fewer steps; in rounds, fewer messages too.
-          if (distance !== null && game.instance.traitors === 0 && !game.instance.inRounds)
+          const { traitors, inRounds } = game.instance;
+          if (distance !== null && traitors === 0 && !inRounds && !(await countsLosses(game)))
             expect(outlook.moves, place).toHaveLength(distance);
           compared.reachable++;
         }
