@@ -113,7 +113,7 @@ const isNext = (inbox: Inbox, at: number, envelopes: Envelopes): boolean => {
   const here = inbox[at]!;
   if (!isInOrder(envelopes.kind(here))) return at === 0 || inbox[at - 1] !== here;
   if (!envelopes.isLossy) return at === 0 || !isSameQueue(inbox[at - 1]!, here, envelopes);
-  // Scan backwards: an equal copy is usually near, so listing a long queue takes linear time.
+  // Scan backwards: in a long queue, an equal copy is usually near.
   for (let before = at - 1; before >= 0 && isSameQueue(inbox[before]!, here, envelopes); before--)
     if (inbox[before] === here) return false;
   return true;

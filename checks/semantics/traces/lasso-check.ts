@@ -18,10 +18,10 @@ import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
 export const MAX_FOLLOWING = 20_000;
 /**
- * A state counts once more for every this many messages by which the inboxes have grown. Otherwise
- * a queue that grows without bound would take a gigabyte to reach the limit.
+ * A successor costs time and memory for each message in flight. So a search also ends once its
+ * successors hold this many messages for each state that it may explore.
  */
-const GROWTH_PER_STATE = 1_000;
+export const MESSAGES_PER_STATE = 1_000;
 
 /**
  * Returns how a path violates a liveness property (a lasso or an unreachable goal), or null if it
@@ -196,7 +196,8 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
 
 /**
  * Whether `alwaysPossible` holds in a state: its premise is false, or a BFS without faults reaches
- * the goal. Also true if an exhausted budget truncates the search; null after more than `most` states.
+ * the goal. Also true if an exhausted budget truncates the search; null after more than `most` states,
+ * or sooner with long inboxes (`MESSAGES_PER_STATE`).
  */
 export const canReach = (
   interpreter: Interpreter,
@@ -206,21 +207,18 @@ export const canReach = (
 ): boolean | null => {
   if (!isTriggered(interpreter.snapshot(from), property, false)) return true;
   const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
-  let surcharge = 0;
+  let messages = 0;
   for (const world of worlds.values()) {
     if (!settles(interpreter.snapshot(world), property)) return true;
     if (limitedIn(interpreter, world, false).length > 0) return true;
-    surcharge += Math.max(0, Math.floor((inFlight(world) - inFlight(from)) / GROWTH_PER_STATE));
-    if (worlds.size + surcharge > most) return null;
+    if (worlds.size > most || messages > most * MESSAGES_PER_STATE) return null;
     for (const action of interpreter.enabled.faultFree(world)) {
       if (isTraitorControlled(action)) continue;
       const next = interpreter.take(world, action).world;
+      for (const { length } of next.inboxes) messages += length;
       const key = keyOf(interpreter.instance, next);
       if (!worlds.has(key)) worlds.set(key, next);
     }
   }
   return false;
 };
-
-const inFlight = ({ inboxes }: World): number =>
-  inboxes.reduce((sum, { length }) => sum + length, 0);

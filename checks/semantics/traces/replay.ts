@@ -14,7 +14,7 @@ import { settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { parametersFromJson } from "../../model/parameters.ts";
 import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
-import { endingOf, livenessTrace, MAX_FOLLOWING } from "./lasso-check.ts";
+import { endingOf, livenessTrace, MAX_FOLLOWING, MESSAGES_PER_STATE } from "./lasso-check.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
@@ -107,7 +107,8 @@ const replayLiveness = (
   if (ending === undefined)
     throw new UsageError(
       `${name}: more than ${grouped(MAX_FOLLOWING)} states follow the end of the trace, ` +
-        "or its inboxes grow by thousands of messages; check the model instead",
+        `or they hold more than ${grouped(MAX_FOLLOWING * MESSAGES_PER_STATE)} messages in all; ` +
+        "check the model instead",
     );
   if (ending === null)
     return { outcome: "holds", property: name, length, show: () => traceOf(interpreter, run) };

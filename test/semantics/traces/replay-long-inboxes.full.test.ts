@@ -37,7 +37,7 @@ describe.each([false, true])("with lossy: %s, a replay", (lossy) => {
   it("gives up on a queue that grows without bound", async () => {
     const trace = await traceOf(1);
     expect(() => replay(backlog(1, 2, lossy), trace)).toThrow(
-      "done: more than 20,000 states follow the end of the trace",
+      /^done: .* or they hold more than 20,000,000 messages in all/,
     );
   });
 });
