@@ -9,7 +9,7 @@ import { canonical } from "../canonical.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
-import { deliverable, discardsDeclined, leave } from "../network/inbox.ts";
+import { discardsDeclined, isDeliverable, leave } from "../network/inbox.ts";
 import { connectedSends, needsLink } from "../network/connections.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { EnabledActions } from "./enabled.ts";
@@ -207,8 +207,10 @@ export class Interpreter {
 
   #placeOf({ inboxes }: World, node: Node, envelope: number): number {
     const inbox = inboxes[node.index]!;
-    const place = deliverable(inbox, this.envelopes).find((at) => inbox[at] === envelope);
-    if (place !== undefined) return place;
+    const place = inbox.findIndex(
+      (one, at) => one === envelope && isDeliverable(inbox, at, this.envelopes),
+    );
+    if (place >= 0) return place;
     const { tag } = node.receives[this.envelopes.tag(envelope)]!;
     const from = this.instance.nodes[this.envelopes.sender(envelope)]!.id;
     throw new Impossible(`${tag} from ${from} is not deliverable to ${node.id}`);
