@@ -93,8 +93,10 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
           );
           // With traitors, fewer lies come before fewer steps; in rounds, fewer messages too.
           const { traitors, inRounds } = game.instance;
-          if (distance !== null && traitors === 0 && !inRounds && !(await countsLosses(game)))
-            expect(outlook.moves, place).toHaveLength(distance);
+          if (distance !== null && traitors === 0 && !inRounds) {
+            const isExcused = outlook.moves.length > distance && (await countsLosses(game));
+            if (!isExcused) expect(outlook.moves, place).toHaveLength(distance);
+          }
           compared.reachable++;
         }
         const names = [];
