@@ -37,7 +37,8 @@ export const endingOf = (
 ): Ending | null | undefined => {
   const worlds = follow(interpreter, path).map(({ world }) => world);
   if (property.definition.kind === "alwaysPossible") {
-    const isPossible = canReach(interpreter, property, worlds.at(-1)!, MAX_FOLLOWING);
+    // This search decides the result, so it may take longer than one that only explains it.
+    const isPossible = canReach(interpreter, property, worlds.at(-1)!, MAX_FOLLOWING, "distinct");
     if (isPossible === null) return undefined;
     return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
   }
@@ -198,12 +199,14 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
  * Whether `alwaysPossible` holds in a state: its premise is false, or a BFS without faults reaches
  * the goal. Also true if an exhausted budget truncates the search; null after more than `most` states,
  * or sooner with long inboxes (`MESSAGES_PER_STATE`).
+ * @param counted the successors whose messages count: all bound the time, distinct ones the memory.
  */
 export const canReach = (
   interpreter: Interpreter,
   property: CheckedProperty,
   from: World,
   most: number,
+  counted: "generated" | "distinct" = "generated",
 ): boolean | null => {
   if (!isTriggered(interpreter.snapshot(from), property, false)) return true;
   const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
@@ -215,9 +218,11 @@ export const canReach = (
     for (const action of interpreter.enabled.faultFree(world)) {
       if (isTraitorControlled(action)) continue;
       const next = interpreter.take(world, action).world;
-      for (const { length } of next.inboxes) messages += length;
       const key = keyOf(interpreter.instance, next);
-      if (!worlds.has(key)) worlds.set(key, next);
+      const isNew = !worlds.has(key);
+      if (isNew) worlds.set(key, next);
+      if (isNew || counted === "generated")
+        for (const { length } of next.inboxes) messages += length;
     }
   }
   return false;

@@ -2,23 +2,26 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../../checks/index.ts";
-import { alwaysPossible, become, vocabulary } from "../../../models/language/protocol.ts";
+import { alwaysPossible, become, int, vocabulary } from "../../../models/language/protocol.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({}),
-  roles: { reader: { state: S.Struct({}), receives: { Note: {} } } },
+  roles: { reader: { state: S.Struct({}), receives: { Note: { number: int(0, 999) } } } },
 });
 
-/** A reader starts with `notes` messages, answers each with `echoes`, and never reaches its goal. */
-const backlog = (notes: number, echoes: number, lossy: boolean) =>
+/** A reader starts with numbered notes, answers each with `echoes`, and never reaches its goal. */
+const backlog = (notes: readonly number[], echoes: number, lossy: boolean) =>
   model({
     name: "backlog",
     source: "a test",
     population: () => ({ reader: 1 }),
-    initial: { reader: ({ self }) => [become({}, ...Array(notes).fill(to(self, "Note")))] },
+    initial: {
+      reader: ({ self }) => [become({}, ...notes.map((number) => to(self, "Note", { number })))],
+    },
     rules: {
       reader: rules.reader({
-        Note: (_, { from }) => become({}, ...Array(echoes).fill(to(from, "Note"))),
+        Note: (_, { from, number }) =>
+          become({}, ...Array(echoes).fill(to(from, "Note", { number }))),
       }),
     },
     properties: { done: alwaysPossible({ reader: () => false }, ({ reader }) => reader[0]!) },
@@ -27,16 +30,19 @@ const backlog = (notes: number, echoes: number, lossy: boolean) =>
   });
 
 describe.each([false, true])("with lossy: %s, a replay", (lossy) => {
-  const traceOf = async (notes: number) =>
+  const traceOf = async (notes: readonly number[]) =>
     JSON.parse(JSON.stringify(await check(backlog(notes, 0, lossy)))) as Trace;
 
-  it("confirms a violation with a thousand messages in one inbox", async () => {
-    expect(replay(backlog(1_000, 0, lossy), await traceOf(1_000)).outcome).toBe("violates");
+  it.each([
+    ["1,000 equal", Array<number>(1_000).fill(0)],
+    ["600 distinct", [...Array(600).keys()]],
+  ])("confirms a violation with %s messages in one inbox", async (_, notes) => {
+    expect(replay(backlog(notes, 0, lossy), await traceOf(notes)).outcome).toBe("violates");
   });
 
   it("gives up on a queue that grows without bound", async () => {
-    const trace = await traceOf(1);
-    expect(() => replay(backlog(1, 2, lossy), trace)).toThrow(
+    const trace = await traceOf([0]);
+    expect(() => replay(backlog([0], 2, lossy), trace)).toThrow(
       /^done: .* or they hold more than 20,000,000 messages in all/,
     );
   });
