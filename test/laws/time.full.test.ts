@@ -1,4 +1,11 @@
+import { expect, it } from "vitest";
+import { runLaw } from "./law.ts";
 import { testLaws } from "./test-laws.ts";
 import { OF_TIME } from "./of-time.ts";
 
 testLaws(OF_TIME);
+
+it("symmetry keeps the order in which a verdict names the exhausted limits of two nodes", async () => {
+  const law = OF_TIME.find(({ name }) => name === "timed-symmetry")!;
+  expect([...(await runLaw(law, 1_021_276_780, 1, 559)).keys()]).toContain("smaller");
+});

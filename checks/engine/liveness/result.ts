@@ -74,15 +74,19 @@ export const limitedCycleReason = (
   return (
     `past ${limitsText(tags)}, a run can repeat ${[...rules].join(", ")} forever. ` +
     "A higher limit may only delay this cycle: to decide it, remove the limit (the network " +
-    `"latest" keeps the states finite), or list ${tags.join(" and ")} in unfair`
+    `"latest" keeps the states finite), or list ${tags.toSorted().join(" and ")} in unfair`
   );
 };
 
 /** The maximum number of a cycle's states that are scanned for rule names to report. */
 const MAX_NAMED = 1_000;
 
+/** Sorted, since limits are found in the order of the nodes, which symmetry permutes. */
 const limitsText = (tags: readonly string[]): string =>
-  tags.map((tag) => `the limit of ${tag}`).join(" and ");
+  tags
+    .toSorted()
+    .map((tag) => `the limit of ${tag}`)
+    .join(" and ");
 
 /** A reduction of the scenario without which a liveness property has to be checked again. */
 export type LivenessFallback = Fallback & { readonly reduction: Reduction };
