@@ -105,7 +105,7 @@ export interface Why {
   /**
    * Each checked property's truth value after 0, 1, 2, ... steps. For a liveness property, false
    * means that an obligation is pending. An `alwaysPossible` is listed only if the trace violates
-   * it.
+   * it, and it is known from which step on.
    */
   readonly truths: readonly {
     readonly property: string;

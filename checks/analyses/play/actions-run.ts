@@ -19,7 +19,12 @@ import {
   traceOf,
   type PlainPath,
 } from "../../semantics/traces/counterexample.ts";
-import { canReach, endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
+import {
+  canReach,
+  endingOf,
+  livenessTrace,
+  MAX_FOLLOWING,
+} from "../../semantics/traces/lasso-check.ts";
 import { seesLostMessages } from "../../semantics/traces/lost-messages.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { actionOf } from "../../semantics/traces/trace-actions.ts";
@@ -102,7 +107,7 @@ class ActionsRun implements Run {
 
   ending(property: CheckedProperty): Counterexample | null | undefined {
     const { interpreter, properties, maxFollowing } = this.#context;
-    if (property.definition.kind === "alwaysPossible") {
+    if (property.definition.kind === "alwaysPossible" && maxFollowing < MAX_FOLLOWING) {
       const isPossible = canReach(interpreter, property, this.#worlds[0], maxFollowing);
       if (isPossible !== false) return isPossible ? null : undefined;
     }

@@ -73,26 +73,30 @@ export const livenessTrace = (
 ): Counterexample => {
   const trace = { ...traceOf(interpreter, path), minimal: false };
   const { snapshots } = actionReplayer(interpreter);
-  const outOfReach = ending.trap && {
-    outOfReach: {
-      property,
-      since: isShortest ? trace.length : stepsUntilUnreachable(interpreter, property, path),
-    },
-  };
+  const since =
+    ending.trap && (isShortest ? trace.length : stepsUntilUnreachable(interpreter, property, path));
+  const outOfReach = since !== undefined && { outOfReach: { property, since } };
   const why = whyOf({ property, properties, trace, snapshots: snapshots(path), ...outOfReach });
   return { ...trace, why, ...ending };
 };
 
-/** Returns the number of steps after which the goal stays unreachable for the rest of the path. */
+/**
+ * Returns the number of steps after which the goal stays unreachable for the rest of the path, or
+ * undefined if the search from an earlier state gives up.
+ */
 const stepsUntilUnreachable = (
   interpreter: Interpreter,
   property: CheckedProperty,
   path: PlainPath,
-): number =>
-  follow(interpreter, path)
-    .slice(0, -1)
-    .findLastIndex(({ world }) => canReach(interpreter, property, world, MAX_FOLLOWING) !== false) +
-  1;
+): number | undefined => {
+  const states = follow(interpreter, path);
+  for (let steps = states.length - 1; steps > 0; steps--) {
+    const wasPossible = canReach(interpreter, property, states[steps - 1]!.world, MAX_FOLLOWING);
+    if (wasPossible === null) return undefined;
+    if (wasPossible) return steps;
+  }
+  return 0;
+};
 
 /** A lasso-shaped run: its states after 0, 1, 2, ... steps, and the actions between them. */
 interface Run {
@@ -199,7 +203,8 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
  * Whether `alwaysPossible` holds in a state: its premise is false, or a BFS without faults reaches
  * the goal. Also true if an exhausted budget truncates the search; null after more than `most` states,
  * or sooner with long inboxes (`MESSAGES_PER_STATE`).
- * @param counted the successors whose messages count: all bound the time, distinct ones the memory.
+ * @param counted which successors count towards the limit on messages. With `distinct` the limit
+ * bounds only memory, and with `generated` time too.
  */
 export const canReach = (
   interpreter: Interpreter,

@@ -1,6 +1,9 @@
 /** To confirm that a goal is unreachable, a replay searches the states that follow the trace. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
+import { followLink } from "../../../checks/analyses/play/follow-link.ts";
+import { linkIn } from "../../../checks/analyses/play/link.ts";
+import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { check, replay, type Trace } from "../../../checks/index.ts";
 import { alwaysPossible, become, int, vocabulary } from "../../../models/language/protocol.ts";
 
@@ -45,5 +48,21 @@ describe.each([false, true])("with lossy: %s, a replay", (lossy) => {
     expect(() => replay(backlog([0], 2, lossy), trace)).toThrow(
       /^done: .* or they hold more than 20,000,000 messages in all/,
     );
+  });
+});
+
+describe("with a lossy queue of distinct messages", () => {
+  const queueOf = (length: number) => backlog([...Array(length).keys()], 0, true);
+
+  it("a link confirms the violation too", () => {
+    expect(followLink(queueOf(520), linkIn("#v=1&model=backlog")).property).toBe("done");
+  });
+
+  it.each([
+    [5, [[false, false]]],
+    [520, []],
+  ])("a path of %i never claims that the goal was reachable earlier", (length, truths) => {
+    const { trace } = follow(queueOf(length), `0.${length - 1}`);
+    expect(trace.why!.truths.map(({ holds }) => holds)).toEqual(truths);
   });
 });
