@@ -23,6 +23,9 @@ export const ExplorePage = ({ page, checker }: Props) => {
   const title = typeof place === "string" ? page.title : (visit?.tour.title ?? place.link.model);
   useEffect(() => {
     document.title = `${title} · Strategos`;
+    // On a phone, the row of tours is wider than the screen.
+    const tab = document.querySelector<HTMLElement>('.tours [aria-current="true"]');
+    tab?.parentElement!.scrollTo(tab.offsetLeft + (tab.offsetWidth - innerWidth) / 2, 0);
   }, [title]);
   // `replay` knows no tours, so the address must name the model and the moves from the start.
   useEffect(() => {

@@ -35,10 +35,10 @@ export const Play = ({ page, checker, place, hash }: Props) => {
   const hashAt = (moves: readonly string[]): string => hashOf({ visit, link: { ...link, moves } });
   // Moves do not enter the browser's history: its back button leaves a stop, or the page.
   const show = (moves: readonly string[]): void => location.replace(hashAt(moves));
-  const { length: at } = link.moves;
+  const { length: at } = answer?.refusal ? answer.played : link.moves;
   const go = (length: number): void => show(line.slice(0, length));
   const [isRunning, run] = useState(false);
-  const isPlaying = isRunning && at < line.length;
+  const isPlaying = isRunning && at < line.length && !answer?.refusal;
   useEffect(() => {
     if (!isPlaying) return run(false);
     const timer = setTimeout(() => go(at + 1), PACE);
@@ -74,7 +74,7 @@ export const Play = ({ page, checker, place, hash }: Props) => {
           step={at}
           last={line.length}
           go={go}
-          sentence={labelOf(link.moves.at(-1) ?? "the start")}
+          sentence={labelOf(link.moves[at - 1] ?? "the start")}
         >
           <button
             type="button"

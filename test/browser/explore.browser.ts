@@ -87,6 +87,13 @@ describe("the playground of the catalogue", () => {
     expect(await page.locator(".tour").innerText()).toContain("ended short of the goal");
   });
 
+  it("shows the tab of the current tour on a phone", async () => {
+    const page = await open("#tour=raft&stop=2", { viewport: PHONE });
+    const tab = (await page.locator('.tours [aria-current="true"]').boundingBox())!;
+    expect(tab.x).toBeGreaterThan(0);
+    expect(tab.x + tab.width).toBeLessThan(PHONE.width);
+  });
+
   it("has an address that replay understands before the first move of a tour", async () => {
     const page = await open("#tour=commit&stop=2");
     await page.waitForURL(/model=/);
@@ -257,6 +264,7 @@ describe("the playground of a watched model", () => {
     await shows('The run stops before move 3: "timer LeaseEnd at server" is not enabled.');
     expect(movesOf(page)).toEqual(moves);
     expect(await page.locator(".history s").allInnerTexts()).toEqual([moves[2]]);
+    expect(await page.locator(".controls .count").innerText()).toBe("step 2 of 3");
 
     write(
       cwd,

@@ -48,9 +48,9 @@ export const commit: Tour = {
     },
     {
       text:
-        "Both participants have voted Yes and are prepared: they may no longer decide alone. The " +
-        "coordinator has not decided yet. Crash it: press Crash under Faults, then click the " +
-        "coordinator.",
+        "Both participants have voted Yes and are prepared: they may no longer decide alone. Crash " +
+        "the coordinator before it decides: press Crash under Faults, then click it. Undo takes " +
+        "back any other move.",
       setting: { ...twoPhases, property: "nobody-blocked" },
       moves: [...bothVote, firstYes],
       claim: { reaches: "nobody-blocked", steps: 1 },
