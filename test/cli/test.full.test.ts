@@ -119,7 +119,7 @@ describe.concurrent("test", () => {
   );
 
   it("does what its guide shows", async ({ expect }) => {
-    const page = pageAt("docs/TESTING-PROGRAMS.md");
+    const page = pageAt("docs/HARNESS.md");
     expect(await executePage(page, new Project())).toBe(page);
   });
 });

@@ -11,17 +11,16 @@ const pages = [
   "docs/EXPLORE.md",
   "docs/EXPORTS.md",
   "docs/HISTORIES.md",
-  "docs/BRING-YOUR-OWN.md",
-  "docs/IMPLEMENTATIONS.md",
+  "docs/CONFORMANCE.md",
+  "docs/CLUSTERS.md",
   "docs/SIMULATOR.md",
   "docs/RECIPES.md",
   "docs/REFINEMENT.md",
   "docs/TIME.md",
   "docs/TRAITORS.md",
-  "docs/VITEST.md",
+  "docs/LIBRARY.md",
   "docs/CI.md",
   "docs/PROPERTIES-OF-SCHEDULES.md",
-  "docs/TRANSACTIONS.md",
   "docs/VALIDATION.md",
 ].map((path) => ({ path, page: pageAt(path), project: new Project() }));
 
@@ -31,9 +30,11 @@ describe("a page with commands", () => {
     await expect(await executePage(page, project)).toMatchFileSnapshot(join(root, path));
   });
 
-  it.for(pages)("has no code block that is never run: $path", ({ page }) => {
+  it.for(pages)("has no code block that is never run: $path", ({ path, page }) => {
+    // A cluster runs until it is stopped, so its commands and their output are only shown.
+    const languages = path === "docs/CLUSTERS.md" ? ["console", "sh", "text"] : ["console"];
     const known = blocksOf(page).filter(
-      ({ language, name }) => language === "console" || name !== "",
+      ({ language, name }) => languages.includes(language) || name !== "",
     );
     expect(known.length).toBe((page.match(/^```/gm)?.length ?? 0) / 2);
   });

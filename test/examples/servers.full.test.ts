@@ -1,13 +1,13 @@
-/** Runs the examples of real servers and their guide as a user would, with the built package. */
+/** Runs the examples of real servers as a user would, with the built package. */
 import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";
-import { blocksOf, executePage, pageAt } from "../docs/page.ts";
+import { blocksOf, pageAt } from "../docs/page.ts";
 import { Project } from "../docs/project.ts";
 
 const EXAMPLES = join(root, "examples/servers");
-const GUIDE = "docs/REAL-SERVERS.md";
+const GUIDE = "docs/HARNESS.md";
 /** A slow machine can make a short run inconclusive. A violation is never tried again. */
 const RETRY = "--retry.count=10 --retry.condition='vacuous: |unknown: the check'";
 
@@ -28,16 +28,12 @@ describe("the examples of real servers", () => {
 });
 
 describe("the guide to real servers", () => {
-  const page = pageAt(GUIDE);
-
-  it("shows the actual output of its programs", async () => {
-    await expect(await executePage(page, new Project())).toMatchFileSnapshot(join(root, GUIDE));
-  });
-
-  it("quotes all its other code from the examples", () => {
+  it("quotes the code that it does not run from the examples", () => {
     const unindented = (text: string): string => text.replaceAll(/^ +/gm, "");
     const sources = readdirSync(EXAMPLES).map((name) => readFileSync(join(EXAMPLES, name), "utf8"));
-    const quoted = blocksOf(page).filter(({ language, name }) => language !== "console" && !name);
+    const quoted = blocksOf(pageAt(GUIDE)).filter(
+      ({ language, name }) => language === "ts" && !name,
+    );
     expect(quoted).not.toEqual([]);
     for (const { text } of quoted) expect(unindented(sources.join(""))).toContain(unindented(text));
   });

@@ -10,7 +10,7 @@ import { mappingOption, unloggedOption } from "./validate.ts";
 
 const note = `
 The program is a node: it reads and prints Maelstrom's messages as JSON lines, and logs to standard
-error (see docs/TESTING-PROGRAMS.md). Put arguments that begin with a dash after --.
+error (see docs/HARNESS.md). Put arguments that begin with a dash after --.
 
 Exit status: 0 if nothing was found, 1 for a violation or a vacuous run, 2 if the program cannot
 start or breaks the protocol, 3 if the run or its check did not finish.

@@ -6,7 +6,7 @@ import { asTyped, encodingNamed, once, seconds } from "../input/values.ts";
 
 const note = `
 Each file is a history in a format of linearize, a run's folder, or - for standard input. Its
-transactions append to lists, or write registers, and read them (see docs/TRANSACTIONS.md):
+transactions append to lists, or write registers, and read them (see docs/HISTORIES.md):
 {:type :ok, :f :txn, :process 0, :value [[:append "x" 1] [:r "y" [1 2]]]}.
 
 Exit status: 0 if no history violates the isolation level, 1 if one does or committed nothing, 3 if

@@ -148,7 +148,9 @@ describe.concurrent("a cluster of a user's module", () => {
   ];
 
   it("serves the store on a replicated log", async (test) => {
-    const { text } = blocksOf(pageAt("docs/CLUSTERS.md")).find(({ name }) => name !== "")!;
+    const { text } = blocksOf(pageAt("docs/CLUSTERS.md")).find(
+      ({ name }) => name === "patient-raft.ts",
+    )!;
     const { ready } = await cluster(test, own(text));
     await call("PUT", `${ready.url}/kv/a`, "1");
     test.expect(await call("GET", `${ready.url}/kv/a`)).toMatchObject({ value: "1" });
