@@ -31,13 +31,13 @@ export const propertiesText = (protocol: Protocol): readonly string[] => {
 
 type Kind = Property["kind"];
 
-const LIVENESS = "[liveness](../LIVENESS.md)";
+const LIVENESS = "[liveness](../PROPERTIES.md#liveness)";
 
 const KINDS: Readonly<Record<Kind, string>> = {
   always: "invariant (□P): true in every reachable state",
   alwaysStep: "action property (□[A]): true of every transition",
   refines:
-    "[refinement](../REFINEMENT.md): every step maps to one of a more abstract model, or stutters",
+    "[refinement](../PROPERTIES.md#refinement): every step maps to one of a more abstract model, or stutters",
   sometimes:
     "reachability witness: *met* if true in some reachable state; guards against a vacuous pass",
   atQuiescence: "true in every quiescent state: one in which no action is enabled, except faults",

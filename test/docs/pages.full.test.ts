@@ -7,22 +7,27 @@ import { Project } from "./project.ts";
 
 const pages = [
   "SKILL.md",
-  "docs/READING-A-VERDICT.md",
-  "docs/EXPLORE.md",
-  "docs/EXPORTS.md",
+  "docs/VERDICTS.md",
+  "docs/MODELS.md",
+  "docs/SCENARIOS.md",
+  "docs/PROPERTIES.md",
+  "docs/BYZANTINE.md",
   "docs/HISTORIES.md",
   "docs/CONFORMANCE.md",
   "docs/CLUSTERS.md",
   "docs/SIMULATOR.md",
-  "docs/RECIPES.md",
-  "docs/REFINEMENT.md",
-  "docs/TIME.md",
-  "docs/TRAITORS.md",
   "docs/LIBRARY.md",
   "docs/CI.md",
-  "docs/PROPERTIES-OF-SCHEDULES.md",
   "docs/VALIDATION.md",
 ].map((path) => ({ path, page: pageAt(path), project: new Project() }));
+
+/** How many blocks of a guide are excerpts for its reference part, which cannot run alone. */
+const excerpts: Readonly<Record<string, number>> = {
+  "docs/MODELS.md": 12,
+  "docs/SCENARIOS.md": 3,
+  "docs/PROPERTIES.md": 5,
+  "docs/BYZANTINE.md": 6,
+};
 
 describe("a page with commands", () => {
   it.concurrent.for(pages)("shows their actual output: $path", async (one, { expect }) => {
@@ -36,6 +41,6 @@ describe("a page with commands", () => {
     const known = blocksOf(page).filter(
       ({ language, name }) => languages.includes(language) || name !== "",
     );
-    expect(known.length).toBe((page.match(/^```/gm)?.length ?? 0) / 2);
+    expect(known.length + (excerpts[path] ?? 0)).toBe((page.match(/^```/gm)?.length ?? 0) / 2);
   });
 });

@@ -1,5 +1,5 @@
 /**
- * Runs the examples of `docs/GENERALS.md` and `docs/LIBRARY.md`, which the doctest runner skips.
+ * Runs the examples of `docs/BYZANTINE.md` and `docs/LIBRARY.md`, which the doctest runner skips.
  */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -7,9 +7,9 @@ import { root, strategos } from "../cli/strategos.ts";
 import { pageAt, textsOf } from "./page.ts";
 import { Project } from "./project.ts";
 
-describe("docs/GENERALS.md", () => {
+describe("docs/BYZANTINE.md", () => {
   const [grid = "", threeGenerals = "", fourGenerals = ""] = textsOf(
-    pageAt("docs/GENERALS.md"),
+    pageAt("docs/BYZANTINE.md"),
     "text",
   );
 

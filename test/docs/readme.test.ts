@@ -6,7 +6,7 @@ import { pageAt, textsOf } from "./page.ts";
 const readme = pageAt("README.md");
 const tutorial = pageAt("docs/TUTORIAL.md");
 const cli = pageAt("docs/CLI.md");
-const [grid = ""] = textsOf(pageAt("docs/GENERALS.md"), "text");
+const [grid = ""] = textsOf(pageAt("docs/BYZANTINE.md"), "text");
 
 describe("the README, with the pages that it links to,", () => {
   it("shows the same verdict grid as the oral-messages page", () => {

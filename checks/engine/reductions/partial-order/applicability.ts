@@ -1,6 +1,6 @@
 /**
  * Decides which partial-order reductions preserve the properties of a check, and for which
- * messages. `docs/REDUCTIONS.md` has the soundness argument that each condition serves.
+ * messages. `docs/LARGE-CHECKS.md` has the soundness argument that each condition serves.
  */
 import type { Instance, Message, Node } from "../../../model/instance.ts";
 import { isInOrder } from "../../../model/network-kinds.ts";
