@@ -1,5 +1,5 @@
 /** The harness for real servers: runs a workload through the user's client, and checks the history. */
-export { validateRun } from "./cli/actions/validate-run.ts";
+export { validateRun } from "./io/logs/validate-run.ts";
 export { runWorkload, type RunOptions, type WorkloadRun } from "./harness/run/library.ts";
 export type { Caller, Invoke } from "./harness/run/clients.ts";
 export type { Fault, FaultPeriod } from "./harness/run/nemesis.ts";

@@ -1,10 +1,10 @@
 /** `replay`: runs a recorded trace against the current version of its model. */
 import type { Model } from "../models/language/protocol.ts";
-import { replayTrace } from "./semantics/traces/replay.ts";
-import type { Trace } from "./semantics/traces/recorded.ts";
 import { CannotHappen } from "./base/errors.ts";
+import { sanitize } from "./reports/render/terminal.ts";
 import { storyOf } from "./reports/trace/story.ts";
-import { sanitize } from "./reports/text/terminal.ts";
+import type { Trace } from "./semantics/traces/recorded.ts";
+import { replayTrace } from "./semantics/traces/replay.ts";
 
 export interface Replay {
   /** `cannot-happen`: the model has changed, and a step of the trace is no longer enabled. */

@@ -1,7 +1,7 @@
 /** Vitest matchers for models, worlds and logs. `import "strategos/vitest"` in a test registers them. */
 import { expect } from "vitest";
 import type { Model } from "../models/language/protocol.ts";
-import type { LogsOptions, LogsOrPaths } from "./cli/actions/validate-any.ts";
+import type { LogsOptions, LogsOrPaths } from "./io/logs/validate-any.ts";
 import type { WorldOptions } from "./results/world-report.ts";
 import { matchers, type Asked, type AskedWithin } from "./vitest/matchers.ts";
 

@@ -11,10 +11,10 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 /** Entry points: modules that users import, and the CLI's programs and workers. */
 const entries = [
   "checks/cli/main",
-  "checks/cli/cluster/node-program",
-  "checks/cli/jobs/worker",
-  "checks/cli/jobs/world-worker",
-  "checks/cli/watchdog-thread",
+  "checks/harness/cluster/node-program",
+  "checks/jobs/worker",
+  "checks/jobs/world-worker",
+  "checks/io/process/watchdog-thread",
   "checks/index",
   "checks/sim",
   "checks/harness",
@@ -81,11 +81,11 @@ for (const { name, fileName, code, map, moduleIds } of chunks) {
 // A search's worker thread is one file of its own: it must not load the rest of the engine.
 const thread = await build({
   cwd: root,
-  input: "checks/cli/search-thread.ts",
+  input: "checks/jobs/search-thread.ts",
   platform: "node",
   write: false,
 });
-write("checks/cli/search-thread.js", thread.output[0].code);
+write("checks/jobs/search-thread.js", thread.output[0].code);
 write("LICENSES.txt", licencesOf(chunks.flatMap(({ moduleIds }) => moduleIds)));
 
 /**

@@ -3,22 +3,22 @@
  * in the catalogue, with example runs.
  */
 import { fileURLToPath } from "node:url";
+import { comparedProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
+import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
 import { commandLine } from "../checks/base/command-line.ts";
 import { check } from "../checks/index.ts";
-import { GENERATED } from "./protocol-page/page.ts";
 import {
   assumedOf,
   cellsOf,
   COLUMNS,
   evidenceOf,
   HEADS,
-} from "../checks/reports/terminal/compare-text.ts";
-import { sideBySideText } from "../checks/reports/terminal/side-by-side-text.ts";
-import { block, tableOf } from "../checks/reports/text/markdown.ts";
-import { comparedProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
-import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
+} from "../checks/reports/compare/compare-text.ts";
+import { sideBySideText } from "../checks/reports/compare/side-by-side-text.ts";
+import { block, tableOf } from "../checks/reports/render/markdown.ts";
 import { agreements, capAndBase, leftOut } from "../models/compare.ts";
 import { catalogue, groups } from "../models/index.ts";
+import { GENERATED } from "./protocol-page/page.ts";
 import { withoutLines } from "./without-lines.ts";
 
 export const COMPARISON: string = fileURLToPath(new URL("../docs/COMPARISON.md", import.meta.url));

@@ -3,12 +3,12 @@
  * across a leader change. Its entries come from check results and witness traces.
  */
 import type { check, CheckReport, Counterexample, Json, PropertyReport } from "../checks/index.ts";
+import { code, tableOf } from "../checks/reports/render/markdown.ts";
+import { messageText } from "../checks/reports/trace/message-text.ts";
+import type { Model } from "../models/language/protocol.ts";
 import { propertyLink } from "./protocol-page/links.ts";
 import type { Protocol, ScenarioReports, WitnessRun } from "./protocol-page/protocol.ts";
 import { witnessAddress } from "./protocol-page/witnesses.ts";
-import { code, tableOf } from "../checks/reports/text/markdown.ts";
-import { messageText } from "../checks/reports/trace/message-text.ts";
-import type { Model } from "../models/language/protocol.ts";
 
 /**
  * Names the properties and state fields of a protocol's model that the table comparing leader

@@ -2,8 +2,10 @@
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { boundsWith } from "../checks/analyses/bounds/bounds.ts";
+import type { CheckRunner } from "../checks/analyses/suite/runner.ts";
 import { commandLine } from "../checks/base/command-line.ts";
-import { pathLines } from "../checks/reports/text/command-lines.ts";
+import { fileNamed } from "../checks/base/host/paths.ts";
 import {
   check,
   scenes,
@@ -11,16 +13,14 @@ import {
   type CheckReport,
   type ScenesReport,
 } from "../checks/index.ts";
-import { cellCommand } from "../checks/reports/grid/cell-command.ts";
-import { gridOf, type Grid } from "../checks/reports/grid/grid.ts";
-import { indexOf } from "./protocol-page/index-page.ts";
-import type { Protocol, ScenarioReports, WitnessRun } from "./protocol-page/protocol.ts";
-import { fileNamed } from "../checks/base/host/paths.ts";
-import type { CheckRunner } from "../checks/analyses/suite/runner.ts";
-import { boundsWith } from "../checks/analyses/bounds/bounds.ts";
+import { cellCommand } from "../checks/reports/bounds/cell-command.ts";
+import { gridOf, type Grid } from "../checks/reports/bounds/grid.ts";
+import { pathLines } from "../checks/reports/render/command-lines.ts";
 import { groups } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { leaderChangesText, statusOf, witnessesOf } from "./leader-changes.ts";
+import { indexOf } from "./protocol-page/index-page.ts";
+import type { Protocol, ScenarioReports, WitnessRun } from "./protocol-page/protocol.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 

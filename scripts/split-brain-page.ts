@@ -4,15 +4,14 @@
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { check, type CheckReport } from "../checks/index.ts";
-import { GENERATED } from "./protocol-page/page.ts";
-import { commentAbove, headerCommentOf } from "../checks/reports/text/source-comments.ts";
-import { leadersText, runText } from "../checks/reports/terminal/split-brain-text.ts";
-import { block, prose, tableOf } from "../checks/reports/text/markdown.ts";
 import {
   checkSplitBrain,
   type PartitionedElection,
 } from "../checks/analyses/compare/split-brain.ts";
+import { check, type CheckReport } from "../checks/index.ts";
+import { leadersText, runText } from "../checks/reports/compare/split-brain-text.ts";
+import { block, prose, tableOf } from "../checks/reports/render/markdown.ts";
+import { commentAbove, headerCommentOf } from "../checks/reports/trace/source-comments.ts";
 import bullyWithEpochs from "../models/elections/bully-with-epochs.ts";
 import bullyWithPoll from "../models/elections/bully-with-poll.ts";
 import bullyWithQuorum from "../models/elections/bully-with-quorum.ts";
@@ -20,6 +19,7 @@ import failover from "../models/elections/failover.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { elections } from "../models/split-brain.ts";
+import { GENERATED } from "./protocol-page/page.ts";
 import { withoutLines } from "./without-lines.ts";
 
 export const SPLIT_BRAIN: string = fileURLToPath(

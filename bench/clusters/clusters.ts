@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { aligned } from "../../checks/reports/text/terminal.ts";
+import { aligned } from "../../checks/reports/render/terminal.ts";
 import { startCluster, startEtcd, type System } from "./systems.ts";
 
 interface Load {

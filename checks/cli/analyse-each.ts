@@ -1,19 +1,19 @@
 /** Runs one analysis on several models, for `compare` and `split-brain`, and reports the results. */
 import type { Model } from "../../models/language/protocol.ts";
-import { UsageError } from "../base/errors.ts";
-import { unknownName } from "../base/names.ts";
 import type { OwnModule } from "../analyses/compare/own-model.ts";
 import type { Analysed, Checked, RunCheck } from "../analyses/compare/run-check.ts";
-import type { ComparisonPage } from "../reports/page/document.ts";
-import { uncheckedText } from "../reports/text/caveats.ts";
-import { assumedBy, assumptionsIn, checkedBounds } from "../reports/text/checked-text.ts";
-import { jsonText, sanitize, wrapped } from "../reports/text/terminal.ts";
-import { explore, onInterrupt } from "./search-model.ts";
-import { exportsAt, isPath, loadModel, modelIn } from "./input/load-model.ts";
-import { modelsMeant } from "./input/topics.ts";
-import { discardingOnError } from "./output/destination.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
+import { discardingOnError } from "../io/files/destination.ts";
+import { exportsAt, isPath, loadModel, modelIn } from "../io/loaders/load-model.ts";
+import { modelsMeant } from "../io/loaders/topics.ts";
+import { uncheckedText } from "../reports/check/caveats.ts";
+import { assumedBy, assumptionsIn, checkedBounds } from "../reports/check/checked-text.ts";
+import type { ComparisonPage } from "../reports/render/page-document.ts";
+import { jsonText, sanitize, wrapped } from "../reports/render/terminal.ts";
 import { destinationOf, type OutFlags, writePage } from "./output/page-files.ts";
 import { writtenText } from "./output/trace-folder.ts";
+import { explore, onInterrupt } from "./search-model.ts";
 
 /** The flags of both commands, as parsed by `commander`. */
 export interface ComparisonFlags extends OutFlags {

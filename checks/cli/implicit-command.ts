@@ -16,8 +16,8 @@ export const withCommand = async (
   if (isCommand || word.startsWith("-")) return args;
   if (word.endsWith(".json")) return ["replay", ...args];
   const [{ isPath }, { catalogueNames }] = await Promise.all([
-    import("./input/load-model.ts"),
-    import("./input/catalogue.ts"),
+    import("../io/loaders/load-model.ts"),
+    import("../io/loaders/catalogue.ts"),
   ]);
   return isPath(word) || (await catalogueNames()).includes(word) ? ["check", ...args] : args;
 };

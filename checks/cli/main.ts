@@ -2,8 +2,8 @@
 /** Entry point of the `strategos` executable: sets up signals, streams and process exit. */
 import * as nodeModule from "node:module";
 import { cacheFolder } from "../base/host/paths.ts";
-import { exitWith, reportUnexpectedExits } from "./process-exit.ts";
-import { watchInterrupts } from "./watchdog.ts";
+import { exitWith, reportUnexpectedExits } from "../io/process/process-exit.ts";
+import { watchInterrupts } from "../io/process/watchdog.ts";
 
 // The compile cache exists since Node 22.1, and ignores a folder that is not writable.
 const enableCompileCache: unknown = Reflect.get(nodeModule, "enableCompileCache");
@@ -36,7 +36,7 @@ else watchInterrupts();
 if (command === "validate") (await import("./small-memory.ts")).limitHeapGrowth();
 // Saved work, and that of other machines, is valid only for what the model has read.
 if (process.argv.some((word) => /^--(?:checkpoint|cache|queue)(?:=|$)/.test(word)))
-  (await import("./reads/recorder.ts")).recordReads();
+  (await import("../io/modules/recorder.ts")).recordReads();
 
 reportUnexpectedExits();
 exitOnClosedPipe(process.stdout);

@@ -2,7 +2,7 @@
 import type { Command, CommanderError } from "commander";
 import { commandLine } from "../base/command-line.ts";
 import { nearestOf, unknownName } from "../base/names.ts";
-import { catalogueNames } from "./input/catalogue.ts";
+import { catalogueNames } from "../io/loaders/catalogue.ts";
 import { commandAlias, isVersion, optionAlias } from "./aliases.ts";
 
 export const misuseText = async (
@@ -42,7 +42,7 @@ const otherCommand = (option: string, program: Command): string | null => {
 };
 
 const unknownCommand = async (word: string, program: Command): Promise<string> => {
-  const famous = (await import("./famous-bugs.ts")).famousBugAsModelText(word);
+  const famous = (await import("../io/loaders/famous-bugs.ts")).famousBugAsModelText(word);
   if (famous !== null) return famous;
   const names = program.commands.map((known) => known.name());
   const hint =
@@ -54,8 +54,8 @@ const unknownCommand = async (word: string, program: Command): Promise<string> =
 
 /** Suggests `check MODEL` if the word resembles a model; otherwise null. */
 const checkHint = async (word: string): Promise<string | null> => {
-  const { fileOf } = await import("./input/load-model.ts");
-  const { modelsMeant } = await import("./input/topics.ts");
+  const { fileOf } = await import("../io/loaders/load-model.ts");
+  const { modelsMeant } = await import("../io/loaders/topics.ts");
   const names = await catalogueNames();
   const model = fileOf(word) ?? modelsMeant(word, names)[0] ?? nearestOf(word, names);
   return model === null ? null : `check ${model}`;

@@ -25,7 +25,7 @@ import { addTransactions } from "./commands/transactions.ts";
 import { addValidate } from "./commands/validate.ts";
 import { addWitness } from "./commands/witness.ts";
 import { addWorker } from "./commands/worker.ts";
-import { exampleText } from "./input/options.ts";
+import { exampleText } from "./options/shared.ts";
 
 /** The commands by purpose, under their headings and in the order of `--help`. */
 const GROUPS = {

@@ -1,10 +1,10 @@
 /** Stops the search of a replay at `--timeout` or Ctrl-C, and says why a search gave up. */
+import type { Followed } from "../analyses/simulate/follow.ts";
 import { withDeadline } from "../base/deadline.ts";
 import { host } from "../base/host/host.ts";
 import { shared } from "../base/host/watchdog.ts";
+import { stopText } from "../reports/check/limits.ts";
 import { TOO_MANY_FOLLOW } from "../semantics/traces/lasso-check.ts";
-import type { Followed } from "../analyses/simulate/follow.ts";
-import { stopText } from "../reports/text/limits.ts";
 import { onInterrupt } from "./search-model.ts";
 
 export interface ReplayLimits {

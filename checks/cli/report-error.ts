@@ -1,7 +1,7 @@
 /** Reports the error that ends a command. */
 import { UsageError } from "../base/errors.ts";
-import { printError } from "./print-error.ts";
-import { uncaught } from "./process-exit.ts";
+import { printError } from "../io/process/print-error.ts";
+import { uncaught } from "../io/process/process-exit.ts";
 
 /** Prints one line, or a stack trace for a bug in Strategos, and returns the exit status. */
 export const reportError = (error: unknown): number => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CommanderError } from "commander";
 import { InvalidParameter } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
-import { printError } from "./print-error.ts";
+import { printError } from "../io/process/print-error.ts";
 import { withCommand } from "./implicit-command.ts";
 import { misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";

@@ -1,10 +1,10 @@
 /** Runs one check with a progress line, and lets Ctrl-C stop it. */
 import type { Model } from "../../models/language/protocol.ts";
+import { exitWith, INTERRUPTED } from "../io/process/process-exit.ts";
+import { DUPLICATE_MS } from "../io/process/watchdog.ts";
+import { warnOfUnboundedChannel } from "../reports/check/unbounded-channel-text.ts";
+import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
-import { warnOfUnboundedChannel } from "../reports/text/unbounded-channel-text.ts";
-import { DUPLICATE_MS } from "./watchdog.ts";
-import { exitWith, INTERRUPTED } from "./process-exit.ts";
-import { progressLine, type ProgressLine } from "../reports/terminal/progress.ts";
 
 export interface Interrupt {
   readonly signal: AbortSignal;

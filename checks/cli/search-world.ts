@@ -1,13 +1,13 @@
 /** Searches a world on all cores with a progress line, and lets Ctrl-C stop it. */
 import { counted } from "../base/counted.ts";
-import { progressLine } from "../reports/terminal/progress.ts";
-import { secondsText } from "../reports/text/numbers.ts";
+import type { LoadedWorld } from "../io/loaders/load-world.ts";
+import { worldRunnerFor } from "../jobs/world-pool.ts";
+import { secondsText } from "../reports/render/numbers.ts";
+import { progressLine } from "../reports/render/progress.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
 import { simulateWith } from "../sim/search/simulate.ts";
+import type { QueueFlags } from "./options/queue-option.ts";
 import { onInterrupt } from "./search-model.ts";
-import type { LoadedWorld } from "./input/load-world.ts";
-import type { QueueFlags } from "./input/queue-option.ts";
-import { worldRunnerFor } from "./jobs/world-pool.ts";
 
 /** `jobs` is the number of processes; by default, the number of cores. */
 export const searchWorld = async (
@@ -26,7 +26,10 @@ export const searchWorld = async (
   };
   try {
     const runner = queue
-      ? (await import("./queue/runners.ts")).worldRunnerOn(queue, loaded, { ...options, signal })
+      ? (await import("../jobs/queue/runners.ts")).worldRunnerOn(queue, loaded, {
+          ...options,
+          signal,
+        })
       : worldRunnerFor(jobs, loaded);
     return await simulateWith(runner, world, { ...options, signal, onRuns });
   } finally {

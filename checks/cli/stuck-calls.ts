@@ -5,8 +5,8 @@
 import { writeSync } from "node:fs";
 import type { Command } from "commander";
 import { type StuckCall, watchCalls } from "../base/host/watchdog.ts";
-import { errorLine, printError } from "./print-error.ts";
-import { INTERRUPTED } from "./process-exit.ts";
+import { errorLine, printError } from "../io/process/print-error.ts";
+import { INTERRUPTED } from "../io/process/process-exit.ts";
 
 /** Runs the command, and returns its exit status. A call that is stopped is named in one line. */
 export const watchingCalls = async (
@@ -33,7 +33,7 @@ export const watchingCalls = async (
 
 const report = async (call: StuckCall): Promise<number> => {
   const { Stuck } = await import("../model/stuck.ts");
-  const { problemLine } = await import("../reports/text/problem-text.ts");
+  const { problemLine } = await import("../reports/check/problem-text.ts");
   printError(problemLine(new Stuck(call)));
   return call.stopped === "interrupt" ? INTERRUPTED : 3;
 };

@@ -1,6 +1,6 @@
 /** `strategos test --model`: validates what the nodes of a run print to standard error. */
 import { UsageError } from "../base/errors.ts";
-import { problemLine } from "../reports/text/problem-text.ts";
+import { problemLine } from "../reports/check/problem-text.ts";
 import type { ValidateReport } from "../results/validate-report.ts";
 import type { ValidateFlags } from "./actions/validate.ts";
 import type { RunSetting } from "./test-runs.ts";
@@ -38,8 +38,8 @@ export const validatorOf = async (
   }
   // Imported late, since a test without a model needs no engine.
   const { checkLogs } = await import("./actions/validate.ts");
-  const { loadModel } = await import("./input/load-model.ts");
-  const { loadMapping } = await import("./input/log-mapping.ts");
+  const { loadModel } = await import("../io/loaders/load-model.ts");
+  const { loadMapping } = await import("../io/logs/log-mapping.ts");
   const loaded = await loadModel(flags.model);
   const mapping = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
   const check = (paths: readonly string[], signal: AbortSignal) => {

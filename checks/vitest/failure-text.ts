@@ -3,20 +3,20 @@
  * to reproduce it.
  */
 import { match } from "ts-pattern";
-import { problemLine } from "../reports/text/problem-text.ts";
-import { boundsOf, parametersText } from "../reports/text/bounds-text.ts";
-import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
-import { statesText } from "../reports/text/numbers.ts";
-import { HEAP, limitWords } from "../reports/text/limits.ts";
-import { counted, grouped } from "../base/counted.ts";
-import { sanitizeReport } from "../reports/text/sanitize-report.ts";
-import { sanitize, wrapped } from "../reports/text/terminal.ts";
 import { commandLine } from "../base/command-line.ts";
+import { counted, grouped } from "../base/counted.ts";
 import { fileOf } from "../base/host/model-file.ts";
-import { choiceWords } from "../reports/text/command-lines.ts";
+import { boundsOf, parametersText } from "../reports/check/bounds-text.ts";
+import { caveatNotes } from "../reports/check/caveats.ts";
+import { HEAP, limitWords } from "../reports/check/limits.ts";
+import { problemLine } from "../reports/check/problem-text.ts";
+import { choiceWords } from "../reports/render/command-lines.ts";
+import { statesText } from "../reports/render/numbers.ts";
+import { sanitizeReport } from "../reports/render/sanitize-report.ts";
+import { sanitize, wrapped } from "../reports/render/terminal.ts";
+import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
 import type { CheckReport } from "../results/report.ts";
 import type { MatcherOutcome } from "./outcome.ts";
-import { caveatNotes } from "../reports/text/caveats.ts";
 
 export const failureText = (outcome: MatcherOutcome, isNot: boolean): string => {
   const { model, expectation, isSatisfied } = outcome;

@@ -1,10 +1,10 @@
 /** The matcher `toBeExplainedBy`. */
 import type { Model } from "../../models/language/protocol.ts";
-import { printError } from "../cli/print-error.ts";
-import { type LogsOptions, type LogsOrPaths, validateAny } from "../cli/actions/validate-any.ts";
-import { validateText } from "../reports/terminal/validate-text.ts";
-import { problemLine } from "../reports/text/problem-text.ts";
-import { sanitize } from "../reports/text/terminal.ts";
+import { type LogsOptions, type LogsOrPaths, validateAny } from "../io/logs/validate-any.ts";
+import { printError } from "../io/process/print-error.ts";
+import { problemLine } from "../reports/check/problem-text.ts";
+import { sanitize } from "../reports/render/terminal.ts";
+import { validateText } from "../reports/validate/validate-text.ts";
 import type { LimitOptions } from "../results/report.ts";
 import type { Matching, Result } from "./outcome.ts";
 

@@ -1,13 +1,13 @@
 /** The Vitest matchers `toHold`, `toViolate`, `toReach` and `toBeExplainedBy`. Each runs one check. */
 import { onTestFinished } from "vitest";
-import { UsageError } from "../base/errors.ts";
-import type { LogsOptions, LogsOrPaths } from "../cli/actions/validate-any.ts";
-import { isModel } from "../model/validate.ts";
 import type { Model } from "../../models/language/protocol.ts";
+import { UsageError } from "../base/errors.ts";
+import type { LogsOptions, LogsOrPaths } from "../io/logs/validate-any.ts";
+import { isModel } from "../model/validate.ts";
 import type { CheckOptions } from "../results/report.ts";
 import { isWorld } from "../sim/world/world.ts";
-import type { MatcherOutcome, Matching, Result } from "./outcome.ts";
 import { failureText } from "./failure-text.ts";
+import type { MatcherOutcome, Matching, Result } from "./outcome.ts";
 import { checkHolds, checkReaches, checkViolates } from "./run-matcher.ts";
 
 /** Options that a matcher passes on to `check`. The matcher sets `seek` itself. */

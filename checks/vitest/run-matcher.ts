@@ -1,12 +1,12 @@
 /** Runs the check behind each Vitest matcher. */
 import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
-import { assertWitness, assertNotWitness } from "../model/properties/witnesses.ts";
-import type { CheckOptions, CheckReport, PropertyReport } from "../results/report.ts";
-import { warnOfUnboundedChannel } from "../reports/text/unbounded-channel-text.ts";
 import { counted } from "../base/counted.ts";
+import { assertWitness, assertNotWitness } from "../model/properties/witnesses.ts";
+import { assumingText, warnOfAssumptions } from "../reports/check/caveats.ts";
+import { warnOfUnboundedChannel } from "../reports/check/unbounded-channel-text.ts";
+import type { CheckOptions, CheckReport, PropertyReport } from "../results/report.ts";
 import { unitOf, type MatcherOutcome } from "./outcome.ts";
-import { assumingText, warnOfAssumptions } from "../reports/text/caveats.ts";
 
 /**
  * Runs `check` and prints warnings: about unbounded channels, since the test could otherwise time

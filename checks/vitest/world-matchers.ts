@@ -3,18 +3,18 @@ import { match } from "ts-pattern";
 import { onTestFailed } from "vitest";
 import { counted, grouped } from "../base/counted.ts";
 import { UsageError } from "../base/errors.ts";
+import { assumingText, warnOfWorld } from "../reports/check/caveats.ts";
+import { secondsText } from "../reports/render/numbers.ts";
+import { sanitize } from "../reports/render/terminal.ts";
+import { replayOptions } from "../reports/simulate/replay-options.ts";
+import { inline } from "../reports/trace/literal.ts";
 import {
   circumstancesLines,
   paragraphs,
   worldProblemText,
   worldStopText,
-} from "../reports/terminal/world-text.ts";
-import { assumingText, warnOfWorld } from "../reports/text/caveats.ts";
-import { secondsText } from "../reports/text/numbers.ts";
-import { replayOptions } from "../reports/text/replay-options.ts";
-import { sanitize } from "../reports/text/terminal.ts";
-import { inline } from "../reports/trace/literal.ts";
-import { worldTraceText } from "../reports/trace/world-trace-text.ts";
+} from "../reports/world/world-text.ts";
+import { worldTraceText } from "../reports/world/world-trace-text.ts";
 import { NO_UNCAUGHT_ERROR, type WorldOptions, type WorldReport } from "../results/world-report.ts";
 import { simulate } from "../sim/search/simulate.ts";
 import type { World } from "../sim/world/world.ts";

@@ -3,7 +3,7 @@
  * links to the table and to the other cells that have details.
  */
 import { useLayoutEffect } from "preact/hooks";
-import type { CellView, Excerpts } from "../../checks/reports/page/document.ts";
+import type { CellView, Excerpts } from "../../checks/reports/render/page-document.ts";
 import { useOpeningFocus } from "../parts/focus.ts";
 import { ScenesBody } from "../scenes/scenes-page.tsx";
 import { Player } from "../trace/player.tsx";

@@ -2,7 +2,7 @@
  * The grid of verdicts, usually by nodes and traitors. Each verdict has a colour, an icon and a
  * label, so that none depends on colour alone.
  */
-import type { BoundsPage, CellView } from "../../checks/reports/page/document.ts";
+import type { BoundsPage, CellView } from "../../checks/reports/render/page-document.ts";
 import { idOf, hasDetails } from "./ids.ts";
 import { Table } from "./table.tsx";
 

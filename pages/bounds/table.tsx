@@ -1,6 +1,6 @@
 /** An HTML table of verdicts or metrics by the values of model parameters. */
 import type { ComponentChildren } from "preact";
-import type { Layout } from "../../checks/reports/grid/layout.ts";
+import type { Layout } from "../../checks/reports/bounds/layout.ts";
 
 interface Props<C> {
   readonly name: string;

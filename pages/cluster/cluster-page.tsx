@@ -6,7 +6,7 @@ import type {
   ClusterPage as Page,
   ClusterState,
   NodeState,
-} from "../../checks/reports/page/document.ts";
+} from "../../checks/reports/render/page-document.ts";
 import { Head } from "../parts/head.tsx";
 import "./cluster.css";
 

@@ -1,5 +1,5 @@
 /** Shows the table of `compare` or `split-brain`, or the finding that the URL hash selects. */
-import type { ComparisonPage as Page } from "../../checks/reports/page/document.ts";
+import type { ComparisonPage as Page } from "../../checks/reports/render/page-document.ts";
 import { Again } from "../parts/again.tsx";
 import { useReturningFocus } from "../parts/focus.ts";
 import { useHash } from "../parts/hash.ts";

@@ -1,5 +1,5 @@
 /** One finding of a row of a comparison: its run, its bounds, and links to the row's others. */
-import type { ComparedRow, Excerpts, Finding } from "../../checks/reports/page/document.ts";
+import type { ComparedRow, Excerpts, Finding } from "../../checks/reports/render/page-document.ts";
 import { useOpeningFocus } from "../parts/focus.ts";
 import { Player } from "../trace/player.tsx";
 import { Story } from "../trace/story.tsx";

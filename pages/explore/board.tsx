@@ -1,7 +1,7 @@
 /** The stage, on which nodes and messages are clicked, beside the moves as buttons. */
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { sameJson } from "../../checks/model/schema/to-json.ts";
-import type { MoveView, PositionView } from "../../checks/reports/page/explore/document.ts";
+import type { MoveView, PositionView } from "../../checks/reports/explore/document.ts";
 import { useRoom } from "../parts/room.ts";
 import type { Moment } from "../stage/moment.ts";
 import { Stage } from "../stage/stage.tsx";

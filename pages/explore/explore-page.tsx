@@ -1,7 +1,7 @@
 /** The playground: its header, the text of a tour or the choice of a model, and the play. */
 import { useEffect } from "preact/hooks";
 import { fragmentOf, isLink } from "../../checks/analyses/play/link.ts";
-import type { ExplorePage as Page } from "../../checks/reports/page/explore/document.ts";
+import type { ExplorePage as Page } from "../../checks/reports/explore/document.ts";
 import { useHash } from "../parts/hash.ts";
 import { ThemeChoice } from "../parts/theme-choice.tsx";
 import type { Checker } from "./checker.ts";

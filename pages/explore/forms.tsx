@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { joined } from "../../checks/analyses/play/moves.ts";
 import { isRecord } from "../../checks/base/records.ts";
 import { print } from "../../checks/model/schema/print.ts";
-import type { MoveView } from "../../checks/reports/page/explore/document.ts";
+import type { MoveView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
 import { Select } from "./select.tsx";
 

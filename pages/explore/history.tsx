@@ -3,7 +3,7 @@ import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
 import { commandLine } from "../../checks/base/command-line.ts";
 import { counted } from "../../checks/base/counted.ts";
 import { sanitize } from "../../checks/base/sanitize.ts";
-import type { PositionView } from "../../checks/reports/page/explore/document.ts";
+import type { PositionView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
 
 type Line = readonly string[];

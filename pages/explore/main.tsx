@@ -1,6 +1,6 @@
 /** Browser entry point of the playground. */
 import { render } from "preact";
-import type { ExplorePage as Page } from "../../checks/reports/page/explore/document.ts";
+import type { ExplorePage as Page } from "../../checks/reports/explore/document.ts";
 import { readEmbedded } from "../parts/embedded.ts";
 import { Checker } from "./checker.ts";
 import { ExplorePage } from "./explore-page.tsx";

@@ -1,6 +1,6 @@
 /** Moves as buttons, or as a form if the player has to choose more. */
 import { useState } from "preact/hooks";
-import type { MoveView } from "../../checks/reports/page/explore/document.ts";
+import type { MoveView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
 import { ChoiceForm, LieForm } from "./forms.tsx";
 

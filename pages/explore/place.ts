@@ -6,9 +6,9 @@ import {
   linkIn,
   type Link,
 } from "../../checks/analyses/play/link.ts";
-import type { ExplorePage } from "../../checks/reports/page/explore/document.ts";
-import type { Stop, Tour } from "./tours/tour.ts";
+import type { ExplorePage } from "../../checks/reports/explore/document.ts";
 import { TOURS } from "./tours/index.ts";
+import type { Stop, Tour } from "./tours/tour.ts";
 
 export interface Place {
   readonly link: Link;

@@ -1,7 +1,7 @@
 /** One play: the outlook, the timeline, the stage with its moves, and the history. */
 import { useEffect, useState } from "preact/hooks";
 import { fragmentOf } from "../../checks/analyses/play/link.ts";
-import type { ExplorePage } from "../../checks/reports/page/explore/document.ts";
+import type { ExplorePage } from "../../checks/reports/explore/document.ts";
 import { Controls } from "../parts/controls.tsx";
 import { useKeys } from "../parts/keys.ts";
 import { Board } from "./board.tsx";

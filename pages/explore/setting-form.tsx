@@ -1,12 +1,12 @@
 /** Chooses the model, its scenario, a bug, the goal and parameters. */
 import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
-import { sanitize } from "../../checks/base/sanitize.ts";
 import { groupedBy } from "../../checks/base/grouped.ts";
+import { sanitize } from "../../checks/base/sanitize.ts";
 import type {
   ExplorePage,
   ModelView,
   PositionView,
-} from "../../checks/reports/page/explore/document.ts";
+} from "../../checks/reports/explore/document.ts";
 import { Select } from "./select.tsx";
 
 interface Props {

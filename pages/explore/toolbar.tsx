@@ -1,5 +1,5 @@
 /** The faults that the scenario's budgets allow now. With one selected, a click on the stage injects it. */
-import type { MoveView } from "../../checks/reports/page/explore/document.ts";
+import type { MoveView } from "../../checks/reports/explore/document.ts";
 
 const TOOLS = {
   lie: "Lie",

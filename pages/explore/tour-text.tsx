@@ -1,6 +1,6 @@
 /** The text of a tour's stop, and the way to the next. */
 import { useEffect, useRef } from "preact/hooks";
-import type { PositionView } from "../../checks/reports/page/explore/document.ts";
+import type { PositionView } from "../../checks/reports/explore/document.ts";
 import { stopHash, type Visit } from "./place.ts";
 import { TOURS } from "./tours/index.ts";
 

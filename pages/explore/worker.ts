@@ -7,9 +7,9 @@ import {
   LINKED,
   type LinkedModule,
   type Provided,
-} from "../../checks/reports/page/explore/linked.ts";
-import { Session } from "../../checks/reports/page/explore/session.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+} from "../../checks/reports/explore/linked.ts";
+import { Session } from "../../checks/reports/explore/session.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
 
 export type Question = { readonly link: Link } & (
   | { readonly ask: "position" }

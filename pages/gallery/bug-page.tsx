@@ -1,6 +1,10 @@
 /** Shows one published bug: its report, the counterexample, and the faulty and the fixed rule. */
 import { useRef } from "preact/hooks";
-import type { Excerpts, FamousBugView, PassageView } from "../../checks/reports/page/document.ts";
+import type {
+  Excerpts,
+  FamousBugView,
+  PassageView,
+} from "../../checks/reports/render/page-document.ts";
 import { useOpeningFocus } from "../parts/focus.ts";
 import { Source } from "../parts/source.tsx";
 import { Player } from "../trace/player.tsx";

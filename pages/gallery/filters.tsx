@@ -1,5 +1,5 @@
 /** The search field and the menus that narrow the gallery. The menus offer what the bugs have. */
-import type { BugKinds, FamousBugView } from "../../checks/reports/page/document.ts";
+import type { BugKinds, FamousBugView } from "../../checks/reports/render/page-document.ts";
 
 /** An empty text matches all bugs. */
 export type Filter = Readonly<Record<keyof BugKinds | "search", string>>;

@@ -3,7 +3,7 @@
  * node in the colour of its phase, which ends in the node's final state.
  */
 import { useMemo } from "preact/hooks";
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { hueOf, MarkRow } from "../stage/card.tsx";
 import type { Cast, Moment } from "../stage/moment.ts";
 import { namesOf } from "../stage/names.ts";

@@ -1,5 +1,5 @@
 /** Shows why some calls conflict, where and when each was made, and the faults around them. */
-import type { RunPage } from "../../checks/reports/page/document.ts";
+import type { RunPage } from "../../checks/reports/render/page-document.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
 import { Anomaly } from "../transactions/anomaly.tsx";
 

@@ -1,5 +1,8 @@
 /** Shows a verdict for each history, and the calls that cannot be ordered on a time axis. */
-import type { HistoriesPage as Page, HistoryView } from "../../checks/reports/page/document.ts";
+import type {
+  HistoriesPage as Page,
+  HistoryView,
+} from "../../checks/reports/render/page-document.ts";
 import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
 import { Calls, TimeAxis } from "./time-axis.tsx";

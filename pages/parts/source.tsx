@@ -1,5 +1,5 @@
 /** A source excerpt with one highlighted line, or with the lines that a change removes or adds. */
-import type { Excerpt } from "../../checks/reports/page/document.ts";
+import type { Excerpt } from "../../checks/reports/render/page-document.ts";
 import { wordsOf } from "./words.ts";
 
 interface Props {

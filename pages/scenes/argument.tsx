@@ -3,7 +3,7 @@
  * that it mentions.
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { ArgumentStep } from "../../checks/reports/page/document.ts";
+import type { ArgumentStep } from "../../checks/reports/render/page-document.ts";
 
 interface Props {
   readonly argument: readonly ArgumentStep[];

@@ -1,5 +1,5 @@
 /** Shows all traitor behaviours as tables of the votes that loyal nodes count. */
-import type { CasesView, CaseView } from "../../checks/reports/page/document.ts";
+import type { CasesView, CaseView } from "../../checks/reports/render/page-document.ts";
 import "./cases.css";
 
 export const Cases = ({ cases }: { readonly cases: readonly CasesView[] }) => (

@@ -3,7 +3,7 @@
  * step through.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { ScenesPage } from "../../checks/reports/page/document.ts";
+import type { ScenesPage } from "../../checks/reports/render/page-document.ts";
 import { Controls } from "../parts/controls.tsx";
 import { useKeys, type Next } from "../parts/keys.ts";
 import { Argument } from "./argument.tsx";

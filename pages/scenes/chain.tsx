@@ -3,7 +3,7 @@
  * distinguish two adjacent runs.
  */
 import { Fragment } from "preact";
-import type { ReadingView, SceneView } from "../../checks/reports/page/document.ts";
+import type { ReadingView, SceneView } from "../../checks/reports/render/page-document.ts";
 import type { Decision, Highlight } from "./highlight.ts";
 
 interface Props {

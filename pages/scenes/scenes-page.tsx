@@ -2,7 +2,7 @@
  * Shows why no algorithm can reach Byzantine agreement (a proof by a chain of indistinguishable
  * runs), or why the model's does (a list of all traitor behaviours).
  */
-import type { ScenesPage as Page } from "../../checks/reports/page/document.ts";
+import type { ScenesPage as Page } from "../../checks/reports/render/page-document.ts";
 import { Cases } from "./cases.tsx";
 import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";

@@ -1,5 +1,5 @@
 /** A node on the stage: its name, what has just happened to it, and a row for each mark. */
-import { NOTHING, type Mark } from "../../checks/reports/page/stage/marks.ts";
+import { NOTHING, type Mark } from "../../checks/reports/trace/stage/marks.ts";
 import { styleOf, widthOf, type Box } from "./boxes.ts";
 import type { StageNode } from "./moment.ts";
 import { termHue, type Names } from "./names.ts";

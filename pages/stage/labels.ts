@@ -3,7 +3,7 @@
  * at the free place nearest to its wire. A label that finds none is shortened, and at last left out.
  */
 import { isRecord } from "../../checks/base/records.ts";
-import { fieldTexts, wordsOf } from "../../checks/reports/page/stage/marks.ts";
+import { fieldTexts, wordsOf } from "../../checks/reports/trace/stage/marks.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import type { Arrangement } from "./arrange.ts";
 import { distance, overlap, widthOf, type Box, type Point, type Size } from "./boxes.ts";

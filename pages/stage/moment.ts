@@ -1,6 +1,6 @@
 /** The input of the stage. It knows nothing of traces, so it can draw any state of a model. */
-import type { Description } from "../../checks/reports/page/stage/description.ts";
-import type { Mark } from "../../checks/reports/page/stage/marks.ts";
+import type { Description } from "../../checks/reports/trace/stage/description.ts";
+import type { Mark } from "../../checks/reports/trace/stage/marks.ts";
 import type { Message } from "../../checks/results/trace.ts";
 
 /** What stays the same in all moments, so that nothing jumps between them. */

@@ -1,5 +1,5 @@
 /** The sentence above the stage, with the round or the cycle that the step belongs to. */
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { IDLE } from "./step-panel.tsx";
 import { inWords } from "./values.ts";
 

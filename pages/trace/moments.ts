@@ -1,13 +1,13 @@
 /** Translates the steps of a trace to the moments that the stage draws. */
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import { sameJson } from "../../checks/model/schema/to-json.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import {
   fieldTexts,
   LOG,
   marksOf,
   NOTHING,
   type Mark,
-} from "../../checks/reports/page/stage/marks.ts";
-import { sameJson } from "../../checks/model/schema/to-json.ts";
+} from "../../checks/reports/trace/stage/marks.ts";
 import type { Json, Step } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
 import type { Flight } from "../../checks/semantics/explanation/flight.ts";

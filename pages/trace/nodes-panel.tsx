@@ -2,12 +2,12 @@
  * The state of every node, highlighting those that take part in the step, and the messages in
  * flight.
  */
-import type { Flight } from "../../checks/semantics/explanation/flight.ts";
-import type { TraceView } from "../../checks/reports/page/document.ts";
 import { isRecord } from "../../checks/base/records.ts";
-import { isWorldTrace } from "../../checks/results/world-trace.ts";
 import { print } from "../../checks/model/schema/print.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
+import { isWorldTrace } from "../../checks/results/world-trace.ts";
+import type { Flight } from "../../checks/semantics/explanation/flight.ts";
 import type { Situation } from "./situations.ts";
 import { printIn } from "./values.ts";
 

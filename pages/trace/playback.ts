@@ -1,6 +1,6 @@
 /** The current step of a trace, which advances by itself while it plays. */
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import type { Next } from "../parts/keys.ts";
 
 /** How long a step is shown, and a turn in which nothing happens, in milliseconds. */

@@ -1,6 +1,6 @@
 /** Interactive trace viewer. It plays, or the slider, the keys and clicks on rows select a step. */
 import { useMemo } from "preact/hooks";
-import type { Excerpts, TraceView } from "../../checks/reports/page/document.ts";
+import type { Excerpts, TraceView } from "../../checks/reports/render/page-document.ts";
 import { Controls, Keys } from "../parts/controls.tsx";
 import { useKeys } from "../parts/keys.ts";
 import { useRoom } from "../parts/room.ts";

@@ -5,7 +5,7 @@
 import { memo } from "preact/compat";
 import { useState } from "preact/hooks";
 import { isWitnessKind, isLiveness } from "../../checks/model/kinds.ts";
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 
 interface Props {
   readonly view: TraceView;

@@ -1,5 +1,5 @@
 /** A violated refinement: each step beside that of the specification, and the alternatives. */
-import type { RefinementView } from "../../checks/reports/page/document.ts";
+import type { RefinementView } from "../../checks/reports/render/page-document.ts";
 import "./refinement.css";
 
 interface Props {

@@ -1,10 +1,10 @@
 /** Computes the global state after every step: node states, crashed nodes, messages in flight. */
-import type { Flight } from "../../checks/semantics/explanation/flight.ts";
-import type { TraceView } from "../../checks/reports/page/document.ts";
-import { changedBy, downBy, pausedBy } from "../../checks/semantics/explanation/step-effects.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { isExcerptStep } from "../../checks/results/log-excerpt.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
+import type { Flight } from "../../checks/semantics/explanation/flight.ts";
+import { changedBy, downBy, pausedBy } from "../../checks/semantics/explanation/step-effects.ts";
 
 export interface Situation {
   readonly states: Readonly<Record<string, Json>>;

@@ -2,8 +2,8 @@
  * Describes the selected step of a trace: its state changes, and any forged Byzantine messages that
  * the node receives.
  */
-import type { StepView, TraceView } from "../../checks/reports/page/document.ts";
 import type { ComponentChildren } from "preact";
+import type { StepView, TraceView } from "../../checks/reports/render/page-document.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 
 export const IDLE = "a turn in which nothing happens";

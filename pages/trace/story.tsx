@@ -1,5 +1,5 @@
 /** The summary of a trace: its outcome, the reason, and details on demand. */
-import type { TraceView } from "../../checks/reports/page/document.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { TimeAxis } from "../histories/time-axis.tsx";
 import { inWords, printIn } from "./values.ts";
 

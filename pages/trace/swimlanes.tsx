@@ -1,13 +1,13 @@
 /**
  * The scrollable space-time diagram, with a sentence for each step and a cursor on the current one.
  */
-import { useLayoutEffect, useRef } from "preact/hooks";
 import { memo } from "preact/compat";
-import type { StepView, TraceView } from "../../checks/reports/page/document.ts";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import type { StepView, TraceView } from "../../checks/reports/render/page-document.ts";
 import { ArrowLabel, ArrowMark } from "./diagram/arrow-mark.tsx";
 import { DiagramPicture } from "./diagram/diagram.tsx";
-import { xOf, type Row } from "./diagram/places.ts";
 import type { Diagram } from "./diagram/geometry.ts";
+import { xOf, type Row } from "./diagram/places.ts";
 
 interface Props {
   readonly view: TraceView;

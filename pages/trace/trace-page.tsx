@@ -1,6 +1,6 @@
 /** The page of one or more traces: counterexamples, witnesses or samples. */
 import { useState } from "preact/hooks";
-import type { TracePage as Page } from "../../checks/reports/page/document.ts";
+import type { TracePage as Page } from "../../checks/reports/render/page-document.ts";
 import { Head } from "../parts/head.tsx";
 import { Player } from "./player.tsx";
 import { Story } from "./story.tsx";

@@ -2,7 +2,7 @@
 import type {
   TransactionsPage as Page,
   TransactionsView,
-} from "../../checks/reports/page/document.ts";
+} from "../../checks/reports/render/page-document.ts";
 import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
 import { Anomaly } from "./anomaly.tsx";

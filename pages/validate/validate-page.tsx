@@ -1,5 +1,5 @@
 /** Shows the verdict on logs: why a line fails, the steps that matter, and what was checked. */
-import type { ValidatePage as Page } from "../../checks/reports/page/document.ts";
+import type { ValidatePage as Page } from "../../checks/reports/render/page-document.ts";
 import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
 import { Rows } from "../parts/rows.tsx";

@@ -1,15 +1,15 @@
 /** Renders a model's seeded bugs, each with the property that it violates and a counterexample. */
-import type { Bug, Model } from "../../models/language/protocol.ts";
-import type { CheckReport } from "../../checks/results/report.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
-import { excerptsOf } from "../../checks/reports/page/excerpts.ts";
 import { listed } from "../../checks/base/listed.ts";
-import { block, escaped, named, prose } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { block, escaped, named, prose } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { excerptsOf } from "../../checks/reports/trace/excerpts.ts";
+import { commentAbove } from "../../checks/reports/trace/source-comments.ts";
+import type { CheckReport } from "../../checks/results/report.ts";
+import type { Bug, Model } from "../../models/language/protocol.ts";
 import { amountText, counterexampleText, lengthText } from "./counterexample.ts";
 import { linked, propertyLink } from "./links.ts";
 import type { Protocol } from "./protocol.ts";
-import { commentAbove } from "../../checks/reports/text/source-comments.ts";
 
 /** Returns the "Bugs" section as Markdown paragraphs. */
 export const bugsText = (protocol: Protocol): readonly string[] =>

@@ -1,10 +1,10 @@
 /** Renders a counterexample for a protocol page, with the commands that reproduce it. */
-import type { CheckReport, Counterexample } from "../../checks/results/report.ts";
-import { liesText } from "../../checks/reports/text/numbers.ts";
 import { counted } from "../../checks/base/counted.ts";
-import { block, folded, named } from "../../checks/reports/text/markdown.ts";
-import { storyOf } from "../../checks/reports/trace/story.ts";
+import { block, folded, named } from "../../checks/reports/render/markdown.ts";
+import { liesText } from "../../checks/reports/render/numbers.ts";
 import type { TraceCaptions } from "../../checks/reports/trace/counterexample-text.ts";
+import { storyOf } from "../../checks/reports/trace/story.ts";
+import type { CheckReport, Counterexample } from "../../checks/results/report.ts";
 import { withoutLines } from "../without-lines.ts";
 import type { Protocol } from "./protocol.ts";
 

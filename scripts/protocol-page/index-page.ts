@@ -1,12 +1,12 @@
 /** Renders the index of all protocol pages. */
 import { pluralOf } from "../../checks/base/counted.ts";
+import { escaped, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { firstSentenceOf, headerCommentOf } from "../../checks/reports/trace/source-comments.ts";
 import type { Verdict } from "../../checks/results/report.ts";
-import { escaped, prose, tableOf } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
 import { countOf } from "./nodes.ts";
 import { GENERATED } from "./page.ts";
 import type { Protocol } from "./protocol.ts";
-import { firstSentenceOf, headerCommentOf } from "../../checks/reports/text/source-comments.ts";
 
 interface Group {
   /** The title of this group of protocols, and of its section. */

@@ -1,10 +1,10 @@
 /** Links from a page in `docs/protocols` to the source files of its model. */
 import { posix } from "node:path";
-import type { Model } from "../../models/language/protocol.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
 import { locateProperty } from "../../checks/base/host/property.ts";
-import { escaped, named } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { escaped, named } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import type { Model } from "../../models/language/protocol.ts";
 import { fileOf } from "../without-lines.ts";
 
 const ROOT = "../../";

@@ -1,11 +1,11 @@
 /**
  * Renders the roles of a protocol: number of nodes, fields of the state, and events they handle.
  */
-import type { Model } from "../../models/language/protocol.ts";
 import { shapeOf, shapeOfFields } from "../../checks/model/schema/read.ts";
 import type { Shape } from "../../checks/model/schema/shape.ts";
-import { code, escaped, named, tableOf } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { code, escaped, named, tableOf } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import type { Model } from "../../models/language/protocol.ts";
 import { parametersOfScenarios, symbolic } from "./protocol.ts";
 import { wordsOf, type Names } from "./shape-words.ts";
 

@@ -1,7 +1,8 @@
 /**
  * Renders the Markdown documentation page of one protocol, with commands to reproduce its results.
  */
-import { block, prose } from "../../checks/reports/text/markdown.ts";
+import { block, prose } from "../../checks/reports/render/markdown.ts";
+import { headerCommentOf } from "../../checks/reports/trace/source-comments.ts";
 import { bugsText } from "./bugs.ts";
 import { fileLink } from "./links.ts";
 import { nodesText } from "./nodes.ts";
@@ -10,7 +11,6 @@ import { propertiesText } from "./properties.ts";
 import type { Protocol } from "./protocol.ts";
 import { rulesText } from "./rules.ts";
 import { scenariosText } from "./scenarios.ts";
-import { headerCommentOf } from "../../checks/reports/text/source-comments.ts";
 import { successText } from "./success.ts";
 import { traitorsText } from "./traitors.ts";
 import { witnessesText } from "./witnesses.ts";

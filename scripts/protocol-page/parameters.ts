@@ -1,12 +1,12 @@
 /** Renders the parameters of a protocol, and the command that checks which values are safe. */
-import type { Model } from "../../models/language/protocol.ts";
-import { rangesOf, withDefaults } from "../../checks/model/parameters.ts";
 import { suggestedAxes } from "../../checks/analyses/bounds/suggested-axes.ts";
-import { block, escaped, named, prose, tableOf } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { rangesOf, withDefaults } from "../../checks/model/parameters.ts";
 import { print } from "../../checks/model/schema/print.ts";
+import { block, escaped, named, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { commentOfParameter } from "../../checks/reports/trace/source-comments.ts";
+import type { Model } from "../../models/language/protocol.ts";
 import type { Protocol } from "./protocol.ts";
-import { commentOfParameter } from "../../checks/reports/text/source-comments.ts";
 
 /** Returns the "Parameters" section as Markdown paragraphs; empty if the model has none. */
 export const parametersText = (protocol: Protocol): readonly string[] => {

@@ -1,12 +1,12 @@
 /** Renders the properties of a protocol, with their status in each scenario. */
-import type { Property } from "../../models/language/protocol.ts";
 import { groupedBy } from "../../checks/base/grouped.ts";
+import { named, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import { commentAbove } from "../../checks/reports/trace/source-comments.ts";
 import type { PropertyReport } from "../../checks/results/report.ts";
-import { named, prose, tableOf } from "../../checks/reports/text/markdown.ts";
+import type { Property } from "../../models/language/protocol.ts";
 import { propertyLink } from "./links.ts";
-import { nightlyCaveat, inScenarios } from "./rules.ts";
-import { commentAbove } from "../../checks/reports/text/source-comments.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
+import { nightlyCaveat, inScenarios } from "./rules.ts";
 
 /** Returns the "Properties" section as Markdown paragraphs. */
 export const propertiesText = (protocol: Protocol): readonly string[] => {

@@ -1,9 +1,9 @@
 /** Data from which the page of one protocol is rendered. */
-import type { Model } from "../../models/language/protocol.ts";
 import { parametersOf, rangesOf } from "../../checks/model/parameters.ts";
+import type { Grid } from "../../checks/reports/bounds/grid.ts";
 import type { CheckReport, Counterexample } from "../../checks/results/report.ts";
 import type { ScenesReport } from "../../checks/results/scenes-report.ts";
-import type { Grid } from "../../checks/reports/grid/grid.ts";
+import type { Model } from "../../models/language/protocol.ts";
 
 export interface Protocol {
   readonly model: Model;

@@ -1,10 +1,10 @@
 /** Renders every rule with its section of the paper, its file, and the scenarios that fire it. */
-import type { Model } from "../../models/language/protocol.ts";
+import { listed } from "../../checks/base/listed.ts";
 import { isPreceding } from "../../checks/model/before-message.ts";
 import { noticeTags } from "../../checks/model/connections.ts";
-import { listed } from "../../checks/base/listed.ts";
-import { escaped, named, tableOf } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { escaped, named, tableOf } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import type { Model } from "../../models/language/protocol.ts";
 import { definitionLink } from "./links.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
 

@@ -1,17 +1,24 @@
 /** Renders the scenarios of a protocol: bounds, verdicts, state counts and counterexamples. */
-import type { Scenario } from "../../models/language/protocol.ts";
+import { grouped } from "../../checks/base/counted.ts";
 import { parametersOf } from "../../checks/model/parameters.ts";
-import type { CheckReport } from "../../checks/results/report.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { toJsonRecord } from "../../checks/model/schema/to-json.ts";
-import { boundsOf } from "../../checks/reports/text/bounds-text.ts";
-import { grouped } from "../../checks/base/counted.ts";
-import { block, code, escaped, named, prose, tableOf } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { boundsOf } from "../../checks/reports/check/bounds-text.ts";
+import { assumingText } from "../../checks/reports/check/caveats.ts";
+import {
+  block,
+  code,
+  escaped,
+  named,
+  prose,
+  tableOf,
+} from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { commentAbove } from "../../checks/reports/trace/source-comments.ts";
+import type { CheckReport } from "../../checks/results/report.ts";
+import type { Scenario } from "../../models/language/protocol.ts";
 import { amountText, counterexampleText, violationText } from "./counterexample.ts";
 import { hasNightlyScenario, type Protocol } from "./protocol.ts";
-import { commentAbove } from "../../checks/reports/text/source-comments.ts";
-import { assumingText } from "../../checks/reports/text/caveats.ts";
 
 /** Returns the "Scenarios" section as Markdown paragraphs. */
 export const scenariosText = (protocol: Protocol): readonly string[] => {

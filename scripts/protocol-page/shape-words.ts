@@ -1,11 +1,11 @@
 /** Describes the values that a schema allows, as Markdown. */
 import { match } from "ts-pattern";
-import { ANY } from "../../checks/model/schema/bounds.ts";
-import type { Field, Literal, Shape } from "../../checks/model/schema/shape.ts";
-import { print } from "../../checks/model/schema/print.ts";
 import { listed } from "../../checks/base/listed.ts";
-import { escaped, named } from "../../checks/reports/text/markdown.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { ANY } from "../../checks/model/schema/bounds.ts";
+import { print } from "../../checks/model/schema/print.ts";
+import type { Field, Literal, Shape } from "../../checks/model/schema/shape.ts";
+import { escaped, named } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
 
 /** Maps the placeholder numbers that stand for parameters in a schema back to their names. */
 export type Names = ReadonlyMap<number, string>;

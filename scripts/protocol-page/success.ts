@@ -1,9 +1,9 @@
 /**
  * Draws a successful run of a protocol as a sequence diagram: message names only, no node state.
  */
-import type { Counterexample, Json, Step } from "../../checks/results/report.ts";
-import { block, named } from "../../checks/reports/text/markdown.ts";
+import { block, named } from "../../checks/reports/render/markdown.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
+import type { Counterexample, Json, Step } from "../../checks/results/report.ts";
 import { propertyLink } from "./links.ts";
 import type { Protocol } from "./protocol.ts";
 

@@ -2,13 +2,13 @@
  * Renders a protocol's table of verdicts by parameter: usually how many traitors a number of nodes
  * tolerates, and why no other decision rule tolerates more.
  */
-import { gridBody } from "../../checks/reports/grid/grid-markdown.ts";
 import { capitalised, listed } from "../../checks/base/listed.ts";
-import { block, escaped, folded } from "../../checks/reports/text/markdown.ts";
-import { scenesResultText } from "../../checks/reports/scenes/scenes-text.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
-import type { Protocol } from "./protocol.ts";
 import { print } from "../../checks/model/schema/print.ts";
+import { gridBody } from "../../checks/reports/bounds/grid-markdown.ts";
+import { block, escaped, folded } from "../../checks/reports/render/markdown.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { scenesResultText } from "../../checks/reports/scenes/scenes-text.ts";
+import type { Protocol } from "./protocol.ts";
 
 /**
  * Returns the table of verdicts by parameter and the impossibility proof, as Markdown paragraphs.

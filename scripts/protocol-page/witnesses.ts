@@ -2,7 +2,7 @@
  * Renders example traces of leader changes, which the comparison table in the protocol index links
  * to.
  */
-import { block, folded, named } from "../../checks/reports/text/markdown.ts";
+import { block, folded, named } from "../../checks/reports/render/markdown.ts";
 import { amountText, traceBlock } from "./counterexample.ts";
 import { propertyLink } from "./links.ts";
 import type { Protocol } from "./protocol.ts";

@@ -4,12 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
-import { checkSplitBrain } from "../../checks/analyses/compare/split-brain.ts";
 import { comparedProtocol } from "../../checks/analyses/compare/compare.ts";
 import type { Checked, RunCheck } from "../../checks/analyses/compare/run-check.ts";
+import { checkSplitBrain } from "../../checks/analyses/compare/split-brain.ts";
 import { check } from "../../checks/index.ts";
-import { pageOfComparison, pageOfSplitBrain } from "../../checks/reports/page/comparison-page.ts";
-import { htmlOf } from "../../checks/reports/page/html.ts";
+import {
+  pageOfComparison,
+  pageOfSplitBrain,
+} from "../../checks/reports/compare/comparison-page.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { agreements } from "../../models/compare.ts";
 import leLann from "../../models/elections/le-lann.ts";

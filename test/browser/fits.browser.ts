@@ -1,8 +1,8 @@
 /** The HTML pages of parameter sweeps and impossibility proofs fit on screens and on paper. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { htmlOf } from "../../checks/reports/page/html.ts";
-import { pageOfGrid } from "../../checks/reports/page/bounds-page.ts";
+import { pageOfGrid } from "../../checks/reports/bounds/bounds-page.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
 import { violated, cell, failureOf, gridOf, nothing } from "../pages/grids.ts";
 import { A4, PHONE, usePages } from "./browser.ts";
 import { expectToFit, widthOf } from "./fitting.ts";

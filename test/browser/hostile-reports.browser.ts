@@ -4,10 +4,10 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { scenes } from "../../checks/index.ts";
-import { pageOfGrid } from "../../checks/reports/page/bounds-page.ts";
-import { htmlOf } from "../../checks/reports/page/html.ts";
-import { pageOfScenes } from "../../checks/reports/page/scenes-page.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { pageOfGrid } from "../../checks/reports/bounds/bounds-page.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { pageOfScenes } from "../../checks/reports/scenes/scenes-page.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { violated, cell, failureOf, gridOf } from "../pages/grids.ts";
 import { DESKTOP, PHONE, usePages } from "./browser.ts";

@@ -1,10 +1,10 @@
 /** The HTML report of `test`: conflict, message diagram, latency plot and logs. */
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
+import { pageOfRun } from "../../checks/reports/harness/run-page.ts";
 import type { AnyRun } from "../../checks/reports/harness/run-summary.ts";
-import { htmlOf } from "../../checks/reports/page/html.ts";
-import { pageOfRun } from "../../checks/reports/page/run-page.ts";
-import { sanitize } from "../../checks/reports/text/terminal.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
+import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { CYCLE, hostileRun, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { violationsIn } from "./axe.ts";
 import { DESKTOP, PHONE, usePages } from "./browser.ts";

@@ -1,6 +1,6 @@
 /** The page of a world's counterexample. */
 import { describe, expect, it } from "vitest";
-import { worldFiles } from "../../checks/reports/trace/world-files.ts";
+import { worldFiles } from "../../checks/reports/world/world-files.ts";
 import { simulate, type World } from "../../checks/sim.ts";
 import { echoing, shop } from "../support/example-worlds.ts";
 import { usePages } from "./browser.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { comparisonText } from "../../checks/reports/terminal/compare-text.ts";
-import { plain } from "../../checks/reports/text/terminal.ts";
+import { comparisonText } from "../../checks/reports/compare/compare-text.ts";
+import { plain } from "../../checks/reports/render/terminal.ts";
 import { agreements } from "../../models/compare.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 

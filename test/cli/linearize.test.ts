@@ -1,16 +1,16 @@
 /** Tests `strategos linearize` end to end, on history files. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
 import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
 import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
-import type { HistoriesPage } from "../../checks/reports/page/document.ts";
+import type { HistoriesPage } from "../../checks/reports/render/page-document.ts";
 import { Project } from "../docs/project.ts";
 import { jsonLinesOf, simulated } from "../histories/linearizability/simulated.ts";
 import { pageIn } from "../pages/page-in.ts";
+import { IS_QUICK } from "../support/tiers.ts";
 import { call, folderOfHistories, reads, writes } from "./histories.ts";
 import { strategos, write } from "./strategos.ts";
-import { IS_QUICK } from "../support/tiers.ts";
 
 const { folder, run } = folderOfHistories();
 

@@ -1,13 +1,21 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, copyFileSync, mkdirSync, renameSync } from "node:fs";
-import { closeSync, openSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  copyFileSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { FollowedLogs } from "../../checks/cli/input/followed-logs.ts";
-import { GrowingLog } from "../../checks/cli/input/growing-log.ts";
-import { logFilesOf } from "../../checks/cli/input/log-files.ts";
-import { logSourceOf } from "../../checks/cli/input/log-source.ts";
+import { FollowedLogs } from "../../checks/io/logs/followed-logs.ts";
+import { GrowingLog } from "../../checks/io/logs/growing-log.ts";
+import { logFilesOf } from "../../checks/io/logs/log-files.ts";
+import { logSourceOf } from "../../checks/io/logs/log-source.ts";
 import type { LogSource } from "../../checks/results/log.ts";
 import { temporaryFolder } from "./strategos.ts";
 

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
-import { destinationIn } from "../../checks/cli/output/destination.ts";
 import { UsageError } from "../../checks/index.ts";
+import { destinationIn } from "../../checks/io/files/destination.ts";
 import { root, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const twoPhase = "test/reference/two-phase.ts";

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ComparisonPage } from "../../checks/reports/page/document.ts";
+import type { ComparisonPage } from "../../checks/reports/render/page-document.ts";
 import { pageIn } from "../pages/page-in.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 

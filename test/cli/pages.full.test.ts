@@ -13,10 +13,10 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, it } from "vitest";
-import type { BoundsPage } from "../../checks/reports/page/document.ts";
+import type { BoundsPage } from "../../checks/reports/render/page-document.ts";
+import { pageIn } from "../pages/page-in.ts";
 import { sized } from "../support/tiers.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
-import { pageIn } from "../pages/page-in.ts";
 
 const folder = temporaryFolder();
 const generals = "models/traitors/oral-messages.ts";

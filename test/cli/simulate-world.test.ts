@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { withFaults } from "../../checks/cli/input/fault-flags.ts";
+import { withFaults } from "../../checks/cli/options/fault-flags.ts";
 import { root, strategosHere, write } from "./strategos.ts";
 import { counterFolder, lastCommandIn } from "./worlds.ts";
 

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { idleFlags, programOptions } from "../../checks/cli/input/program-options.ts";
+import { idleFlags, programOptions } from "../../checks/cli/options/program-options.ts";
 import { strategosHere, temporaryFolder } from "./strategos.ts";
 
 describe("test", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fits, modelsMeant, TOPICS } from "../../checks/cli/input/topics.ts";
+import { fits, modelsMeant, TOPICS } from "../../checks/io/loaders/topics.ts";
 import { catalogue, groups } from "../../models/index.ts";
 import { IS_QUICK } from "../support/tiers.ts";
 import { strategosHere } from "./strategos.ts";

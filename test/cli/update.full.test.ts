@@ -2,11 +2,11 @@
 import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { placeOf, writtenAs } from "../../checks/cli/pins/pins.ts";
-import { type ChangedCount } from "../../checks/results/check-all-report.ts";
-import { tokensOf } from "../../checks/cli/pins/tokens.ts";
-import { sourceOf } from "../../checks/cli/pins/update.ts";
 import { UsageError } from "../../checks/index.ts";
+import { placeOf, writtenAs } from "../../checks/io/pins/pins.ts";
+import { tokensOf } from "../../checks/io/pins/tokens.ts";
+import { sourceOf } from "../../checks/io/pins/update.ts";
+import { type ChangedCount } from "../../checks/results/check-all-report.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 

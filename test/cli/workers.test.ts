@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withThreads } from "../../checks/cli/input/workers.ts";
+import { withThreads } from "../../checks/jobs/workers.ts";
 import { runNode } from "../support/processes.ts";
 import { root } from "./strategos.ts";
 
@@ -29,8 +29,8 @@ const inContainer = (quota: string | null): string => `
   os.availableParallelism = () => 8;
   syncBuiltinESMExports();
   process.argv[1] = "checks/cli/main.ts";
-  const { jobsOf } = await import("./checks/cli/jobs/start-worker.ts");
-  const { withThreads } = await import("./checks/cli/input/workers.ts");
+  const { jobsOf } = await import("./checks/jobs/start-worker.ts");
+  const { withThreads } = await import("./checks/jobs/workers.ts");
   console.log(JSON.stringify({ jobs: jobsOf(undefined), threads: withThreads({}).workers, reads }));`;
 
 it.each([

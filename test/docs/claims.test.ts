@@ -5,8 +5,8 @@
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import { expectationOf } from "../../checks/analyses/suite/expectation.ts";
-import { modelsMeant } from "../../checks/cli/input/topics.ts";
 import { programOf } from "../../checks/cli/program.ts";
+import { modelsMeant } from "../../checks/io/loaders/topics.ts";
 import { catalogue } from "../../models/index.ts";
 import { isNightly } from "../support/tiers.ts";
 import { pageAt } from "./page.ts";

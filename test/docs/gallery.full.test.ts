@@ -1,10 +1,10 @@
 /** Tests that the gallery page is up to date with the models and the checker. */
 import { describe, expect, it } from "vitest";
 import { shownFiles } from "../../checks/base/host/paths.ts";
-import { htmlOf } from "../../checks/reports/page/html.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
 import { GALLERY, galleryPage } from "../../scripts/gallery-page.ts";
-import { cachedCheck } from "../support/cached-check.ts";
 import { documentIn, pageIn } from "../pages/page-in.ts";
+import { cachedCheck } from "../support/cached-check.ts";
 
 /** Forgets the files that a check has shown, as if another process had always cached its report. */
 const checkedElsewhere: typeof cachedCheck = (model, options) =>

@@ -3,12 +3,12 @@
  */
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../checks/index.ts";
+import { assumingText, caveatNotes } from "../../checks/reports/check/caveats.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
-import { assumingText, caveatNotes } from "../../checks/reports/text/caveats.ts";
+import { always } from "../../models/language/protocol.ts";
 import { checked, varied } from "./outcome.ts";
 import { modelOf, type Spec } from "./table-models.ts";
 import { voteModelOf, type VoteSpec } from "./vote-models.ts";
-import { always } from "../../models/language/protocol.ts";
 
 type PropertySpec = Spec["properties"][number];
 

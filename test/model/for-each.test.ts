@@ -3,9 +3,9 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { differencesOf, expectationOf } from "../../checks/analyses/suite/expectation.ts";
 import { check, follow, replay, simulate, type CheckReport } from "../../checks/index.ts";
-import { entryOf } from "../../checks/cli/input/model-entry.ts";
+import { entryOf } from "../../checks/io/loaders/model-entry.ts";
 import { assertWitness } from "../../checks/model/properties/witnesses.ts";
-import { modelText } from "../../checks/reports/terminal/list-text.ts";
+import { modelText } from "../../checks/reports/catalogue/list-text.ts";
 import {
   always,
   become,

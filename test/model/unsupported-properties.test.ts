@@ -1,8 +1,8 @@
 /** Unsupported properties do not prevent a model's other properties from being checked. */
 import { describe, expect, it } from "vitest";
 import { bounds, check, replay } from "../../checks/index.ts";
-import { gridOf } from "../../checks/reports/grid/grid.ts";
-import { gridText } from "../../checks/reports/grid/grid-text.ts";
+import { gridText } from "../../checks/reports/bounds/grid-text.ts";
+import { gridOf } from "../../checks/reports/bounds/grid.ts";
 import {
   always,
   alwaysStep,

@@ -67,7 +67,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "excerpt-includes-an-outer-bracket",
     class: "distinct cases merged",
-    file: "checks/reports/page/excerpts.ts",
+    file: "checks/reports/trace/excerpts.ts",
     find: "if (indentOf(next) < depth || !CLOSES.test(next)) break;",
     replace: "if (!CLOSES.test(next)) break;",
     tests: EXCERPTS,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { scenes } from "../../checks/index.ts";
-import { pageOfGrid } from "../../checks/reports/page/bounds-page.ts";
-import type { BoundsPage, CellView } from "../../checks/reports/page/document.ts";
-import { htmlOf } from "../../checks/reports/page/html.ts";
-import { pageOfScenes } from "../../checks/reports/page/scenes-page.ts";
+import { pageOfGrid } from "../../checks/reports/bounds/bounds-page.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
+import type { BoundsPage, CellView } from "../../checks/reports/render/page-document.ts";
+import { pageOfScenes } from "../../checks/reports/scenes/scenes-page.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { GRID, idOf, hasDetails } from "../../pages/bounds/ids.ts";
 import { violated, cell, failureOf, gridOf, nothing } from "./grids.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { excerptFrom } from "../../checks/reports/page/excerpts.ts";
+import { excerptFrom } from "../../checks/reports/trace/excerpts.ts";
 
 const lines = (...texts: readonly string[]): readonly string[] => texts;
 

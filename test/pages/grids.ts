@@ -1,9 +1,9 @@
 /** Handwritten results of parameter sweeps, for tests that need no model checking. */
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
+import type { Failure } from "../../checks/reports/bounds/bounds-page.ts";
+import type { Grid } from "../../checks/reports/bounds/grid.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";
-import type { Grid } from "../../checks/reports/grid/grid.ts";
-import type { Failure } from "../../checks/reports/page/bounds-page.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 
 export const cell = (nodes: number, traitors: number, part: Partial<Cell> = {}): Cell => ({

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { scenes, type ScenesReport } from "../../checks/index.ts";
-import type { ScenesPage } from "../../checks/reports/page/document.ts";
-import { htmlOf } from "../../checks/reports/page/html.ts";
-import { pageOfScenes } from "../../checks/reports/page/scenes-page.ts";
+import { htmlOf } from "../../checks/reports/render/html.ts";
+import type { ScenesPage } from "../../checks/reports/render/page-document.ts";
+import { pageOfScenes } from "../../checks/reports/scenes/scenes-page.ts";
 import { scenesText } from "../../checks/reports/scenes/scenes-text.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { highlightAfter } from "../../pages/scenes/highlight.ts";
 import signals from "../analyses/scenes/signals.ts";
-import { documentIn } from "./page-in.ts";
 import { IS_QUICK } from "../support/tiers.ts";
+import { documentIn } from "./page-in.ts";
 
 const COMMAND = "npx strategos scenes oral-messages";
 /** Searches for an impossibility proof, and zeroes the run time, which is not deterministic. */

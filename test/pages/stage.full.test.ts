@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { modelDigest } from "../../checks/analyses/check/identity.ts";
 import { validateParts } from "../../checks/model/parts.ts";
-import type { TraceView } from "../../checks/reports/page/document.ts";
-import { marksOf } from "../../checks/reports/page/stage/marks.ts";
+import type { TraceView } from "../../checks/reports/render/page-document.ts";
+import { marksOf } from "../../checks/reports/trace/stage/marks.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { arrange } from "../../pages/stage/arrange.ts";

@@ -1,9 +1,9 @@
 /** Builds pages from synthetic traces: very long ones, and ones with HTML injection in names. */
 import { check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
+import type { TracePage } from "../../checks/reports/render/page-document.ts";
+import { pageOfCheck } from "../../checks/reports/trace/trace-page.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
-import type { TracePage } from "../../checks/reports/page/document.ts";
-import { pageOfCheck } from "../../checks/reports/page/trace-page.ts";
 import type { Counterexample, Json, Step } from "../../checks/results/trace.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { step, trace, why } from "../reports/steps.ts";

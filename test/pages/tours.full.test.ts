@@ -1,6 +1,6 @@
 /** Plays every stop of every tour as the page does, and checks what its text claims. */
 import { describe, expect, it } from "vitest";
-import { Session } from "../../checks/reports/page/explore/session.ts";
+import { Session } from "../../checks/reports/explore/session.ts";
 import { finalStates } from "../../checks/semantics/explanation/step-effects.ts";
 import { catalogue } from "../../models/index.ts";
 import { TOURS } from "../../pages/explore/tours/index.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { boundsOf } from "../../checks/reports/text/bounds-text.ts";
+import { boundsOf } from "../../checks/reports/check/bounds-text.ts";
 import { catalogue } from "../../models/index.ts";
 
 const boundsIn = (model: string, scenario: string): readonly string[] =>

@@ -1,6 +1,6 @@
 /** Renders the terminal output of `check` for an in-memory model. */
 import { check, type CheckOptions } from "../../checks/index.ts";
-import { checkText } from "../../checks/reports/terminal/check-text.ts";
+import { checkText } from "../../checks/reports/check/check-text.ts";
 import type { Model } from "../../models/language/protocol.ts";
 
 /** Returns the report on one line, with whitespace collapsed and swimlanes removed. */

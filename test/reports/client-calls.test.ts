@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate, type Counterexample } from "../../checks/index.ts";
 import { Counterexample as TraceSchema } from "../../checks/reports/documents/trace-document.ts";
+import { breakable, plain } from "../../checks/reports/render/terminal.ts";
 import { traceText } from "../../checks/reports/trace/counterexample-text.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
-import { breakable, plain } from "../../checks/reports/text/terminal.ts";
 import {
   always,
   become,

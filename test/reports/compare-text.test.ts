@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
 import { check } from "../../checks/analyses/check/check.ts";
-import { evidenceOf } from "../../checks/reports/terminal/compare-text.ts";
+import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
+import { evidenceOf } from "../../checks/reports/compare/compare-text.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 
 it.each([

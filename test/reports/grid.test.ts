@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { gridMarkdown } from "../../checks/reports/bounds/grid-markdown.ts";
+import { gridText } from "../../checks/reports/bounds/grid-text.ts";
+import type { Grid } from "../../checks/reports/bounds/grid.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";
-import type { Grid } from "../../checks/reports/grid/grid.ts";
-import { gridMarkdown } from "../../checks/reports/grid/grid-markdown.ts";
-import { gridText } from "../../checks/reports/grid/grid-text.ts";
 
 const cell = (nodes: number, traitors: number, part: Partial<Cell> = {}): Cell => ({
   nodes,

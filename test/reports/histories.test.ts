@@ -4,13 +4,13 @@ import { describe, expect, it } from "vitest";
 import { defaultGuarantee } from "../../checks/histories/invariants/check-invariants.ts";
 import type { ObjectKind } from "../../checks/histories/linearizability/history.ts";
 import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
+import { pageOfHistories } from "../../checks/reports/histories/histories-page.ts";
 import { historiesText } from "../../checks/reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../checks/reports/histories/history-report.ts";
 import { valueText } from "../../checks/reports/histories/shortened.ts";
 import { historiesTestText } from "../../checks/reports/histories/test-file.ts";
 import { timeAxisOf } from "../../checks/reports/histories/time-axis.ts";
-import { pageOfHistories } from "../../checks/reports/page/histories-page.ts";
-import { jsonText, plain } from "../../checks/reports/text/terminal.ts";
+import { jsonText, plain } from "../../checks/reports/render/terminal.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import {
   checkAll,

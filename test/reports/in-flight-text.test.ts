@@ -1,9 +1,9 @@
 /** Messages in flight, as shown at the start and at the end of a trace. */
 import { describe, expect, it } from "vitest";
-import type { Message } from "../../checks/results/report.ts";
+import { breakable } from "../../checks/reports/render/terminal.ts";
 import { inFlightTexts } from "../../checks/reports/trace/in-flight-text.ts";
 import { storyOf } from "../../checks/reports/trace/story.ts";
-import { breakable } from "../../checks/reports/text/terminal.ts";
+import type { Message } from "../../checks/results/report.ts";
 import { trace } from "./steps.ts";
 
 const nodes = Array.from({ length: 8 }, (_, at) => `node${at + 1}`);

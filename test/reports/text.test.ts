@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { syntaxErrorPosition, lineOfValue } from "../../checks/cli/input/json-positions.ts";
 import { commandLine } from "../../checks/base/command-line.ts";
-import { pathLines } from "../../checks/reports/text/command-lines.ts";
-import { progressLine, progressText } from "../../checks/reports/terminal/progress.ts";
-import { secondsText } from "../../checks/reports/text/numbers.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
-import { aligned, sanitizeDeep, jsonText, wrapped } from "../../checks/reports/text/terminal.ts";
+import { syntaxErrorPosition, lineOfValue } from "../../checks/io/files/json-positions.ts";
+import { pathLines } from "../../checks/reports/render/command-lines.ts";
+import { secondsText } from "../../checks/reports/render/numbers.ts";
+import { progressLine, progressText } from "../../checks/reports/render/progress.ts";
+import { aligned, sanitizeDeep, jsonText, wrapped } from "../../checks/reports/render/terminal.ts";
 import commit from "../../models/commit/presumed-abort.ts";
 
 describe("text for terminals", () => {

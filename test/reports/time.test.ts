@@ -1,14 +1,14 @@
 /** Time and broken connections in traces, in every form in which a run is shown or stored. */
 import { describe, expect, it } from "vitest";
-import { entryOf } from "../../checks/cli/input/model-entry.ts";
 import { check, replay, type Trace } from "../../checks/index.ts";
+import { entryOf } from "../../checks/io/loaders/model-entry.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { traceView } from "../../checks/reports/page/trace-view.ts";
-import { boundsOf } from "../../checks/reports/text/bounds-text.ts";
-import { unboundedChannelText } from "../../checks/reports/text/unbounded-channel-text.ts";
+import { boundsOf } from "../../checks/reports/check/bounds-text.ts";
+import { unboundedChannelText } from "../../checks/reports/check/unbounded-channel-text.ts";
 import { dotText } from "../../checks/reports/trace/dot.ts";
 import { itfText } from "../../checks/reports/trace/itf/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
+import { traceView } from "../../checks/reports/trace/trace-view.ts";
 import { recordedOf, type RecordedStep } from "../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import {

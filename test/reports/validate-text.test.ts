@@ -1,8 +1,8 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { ValidateDocument } from "../../checks/reports/documents/validate-document.ts";
-import { validateText } from "../../checks/reports/terminal/validate-text.ts";
-import { jsonText, plain } from "../../checks/reports/text/terminal.ts";
+import { jsonText, plain } from "../../checks/reports/render/terminal.ts";
+import { validateText } from "../../checks/reports/validate/validate-text.ts";
 import type { LimitOptions } from "../../checks/results/report.ts";
 import type { ValidateOptions } from "../../checks/results/validate-report.ts";
 import { put, register, restart, rounds, validateNodes, write } from "../analyses/validate/logs.ts";

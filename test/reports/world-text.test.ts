@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { Ajv } from "ajv";
 import { describe, expect, it } from "vitest";
-import { worldText } from "../../checks/reports/terminal/world-text.ts";
-import { jsonText } from "../../checks/reports/text/terminal.ts";
-import { worldFiles } from "../../checks/reports/trace/world-files.ts";
-import { worldTraceText } from "../../checks/reports/trace/world-trace-text.ts";
+import { jsonText } from "../../checks/reports/render/terminal.ts";
+import { worldFiles } from "../../checks/reports/world/world-files.ts";
+import { worldText } from "../../checks/reports/world/world-text.ts";
+import { worldTraceText } from "../../checks/reports/world/world-trace-text.ts";
 import { redis, simulate, world } from "../../checks/sim.ts";
 import { echoing, shop } from "../support/example-worlds.ts";
 

@@ -1,15 +1,10 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { commandLine } from "../../checks/base/command-line.ts";
-import { check } from "../../checks/index.ts";
 import { listed } from "../../checks/base/listed.ts";
-import { block, code, escaped, prose, tableOf } from "../../checks/reports/text/markdown.ts";
-import { nodesText } from "../../scripts/protocol-page/nodes.ts";
-import { indexOf } from "../../scripts/protocol-page/index-page.ts";
-import { pageOf } from "../../scripts/protocol-page/page.ts";
-import type { Protocol } from "../../scripts/protocol-page/protocol.ts";
-import { inScenarios } from "../../scripts/protocol-page/rules.ts";
-import { commentAbove, headerCommentOf } from "../../checks/reports/text/source-comments.ts";
+import { check } from "../../checks/index.ts";
+import { block, code, escaped, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import { commentAbove, headerCommentOf } from "../../checks/reports/trace/source-comments.ts";
 import {
   always,
   become,
@@ -18,6 +13,11 @@ import {
   sometimes,
   vocabulary,
 } from "../../models/language/protocol.ts";
+import { indexOf } from "../../scripts/protocol-page/index-page.ts";
+import { nodesText } from "../../scripts/protocol-page/nodes.ts";
+import { pageOf } from "../../scripts/protocol-page/page.ts";
+import type { Protocol } from "../../scripts/protocol-page/protocol.ts";
+import { inScenarios } from "../../scripts/protocol-page/rules.ts";
 
 describe("Markdown", () => {
   it.each([

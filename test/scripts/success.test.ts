@@ -1,12 +1,12 @@
 /** Tests the sequence diagrams at the top of the protocol pages. */
 import { expect, it } from "vitest";
 import { check, type Counterexample } from "../../checks/index.ts";
-import { outlineText } from "../../scripts/protocol-page/success.ts";
-import { firstSentenceOf } from "../../checks/reports/text/source-comments.ts";
-import raftAtomic from "../../models/consensus/raft-atomic.ts";
+import { firstSentenceOf } from "../../checks/reports/trace/source-comments.ts";
 import duelingProposers from "../../models/consensus/dueling-proposers.ts";
-import signedMessages from "../../models/traitors/signed-messages.ts";
+import raftAtomic from "../../models/consensus/raft-atomic.ts";
 import type { Model } from "../../models/language/protocol.ts";
+import signedMessages from "../../models/traitors/signed-messages.ts";
+import { outlineText } from "../../scripts/protocol-page/success.ts";
 import { blankStep } from "../support/blank-step.ts";
 
 const drawn = async (model: Model, seek: string): Promise<readonly string[]> => {

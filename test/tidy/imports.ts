@@ -28,9 +28,9 @@ const SHARED = /^models\/[\w-]+\/shared\//;
 const REFINEMENT = /^models\/.*-refinement\.ts$/;
 const CATALOGUE = "models/index.ts";
 const GALLERY = "models/gallery.ts";
-const CLI = /^checks\/cli\//;
+const CLI = /^checks\/(?:cli|io|jobs|harness\/cluster)\//;
 const DOOR = "checks/base/host/host.ts";
-const HOST = /^(?:checks\/(?:cli|reports|sim|harness|base\/host)\/|impl\/runtime\/)/;
+const HOST = /^(?:checks\/(?:cli|io|jobs|reports|sim|harness|base\/host)\/|impl\/runtime\/)/;
 
 /** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
@@ -56,6 +56,7 @@ const LAYERS = `
 
 /** Returns a file's import layer: its subfolder of `checks` if listed, else its folder or name. */
 const layerOf = (path: string): string => {
+  if (CLI.test(path)) return "cli";
   const [, folder = "", subfolder] = path.split("/");
   return LAYERS.includes(`${folder}/${subfolder}`) ? `${folder}/${subfolder}` : folder;
 };

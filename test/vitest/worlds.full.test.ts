@@ -1,10 +1,10 @@
 /** Worlds in the Vitest of a user's project, which compiles and times tests in its own way. */
+import { readFileSync } from "node:fs";
 import { describe, it } from "vitest";
-import { worldFiles } from "../../checks/reports/trace/world-files.ts";
+import { worldFiles } from "../../checks/reports/world/world-files.ts";
 import { simulate } from "../../checks/sim.ts";
 import { Project } from "../docs/project.ts";
 import { shop } from "../support/example-worlds.ts";
-import { readFileSync } from "node:fs";
 
 const WORLDS = readFileSync("test/support/example-worlds.ts", "utf8").replace(
   "../../checks/sim.ts",

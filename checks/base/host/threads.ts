@@ -12,7 +12,7 @@ export interface Thread {
 
 const idle: Thread[] = [];
 
-/** Returns a thread that runs `checks/cli/search-thread.ts`; null if none can be started. */
+/** Returns a thread that runs `checks/jobs/search-thread.ts`; null if none can be started. */
 export const borrowThread = (): Thread | null => {
   for (let thread; (thread = idle.pop()) !== undefined;) if (thread.failure === null) return thread;
   try {
@@ -24,12 +24,12 @@ export const borrowThread = (): Thread | null => {
 
 const start = (): Worker => {
   const { Worker } = process.getBuiltinModule("node:worker_threads");
-  const file = builtFile("checks/cli/search-thread.js");
+  const file = builtFile("checks/jobs/search-thread.js");
   // V8 aborts the process if it cannot reserve the code range, as under `ulimit -v`.
   const resourceLimits = { maxYoungGenerationSizeMb: 3, codeRangeSizeMb: 16 };
   if (file !== null) return new Worker(file, { execArgv: [], resourceLimits });
   // A thread does not inherit the loader that lets this one import TypeScript.
-  const source = JSON.stringify(pathToFileURL(moduleFile("checks/cli/search-thread")));
+  const source = JSON.stringify(pathToFileURL(moduleFile("checks/jobs/search-thread")));
   const load = `require("node:module").createRequire(${source})("jiti").createJiti(${source})(${source})`;
   return new Worker(load, { eval: true, execArgv: [] });
 };

@@ -1,36 +1,35 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../../base/errors.ts";
-import { instanceOf } from "../../model/instance.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
-import { cellCommand } from "../../reports/grid/cell-command.ts";
-import { gridMarkdown } from "../../reports/grid/grid-markdown.ts";
-import { gridText } from "../../reports/grid/grid-text.ts";
-import { gridOf } from "../../reports/grid/grid.ts";
-import { pageOfGrid, type Failure } from "../../reports/page/bounds-page.ts";
-import { pageOfScenes } from "../../reports/page/scenes-page.ts";
-import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { print } from "../../model/schema/print.ts";
-import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
-import { type CheckReport, type LimitOptions } from "../../results/report.ts";
-import type { ScenesReport } from "../../results/scenes-report.ts";
-import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { boundsWith, type BoundsOptions, type CellSize } from "../../analyses/bounds/bounds.ts";
 import { casesInCells } from "../../analyses/bounds/cell-cases.ts";
 import { planGrid } from "../../analyses/bounds/cells.ts";
+import type { CheckRunner } from "../../analyses/suite/runner.ts";
+import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { loadModel } from "../../io/loaders/load-model.ts";
+import { runnerFor, type CoreFlags } from "../../jobs/pool.ts";
+import { instanceOf } from "../../model/instance.ts";
+import { parametersFromJson } from "../../model/parameters.ts";
+import { print } from "../../model/schema/print.ts";
+import { pageOfGrid, type Failure } from "../../reports/bounds/bounds-page.ts";
+import { cellCommand } from "../../reports/bounds/cell-command.ts";
+import { gridMarkdown } from "../../reports/bounds/grid-markdown.ts";
+import { gridText } from "../../reports/bounds/grid-text.ts";
+import { gridOf } from "../../reports/bounds/grid.ts";
+import { problemLine } from "../../reports/check/problem-text.ts";
+import type { Assignment } from "../../reports/render/command-lines.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
+import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
+import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
+import { type CheckReport, type LimitOptions } from "../../results/report.ts";
+import type { ScenesReport } from "../../results/scenes-report.ts";
 import { statusOfCell, worstOf, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt, progressOf } from "../search-model.ts";
-import { chosenParameters, inModelNames } from "../input/assignments.ts";
-import type { Assignment } from "../../reports/text/command-lines.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
-import { loadModel } from "../input/load-model.ts";
-import type { QueueFlags } from "../input/queue-option.ts";
-import { runnerFor, type CoreFlags } from "../jobs/pool.ts";
+import { chosenParameters, inModelNames } from "../options/assignments.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import type { QueueFlags } from "../options/queue-option.ts";
 import { checkErrorText } from "../output/check-errors.ts";
-import { problemLine } from "../../reports/text/problem-text.ts";
-import { discardingOnError } from "../output/destination.ts";
 import {
   assertForceHasOut,
   destinationOf,
@@ -38,6 +37,7 @@ import {
   type OutFlags,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
+import { onInterrupt, progressOf } from "../search-model.ts";
 
 type Format = "text" | "json" | "markdown";
 
@@ -62,7 +62,7 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
   const { axes } = planGrid(model, options);
   const destination = destinationOf("bounds", flags);
   const runner = flags.queue
-    ? (await import("../queue/runners.ts")).checkRunnerOn(flags.queue, [loaded])
+    ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, [loaded])
     : runnerFor(flags, [loaded]);
   const outcome = await discardingOnError(destination, () =>
     checkGrid(runner, model, options, { name, axes, listsCases: destination !== null }),

@@ -1,7 +1,4 @@
 /** `strategos check --all [MODEL]`: checks every scenario and bug against its expected result. */
-import { UsageError } from "../../base/errors.ts";
-import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { uncheckableText } from "../../reports/reporters/text.ts";
 import {
   checkSubjects,
   type ModelListener,
@@ -9,20 +6,23 @@ import {
 } from "../../analyses/suite/check-all.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { ShardChoice } from "../../analyses/suite/shards.ts";
-import { statusOfAll, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt, progressOf } from "../search-model.ts";
-import { loadCatalogue } from "../input/catalogue.ts";
-import type { CheckpointFlags } from "../input/checkpoint-flags.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
+import { UsageError } from "../../base/errors.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { loadCatalogue } from "../../io/loaders/catalogue.ts";
+import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { updatesOf } from "../../io/pins/updates.ts";
+import { runnerFor, type CoreFlags } from "../../jobs/pool.ts";
+import { checkCommand } from "../../reports/render/command-lines.ts";
+import { uncheckableText } from "../../reports/suite/text.ts";
+import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { type LimitOptions } from "../../results/report.ts";
-import { loadModel, type Loaded } from "../input/load-model.ts";
-import type { QueueFlags } from "../input/queue-option.ts";
-import { runnerFor, type CoreFlags } from "../jobs/pool.ts";
-import { reporterIn, type ReporterFlags } from "../input/reporter-flags.ts";
-import { discardingOnError } from "../output/destination.ts";
+import { statusOfAll, type ExitStatus } from "../exit-status.ts";
+import type { CheckpointFlags } from "../options/checkpoint-flags.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import type { QueueFlags } from "../options/queue-option.ts";
+import { reporterIn, type ReporterFlags } from "../options/reporter-flags.ts";
 import { outputIn, type Output } from "../output/outputs.ts";
-import { updatesOf } from "../pins/updates.ts";
-import { checkCommand } from "../../reports/text/command-lines.ts";
+import { onInterrupt, progressOf } from "../search-model.ts";
 
 /** The flags of `check --all`. Search limits apply to each check separately. */
 export interface AllFlags
@@ -50,7 +50,7 @@ const checked = async (
   const cache =
     flags.cache === undefined
       ? null
-      : new (await import("../cache/check-cache.ts")).CheckCache(flags.cache, name);
+      : new (await import("../../jobs/cache/check-cache.ts")).CheckCache(flags.cache, name);
   const subjects = await loadedBy(name);
   const updates = flags.update ? updatesOf(subjects) : null;
   const { signal, stopListening } = onInterrupt();
@@ -77,10 +77,10 @@ const checked = async (
       },
     };
     let runner = flags.queue
-      ? (await import("../queue/runners.ts")).checkRunnerOn(flags.queue, subjects)
+      ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, subjects)
       : runnerFor(flags, subjects);
     if (flags.checkpoint !== undefined)
-      runner = (await import("../checkpoint/checkpoints.ts")).withSubfolders(
+      runner = (await import("../../jobs/checkpoint/checkpoints.ts")).withSubfolders(
         runner,
         subjects,
         flags,

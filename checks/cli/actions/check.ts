@@ -4,7 +4,28 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { adviceFor } from "../../analyses/check/advice.ts";
+import {
+  differencesOf,
+  expectationOf,
+  type Expectation,
+} from "../../analyses/suite/expectation.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
+import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { withThreads } from "../../jobs/workers.ts";
+import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
+import { problemLine } from "../../reports/check/problem-text.ts";
+import {
+  choiceWords,
+  pathLines,
+  assignmentsOf,
+  type ParameterFlags,
+} from "../../reports/render/command-lines.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import {
   type CheckOptions,
   type CheckReport,
@@ -12,35 +33,14 @@ import {
   type Verdict,
   type LimitOptions,
 } from "../../results/report.ts";
-import { boundsOf } from "../../reports/text/bounds-text.ts";
-import { checkText, type CheckTextOptions } from "../../reports/terminal/check-text.ts";
-import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { parametersOf } from "../input/parameters.ts";
-import { commandLine } from "../../base/command-line.ts";
-import {
-  choiceWords,
-  pathLines,
-  assignmentsOf,
-  type ParameterFlags,
-} from "../../reports/text/command-lines.ts";
-import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";
-import { problemLine } from "../../reports/text/problem-text.ts";
-import { discardingOnError } from "../output/destination.ts";
-import {
-  differencesOf,
-  expectationOf,
-  type Expectation,
-} from "../../analyses/suite/expectation.ts";
 import { statusOf, type ExitStatus } from "../exit-status.ts";
-import { famousBugsOf } from "../famous-bugs.ts";
-import { explore, onInterrupt } from "../search-model.ts";
+import type { CheckpointFlags } from "../options/checkpoint-flags.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import { parametersOf } from "../options/parameters.ts";
+import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";
 import { drawingIn } from "../output/drawing.ts";
-import type { CheckpointFlags } from "../input/checkpoint-flags.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
-import { loadModel, type Loaded } from "../input/load-model.ts";
-import { withThreads } from "../input/workers.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
+import { explore, onInterrupt } from "../search-model.ts";
 
 /** The flags of `check`, as parsed by `commander`. */
 export interface CheckFlags extends ParameterFlags, CheckpointFlags, LimitOptions {
@@ -119,7 +119,11 @@ const searched = async (name: string, flags: CheckFlags) => {
   const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!flags.force);
   let options: CheckOptions = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
   if (flags.checkpoint !== undefined)
-    options = (await import("../checkpoint/checkpoints.ts")).withFolder(loaded, options, flags);
+    options = (await import("../../jobs/checkpoint/checkpoints.ts")).withFolder(
+      loaded,
+      options,
+      flags,
+    );
   const { signal, stopListening } = onInterrupt();
   const report = await explore(
     loaded.model,
@@ -154,7 +158,7 @@ const optionsOf = async (
     samples: samples === true ? SAMPLES : samples,
     ...(from === undefined
       ? {}
-      : (await import("../input/from.ts")).readFrom(model, name, from, flags)),
+      : (await import("../options/from.ts")).readFrom(model, name, from, flags)),
     ...limitsGiven(flags),
   };
   const entries = Object.entries(given).filter(([, value]) => value !== undefined);

@@ -1,16 +1,16 @@
 /** `strategos compare`: the message cost and fault tolerance of each agreement protocol. */
-import { commandLine } from "../../base/command-line.ts";
-import { UsageError } from "../../base/errors.ts";
 import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
-import { pageOfComparison, pageOfSideBySide } from "../../reports/page/comparison-page.ts";
-import { comparedText, comparisonText } from "../../reports/terminal/compare-text.ts";
-import { sideBySideText } from "../../reports/terminal/side-by-side-text.ts";
-import { checkedBounds } from "../../reports/text/checked-text.ts";
 import { comparedProtocol } from "../../analyses/compare/compare.ts";
 import { compareOwn } from "../../analyses/compare/own-agreement.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { UsageError } from "../../base/errors.ts";
+import { checkedBounds } from "../../reports/check/checked-text.ts";
+import { comparedText, comparisonText } from "../../reports/compare/compare-text.ts";
+import { pageOfComparison, pageOfSideBySide } from "../../reports/compare/comparison-page.ts";
+import { sideBySideText } from "../../reports/compare/side-by-side-text.ts";
 import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";
+import type { ExitStatus } from "../exit-status.ts";
 import { assertForceHasOut } from "../output/page-files.ts";
 
 export const runCompare = async (

@@ -1,37 +1,37 @@
 /** `strategos conform MODEL`: compares an implementation with its model. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { ConformOptions } from "../../analyses/conform/conform.ts";
-import type { ConformResult } from "../../results/conform-report.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapter.ts";
+import { loadModel } from "../../io/loaders/load-model.ts";
+import { printError } from "../../io/process/print-error.ts";
 import { traitorRolesOf } from "../../model/traitors.ts";
-import { confinementText } from "../../reports/text/adversary-text.ts";
-import { boundsText, networkOf } from "../../reports/text/bounds-text.ts";
+import { confinementText } from "../../reports/check/adversary-text.ts";
+import { boundsText, networkOf } from "../../reports/check/bounds-text.ts";
+import { problemLine } from "../../reports/check/problem-text.ts";
 import {
   conformEnd,
   conformHead,
   conformText,
   skippedText,
   type ConformTextOptions,
-} from "../../reports/terminal/conform-text.ts";
-import type { Progress } from "../../results/report.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { chosenParameters } from "../input/assignments.ts";
-import { commandLine } from "../../base/command-line.ts";
+} from "../../reports/conform/conform-text.ts";
 import {
   assignmentsOf,
   assignmentWords,
   type ParameterFlags,
-} from "../../reports/text/command-lines.ts";
-import { problemLine } from "../../reports/text/problem-text.ts";
-import { loadAdapter, type LoadedAdapter } from "../input/conform-adapter.ts";
+} from "../../reports/render/command-lines.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
+import type { ConformResult } from "../../results/conform-report.ts";
+import type { Progress } from "../../results/report.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
+import { chosenParameters } from "../options/assignments.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import { randomGiven } from "../options/random-flags.ts";
 import { onInterrupt } from "../search-model.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
-import { loadModel } from "../input/load-model.ts";
-import { randomGiven } from "../input/random-flags.ts";
-import { printError } from "../print-error.ts";
 
 /** The flags of `conform`, as parsed by `commander`. */
 export interface ConformFlags extends ParameterFlags {

@@ -2,19 +2,19 @@
 import { once } from "node:events";
 import { basename, dirname } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { htmlOf } from "../../reports/page/html.ts";
-import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
-import { sanitize } from "../../reports/text/terminal.ts";
+import { destinationIn, discardingOnError } from "../../io/files/destination.ts";
+import { isPath } from "../../io/loaders/load-model.ts";
+import { sourcesOf } from "../../io/modules/module-files.ts";
+import { choiceWords, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { htmlOf } from "../../reports/render/html.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../search-model.ts";
-import { isPath } from "../input/load-model.ts";
-import { sourcesOf } from "../input/module-files.ts";
-import { destinationIn, discardingOnError } from "../output/destination.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { openInBrowser } from "../playground/browser.ts";
 import { explorePage } from "../playground/page.ts";
 import { rebuildOnSave, type Watched } from "../playground/rebuild.ts";
 import { servePage } from "../playground/server.ts";
+import { onInterrupt } from "../search-model.ts";
 
 /** The flags of `explore`, as parsed by `commander`. */
 export interface ExploreFlags extends ParameterFlags, OutFlags {

@@ -1,8 +1,11 @@
 /** `strategos gallery`: lists famous bugs, or reproduces and explains them. */
 import { gallery } from "../../../models/gallery.ts";
-import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/command-line.ts";
+import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { loadModel } from "../../io/loaders/load-model.ts";
+import { printError } from "../../io/process/print-error.ts";
 import type { FamousBug } from "../../reports/gallery/changes.ts";
 import {
   choiceOf,
@@ -10,13 +13,10 @@ import {
   foundBug,
   fixedModelOf,
 } from "../../reports/gallery/found-bug.ts";
-import { pageOfGallery } from "../../reports/page/gallery-page.ts";
-import { famousBugText, galleryText } from "../../reports/terminal/gallery-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
+import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { explore, onInterrupt } from "../search-model.ts";
-import { loadModel } from "../input/load-model.ts";
-import { discardingOnError } from "../output/destination.ts";
 import {
   assertForceHasOut,
   destinationOf,
@@ -24,7 +24,7 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { printError } from "../print-error.ts";
+import { explore, onInterrupt } from "../search-model.ts";
 
 /** The flags of `gallery`, as parsed by `commander`. */
 export interface GalleryFlags extends OutFlags {

@@ -1,16 +1,16 @@
 /** `strategos init`: creates a starter model or world, and its test, in the user's project. */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, posix, sep } from "node:path";
-import { UsageError } from "../../base/errors.ts";
-import { initText } from "../../reports/terminal/init-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { quote } from "../../model/schema/print.ts";
-import { attempt } from "../output/attempt.ts";
 import { quoted } from "../../base/command-line.ts";
+import { UsageError } from "../../base/errors.ts";
+import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
+import { attempt } from "../../io/files/attempt.ts";
+import { quote } from "../../model/schema/print.ts";
+import { initText } from "../../reports/catalogue/init-text.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { isInstalled, projectHere, withScripts, type Project } from "../project/project.ts";
 import { MODEL_STARTER, templatesFor, WORLD_STARTER, type Template } from "../project/templates.ts";
-import { createFile, replaceFile } from "../output/atomic-files.ts";
 
 export interface InitFlags {
   readonly sim?: true;

@@ -15,21 +15,21 @@ import {
   takesInitial,
 } from "../../histories/linearizability/history.ts";
 import { validateOperations } from "../../histories/linearizability/validate.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { inFile, readAll, readHistoryFile } from "../../io/histories/history-file.ts";
+import { runReportOf } from "../../io/histories/run-folder.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
-import { secondsText } from "../../reports/text/numbers.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { secondsText } from "../../reports/render/numbers.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
 import type { Json } from "../../results/trace.ts";
 import { worstOf, type ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../search-model.ts";
-import { inFile, readAll, readHistoryFile } from "../input/history-file.ts";
-import { initialOf } from "../input/initial-value.ts";
-import { runReportOf } from "../input/run-folder.ts";
-import { discardingOnError } from "../output/destination.ts";
+import { initialOf } from "../options/initial-value.ts";
 import { historyFolder } from "../output/history-files.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
+import { onInterrupt } from "../search-model.ts";
 
 /** The flags of `linearize`, as parsed by `commander`. */
 export interface LinearizeFlags extends OutFlags, AmbiguityPolicy {
@@ -83,7 +83,7 @@ const choicesOf = async (flags: LinearizeFlags): Promise<Choices> => {
     ...(object !== undefined && {
       object:
         OBJECTS.find((name) => name === object) ??
-        (await (await import("../input/load-object.ts")).loadObject(object)),
+        (await (await import("../../io/loaders/load-object.ts")).loadObject(object)),
     }),
     ...(guarantee !== undefined && { guarantee }),
     ...(initial !== undefined && { initial: initialOf(initial) }),

@@ -3,12 +3,12 @@
  * properties and bugs of one model.
  */
 import { commandLine } from "../../base/command-line.ts";
-import { listText, modelText, type ModelEntry } from "../../reports/terminal/list-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { catalogueNames } from "../input/catalogue.ts";
-import { allEntries, describe } from "../input/entries.ts";
+import { catalogueNames } from "../../io/loaders/catalogue.ts";
+import { allEntries, describe } from "../../io/loaders/entries.ts";
+import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";
+import { listText, modelText, type ModelEntry } from "../../reports/catalogue/list-text.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { fileOf, isPath, loadModel } from "../input/load-model.ts";
 
 export const runList = async (
   word: string | undefined,
@@ -39,7 +39,7 @@ const entriesMatching = async (word: string): Promise<readonly ModelEntry[]> => 
   if (isPath(word) || fileOf(word) !== null) return [];
   const names = await catalogueNames();
   if (names.includes(word)) return [];
-  const { mentions, modelsMeant } = await import("../input/topics.ts");
+  const { mentions, modelsMeant } = await import("../../io/loaders/topics.ts");
   const meant = modelsMeant(word, names);
   return (await allEntries()).filter(
     ({ name, source, summary = "", group = "" }) =>

@@ -1,14 +1,14 @@
 /** `strategos merge FILE...`: combines the results of several runs or shards into one report. */
-import { UsageError } from "../../base/errors.ts";
-import type { CheckResult } from "../../results/check-all-report.ts";
-import { AllDocument } from "../../reports/documents/all-document.ts";
-import { statusOfAll, type ExitStatus } from "../exit-status.ts";
-import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
-import { decodedAs, readJson } from "../input/json-file.ts";
-import { outputIn } from "../output/outputs.ts";
-import type { ReporterFlags } from "../input/reporter-flags.ts";
 import { findDeadRules, withRuleSources, markVacuous } from "../../analyses/suite/dead-rules.ts";
-import { checkCommand } from "../../reports/text/command-lines.ts";
+import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
+import { UsageError } from "../../base/errors.ts";
+import { decodedAs, readJson } from "../../io/files/json-file.ts";
+import { AllDocument } from "../../reports/documents/all-document.ts";
+import { checkCommand } from "../../reports/render/command-lines.ts";
+import type { CheckResult } from "../../results/check-all-report.ts";
+import { statusOfAll, type ExitStatus } from "../exit-status.ts";
+import type { ReporterFlags } from "../options/reporter-flags.ts";
+import { outputIn } from "../output/outputs.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
   // Read the inputs first, so that an invalid one leaves no output folder behind.

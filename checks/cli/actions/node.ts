@@ -5,13 +5,13 @@ import { keyValueStore } from "../../../impl/services/key-value.ts";
 import { replicated } from "../../../impl/services/replicated.ts";
 import { traced } from "../../../impl/trace.ts";
 import { UsageError } from "../../base/errors.ts";
+import { loadService } from "../../harness/cluster/load-service.ts";
+import { type Body, error, perform } from "../../harness/cluster/maelstrom/lin-kv.ts";
+import { type PipeNode, startPipeNode } from "../../harness/cluster/maelstrom/pipe-node.ts";
 import { excerptOf, type Message, parseMessage } from "../../harness/maelstrom/message.ts";
-import { loadService } from "../cluster/load-service.ts";
-import { type Body, error, perform } from "../cluster/maelstrom/lin-kv.ts";
-import { type PipeNode, startPipeNode } from "../cluster/maelstrom/pipe-node.ts";
+import { printError } from "../../io/process/print-error.ts";
+import { exitWith } from "../../io/process/process-exit.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { printError } from "../print-error.ts";
-import { exitWith } from "../process-exit.ts";
 import { reportError } from "../report-error.ts";
 
 /** Less than the second for which a client waits, so that it learns of a definite failure. */

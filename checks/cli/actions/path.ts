@@ -1,18 +1,17 @@
 /** `strategos replay MODEL --path P` and `replay LINK`: replay action indices, or named moves. */
-import { UsageError } from "../../base/errors.ts";
-import { boundsOf } from "../../reports/text/bounds-text.ts";
-import { pathText } from "../../reports/terminal/path-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import { follow, type Followed } from "../../analyses/simulate/follow.ts";
 import { followLink } from "../../analyses/play/follow-link.ts";
 import { fragmentOf, linkIn } from "../../analyses/play/link.ts";
-import { modelNamed } from "../input/catalogue.ts";
-import { parametersOf } from "../input/parameters.ts";
+import { follow, type Followed } from "../../analyses/simulate/follow.ts";
 import { commandLine } from "../../base/command-line.ts";
-import { choiceWords, type ParameterFlags } from "../../reports/text/command-lines.ts";
+import { UsageError } from "../../base/errors.ts";
+import { modelNamed } from "../../io/loaders/catalogue.ts";
+import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { choiceWords, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { pathText } from "../../reports/simulate/path-text.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { gaveUpText, withinLimits, type ReplayLimits } from "../replay-limits.ts";
-import { loadModel, type Loaded } from "../input/load-model.ts";
+import { parametersOf } from "../options/parameters.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import {
   checkFolder,
@@ -21,6 +20,7 @@ import {
   writeCheck,
   writeTrace,
 } from "../output/trace-files.ts";
+import { gaveUpText, withinLimits, type ReplayLimits } from "../replay-limits.ts";
 
 /** The flags of `replay --path`, as parsed by `commander`. */
 export interface PathFlags extends ParameterFlags, OutFlags, ReplayLimits {

@@ -1,15 +1,15 @@
 /** `strategos replay FILE` for a world: runs the schedule of a saved report on the current code. */
 import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { decodedAs, type JsonFile } from "../../io/files/json-file.ts";
+import { loadWorld } from "../../io/loaders/load-world.ts";
+import { recordedModule } from "../../io/modules/recorded-module.ts";
 import { WorldDocument } from "../../reports/documents/world-document.ts";
-import { worldText } from "../../reports/terminal/world-text.ts";
-import { jsonText, paint, sanitize } from "../../reports/text/terminal.ts";
+import { jsonText, paint, sanitize } from "../../reports/render/terminal.ts";
+import { worldText } from "../../reports/world/world-text.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { decodedAs, type JsonFile } from "../input/json-file.ts";
-import { loadWorld } from "../input/load-world.ts";
-import { recordedModule } from "../input/recorded-module.ts";
-import { discardingOnError } from "../output/destination.ts";
 import type { OutFlags } from "../output/page-files.ts";
 import { worldDocumentOf, worldFolder, writeWorld } from "../output/world-files.ts";
 import { worldProblemLines } from "../output/world-problem.ts";

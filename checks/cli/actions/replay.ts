@@ -1,21 +1,21 @@
 /** `strategos replay FILE`: runs a recorded counterexample through the current model. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
-import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
-import { UsageError } from "../../base/errors.ts";
-import { replay, type Replay } from "../../replay.ts";
-import { counted } from "../../base/counted.ts";
-import { sanitize, jsonText, paint, wrapped } from "../../reports/text/terminal.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { gaveUpText, withinLimits, type ReplayLimits } from "../replay-limits.ts";
 import { commandLine } from "../../base/command-line.ts";
-import { loadModel, type Loaded } from "../input/load-model.ts";
+import { counted } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { readJson } from "../../io/files/json-file.ts";
+import { isOfWorld, traceIn, type TraceFile } from "../../io/files/trace-file.ts";
+import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { recordedModule } from "../../io/modules/recorded-module.ts";
+import { replay, type Replay } from "../../replay.ts";
+import { parametersText } from "../../reports/check/bounds-text.ts";
+import { sanitize, jsonText, paint, wrapped } from "../../reports/render/terminal.ts";
+import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
+import type { ExitStatus } from "../exit-status.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
-import { readJson } from "../input/json-file.ts";
-import { recordedModule } from "../input/recorded-module.ts";
-import { isOfWorld, traceIn, type TraceFile } from "../input/trace-file.ts";
 import { checkFolder, writeCheck } from "../output/trace-files.ts";
-import { parametersText } from "../../reports/text/bounds-text.ts";
+import { gaveUpText, withinLimits, type ReplayLimits } from "../replay-limits.ts";
 
 export interface ReplayFlags extends OutFlags, ReplayLimits {
   readonly model?: string;

@@ -3,25 +3,24 @@
  * shows that one does.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { pageOfScenes } from "../../reports/page/scenes-page.ts";
-import { scenesText } from "../../reports/scenes/scenes-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { assertScenes, scenes } from "../../analyses/scenes/scenes.ts";
-import { chosenParameters } from "../input/assignments.ts";
 import { commandLine } from "../../base/command-line.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { loadModel } from "../../io/loaders/load-model.ts";
 import {
   choiceWords,
   assignmentsOf,
   type ParameterFlags,
-} from "../../reports/text/command-lines.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { onInterrupt } from "../search-model.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
+} from "../../reports/render/command-lines.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
+import { scenesText } from "../../reports/scenes/scenes-text.ts";
 import { type LimitOptions } from "../../results/report.ts";
-import { loadModel } from "../input/load-model.ts";
-import { discardingOnError } from "../output/destination.ts";
+import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
+import type { ExitStatus } from "../exit-status.ts";
+import { chosenParameters } from "../options/assignments.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
 import {
   assertForceHasOut,
   destinationOf,
@@ -29,6 +28,7 @@ import {
   type OutFlags,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
+import { onInterrupt } from "../search-model.ts";
 
 /** The flags of `scenes`, as parsed by `commander`. */
 export interface ScenesFlags extends ParameterFlags, LimitOptions, OutFlags {

@@ -1,12 +1,12 @@
 /** `strategos serve`: runs one node of a cluster from its folder. */
 import { isIP } from "node:net";
 import { UsageError } from "../../base/errors.ts";
+import { nameOf } from "../../harness/cluster/folders.ts";
+import { isLoss, NEVER_RESTORE } from "../../harness/cluster/remedies.ts";
+import { serveNode, type ServeOptions } from "../../harness/cluster/serve-node.ts";
+import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
-import { nameOf } from "../cluster/folders.ts";
-import { isLoss, NEVER_RESTORE } from "../cluster/remedies.ts";
-import { serveNode, type ServeOptions } from "../cluster/serve-node.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { printError } from "../print-error.ts";
 
 /** The flags of `serve`, as parsed by `commander`. */
 export type ServeFlags = Pick<ServeOptions, "listen" | "allowHost" | "module" | "trace">;

@@ -1,14 +1,14 @@
 /** `strategos simulate FILE` for a world: searches the schedules of ordinary asynchronous code. */
 import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
-import { worldText } from "../../reports/terminal/world-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import type { LoadedWorld } from "../../io/loaders/load-world.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { worldText } from "../../reports/world/world-text.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { withFaults } from "../input/fault-flags.ts";
-import type { LoadedWorld } from "../input/load-world.ts";
-import type { QueueFlags } from "../input/queue-option.ts";
-import { discardingOnError } from "../output/destination.ts";
+import { withFaults } from "../options/fault-flags.ts";
+import type { QueueFlags } from "../options/queue-option.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { worldDocumentOf, worldFolder, writeWorld } from "../output/world-files.ts";
 import { worldProblemLines } from "../output/world-problem.ts";

@@ -1,33 +1,33 @@
 /** `strategos simulate MODEL`: runs random schedules of models that are too large to explore. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { isNamed } from "../../model/for-each.ts";
-import { isWitnessIn } from "../../model/properties/witnesses.ts";
-import type { Counterexample } from "../../results/report.ts";
-import { boundsOf } from "../../reports/text/bounds-text.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { simulateText } from "../../reports/terminal/simulate-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
-import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
-import { parametersOf } from "../input/parameters.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import type { Loaded } from "../../io/loaders/load-model.ts";
+import { isNamed } from "../../model/for-each.ts";
+import { isWitnessIn } from "../../model/properties/witnesses.ts";
+import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { problemLine } from "../../reports/check/problem-text.ts";
 import {
   choiceWords,
   pathLines,
   assignmentsOf,
   type ParameterFlags,
-} from "../../reports/text/command-lines.ts";
-import { checkErrorText } from "../output/check-errors.ts";
-import { problemLine } from "../../reports/text/problem-text.ts";
+} from "../../reports/render/command-lines.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { simulateText } from "../../reports/simulate/simulate-text.ts";
+import type { Counterexample } from "../../results/report.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { discardingOnError } from "../output/destination.ts";
-import { onInterrupt } from "../search-model.ts";
-import type { Loaded } from "../input/load-model.ts";
-import type { QueueFlags } from "../input/queue-option.ts";
-import { randomGiven } from "../input/random-flags.ts";
+import { parametersOf } from "../options/parameters.ts";
+import type { QueueFlags } from "../options/queue-option.ts";
+import { randomGiven } from "../options/random-flags.ts";
+import { checkErrorText } from "../output/check-errors.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
+import { onInterrupt } from "../search-model.ts";
 
 /** The flags of `simulate`, as parsed by `commander`. */
 export interface SimulateFlags extends ParameterFlags, OutFlags, QueueFlags {
@@ -150,12 +150,14 @@ const simulated = async (
 ): Promise<SimulateReport> => {
   const { model } = loaded;
   const { simulateWith } = await import("../../analyses/simulate/simulate.ts");
-  const { searchRunnerFor } = await import("../jobs/search-pool.ts");
+  const { searchRunnerFor } = await import("../../jobs/search-pool.ts");
   const { signal, stopListening } = onInterrupt();
   const { showText, clear } = progressLine(model.name);
   try {
     if (queue !== undefined)
-      return await (await import("../queue/runners.ts")).simulateOn(queue, loaded, options, signal);
+      return await (
+        await import("../../jobs/queue/runners.ts")
+      ).simulateOn(queue, loaded, options, signal);
     return await simulateWith(searchRunnerFor(jobs, loaded, signal), model, {
       ...options,
       signal,

@@ -1,15 +1,15 @@
 /** `strategos split-brain`: how many leaders each election protocol allows under a partition. */
 import { elections } from "../../../models/split-brain.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { pageOfSplitBrain } from "../../reports/page/comparison-page.ts";
-import { dividedElectionText, splitBrainText } from "../../reports/terminal/split-brain-text.ts";
-import { partitionBounds } from "../../reports/text/checked-text.ts";
 import { splitOwn } from "../../analyses/compare/own-election.ts";
 import type { Analysed } from "../../analyses/compare/run-check.ts";
 import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { isPath } from "../../io/loaders/load-model.ts";
+import { partitionBounds } from "../../reports/check/checked-text.ts";
+import { pageOfSplitBrain } from "../../reports/compare/comparison-page.ts";
+import { dividedElectionText, splitBrainText } from "../../reports/compare/split-brain-text.ts";
 import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { isPath } from "../input/load-model.ts";
 import { assertForceHasOut } from "../output/page-files.ts";
 
 const OTHER_SIDES = "in the catalogue, partitions that cut off other nodes than the last";

@@ -8,7 +8,7 @@ import {
   programOptions,
   refuseStrayNames,
   type ProgramFlags,
-} from "../input/program-options.ts";
+} from "../options/program-options.ts";
 import { logFlagsOf, type ModelFlags, validatorOf } from "../test-model.ts";
 import { flagWords, runTests, type ReportFlags } from "../test-runs.ts";
 

@@ -7,19 +7,18 @@ import { isRecord } from "../../base/records.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
 import type { Level } from "../../histories/transactions/levels.ts";
 import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/limited-check.ts";
-import { pageOfTransactions } from "../../reports/page/transactions-page.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { secondsText } from "../../reports/text/numbers.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { inFile, readAll, readTransactionFile } from "../../io/histories/history-file.ts";
+import { runReportOf } from "../../io/histories/run-folder.ts";
+import { secondsText } from "../../reports/render/numbers.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { pageOfTransactions } from "../../reports/transactions/transactions-page.ts";
 import type { FileReport } from "../../reports/transactions/transactions-summary.ts";
 import { transactionsText } from "../../reports/transactions/transactions-text.ts";
 import type { Json } from "../../results/trace.ts";
 import { type ExitStatus, worstOf } from "../exit-status.ts";
-import { onInterrupt } from "../search-model.ts";
-import { inFile, readAll, readTransactionFile } from "../input/history-file.ts";
-import { initialOf } from "../input/initial-value.ts";
-import { runReportOf } from "../input/run-folder.ts";
-import { discardingOnError } from "../output/destination.ts";
+import { initialOf } from "../options/initial-value.ts";
 import {
   assertForceHasOut,
   destinationOf,
@@ -27,6 +26,7 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
+import { onInterrupt } from "../search-model.ts";
 
 /** The flags of `transactions`, as parsed by `commander`. */
 export interface TransactionsFlags extends OutFlags {

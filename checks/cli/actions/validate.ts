@@ -4,27 +4,27 @@ import { validateSources } from "../../analyses/validate/validate.ts";
 import { commandLine } from "../../base/command-line.ts";
 import { counted, grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
-import { pageOfValidation } from "../../reports/page/validate-page.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { validateText } from "../../reports/terminal/validate-text.ts";
-import { assignmentsOf, type Choices, choiceWords } from "../../reports/text/command-lines.ts";
-import { limitWords } from "../../reports/text/limits.ts";
-import { secondsText } from "../../reports/text/numbers.ts";
-import { problemLine } from "../../reports/text/problem-text.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { FollowedLogs } from "../../io/logs/followed-logs.ts";
+import { logFilesOf } from "../../io/logs/log-files.ts";
+import { type ChosenMapping, loadMapping, recognisedIn } from "../../io/logs/log-mapping.ts";
+import { namesFor, nodesOfRun, sizeFor } from "../../io/logs/log-nodes.ts";
+import { logSourceOf } from "../../io/logs/log-source.ts";
+import { printError } from "../../io/process/print-error.ts";
+import { limitWords } from "../../reports/check/limits.ts";
+import { problemLine } from "../../reports/check/problem-text.ts";
+import { assignmentsOf, type Choices, choiceWords } from "../../reports/render/command-lines.ts";
+import { secondsText } from "../../reports/render/numbers.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { pageOfValidation } from "../../reports/validate/validate-page.ts";
+import { validateText } from "../../reports/validate/validate-text.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { type Interrupt, onInterrupt } from "../search-model.ts";
-import { chosenParameters } from "../input/assignments.ts";
-import { FollowedLogs } from "../input/followed-logs.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
-import { type Loaded, loadModel } from "../input/load-model.ts";
-import { logFilesOf } from "../input/log-files.ts";
-import { type ChosenMapping, loadMapping, recognisedIn } from "../input/log-mapping.ts";
-import { namesFor, nodesOfRun, sizeFor } from "../input/log-nodes.ts";
-import { logSourceOf } from "../input/log-source.ts";
-import { discardingOnError } from "../output/destination.ts";
+import { chosenParameters } from "../options/assignments.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
 import {
   assertForceHasOut,
   destinationOf,
@@ -32,7 +32,7 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { printError } from "../print-error.ts";
+import { type Interrupt, onInterrupt } from "../search-model.ts";
 
 /** The flags of `validate`, as parsed by `commander`. */
 export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traitors"> {

@@ -7,12 +7,12 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
-import { progressLine } from "../../reports/terminal/progress.ts";
-import { sanitize } from "../../reports/text/terminal.ts";
-import { exitWith, INTERRUPTED, TERMINATED } from "../process-exit.ts";
+import { isPath } from "../../io/loaders/load-model.ts";
+import { ABSENT, savedOf, sourcesOf } from "../../io/modules/module-files.ts";
+import { exitWith, INTERRUPTED, TERMINATED } from "../../io/process/process-exit.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
 import { onInterrupt } from "../search-model.ts";
-import { isPath } from "../input/load-model.ts";
-import { ABSENT, savedOf, sourcesOf } from "../input/module-files.ts";
 
 /**
  * Repeats the check until Ctrl-C, and returns the exit status of the last one.

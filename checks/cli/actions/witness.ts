@@ -3,30 +3,30 @@
  * (`sometimes`) property.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { discardingOnError } from "../../io/files/destination.ts";
+import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
+import { boundsOf } from "../../reports/check/bounds-text.ts";
+import { problemLine } from "../../reports/check/problem-text.ts";
+import { witnessText } from "../../reports/check/witness-text.ts";
+import { choiceWords, pathLines, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import {
   type CheckOptions,
   type CheckReport,
   type Counterexample,
   type LimitOptions,
 } from "../../results/report.ts";
-import { boundsOf } from "../../reports/text/bounds-text.ts";
-import { warnIfNightly } from "../../reports/text/nightly-notice.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
 import { witnessOf } from "../../results/witness-report.ts";
-import { witnessText } from "../../reports/terminal/witness-text.ts";
-import { parametersOf } from "../input/parameters.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { choiceWords, pathLines, type ParameterFlags } from "../../reports/text/command-lines.ts";
-import { checkErrorText } from "../output/check-errors.ts";
-import { problemLine } from "../../reports/text/problem-text.ts";
-import { discardingOnError } from "../output/destination.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { explore, onInterrupt } from "../search-model.ts";
-import { loadModel } from "../input/load-model.ts";
-import { limitsGiven } from "../input/limit-flags.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import { parametersOf } from "../options/parameters.ts";
+import { checkErrorText } from "../output/check-errors.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { witnessFolder, writeWitness } from "../output/trace-files.ts";
+import { explore, onInterrupt } from "../search-model.ts";
 
 /** The flags of `witness`, as parsed by `commander`. */
 export interface WitnessFlags extends ParameterFlags, LimitOptions, OutFlags {

@@ -1,12 +1,12 @@
 /** `strategos worker`: runs jobs from a queue until it is stopped. */
 import { counted } from "../../base/counted.ts";
-import { stopSignal } from "../cluster/stop-signal.ts";
+import { stopSignal } from "../../harness/cluster/stop-signal.ts";
+import { Checkout } from "../../jobs/queue/checkout.ts";
+import { connect } from "../../jobs/queue/connection.ts";
+import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
+import { jobsOf } from "../../jobs/start-worker.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import type { QueueAddress } from "../input/queue-option.ts";
-import { jobsOf } from "../jobs/start-worker.ts";
-import { Checkout } from "../queue/checkout.ts";
-import { connect } from "../queue/connection.ts";
-import { QueueWorker, say } from "../queue/queue-worker.ts";
+import type { QueueAddress } from "../options/queue-option.ts";
 
 /** The flags of `worker`, as parsed by `commander`. */
 export interface WorkerFlags {

@@ -1,6 +1,7 @@
 /** The command-line options of `bounds`. */
 import type { Command } from "commander";
 import type { BoundsFlags } from "../actions/bounds.ts";
+import { coordinatorOption } from "../options/queue-option.ts";
 import {
   addLimits,
   addPage,
@@ -9,9 +10,8 @@ import {
   jobs,
   modelHelp,
   workers,
-} from "../input/options.ts";
-import { coordinatorOption } from "../input/queue-option.ts";
-import { asTyped, once, oneOf } from "../input/values.ts";
+} from "../options/shared.ts";
+import { asTyped, once, oneOf } from "../options/values.ts";
 
 const formats: readonly NonNullable<BoundsFlags["format"]>[] = ["text", "json", "markdown"];
 

@@ -1,15 +1,18 @@
 /** The command-line options of `check`. */
 import type { Command } from "commander";
+import { parseShard } from "../../analyses/suite/shards.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Method, Verdict } from "../../results/report.ts";
-import type { CheckFlags } from "../actions/check.ts";
 import type { AllFlags } from "../actions/check-all.ts";
+import type { CheckFlags } from "../actions/check.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import {
   addCheckpoints,
   assertCheckpointFlags,
   CHECKPOINT_FLAGS,
-} from "../input/checkpoint-flags.ts";
+} from "../options/checkpoint-flags.ts";
+import { coordinatorOption } from "../options/queue-option.ts";
+import { addReporter } from "../options/reporter-flags.ts";
 import {
   addLimits,
   addParameters,
@@ -20,11 +23,8 @@ import {
   traceOption,
   wholeOnce,
   workers,
-} from "../input/options.ts";
-import { coordinatorOption } from "../input/queue-option.ts";
-import { addReporter } from "../input/reporter-flags.ts";
-import { parseShard } from "../../analyses/suite/shards.ts";
-import { asTyped, collected, once, oneOf } from "../input/values.ts";
+} from "../options/shared.ts";
+import { asTyped, collected, once, oneOf } from "../options/values.ts";
 
 const verdicts: readonly Verdict[] = [
   "holds-within-bounds",

@@ -1,9 +1,9 @@
 /** The command-line options of `cluster`. */
 import type { Command } from "commander";
+import { CHAOS_FAULTS, CHAOS_LOAD } from "../../harness/cluster/chaos/names.ts";
 import type { ClusterFlags } from "../actions/cluster.ts";
-import { CHAOS_FAULTS, CHAOS_LOAD } from "../cluster/chaos/names.ts";
-import { exampleText, wholeOnce } from "../input/options.ts";
-import { listed, RUN, text } from "../input/run-options.ts";
+import { listed, RUN, text } from "../options/run-options.ts";
+import { exampleText, wholeOnce } from "../options/shared.ts";
 
 const note = `
 It runs until Ctrl-C. With presumed-abort it serves transfers between two banks, and with the other

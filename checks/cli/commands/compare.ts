@@ -1,7 +1,7 @@
 /** The command-line options of `compare`. */
 import type { Command } from "commander";
 import type { ComparisonFlags } from "../analyse-each.ts";
-import { addPage, exampleText } from "../input/options.ts";
+import { addPage, exampleText } from "../options/shared.ts";
 
 const note = `
 Each protocol runs on three servers, or four if it tolerates Byzantine faults. After each step of a

@@ -1,8 +1,8 @@
 /** The command-line options of `conform`. */
 import type { Command } from "commander";
 import type { ConformFlags } from "../actions/conform.ts";
-import { addParameters, exampleText, maxMemory, modelHelp, wholeOnce } from "../input/options.ts";
-import { asTyped, once, seconds } from "../input/values.ts";
+import { addParameters, exampleText, maxMemory, modelHelp, wholeOnce } from "../options/shared.ts";
+import { asTyped, once, seconds } from "../options/values.ts";
 
 const note = `
 Limits apply to each scenario separately.

@@ -1,8 +1,8 @@
 /** The command-line options of `explore`. */
 import type { Command } from "commander";
 import type { ExploreFlags } from "../actions/explore.ts";
-import { addParameters, modelHelp, scenarioOption } from "../input/options.ts";
-import { asTyped, once, whole } from "../input/values.ts";
+import { addParameters, modelHelp, scenarioOption } from "../options/shared.ts";
+import { asTyped, once, whole } from "../options/values.ts";
 
 const note = `
 Without a model, the page opens on its tours. The file of a model is watched: when it is saved, the

@@ -1,7 +1,7 @@
 /** The command-line options of `gallery`. */
 import type { Command } from "commander";
 import type { GalleryFlags } from "../actions/gallery.ts";
-import { addPage, exampleText } from "../input/options.ts";
+import { addPage, exampleText } from "../options/shared.ts";
 
 export const addGallery = (program: Command, done: (status: number) => void): void => {
   const command = program

@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import { INTERPRETATIONS } from "../../histories/formats/event.ts";
 import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import type { LinearizeFlags } from "../actions/linearize.ts";
-import { exampleText, wholeOnce } from "../input/options.ts";
-import { asTyped, encodingNamed, once, oneOf, seconds } from "../input/values.ts";
+import { exampleText, wholeOnce } from "../options/shared.ts";
+import { asTyped, encodingNamed, once, oneOf, seconds } from "../options/values.ts";
 
 const note = `
 Each file is a history of invocations and responses: Jepsen's history.edn, log or timeline.html, or

@@ -1,6 +1,6 @@
 /** The command-line options of `list`. */
 import type { Command } from "commander";
-import { exampleText, modelHelp } from "../input/options.ts";
+import { exampleText, modelHelp } from "../options/shared.ts";
 
 const note = `
 A word may be an abbreviation, a product or a problem, in English or Chinese: 2pc, zookeeper,

@@ -1,7 +1,7 @@
 /** The command-line options of `merge`. */
 import type { Command } from "commander";
-import { exampleText } from "../input/options.ts";
-import { addReporter, type ReporterFlags } from "../input/reporter-flags.ts";
+import { addReporter, type ReporterFlags } from "../options/reporter-flags.ts";
+import { exampleText } from "../options/shared.ts";
 
 const note = `
 The files must be either all shards of one run, in any order, or runs without --shard. The exit

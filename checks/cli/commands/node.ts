@@ -1,6 +1,6 @@
 /** The command-line options of `node`. */
 import type { Command } from "commander";
-import { exampleText } from "../input/options.ts";
+import { exampleText } from "../options/shared.ts";
 
 const note = `
 It reads and prints Maelstrom's messages for the workload lin-kv, and keeps its log in the current

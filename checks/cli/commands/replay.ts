@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { isLink } from "../../analyses/play/link.ts";
 import { UsageError } from "../../base/errors.ts";
-import { addParameters, addTrace, scenarioOption } from "../input/options.ts";
 import type { PathFlags } from "../actions/path.ts";
-import { asTyped, collected, once, seconds } from "../input/values.ts";
+import { addParameters, addTrace, scenarioOption } from "../options/shared.ts";
+import { asTyped, collected, once, seconds } from "../options/values.ts";
 
 interface ReplayWords extends PathFlags {
   readonly model?: string;

@@ -1,7 +1,7 @@
 /** The command-line options of `scenes`. */
 import type { Command } from "commander";
 import type { ScenesFlags } from "../actions/scenes.ts";
-import { addLimits, addPage, addParameters, exampleText, modelHelp } from "../input/options.ts";
+import { addLimits, addPage, addParameters, exampleText, modelHelp } from "../options/shared.ts";
 
 const examples = `strategos scenes oral-messages --nodes 3 --traitors 1
   $ strategos scenes oral-messages --nodes 4 --traitors 1`;

@@ -1,9 +1,9 @@
 /** The command-line options of `serve`. */
 import type { Command } from "commander";
 import type { ServeFlags } from "../actions/serve.ts";
-import { exampleText } from "../input/options.ts";
-import { text } from "../input/run-options.ts";
-import { collected } from "../input/values.ts";
+import { text } from "../options/run-options.ts";
+import { exampleText } from "../options/shared.ts";
+import { collected } from "../options/values.ts";
 
 const note = `
 It logs JSON lines to standard error, and runs until Ctrl-C or SIGTERM (see docs/CLUSTERS.md).

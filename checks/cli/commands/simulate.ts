@@ -1,11 +1,11 @@
 /** The command-line options of `simulate`. */
 import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
-import { addParameters, scenarioOption, wholeOnce } from "../input/options.ts";
-import type { SimulateFlags } from "../actions/simulate.ts";
 import type { WorldFlags } from "../actions/simulate-world.ts";
-import { coordinatorOption } from "../input/queue-option.ts";
-import { asTyped, collected, once, seconds } from "../input/values.ts";
+import type { SimulateFlags } from "../actions/simulate.ts";
+import { coordinatorOption } from "../options/queue-option.ts";
+import { addParameters, scenarioOption, wholeOnce } from "../options/shared.ts";
+import { asTyped, collected, once, seconds } from "../options/values.ts";
 
 const note = `
 For a model, the schedules are guided by default: most continue from a rare state that an earlier
@@ -50,7 +50,7 @@ export const addSimulate = (program: Command, done: (status: number) => void): v
   command
     .addHelpText("after", note)
     .action(async (name: string, flags: SimulateFlags & WorldFlags) => {
-      const { loadModelOrWorld } = await import("../input/load-world.ts");
+      const { loadModelOrWorld } = await import("../../io/loaders/load-world.ts");
       const loaded = await loadModelOrWorld(name, flags.world);
       if ("world" in loaded) {
         refuseGroup(command, "model", `${name} exports a world`);

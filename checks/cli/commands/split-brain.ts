@@ -1,7 +1,7 @@
 /** The command-line options of `split-brain`. */
 import type { Command } from "commander";
 import type { ComparisonFlags } from "../analyse-each.ts";
-import { addPage, exampleText } from "../input/options.ts";
+import { addPage, exampleText } from "../options/shared.ts";
 
 const note = `
 The network is partitioned in two before the election starts, and never heals. "two" means that each

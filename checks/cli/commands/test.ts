@@ -3,9 +3,9 @@ import type { Command } from "commander";
 import { FAULT_NAMES, LATENCY_DISTS } from "../../harness/maelstrom/fault-names.ts";
 import { TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
 import type { TestFlags } from "../actions/test.ts";
-import { exampleText, paramOption, scenarioOption, wholeOnce } from "../input/options.ts";
-import { choice, listed, RUN, text } from "../input/run-options.ts";
-import { atLeastZero, once } from "../input/values.ts";
+import { choice, listed, RUN, text } from "../options/run-options.ts";
+import { exampleText, paramOption, scenarioOption, wholeOnce } from "../options/shared.ts";
+import { atLeastZero, once } from "../options/values.ts";
 import { mappingOption, unloggedOption } from "./validate.ts";
 
 const note = `

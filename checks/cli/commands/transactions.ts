@@ -1,8 +1,8 @@
 /** The command-line options of `transactions`. */
 import type { Command } from "commander";
 import type { TransactionsFlags } from "../actions/transactions.ts";
-import { exampleText, wholeOnce } from "../input/options.ts";
-import { asTyped, encodingNamed, once, seconds } from "../input/values.ts";
+import { exampleText, wholeOnce } from "../options/shared.ts";
+import { asTyped, encodingNamed, once, seconds } from "../options/values.ts";
 
 const note = `
 Each file is a history in a format of linearize, a run's folder, or - for standard input. Its

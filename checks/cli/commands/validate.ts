@@ -10,8 +10,8 @@ import {
   paramOption,
   scenarioOption,
   wholeOnce,
-} from "../input/options.ts";
-import { asTyped, collected, encodingNamed, once, seconds, size } from "../input/values.ts";
+} from "../options/shared.ts";
+import { asTyped, collected, encodingNamed, once, seconds, size } from "../options/values.ts";
 
 const note = `
 A log has one JSON object for each input of a node (see docs/VALIDATION.md):

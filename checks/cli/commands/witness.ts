@@ -7,8 +7,8 @@ import {
   exampleText,
   modelHelp,
   scenarioOption,
-} from "../input/options.ts";
-import { asTyped, once } from "../input/values.ts";
+} from "../options/shared.ts";
+import { asTyped, once } from "../options/values.ts";
 
 const note = `
 Exit status: 0 if a trace is found, 1 if none exists within the bounds, 3 if a limit stopped the

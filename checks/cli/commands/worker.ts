@@ -2,8 +2,8 @@
 import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
 import type { WorkerFlags } from "../actions/worker.ts";
-import { exampleText, wholeOnce } from "../input/options.ts";
-import { queueOption } from "../input/queue-option.ts";
+import { queueOption } from "../options/queue-option.ts";
+import { exampleText, wholeOnce } from "../options/shared.ts";
 
 const note = `
 It serves the catalogue and the given modules, and no other code. Start it in the same folder of the

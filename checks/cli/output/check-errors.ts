@@ -1,6 +1,6 @@
 /** Formats the standard-error message for an invalid model or an unexpected result. */
+import { errorLine } from "../../io/process/print-error.ts";
 import type { CheckReport } from "../../results/report.ts";
-import { errorLine } from "../print-error.ts";
 
 /**
  * Whether both output streams go to a terminal. Then a message in the report need not be repeated

@@ -1,13 +1,13 @@
 /** `--dump FILE.dot`: draws the state graph of a small search. */
 import { existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { UsageError } from "../../base/errors.ts";
-import { MAX_DRAWN, type CheckOptions, type CheckReport } from "../../results/report.ts";
-import { dotText } from "../../reports/trace/dot.ts";
 import { grouped } from "../../base/counted.ts";
-import { attempt } from "./attempt.ts";
+import { UsageError } from "../../base/errors.ts";
+import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
+import { attempt } from "../../io/files/attempt.ts";
+import { dotText } from "../../reports/trace/dot.ts";
+import { MAX_DRAWN, type CheckOptions, type CheckReport } from "../../results/report.ts";
 import type { StateGraph } from "../../results/state-graph.ts";
-import { createFile, replaceFile } from "./atomic-files.ts";
 
 interface Drawing {
   readonly options: Pick<CheckOptions, "onGraph">;

@@ -1,9 +1,9 @@
 /** Writes the files of `linearize --out`: JSON, an HTML page, and a test for each violation. */
 import { rmSync } from "node:fs";
-import { pageOfHistories } from "../../reports/page/histories-page.ts";
-import { historiesTestText } from "../../reports/histories/test-file.ts";
+import { destinationIn, type Destination } from "../../io/files/destination.ts";
+import { pageOfHistories } from "../../reports/histories/histories-page.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
-import { destinationIn, type Destination } from "./destination.ts";
+import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { destinationOf, writePage, type OutFlags } from "./page-files.ts";
 import { specifierOf } from "./specifier.ts";
 

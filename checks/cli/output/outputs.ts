@@ -4,22 +4,22 @@
 import { basename, dirname } from "node:path";
 import { match } from "ts-pattern";
 import { UsageError } from "../../base/errors.ts";
-import { dotReporter } from "../../reports/reporters/dot.ts";
-import { githubReporter } from "../../reports/reporters/github.ts";
-import { jsonReporter } from "../../reports/reporters/json.ts";
-import { junitReporter } from "../../reports/reporters/junit.ts";
-import { markdownReporter } from "../../reports/reporters/markdown.ts";
-import type { RerunCommand, Reporter } from "../../reports/reporters/reporter.ts";
+import { destinationIn, type Destination } from "../../io/files/destination.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
+import { dotReporter } from "../../reports/suite/dot.ts";
+import { githubReporter } from "../../reports/suite/github.ts";
+import { jsonReporter } from "../../reports/suite/json.ts";
+import { junitReporter } from "../../reports/suite/junit.ts";
+import { markdownReporter } from "../../reports/suite/markdown.ts";
+import type { RerunCommand, Reporter } from "../../reports/suite/reporter.ts";
+import { textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
-import { textReporter } from "../../reports/reporters/text.ts";
-import { sanitize } from "../../reports/text/terminal.ts";
-import { destinationIn, type Destination } from "./destination.ts";
 import {
   isDocument,
   reporterIn,
   type ReporterFlags,
   type ReporterName,
-} from "../input/reporter-flags.ts";
+} from "../options/reporter-flags.ts";
 import { folderInRepository, folderInWorkspace } from "./repository.ts";
 
 export interface Output extends Pick<Reporter, "onResult" | "silentRules"> {

@@ -1,8 +1,8 @@
 /** Writes the files of `--out` for commands with one JSON document and its HTML page. */
 import { UsageError } from "../../base/errors.ts";
-import type { PageDocument } from "../../reports/page/document.ts";
-import { htmlOf } from "../../reports/page/html.ts";
-import { destinationIn, type Destination } from "./destination.ts";
+import { destinationIn, type Destination } from "../../io/files/destination.ts";
+import { htmlOf } from "../../reports/render/html.ts";
+import type { PageDocument } from "../../reports/render/page-document.ts";
 import { published } from "./published.ts";
 
 /** The flags `--out` and `--force`, as parsed by `commander`. */

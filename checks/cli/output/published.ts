@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { packageRoot } from "../../base/host/paths.ts";
-import { jsonText } from "../../reports/text/terminal.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
 
 /** @param folder the output file's folder, against which the `$schema` path is relative. */
 export const published = (schema: string, document: object, folder: string): string =>

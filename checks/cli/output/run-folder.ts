@@ -1,10 +1,17 @@
 /** The folder in which `test` keeps the evidence of a run. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { attempt } from "./attempt.ts";
-import { destinationIn } from "./destination.ts";
+import { attempt } from "../../io/files/attempt.ts";
+import { destinationIn } from "../../io/files/destination.ts";
 import { assertForceHasOut, type OutFlags } from "./page-files.ts";
 
 /** Holds the runs for which no `--out` is given. */

@@ -1,20 +1,20 @@
 /** Writes the files of `--out` for one trace: JSON, an HTML page, export formats, and a test. */
 import { relative } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { recordedOf, type Violation } from "../../semantics/traces/recorded.ts";
+import type { Loaded } from "../../io/loaders/load-model.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import type { CheckReport, Counterexample } from "../../results/report.ts";
+import { parametersFromJson } from "../../model/parameters.ts";
+import { htmlOf } from "../../reports/render/html.ts";
+import type { TracePage } from "../../reports/render/page-document.ts";
+import { titleOf } from "../../reports/render/titles.ts";
 import { itfText } from "../../reports/trace/itf/itf.ts";
 import { mermaidText } from "../../reports/trace/mermaid.ts";
-import type { TracePage } from "../../reports/page/document.ts";
-import { htmlOf } from "../../reports/page/html.ts";
-import { pageOfCheck, pageOfTrace, type TraceSubject } from "../../reports/page/trace-page.ts";
 import { shivizText } from "../../reports/trace/shiviz/shiviz.ts";
-import { titleOf } from "../../reports/text/titles.ts";
 import { testFileText, type Pinned } from "../../reports/trace/test-file.ts";
+import { pageOfCheck, pageOfTrace, type TraceSubject } from "../../reports/trace/trace-page.ts";
+import type { CheckReport, Counterexample } from "../../results/report.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
-import type { Loaded } from "../input/load-model.ts";
+import { recordedOf, type Violation } from "../../semantics/traces/recorded.ts";
 import { published } from "./published.ts";
 import { specifierOf } from "./specifier.ts";
 import { traceFolder, type SavedTrace, type TraceFolder } from "./trace-folder.ts";

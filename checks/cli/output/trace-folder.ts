@@ -4,8 +4,8 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { destinationIn, type Destination } from "./destination.ts";
-import { textAt } from "../input/text-at.ts";
+import { destinationIn, type Destination } from "../../io/files/destination.ts";
+import { textAt } from "../../io/files/text-at.ts";
 
 /** The outcome of saving a trace. */
 export interface SavedTrace {

@@ -1,8 +1,8 @@
 /** Writes the JSON document of a world's report, and the files of `--out` for its violation. */
 import { relative } from "node:path";
-import { WORLD_FILE_NAMES, worldFiles } from "../../reports/trace/world-files.ts";
+import type { LoadedWorld } from "../../io/loaders/load-world.ts";
+import { WORLD_FILE_NAMES, worldFiles } from "../../reports/world/world-files.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
-import type { LoadedWorld } from "../input/load-world.ts";
 import type { OutFlags } from "./page-files.ts";
 import { published } from "./published.ts";
 import { specifierOf } from "./specifier.ts";

@@ -1,7 +1,7 @@
-import { worldProblemText } from "../../reports/terminal/world-text.ts";
-import { sanitize } from "../../reports/text/terminal.ts";
+import { errorLine } from "../../io/process/print-error.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
+import { worldProblemText } from "../../reports/world/world-text.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import { errorLine } from "../print-error.ts";
 
 /** The standard-error message for a world that cannot be simulated, and commands that repeat it. */
 export const worldProblemLines = (report: WorldReport, again: readonly string[]): string =>

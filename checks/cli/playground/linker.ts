@@ -10,9 +10,9 @@ import { createJiti } from "jiti";
 import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/or-null.ts";
-import { LINKED } from "../../reports/page/explore/linked.ts";
-import { builtPage } from "../../reports/page/html.ts";
-import { readText } from "../input/text-file.ts";
+import { readText } from "../../io/files/text-file.ts";
+import { LINKED } from "../../reports/explore/linked.ts";
+import { builtPage } from "../../reports/render/html.ts";
 
 /** Matches comments and strings too, so that a `require` inside one is skipped. */
 const REQUIRE =

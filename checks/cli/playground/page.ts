@@ -2,15 +2,15 @@
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
 import { sanitize } from "../../base/sanitize.ts";
+import { allEntries, describe, sourceOf } from "../../io/loaders/entries.ts";
+import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
-import type { ExplorePage, ModelView } from "../../reports/page/explore/document.ts";
-import { builtPage } from "../../reports/page/html.ts";
-import type { ModelEntry } from "../../reports/terminal/list-text.ts";
-import { assignmentsOf, type ParameterFlags } from "../../reports/text/command-lines.ts";
-import { commentAbove } from "../../reports/text/source-comments.ts";
-import { inModelNames } from "../input/assignments.ts";
-import { allEntries, describe, sourceOf } from "../input/entries.ts";
-import { loadModel, type Loaded } from "../input/load-model.ts";
+import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
+import type { ExplorePage, ModelView } from "../../reports/explore/document.ts";
+import { assignmentsOf, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { builtPage } from "../../reports/render/html.ts";
+import { commentAbove } from "../../reports/trace/source-comments.ts";
+import { inModelNames } from "../options/assignments.ts";
 import { linkedScript } from "./linker.ts";
 
 interface Choices extends ParameterFlags {

@@ -4,8 +4,8 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { sanitize } from "../../reports/text/terminal.ts";
-import { savedOf, sourcesOf } from "../input/module-files.ts";
+import { savedOf, sourcesOf } from "../../io/modules/module-files.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
 import type { PageServer } from "./server.ts";
 
 export interface Watched {

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { UsageError } from "../../base/errors.ts";
-import { BUILD_META, CHANGES, type Build } from "../../reports/page/explore/builds.ts";
-import { mayFetch } from "../../reports/page/html.ts";
+import { BUILD_META, CHANGES, type Build } from "../../reports/explore/builds.ts";
+import { mayFetch } from "../../reports/render/html.ts";
 
 export interface PageServer {
   readonly url: string;

@@ -1,9 +1,9 @@
 /** The user's project that contains the current folder, as described by its package.json. */
-import { isRecord } from "../../base/records.ts";
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { readText } from "../input/text-file.ts";
+import { isRecord } from "../../base/records.ts";
+import { readText } from "../../io/files/text-file.ts";
 
 export interface Project {
   /**

@@ -1,8 +1,8 @@
 /** Schema of the JSON document that `list` prints. */
 import { Schema as S } from "@effect/schema";
-import { UNLIMITED } from "../text/terminal.ts";
-import { count, JsonValue, optional } from "./trace-document.ts";
 import { NETWORKS } from "../../model/network-kinds.ts";
+import { UNLIMITED } from "../render/terminal.ts";
+import { count, JsonValue, optional } from "./trace-document.ts";
 
 const Amount = S.Union(count, S.Literal(UNLIMITED));
 const Sides = S.Struct({ times: Amount, sides: S.Array(S.Array(S.String)) });

@@ -1,10 +1,10 @@
 /** A published bug from the gallery, with the counterexample that the checker found for it. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { commandLine } from "../../base/command-line.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { choiceWords } from "../text/command-lines.ts";
-import { propertyComment } from "../page/excerpts.ts";
+import { choiceWords } from "../render/command-lines.ts";
+import { propertyComment } from "../trace/excerpts.ts";
 import { type Change, changesOf, type FamousBug } from "./changes.ts";
 
 export interface FoundBug {

@@ -2,7 +2,7 @@
 import { KINDS } from "../../model/kinds.ts";
 import type { Step } from "../../results/trace.ts";
 import { FAULTS } from "../../semantics/actions.ts";
-import type { BugKinds } from "../page/document.ts";
+import type { BugKinds } from "../render/page-document.ts";
 import type { FoundBug } from "./found-bug.ts";
 
 export const kindsOf = ({ famous, instance, property, counterexample }: FoundBug): BugKinds => {

@@ -1,5 +1,5 @@
 /** Draws the messages behind a conflict as a swimlane diagram. */
-import { paint, widthMax } from "../text/terminal.ts";
+import { paint, widthMax } from "../render/terminal.ts";
 import { columnOf, widthOf, type Lanes } from "../trace/swimlane/lanes.ts";
 import { drawCut, drawSends } from "../trace/swimlane/marks.ts";
 import type { DiagramLimits, MessageDiagram } from "./message-diagram.ts";

@@ -1,6 +1,6 @@
 /** Renders a run as JUnit's XML: one test case, which passes only if nothing was found. */
-import { attributes, escaped, XML_DECLARATION } from "../reporters/junit.ts";
-import { plain } from "../text/terminal.ts";
+import { plain } from "../render/terminal.ts";
+import { attributes, escaped, XML_DECLARATION } from "../suite/junit.ts";
 import { excerpt, summaryOf, type AnyRun } from "./run-summary.ts";
 import { runText } from "./run-text.ts";
 

@@ -4,8 +4,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { WorkloadRun } from "../../harness/run/library.ts";
 import { historyLines } from "../../harness/run/recorder.ts";
-import { htmlOf } from "../page/html.ts";
-import { pageOfRun } from "../page/run-page.ts";
+import { htmlOf } from "../render/html.ts";
+import { pageOfRun } from "./run-page.ts";
 import { runText } from "./run-text.ts";
 
 /** @throws AssertionError with the text of the report, unless its verdict is `nothing-found`. */

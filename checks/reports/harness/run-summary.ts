@@ -1,8 +1,9 @@
 /** Words the verdict, the bounds and the figures of a run, for the terminal, pages and JUnit. */
-import { counted, grouped } from "../../base/counted.ts";
-import { truncated } from "../../base/truncated.ts";
-import { groupedBy } from "../../base/grouped.ts";
 import { quoted } from "../../base/command-line.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { capitalised, listed } from "../../base/listed.ts";
+import { truncated } from "../../base/truncated.ts";
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
 import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
@@ -15,8 +16,7 @@ import {
   verdictText,
   type HistoryReport,
 } from "../histories/history-report.ts";
-import { capitalised, listed } from "../../base/listed.ts";
-import { sanitize } from "../text/terminal.ts";
+import { sanitize } from "../render/terminal.ts";
 
 /** The run of a program, or that of the library, which sees no messages and no logs. */
 export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" | "logs">> {

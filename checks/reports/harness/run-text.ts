@@ -1,11 +1,11 @@
 /** Renders a run against a real system for a terminal. */
 import { timeAxisText } from "../histories/time-axis-text.ts";
+import { aligned, folded, paint, widthMax } from "../render/terminal.ts";
 import { anomalyText } from "../transactions/transactions-text.ts";
-import { validateText } from "../terminal/validate-text.ts";
-import { paragraphs } from "../terminal/world-text.ts";
-import { aligned, folded, paint, widthMax } from "../text/terminal.ts";
-import { diagramOf } from "./message-diagram.ts";
+import { validateText } from "../validate/validate-text.ts";
+import { paragraphs } from "../world/world-text.ts";
 import { diagramLines, TERMINAL_LIMITS } from "./message-diagram-text.ts";
+import { diagramOf } from "./message-diagram.ts";
 import { conflictOf, type RunConflict } from "./run-conflict.ts";
 import { summaryOf, type AnyRun, type Row } from "./run-summary.ts";
 

@@ -8,7 +8,8 @@ import {
   widthMax,
   wrapped,
   type Style,
-} from "../text/terminal.ts";
+} from "../render/terminal.ts";
+import { tableOf } from "./call-table.ts";
 import {
   caveatText,
   drawingText,
@@ -17,10 +18,9 @@ import {
   verdictText,
   type HistoryReport,
 } from "./history-report.ts";
-import { tableOf } from "./call-table.ts";
 import { sentenceText } from "./shortened.ts";
-import { timeAxisOf } from "./time-axis.ts";
 import { timeAxisText } from "./time-axis-text.ts";
+import { timeAxisOf } from "./time-axis.ts";
 
 const STYLES = {
   yes: "good",

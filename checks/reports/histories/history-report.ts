@@ -1,4 +1,5 @@
 /** The result of checking a client history for consistency, and the wording of its verdict. */
+import { counted } from "../../base/counted.ts";
 import type { Ignored } from "../../histories/formats/event.ts";
 import type {
   Guarantee,
@@ -7,8 +8,7 @@ import type {
   ObjectKind,
 } from "../../histories/linearizability/history.ts";
 import { observedBy } from "../../histories/linearizability/values.ts";
-import { counted } from "../../base/counted.ts";
-import { assumingText } from "../text/caveats.ts";
+import { assumingText } from "../check/caveats.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
 

@@ -2,7 +2,7 @@
 import { counted } from "../../base/counted.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/trace.ts";
-import { sanitize } from "../text/terminal.ts";
+import { sanitize } from "../render/terminal.ts";
 
 /** Keeps both ends, since long values that differ often share a prefix. */
 const shortened = (text: string, most: number): string => {

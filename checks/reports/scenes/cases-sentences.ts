@@ -4,7 +4,7 @@
 import { counted } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
-import type { CaseView, CasesView } from "../page/document.ts";
+import type { CaseView, CasesView } from "../render/page-document.ts";
 import { titlesOf, valueText } from "./scenes-sentences.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Renders the case analysis of all traitor behaviours for a terminal, as tables of votes. */
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
-import type { CasesView } from "../page/document.ts";
-import { aligned, lengthOf, paint, widthMax, wrapped } from "../text/terminal.ts";
+import type { CasesView } from "../render/page-document.ts";
+import { aligned, lengthOf, paint, widthMax, wrapped } from "../render/terminal.ts";
 import { casesViews } from "./cases-sentences.ts";
 
 /**

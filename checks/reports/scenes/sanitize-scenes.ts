@@ -4,8 +4,8 @@
  */
 import type { Json } from "../../results/report.ts";
 import type { VoteTally, Case, Scene, ScenesReport } from "../../results/scenes-report.ts";
-import { sanitizeReport } from "../text/sanitize-report.ts";
-import { sanitize } from "../text/terminal.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { sanitize } from "../render/terminal.ts";
 
 export const sanitizeScenes = (report: ScenesReport): ScenesReport => ({
   ...sanitizeReport({ ...report, chain: null, cases: null }),

@@ -3,8 +3,8 @@
  * too narrow.
  */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
+import { paint, widthMax, wrapped } from "../render/terminal.ts";
 import { titlesOf, twinOf, viewTexts } from "./scenes-sentences.ts";
-import { paint, widthMax, wrapped } from "../text/terminal.ts";
 
 /** A text, and the indentation of its continuation lines once it is wrapped. */
 interface Line {

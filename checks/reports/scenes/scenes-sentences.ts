@@ -4,17 +4,17 @@
  */
 import { match } from "ts-pattern";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { isRecord } from "../../base/records.ts";
+import { print } from "../../model/schema/print.ts";
 import type { LimitOptions, Json } from "../../results/report.ts";
 import type { Case, Scene, ScenesReport, ReportedLie } from "../../results/scenes-report.ts";
-import { print } from "../../model/schema/print.ts";
-import { confinementText, strategiesText } from "../text/adversary-text.ts";
-import { isRecord } from "../../base/records.ts";
-import { secondsText } from "../text/numbers.ts";
-import { stopText } from "../text/limits.ts";
-import { counted, grouped } from "../../base/counted.ts";
-import type { ArgumentStep, Condition, ScenesResult } from "../page/document.ts";
+import { confinementText, strategiesText } from "../check/adversary-text.ts";
+import { parametersText } from "../check/bounds-text.ts";
+import { stopText } from "../check/limits.ts";
+import { secondsText } from "../render/numbers.ts";
+import type { ArgumentStep, Condition, ScenesResult } from "../render/page-document.ts";
 import { messageText, truthText } from "../trace/message-text.ts";
-import { parametersText } from "../text/bounds-text.ts";
 
 export const subjectOf = ({ cases }: ScenesReport): string =>
   cases === null ? "runs (scenes) that nodes cannot distinguish" : "all traitor behaviours";

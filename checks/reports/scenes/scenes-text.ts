@@ -2,8 +2,10 @@
  * Renders a `scenes` report for a terminal: the indistinguishable runs, the conditions on a
  * decision rule, and the proof that no rule meets them.
  */
+import { type LimitOptions } from "../../results/report.ts";
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
-import { liesText } from "../text/numbers.ts";
+import { liesText } from "../render/numbers.ts";
+import { paint, wrapped } from "../render/terminal.ts";
 import { casesShown } from "./cases-text.ts";
 import { sanitizeScenes } from "./sanitize-scenes.ts";
 import { scenesShown } from "./scene-columns.ts";
@@ -18,8 +20,6 @@ import {
   subjectOf,
   lieText,
 } from "./scenes-sentences.ts";
-import { type LimitOptions } from "../../results/report.ts";
-import { paint, wrapped } from "../text/terminal.ts";
 
 export const scenesText = (reported: ScenesReport, limits: LimitOptions): string => {
   const report = sanitizeScenes(reported);

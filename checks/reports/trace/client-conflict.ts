@@ -4,7 +4,7 @@ import { print } from "../../model/schema/print.ts";
 import type { ClientEvent, Counterexample } from "../../results/trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
-import { wrapped } from "../text/terminal.ts";
+import { wrapped } from "../render/terminal.ts";
 import { callsOf, type TracedCall } from "./client-calls.ts";
 import { eventText, isNamed } from "./client-text.ts";
 

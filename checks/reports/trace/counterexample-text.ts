@@ -1,13 +1,13 @@
 /** Renders a trace for a terminal: headline, swimlane diagram, and the states at its end. */
-import type { CheckReport, Counterexample } from "../../results/report.ts";
-import { liesText } from "../text/numbers.ts";
 import { counted } from "../../base/counted.ts";
+import type { CheckReport, Counterexample } from "../../results/report.ts";
+import { liesText } from "../render/numbers.ts";
+import { paint, widthMax, wrapped } from "../render/terminal.ts";
 import { clientConflictText } from "./client-conflict.ts";
-import { openingText, foldingDescriber } from "./steps-text.ts";
-import { swimlane } from "./swimlane/swimlane.ts";
 import { livenessTexts } from "./liveness-text.ts";
 import { refinementText } from "./refinement-text.ts";
-import { paint, widthMax, wrapped } from "../text/terminal.ts";
+import { openingText, foldingDescriber } from "./steps-text.ts";
+import { swimlane } from "./swimlane/swimlane.ts";
 import { durationText, timeIn } from "./time-text.ts";
 import { turnDescriber } from "./turns-text.ts";
 import { endText, outcomeText } from "./why-text.ts";

@@ -1,8 +1,8 @@
 /** Renders a small state graph in DOT, the language of Graphviz. */
-import type { GraphState, StateGraph } from "../../results/state-graph.ts";
 import { print } from "../../model/schema/print.ts";
+import type { GraphState, StateGraph } from "../../results/state-graph.ts";
+import { sanitize } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
-import { sanitize } from "../text/terminal.ts";
 
 export const dotText = (title: string, { states, transitions }: StateGraph): string => {
   const lines = [

@@ -1,9 +1,9 @@
 /** Renders messages in flight, grouping receivers and senders that have the same messages. */
 import { groupedBy } from "../../base/grouped.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
+import { unbrokenIfShort } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
 import { MAX_NAMED, rangesOf } from "./swimlane/lanes.ts";
-import { unbrokenIfShort } from "../text/terminal.ts";
 
 /** Maximum number of messages to list for one receiver; the others are counted. */
 const MAX_LISTED = 6;

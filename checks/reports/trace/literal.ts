@@ -1,5 +1,5 @@
 /** Generates TypeScript source for test files: literals and comments. */
-import { sanitize, wrapped } from "../text/terminal.ts";
+import { sanitize, wrapped } from "../render/terminal.ts";
 
 /** Maximum width of a line. A value that does not fit gets a line for each item. */
 const WIDTH = 100;

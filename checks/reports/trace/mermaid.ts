@@ -1,21 +1,21 @@
 /**
  * Renders a trace as a Mermaid sequence diagram. A message is drawn at the step where it arrives.
  */
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
 import { match } from "ts-pattern";
+import { counted, grouped } from "../../base/counted.ts";
 import { groupedBy } from "../../base/grouped.ts";
+import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";
-import { longestWithin, printShort } from "../../model/schema/truncate.ts";
-import { counted, grouped } from "../../base/counted.ts";
+import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import { sanitize, breakable } from "../render/terminal.ts";
+import { observedChanges, skippedText, timeText } from "../world/world-steps.ts";
 import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { changesText, sideEffectsOf, partnersText } from "./phrases.ts";
 import { chosenTexts, doingOf, sentenceOf } from "./steps-text.ts";
 import { expiriesOf, timeTexts } from "./time-text.ts";
-import { observedChanges, skippedText, timeText } from "./world-steps.ts";
-import { sanitize, breakable } from "../text/terminal.ts";
 
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
 const MAX_TEXT = 80;

@@ -2,12 +2,12 @@
  * Phrases that describe a trace step, shared by several renderers: sends, state changes and source
  * locations.
  */
+import { printShort } from "../../model/schema/truncate.ts";
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
-import { printShort } from "../../model/schema/truncate.ts";
+import { sanitize, unbrokenIfShort } from "../render/terminal.ts";
 import { differencesOf, type ValueDifference } from "./differences.ts";
 import { messageText } from "./message-text.ts";
-import { sanitize, unbrokenIfShort } from "../text/terminal.ts";
 
 /** Groups sends by message, so that a broadcast is shown once with all its receivers. */
 export const broadcastsOf = (

@@ -1,7 +1,7 @@
 /** Renders a violated refinement for a terminal: both runs side by side, and the alternatives. */
 import type { Counterexample } from "../../results/trace.ts";
-import type { RefinementView } from "../page/document.ts";
-import { aligned, folded, paint } from "../text/terminal.ts";
+import type { RefinementView } from "../render/page-document.ts";
+import { aligned, folded, paint } from "../render/terminal.ts";
 import { refinementView } from "./refinement-view.ts";
 
 /** The most rows that are shown; the earliest steps of a longer trace are left out. */

@@ -2,9 +2,9 @@
 import { groupedBy } from "../../base/grouped.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { AbstractRun, AbstractStep, Step } from "../../results/trace.ts";
-import type { RefinementView } from "../page/document.ts";
-import { parametersText } from "../text/bounds-text.ts";
-import { breakable, sanitize } from "../text/terminal.ts";
+import { parametersText } from "../check/bounds-text.ts";
+import type { RefinementView } from "../render/page-document.ts";
+import { breakable, sanitize } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
 import { changesText } from "./phrases.ts";
 import { sentenceOf } from "./steps-text.ts";

@@ -1,12 +1,13 @@
 /** Describes a trace step in a sentence: the acting node, its action, and its state changes. */
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/grouped.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
-import { clientTexts } from "./client-text.ts";
 import { finalStates } from "../../semantics/explanation/step-effects.ts";
 import { stretchesOfTime } from "../../semantics/time/stretches.ts";
+import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import { NO_BREAK_SPACE, widthMax, wrapped } from "../render/terminal.ts";
+import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import {
@@ -21,7 +22,6 @@ import {
 import { rangesOf } from "./swimlane/lanes.ts";
 import type { StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
 import { driftText, elapseText, expiriesOf, timeIn } from "./time-text.ts";
-import { NO_BREAK_SPACE, widthMax, wrapped } from "../text/terminal.ts";
 
 type States = Readonly<Record<string, Json>>;
 

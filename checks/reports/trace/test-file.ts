@@ -2,10 +2,10 @@
  * Renders a counterexample as a Vitest test, which fails for as long as the steps violate the
  * property.
  */
-import type { Trace } from "../../semantics/traces/recorded.ts";
 import { counted } from "../../base/counted.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
-import { sanitize, wrapped } from "../text/terminal.ts";
+import type { Trace } from "../../semantics/traces/recorded.ts";
+import { sanitize, wrapped } from "../render/terminal.ts";
 import { comment, literal, quoted } from "./literal.ts";
 
 /** Input for a generated regression test: the counterexample to replay, and its origin. */

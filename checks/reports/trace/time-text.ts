@@ -1,8 +1,8 @@
 /** Describes time and its faults in the trace of a model. Time has no unit but the model's own. */
 import { counted, grouped } from "../../base/counted.ts";
-import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { listed } from "../../base/listed.ts";
-import { sanitize } from "../text/terminal.ts";
+import type { Counterexample, Json, Step } from "../../results/trace.ts";
+import { sanitize } from "../render/terminal.ts";
 import { differencesOf } from "./differences.ts";
 
 export const durationText = (units: number): string => `${counted(units, "unit")} of time`;

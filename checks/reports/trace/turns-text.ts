@@ -2,12 +2,12 @@
  * Describes one node's step of a synchronous round: the messages read, state changes and sends.
  * Source locations are printed only once, since the same few rules fire repeatedly.
  */
-import type { Read, Step } from "../../results/report.ts";
 import { grouped } from "../../base/counted.ts";
+import type { Read, Step } from "../../results/report.ts";
+import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../render/terminal.ts";
 import { messageText, truthText } from "./message-text.ts";
 import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";
-import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../text/terminal.ts";
 
 /**
  * Maximum number of received messages to list in one node's step of a synchronous round. Above

@@ -2,24 +2,24 @@
  * Renders the summary below a trace: the violated property and since which step, faults, lies,
  * final states, and each node's causal past.
  */
-import { isWitnessKind } from "../../model/kinds.ts";
 import { groupedBy } from "../../base/grouped.ts";
-import type { Counterexample, Why } from "../../results/report.ts";
+import { listed } from "../../base/listed.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
 import { print } from "../../model/schema/print.ts";
 import { printShort } from "../../model/schema/truncate.ts";
+import type { Counterexample, Why } from "../../results/report.ts";
 import {
   downAfter,
   finalStates,
   isPartitionedAfter,
   pausedBy,
 } from "../../semantics/explanation/step-effects.ts";
+import { folded, NO_BREAK_SPACE } from "../render/terminal.ts";
 import { clientConflictText } from "./client-conflict.ts";
+import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
 import { livenessTexts } from "./liveness-text.ts";
 import { refinementText } from "./refinement-text.ts";
-import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
-import { folded, NO_BREAK_SPACE } from "../text/terminal.ts";
 import { rangesOf } from "./swimlane/lanes.ts";
-import { listed } from "../../base/listed.ts";
 import {
   timelineText,
   faultTexts,

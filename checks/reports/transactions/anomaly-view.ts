@@ -2,7 +2,7 @@
 import { counted } from "../../base/counted.ts";
 import type { Dependency } from "../../histories/transactions/finding.ts";
 import type { Anomaly } from "../../histories/transactions/report.ts";
-import { sanitizeDeep } from "../text/terminal.ts";
+import { sanitizeDeep } from "../render/terminal.ts";
 
 export interface TransactionView {
   /** `T1`, `T2` and so on. */

@@ -1,8 +1,8 @@
 /** The phrases that the terminal and the page of `transactions` share. */
 import { counted, grouped } from "../../base/counted.ts";
 import type { TransactionsReport } from "../../histories/transactions/report.ts";
-import { assumingText } from "../text/caveats.ts";
-import { sanitize } from "../text/terminal.ts";
+import { assumingText } from "../check/caveats.ts";
+import { sanitize } from "../render/terminal.ts";
 
 export interface FileReport extends TransactionsReport {
   readonly file: string;

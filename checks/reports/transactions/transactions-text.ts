@@ -1,6 +1,6 @@
 /** Renders which isolation levels a history excludes, and the anomalies that exclude them. */
 import type { Anomaly } from "../../histories/transactions/report.ts";
-import { paint, sanitize, unbrokenIfShort, wrapped } from "../text/terminal.ts";
+import { paint, sanitize, unbrokenIfShort, wrapped } from "../render/terminal.ts";
 import { anomalyViewOf, type TransactionView } from "./anomaly-view.ts";
 import { countsOf, type FileReport, verdictOf } from "./transactions-summary.ts";
 

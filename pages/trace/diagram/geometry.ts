@@ -1,8 +1,8 @@
 /** Layout of the space-time diagram in pixels: nodes side by side, time downwards. */
-import type { TraceView } from "../../../checks/reports/page/document.ts";
+import type { TraceView } from "../../../checks/reports/render/page-document.ts";
+import { LOOP_HEADING } from "../../../checks/reports/trace/loop-heading.ts";
 import type { Step } from "../../../checks/results/trace.ts";
 import { isWorldTrace } from "../../../checks/results/world-trace.ts";
-import { LOOP_HEADING } from "../../../checks/reports/text/loop-heading.ts";
 import { arrowsOf, type Arrow } from "./arrows.ts";
 import { signOf } from "./label.ts";
 import type { Places, Row } from "./places.ts";

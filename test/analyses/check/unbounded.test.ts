@@ -1,9 +1,9 @@
 /** Tests that a search with an unbounded channel names the message and the rule that sends it. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
 import { check, type Pile } from "../../../checks/index.ts";
-import { unboundedChannelText } from "../../../checks/reports/text/unbounded-channel-text.ts";
+import { unboundedChannelText } from "../../../checks/reports/check/unbounded-channel-text.ts";
+import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
 import { IS_QUICK } from "../../support/tiers.ts";
 
 const { model, rules, to } = vocabulary({

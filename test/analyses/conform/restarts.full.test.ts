@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { differenceText } from "../../../checks/reports/terminal/conform-difference.ts";
+import { differenceText } from "../../../checks/reports/conform/conform-difference.ts";
 import type { Faults, Model } from "../../../models/language/protocol.ts";
-import { keepers, keepersAdapter, type File, type RestartBehaviour } from "./keepers.ts";
 import { sized } from "../../support/tiers.ts";
+import { keepers, keepersAdapter, type File, type RestartBehaviour } from "./keepers.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
 import { pairsOfWorlds } from "./worlds.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Adapter } from "../../../impl/adapter.ts";
 import { conform } from "../../../checks/index.ts";
-import { conformEnd } from "../../../checks/reports/terminal/conform-text.ts";
+import { conformEnd } from "../../../checks/reports/conform/conform-text.ts";
+import type { Adapter } from "../../../impl/adapter.ts";
 import { calls } from "../../semantics/round-toys.ts";
 import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
 

@@ -3,7 +3,9 @@ import { followLink } from "../../../checks/analyses/play/follow-link.ts";
 import { Game } from "../../../checks/analyses/play/game.ts";
 import { fragmentOf, linkIn, type Setting } from "../../../checks/analyses/play/link.ts";
 import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
-import { Session } from "../../../checks/reports/page/explore/session.ts";
+import { check } from "../../../checks/index.ts";
+import { Session } from "../../../checks/reports/explore/session.ts";
+import { catalogue } from "../../../models/index.ts";
 import {
   alwaysPossible,
   atQuiescence,
@@ -15,8 +17,6 @@ import {
   Schema as S,
   vocabulary,
 } from "../../../models/language/protocol.ts";
-import { catalogue } from "../../../models/index.ts";
-import { check } from "../../../checks/index.ts";
 import { logged, mail } from "../../support/toys.ts";
 
 const modelNamed = (name: string) => catalogue.find((model) => model.name === name)!;

@@ -9,7 +9,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { EntryFolder } from "../../../checks/cli/cache/entry-folder.ts";
+import { EntryFolder } from "../../../checks/jobs/cache/entry-folder.ts";
 import { temporaryFolder, write } from "../strategos.ts";
 
 /** Writes an entry as another process would, last used at a time in seconds. Returns its file. */

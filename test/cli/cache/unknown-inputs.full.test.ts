@@ -1,7 +1,10 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findUnknownInput, findUnrecordedInput } from "../../../checks/cli/cache/unknown-inputs.ts";
-import { readSources } from "../../../checks/cli/input/source-digest.ts";
+import { readSources } from "../../../checks/io/modules/source-digest.ts";
+import {
+  findUnknownInput,
+  findUnrecordedInput,
+} from "../../../checks/jobs/cache/unknown-inputs.ts";
 import { project } from "./project.ts";
 
 const OTHERS = {

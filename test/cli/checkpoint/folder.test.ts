@@ -3,8 +3,8 @@ import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync 
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { FolderSettings } from "../../../checks/cli/checkpoint/folder.ts";
 import { check, type CheckOptions } from "../../../checks/index.ts";
+import type { FolderSettings } from "../../../checks/jobs/checkpoint/folder.ts";
 import { QuietFolder, timeless, withScenario } from "../../engine/checkpoint/resumed.ts";
 import keeper from "../../reference/keeper-snapshot-marker.ts";
 import twoPhase from "../../reference/two-phase.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { inspectCheckpoint } from "../../../checks/cli/checkpoint/file.ts";
+import { inspectCheckpoint } from "../../../checks/jobs/checkpoint/file.ts";
 import { sized } from "../../support/tiers.ts";
 import { project } from "../cache/project.ts";
 import { strategos } from "../strategos.ts";

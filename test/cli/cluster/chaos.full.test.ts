@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { CHAOS_FAULTS } from "../../../checks/cli/cluster/chaos/names.ts";
+import { CHAOS_FAULTS } from "../../../checks/harness/cluster/chaos/names.ts";
 import type { ProgramReport } from "../../../checks/harness/maelstrom/report.ts";
 import type { ValidateReport } from "../../../checks/results/validate-report.ts";
 import { mutate } from "../../impl/defects/defect.ts";

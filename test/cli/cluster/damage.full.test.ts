@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "vitest";
-import { freeAddresses } from "../../../checks/cli/cluster/addresses.ts";
+import { freeAddresses } from "../../../checks/harness/cluster/addresses.ts";
 import { lockFolder } from "../../../impl/runtime/storage/lock.ts";
 import { sized } from "../../support/tiers.ts";
 import { strategos, strategosHere, temporaryFolder } from "../strategos.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { Proxies } from "../../../checks/cli/cluster/chaos/proxies.ts";
+import { Proxies } from "../../../checks/harness/cluster/chaos/proxies.ts";
 
 /** Both ends of a connection from node 1 to node 0. */
 const connection = async () => {

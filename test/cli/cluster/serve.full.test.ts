@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, it } from "vitest";
-import { freeAddresses, urlOf } from "../../../checks/cli/cluster/addresses.ts";
+import { freeAddresses, urlOf } from "../../../checks/harness/cluster/addresses.ts";
 import { ended, start } from "../../support/processes.ts";
 import { main, strategos, temporaryFolder } from "../strategos.ts";
 import { background, call, eventually } from "./running.ts";

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
-import { VolatileDisk } from "../../../checks/cli/cluster/chaos/volatile-disk.ts";
+import { VolatileDisk } from "../../../checks/harness/cluster/chaos/volatile-disk.ts";
 import { temporaryFolder, write } from "../strategos.ts";
 
 /** All that power losses leave of a folder that began with a file `old`. */

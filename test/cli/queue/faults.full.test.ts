@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe } from "vitest";
-import { resultsOf } from "../../../checks/cli/queue/coordinator.ts";
-import { encode, type Job } from "../../../checks/cli/queue/format.ts";
+import { resultsOf } from "../../../checks/jobs/queue/coordinator.ts";
+import { encode, type Job } from "../../../checks/jobs/queue/format.ts";
 import { counter } from "../counter.ts";
 import { write } from "../strategos.ts";
 import { CHECK_ALL, COMPLETE, type Farm, gated, it, nightly, reportOf, until } from "./farm.ts";

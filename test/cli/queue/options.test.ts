@@ -1,6 +1,6 @@
 /** Tests the options of a queue and its messages, which need no server. */
 import { expect, it } from "vitest";
-import { decode, encode } from "../../../checks/cli/queue/format.ts";
+import { decode, encode } from "../../../checks/jobs/queue/format.ts";
 import { strategosHere } from "../strategos.ts";
 
 const URL = "nats://127.0.0.1:0";

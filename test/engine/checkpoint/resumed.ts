@@ -1,10 +1,10 @@
 /** The oracle of checkpoints: a check that is stopped and resumed must equal one that is not. */
+import { deepStrictEqual } from "node:assert";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deepStrictEqual } from "node:assert";
-import { CheckpointFolder, type FolderSettings } from "../../../checks/cli/checkpoint/folder.ts";
 import { check, type CheckOptions, type CheckReport } from "../../../checks/index.ts";
+import { CheckpointFolder, type FolderSettings } from "../../../checks/jobs/checkpoint/folder.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Prng } from "../../fuzz/prng.ts";
 

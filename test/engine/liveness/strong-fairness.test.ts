@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate } from "../../../checks/index.ts";
-import { boundsOf } from "../../../checks/reports/text/bounds-text.ts";
+import { boundsOf } from "../../../checks/reports/check/bounds-text.ts";
 import {
   become,
   eventually,

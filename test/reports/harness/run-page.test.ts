@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RecordedCall } from "../../../checks/harness/run/recorder.ts";
-import { pageOfRun } from "../../../checks/reports/page/run-page.ts";
+import { pageOfRun } from "../../../checks/reports/harness/run-page.ts";
 import { hostileRun, PASSING, runOf } from "./runs.ts";
 
 const passing = await runOf(PASSING);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { ProgramRun } from "../../../checks/harness/maelstrom/report.ts";
 import { progressText } from "../../../checks/reports/harness/progress-text.ts";
-import { runText } from "../../../checks/reports/harness/run-text.ts";
 import type { AnyRun } from "../../../checks/reports/harness/run-summary.ts";
-import { plain } from "../../../checks/reports/text/terminal.ts";
+import { runText } from "../../../checks/reports/harness/run-text.ts";
+import { plain } from "../../../checks/reports/render/terminal.ts";
 import { CYCLE, hostileRun, PASSING, runOf, sent, STALE_READ } from "./runs.ts";
 
 const textOf = (run: AnyRun): string => plain(runText(run));

@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { toleratedTraitors } from "../../../checks/analyses/compare/byzantine.ts";
 import { bounds, check, checkAll, scenes, simulate } from "../../../checks/index.ts";
-import { gridOf, gridTexts } from "../../../checks/reports/grid/grid.ts";
-import { gridOfResults } from "../../../checks/reports/reporters/grid-of-results.ts";
-import { adversaryText } from "../../../checks/reports/text/adversary-text.ts";
-import { boundsOf } from "../../../checks/reports/text/bounds-text.ts";
-import { plain } from "../../../checks/reports/text/terminal.ts";
+import { gridOf, gridTexts } from "../../../checks/reports/bounds/grid.ts";
+import { adversaryText } from "../../../checks/reports/check/adversary-text.ts";
+import { boundsOf } from "../../../checks/reports/check/bounds-text.ts";
+import { plain } from "../../../checks/reports/render/terminal.ts";
+import { gridOfResults } from "../../../checks/reports/suite/grid-of-results.ts";
 import { recordedOf } from "../../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
 import { agreements } from "../../../models/compare.ts";

@@ -1,18 +1,18 @@
 /**
  * Renders a trace in Apalache's Informal Trace Format (ITF): the initial state, and one per step.
  */
-import { follow, messageOf as messageIn } from "../../../semantics/traces/counterexample.ts";
-import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
-import { isTimely } from "../../../semantics/time/passage.ts";
-import { endOf } from "../../../semantics/traces/replay.ts";
-import type { World } from "../../../semantics/interpreter/world.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { propertiesOf, readsHistory } from "../../../model/properties/checked-property.ts";
 import { shapeOf } from "../../../model/schema/read.ts";
 import { toJson, toJsonRecord } from "../../../model/schema/to-json.ts";
 import type { Counterexample, Json } from "../../../results/trace.ts";
 import { changedBy } from "../../../semantics/explanation/step-effects.ts";
-import { jsonText } from "../../text/terminal.ts";
+import { Interpreter } from "../../../semantics/interpreter/interpreter.ts";
+import type { World } from "../../../semantics/interpreter/world.ts";
+import { isTimely } from "../../../semantics/time/passage.ts";
+import { follow, messageOf as messageIn } from "../../../semantics/traces/counterexample.ts";
+import { endOf } from "../../../semantics/traces/replay.ts";
+import { jsonText } from "../../render/terminal.ts";
 import { actionOf, messageOf, START } from "./actions.ts";
 import { integer, itfOf, mapOf, setOf, tupleOf, type Itf } from "./values.ts";
 

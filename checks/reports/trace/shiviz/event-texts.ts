@@ -1,15 +1,15 @@
 /** Renders the events of a ShiViz log: one line each, which names the step. */
-import type { Counterexample, Json, Read, Step } from "../../../results/trace.ts";
-import { printShort } from "../../../model/schema/truncate.ts";
-import { changedBy } from "../../../semantics/explanation/step-effects.ts";
-import { liesText } from "../../text/numbers.ts";
 import { counted } from "../../../base/counted.ts";
-import { sanitizeReport } from "../../text/sanitize-report.ts";
+import { printShort } from "../../../model/schema/truncate.ts";
+import type { Counterexample, Json, Read, Step } from "../../../results/trace.ts";
+import { changedBy } from "../../../semantics/explanation/step-effects.ts";
+import { liesText } from "../../render/numbers.ts";
+import { sanitizeReport } from "../../render/sanitize-report.ts";
+import { sanitize, plain, breakable } from "../../render/terminal.ts";
 import { messageText } from "../message-text.ts";
-import { rangesOf } from "../swimlane/lanes.ts";
 import { describeAction } from "../steps-text.ts";
+import { rangesOf } from "../swimlane/lanes.ts";
 import type { StepDescription } from "../swimlane/swimlane.ts";
-import { sanitize, plain, breakable } from "../../text/terminal.ts";
 import { turnDescriber } from "../turns-text.ts";
 
 /** Descriptions of the ShiViz events that one trace step produces. */

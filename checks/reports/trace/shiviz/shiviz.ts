@@ -2,10 +2,10 @@
  * Renders a trace as a log for ShiViz, which draws the happens-before relation from vector clocks:
  * https://bestchai.bitbucket.io/shiviz. An event is two lines, as ShiViz parses them by default.
  */
-import { clocksOf } from "../../../semantics/explanation/causal-past.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample } from "../../../results/trace.ts";
-import { sanitize } from "../../text/terminal.ts";
+import { clocksOf } from "../../../semantics/explanation/causal-past.ts";
+import { sanitize } from "../../render/terminal.ts";
 import { eventsOf, OTHER_HOSTS } from "./event-log.ts";
 
 /** Default regular expression of ShiViz for events. */

@@ -2,7 +2,7 @@
 import { match } from "ts-pattern";
 import type { Read, Step } from "../../../results/report.ts";
 import { isWorldStep } from "../../../results/world-trace.ts";
-import { paint } from "../../text/terminal.ts";
+import { paint } from "../../render/terminal.ts";
 import { columnOf, widthOf, type Lanes } from "./lanes.ts";
 
 /** A row of a swimlane diagram, with one glyph for each terminal column. */

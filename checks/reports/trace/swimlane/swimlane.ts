@@ -14,9 +14,9 @@ import {
   type Style,
   widthMax,
   wrapped,
-} from "../../text/terminal.ts";
-import { LOOP_HEADING } from "../../text/loop-heading.ts";
+} from "../../render/terminal.ts";
 import { callsOf } from "../client-calls.ts";
+import { LOOP_HEADING } from "../loop-heading.ts";
 import { timeTexts } from "../time-text.ts";
 import { headingOf, lanesFor, rangesOf, type Lanes } from "./lanes.ts";
 import { drawInitialPartition, drawLanes, drawStep, type Standing } from "./marks.ts";

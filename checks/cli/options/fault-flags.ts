@@ -1,0 +1,49 @@
+/** Parses `--fault NAME=N` and `--fault NAME.HOST=N`, and applies them to a world's budgets. */
+import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import { isRecord } from "../../base/records.ts";
+import { quote } from "../../model/schema/print.ts";
+import { UNLIMITED } from "../../reports/render/terminal.ts";
+import { WORLD_FAULTS, type WorldFaults } from "../../results/world-report.ts";
+import { isSides } from "../../sim/kernel/budgets.ts";
+
+interface FaultFlag {
+  readonly fault: keyof WorldFaults;
+  /** A host or a role; null for all hosts together. */
+  readonly host: string | null;
+  readonly times: number;
+}
+
+/**
+ * Overrides budgets. The world's other faults remain, as do its sides of a partition and its budgets
+ * for other hosts.
+ * @throws UsageError
+ */
+export const withFaults = (own: WorldFaults, texts: readonly string[]): WorldFaults => {
+  const flags = texts.map(faultFlag);
+  const faults: Record<string, unknown> = { ...own };
+  for (const [at, { fault, host, times }] of flags.entries()) {
+    const earlier = flags.slice(0, at).filter((other) => other.fault === fault);
+    if (earlier.some((other) => other.host === host || other.host === null || host === null))
+      throw new UsageError(
+        `--fault: ${fault} is given twice${host === null ? "" : ` for ${host}`}`,
+      );
+    const budget = faults[fault];
+    if (host === null) faults[fault] = isSides(budget) ? { ...budget, times } : times;
+    else faults[fault] = { ...(isRecord(budget) && !isSides(budget) && budget), [host]: times };
+  }
+  return faults;
+};
+
+const FLAG = new RegExp(`^([^.=]+)(?:\\.([^=]+))?=(\\d{1,9}|${UNLIMITED})$`);
+
+const faultFlag = (text: string): FaultFlag => {
+  const [, name, host = null, times] = FLAG.exec(text) ?? [];
+  if (name === undefined)
+    throw new UsageError(`--fault: expected NAME=N or NAME.HOST=N, actual ${quote(text)}`);
+  const camelCase = name.replace(/-(.)/, (_, letter: string) => letter.toUpperCase());
+  const fault = WORLD_FAULTS.find((known) => known === camelCase);
+  if (fault === undefined)
+    throw new UsageError(`--fault: ${unknownName("fault", name, WORLD_FAULTS)}`);
+  return { fault, host, times: times === UNLIMITED ? Infinity : Number(times) };
+};

@@ -1,8 +1,0 @@
-import { sanitize } from "../reports/text/terminal.ts";
-
-/** Formats a one-line error or warning, escaping control characters. */
-export const errorLine = (text: string): string => `strategos: ${sanitize(text)}\n`;
-
-export const printError = (text: string): void => {
-  process.stderr.write(errorLine(text));
-};

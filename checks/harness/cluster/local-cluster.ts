@@ -1,0 +1,284 @@
+/** Runs a cluster on this machine, one process a node, and reports its changes until it is stopped. */
+import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { UsageError } from "../../base/errors.ts";
+import { attempt } from "../../io/files/attempt.ts";
+import { destinationIn } from "../../io/files/destination.ts";
+import { printError } from "../../io/process/print-error.ts";
+import { jsonText, sanitize } from "../../reports/render/terminal.ts";
+import { Lines } from "../maelstrom/lines.ts";
+import { sleep } from "../run/sleep.ts";
+import { urlOf } from "./addresses.ts";
+import { replaceMember } from "./change-members.ts";
+import { type ClusterEvent, eventText, type Ready } from "./events.ts";
+import { nameOf, nodeFolder } from "./folders.ts";
+import { isBundled, serveCommand } from "./load-service.ts";
+import { type FolderFlags, type LocalFolder, openLocalFolder } from "./local-folder.ts";
+import { endingText, type NodeProcess, startProcess } from "./node-process.ts";
+import { canReplace, isLoss, neededOf, NEVER_RESTORE, replaceCommand } from "./remedies.ts";
+import { saveReplacement } from "./replacements.ts";
+import type { Service } from "./service.ts";
+import {
+  leaderOf,
+  membersOf,
+  type MembersView,
+  type Statuses,
+  statusesOf,
+  takesRequests,
+} from "./statuses.ts";
+import { stopSignal } from "./stop-signal.ts";
+
+export interface LocalFlags extends FolderFlags {
+  readonly data?: string;
+  readonly trace?: string;
+  readonly json?: true;
+  readonly logStderr?: true;
+}
+
+const POLL_MS = 200;
+/** After this time, a cluster that does not serve yet is worth a remark. */
+const SLOW_START_MS = 15_000;
+
+export const runLocalCluster = async (
+  argument: string,
+  service: Service,
+  flags: LocalFlags,
+): Promise<void> => {
+  const { signal } = stopSignal();
+  let root = flags.data ?? "";
+  let isKept = flags.data !== undefined;
+  if (!isKept)
+    attempt("without --data", () => (root = mkdtempSync(join(tmpdir(), "strategos-cluster-"))));
+  try {
+    // The nodes would race to create the folder.
+    if (flags.trace !== undefined) destinationIn(flags.trace, [], false, "--trace");
+    const folder = await openLocalFolder(root, service, flags);
+    const cluster = new LocalCluster({ argument, service, flags, root, ...folder, signal });
+    await cluster.run();
+    const running = (await statusesOf(folder.config)).flatMap((status) => status?.node ?? []);
+    isKept ||= running.length > 0;
+    cluster.report({ event: "stopped", folder: isKept ? root : null, running });
+  } finally {
+    if (!isKept) rmSync(root, { recursive: true, force: true });
+  }
+};
+
+interface Setting extends LocalFolder {
+  /** The protocol, as the command line names it. */
+  readonly argument: string;
+  readonly service: Service;
+  readonly flags: LocalFlags;
+  readonly root: string;
+  readonly signal: AbortSignal;
+}
+
+class LocalCluster {
+  readonly #setting: Setting;
+  readonly #processes = new Map<number, NodeProcess>();
+  /** The nodes that cannot start, each with the reason. */
+  readonly #absent = new Map<number, string>();
+  /** The nodes whose process has ended, each with the pid of one that another command runs. */
+  readonly #ended = new Map<number, number | undefined>();
+  #isReady = false;
+
+  constructor(setting: Setting) {
+    this.#setting = setting;
+  }
+
+  report(event: ClusterEvent): void {
+    const { flags, service } = this.#setting;
+    process.stdout.write(flags.json ? jsonText(event) : `${eventText(event, service.kind)}\n`);
+  }
+
+  /** Resolves after the signal, once all processes have ended. */
+  async run(): Promise<void> {
+    const { config, signal, problems, replacements } = this.#setting;
+    try {
+      for (const node of config.nodes.keys()) {
+        if (replacements.some((one) => one.node === node)) continue;
+        if (problems.has(node)) this.#absent.set(node, problems.get(node)!);
+        else this.#processes.set(node, await this.#start(node));
+      }
+      for (const [node, { ended }] of this.#processes)
+        void ended.then(({ error, how }) => {
+          if (!this.#isReady) this.#absent.set(node, error ?? how);
+        });
+      let statuses = await this.#untilServing();
+      if (signal.aborted) return;
+      const replaced = await this.#replace();
+      if (replaced.length > 0) statuses = await this.#untilServing();
+      if (signal.aborted) return;
+      for (const [node, reason] of this.#absent) printError(this.#advice(node, reason));
+      this.#isReady = true;
+      for (const event of [this.#ready(statuses), ...replaced]) this.report(event);
+      await this.#watch(statuses);
+    } finally {
+      await Promise.all([...this.#processes.values()].map(({ stop }) => stop()));
+    }
+  }
+
+  /** Completes the replacements that are open. */
+  async #replace(): Promise<readonly ClusterEvent[]> {
+    const { root, config, replacements, signal } = this.#setting;
+    const events: ClusterEvent[] = [];
+    for (const one of replacements.filter(({ stage }) => stage !== "done")) {
+      const { node, by } = one;
+      await saveReplacement(root, { node, by, stage: "begun" });
+      const late = `${nameOf(by)} has not replaced ${nameOf(node)} yet; the next start goes on with it`;
+      const timer = setTimeout(() => printError(late), SLOW_START_MS).unref();
+      // A successor that is lost too is replaced in turn, and its own successor takes the place.
+      const last = this.#successorOf(node);
+      const stop = new AbortController();
+      void (this.#processes.get(last)?.ended ?? Promise.resolve()).then(() => stop.abort());
+      const either = AbortSignal.any([signal, stop.signal]);
+      const isDone = await replaceMember(config, { ...one, by: last }, either);
+      clearTimeout(timer);
+      if (!isDone) continue;
+      await saveReplacement(root, { node, by, stage: "done" });
+      events.push({ event: "replaced", node, by: last });
+    }
+    return events;
+  }
+
+  #successorOf(node: number): number {
+    const next = this.#setting.replacements.find((one) => one.node === node);
+    return next === undefined ? node : this.#successorOf(next.by);
+  }
+
+  #advice(node: number, reason: string): string {
+    const { argument, service, root } = this.#setting;
+    const start = `${nameOf(node)} cannot start: ${reason}. The cluster runs without it`;
+    if (!isLoss(reason)) return `${start}. To start it later: ${this.#commandOf(node)}`;
+    return canReplace(service)
+      ? `${start}. To replace it, stop the cluster and run: ${replaceCommand(argument, root, node)}`
+      : `${start}, and cannot replace it, since its membership is fixed. ${NEVER_RESTORE}`;
+  }
+
+  /** @throws UsageError if the nodes that run are too few by the members that any of them knows */
+  #assertQuorum(statuses: Statuses): void {
+    const { config, service, isNew, flags } = this.#setting;
+    const views = statuses.flatMap((status): MembersView[] => (status ? [status.view] : []));
+    const isEnough = (members: readonly number[] = []): boolean =>
+      members.length === 0 ||
+      members.filter((node) => statuses[node]).length >= neededOf(service, members.length);
+    // A spare with an empty log knows only the founders, who may have been replaced.
+    const informed = views.filter(({ last }) => last !== 0);
+    const hasQuorum = (informed.length > 0 ? informed : views).some(
+      ({ voters, outgoing }) =>
+        isEnough(Array.isArray(voters) ? voters : config.founders) &&
+        (!Array.isArray(outgoing) || isEnough(outgoing)),
+    );
+    if (hasQuorum && !(isNew && this.#absent.size > 0)) return;
+    const absent = [...this.#absent].toSorted(([one], [other]) => one - other);
+    const failures = absent.map(([node, reason]) => `${nameOf(node)} cannot start: ${reason}`);
+    const hasLoss = !isNew && absent.some(([, reason]) => isLoss(reason));
+    if (flags.replace === undefined && absent.length > 0 && !hasLoss)
+      throw new UsageError(failures[0]);
+    const few = flags.replace === undefined ? "" : ` without ${flags.replace}`;
+    const outcome =
+      `Too few nodes are left${few} to serve or to replace one, and acknowledged writes may be on ` +
+      "the others alone. Bring back the latest folder of one of those; an older copy has forgotten votes";
+    throw new UsageError([...failures, outcome].join(". "));
+  }
+
+  #start(node: number): Promise<NodeProcess> {
+    const { argument, root, flags } = this.#setting;
+    const folder = nodeFolder(root, node);
+    const show = (line: string) => process.stderr.write(`${nameOf(node)}: ${sanitize(line)}\n`);
+    const lines = flags.logStderr && new Lines(2 ** 16, show);
+    let hasFailed = false;
+    const module = isBundled(argument) ? undefined : argument;
+    return startProcess({ folder, module, trace: flags.trace }, (chunk) => {
+      lines?.push(chunk);
+      try {
+        appendFileSync(join(folder, "node.log"), chunk);
+      } catch (error) {
+        if (!hasFailed) printError(`${nameOf(node)}'s log lacks lines: ${String(error)}`);
+        hasFailed = true;
+      }
+    });
+  }
+
+  async #untilServing(): Promise<Statuses> {
+    const { config, service, signal, root } = this.#setting;
+    const first = [...this.#processes.keys()].find((node) => !this.#absent.has(node)) ?? 0;
+    const late = `the cluster does not serve yet; see ${join(nodeFolder(root, first), "node.log")}`;
+    const timer = setTimeout(() => printError(late), SLOW_START_MS).unref();
+    for (; !signal.aborted; await sleep(POLL_MS / 4, signal)) {
+      const statuses = await statusesOf(config);
+      const silent = [...statuses.keys()].filter((node) => statuses[node] === null);
+      if (silent.some((node) => this.#processes.has(node) && !this.#absent.has(node))) continue;
+      if (silent.length > 0) this.#assertQuorum(statuses);
+      if (!(await takesRequests(config, service, statuses, silent))) continue;
+      clearTimeout(timer);
+      return statuses;
+    }
+    return [];
+  }
+
+  async #watch(first: Statuses): Promise<void> {
+    const { config, signal } = this.#setting;
+    for (const node of this.#absent.keys()) this.#ended.set(node, undefined);
+    for (const [node, { ended }] of this.#processes)
+      void ended.then((ending) => {
+        if (signal.aborted || this.#absent.has(node)) return;
+        this.#ended.set(node, undefined);
+        const reason = endingText(ending);
+        this.report({ event: "exited", node, reason, command: this.#commandOf(node) });
+      });
+    for (let known = leaderOf(first); ;) {
+      const statuses = await statusesOf(config);
+      // Waiting here lets the report of an exit precede that of its consequences.
+      await sleep(POLL_MS, signal);
+      if (signal.aborted) return;
+      for (const [node, before] of this.#ended) {
+        const pid = statuses[node]?.pid;
+        if (pid === before || pid === this.#processes.get(node)?.pid) continue;
+        this.#ended.set(node, pid);
+        const command = this.#commandOf(node);
+        this.report(pid ? { event: "up", node, pid } : { event: "down", node, command });
+      }
+      const leader = leaderOf(statuses);
+      if (leader?.node !== known?.node || leader?.term !== known?.term)
+        this.report(leader === null ? { event: "no-leader" } : { event: "leader", ...leader });
+      known = leader;
+    }
+  }
+
+  /** With absolute paths, since it will be pasted into another terminal. */
+  #commandOf(node: number): string {
+    const { argument, root, flags } = this.#setting;
+    const folder = resolve(nodeFolder(root, node));
+    const trace = flags.trace && resolve(flags.trace);
+    return serveCommand(folder, isBundled(argument) ? argument : resolve(argument), trace);
+  }
+
+  #ready(statuses: Statuses): Ready {
+    const { argument, config, root, flags } = this.#setting;
+    const leader = leaderOf(statuses);
+    const nodes = statuses.flatMap((status, node) => {
+      if (status === null) return [];
+      const view: { role?: unknown; leader?: unknown } = status.view;
+      const role = view.leader === null && !config.founders.includes(node) ? "spare" : view.role;
+      const url = urlOf(config.nodes[node]!);
+      return { node, pid: status.pid, url, role: typeof role === "string" ? role : "" };
+    });
+    const members = membersOf(config, statuses).filter((node) => statuses[node] !== null);
+    const entry = members.find((node) => node !== (leader?.node ?? 0)) ?? members[0]!;
+    const url = urlOf(config.nodes[entry]!);
+    const temporary = flags.data === undefined;
+    const folder = resolve(root);
+    return {
+      event: "ready",
+      version: 1,
+      protocol: argument,
+      folder,
+      temporary,
+      leader,
+      url,
+      nodes,
+      absent: [...this.#absent].map(([node, reason]) => ({ node, reason })),
+    };
+  }
+}

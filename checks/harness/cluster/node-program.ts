@@ -1,0 +1,15 @@
+/** Entry point of a node that `strategos cluster` starts. It prints one line once it serves. */
+import { reportError } from "../../cli/report-error.ts";
+import { exitWith, reportUnexpectedExits } from "../../io/process/process-exit.ts";
+import type { NodeOrder } from "./node-process.ts";
+import { serveNode } from "./serve-node.ts";
+
+reportUnexpectedExits();
+const { folder, module, trace, proxyPorts } = JSON.parse(process.argv[2]!) as NodeOrder;
+try {
+  const chaos = proxyPorts && (await import("./chaos/node-hooks.ts")).nodeHooks(proxyPorts);
+  await serveNode({ folder, module, trace, chaos }, () => process.stdout.write("serving\n"));
+  exitWith(0);
+} catch (error) {
+  exitWith(reportError(error));
+}

@@ -1,0 +1,94 @@
+/** Reads saved traces from files, with one-line error messages. */
+import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
+import type { Published } from "../../cli/output/trace-files.ts";
+import { CheckDocument, PathDocument, WitnessDocument } from "../../reports/documents/documents.ts";
+import { SimulateDocument } from "../../reports/documents/simulate-document.ts";
+import type { Counterexample } from "../../results/report.ts";
+import type { Violation } from "../../semantics/traces/recorded.ts";
+import { decodedAs, readJson, type JsonFile } from "./json-file.ts";
+
+export interface TraceFile extends Violation {
+  readonly digest: string;
+  readonly counterexample: Counterexample;
+  readonly property: string;
+  readonly module?: string;
+  /** The trace file's original JSON document, and the name of its schema. */
+  readonly published: Published;
+}
+
+/** Whether a document is the report of a world, and not of a model. */
+export const isOfWorld = ({ value }: JsonFile): boolean => isRecord(value) && "world" in value;
+
+export const traceIn = (read: JsonFile): TraceFile => {
+  const { file } = read;
+  if (isOfWorld(read)) throw new UsageError(`${file}: a trace of a world, not of a model`);
+  refuseOthers(file, read.value);
+  const { found, end, published } = violationIn(read);
+  const { counterexample, property } = found;
+  if (counterexample === null || property === null)
+    throw new UsageError(`${file}: contains no counterexample (${end})`);
+  const { module, ...rest } = found;
+  const isFile = module !== undefined && { module };
+  return { ...rest, ...isFile, counterexample, property, published };
+};
+
+/**
+ * Extracts the violation from the JSON of `check`, `simulate` or `replay --path`, each of which is
+ * recognised by its fields.
+ */
+const violationIn = (read: JsonFile) => {
+  const value = read.value as object;
+  if ("trace" in value) {
+    const document = decodedAs(PathDocument, read);
+    const { trace, outcome, ...rest } = document;
+    const counterexample = outcome === "violates" ? trace : null;
+    const found = { ...rest, properties: [], counterexample };
+    return { found, end: `its outcome is ${outcome}`, published: { document, schema: PATH } };
+  }
+  const isRandom = "random" in value;
+  const document = isRandom ? decodedAs(SimulateDocument, read) : decodedAs(CheckDocument, read);
+  const schema = isRandom ? "simulate" : "check";
+  const end = `its verdict is ${document.verdict}`;
+  return { found: document, end, published: { document, schema } };
+};
+
+const PATH = "replay-path";
+
+/** A saved trace, to a violation or to a reachability goal, that `check --from` can continue. */
+export interface TraceToContinue extends Pick<
+  TraceFile,
+  "model" | "scenario" | "bug" | "parameters" | "counterexample"
+> {
+  /** The property that the trace violates; null if it shows that a goal is reachable. */
+  readonly violated: string | null;
+}
+
+export const readTraceToContinue = (file: string): TraceToContinue => {
+  const read = readJson(file);
+  const { value } = read;
+  if (typeof value !== "object" || value === null || !("witness" in value)) {
+    const trace = traceIn(read);
+    return { ...trace, violated: trace.property };
+  }
+  const { witness, ...rest } = decodedAs(WitnessDocument, read);
+  if (witness === null) throw new UsageError(`${file}: contains no witness`);
+  return { ...rest, counterexample: witness, violated: null };
+};
+
+/**
+ * Rejects JSON that is not a counterexample with a clear message, instead of schema errors.
+ * @throws UsageError
+ */
+const refuseOthers = (file: string, value: unknown): void => {
+  const found: object = typeof value === "object" && value !== null ? value : {};
+  if ("witness" in found)
+    throw new UsageError(`${file}: a witness, not a counterexample; continue it with check --from`);
+  const hasTrace = "counterexample" in found || "trace" in found;
+  if (!("version" in found && "model" in found && hasTrace))
+    throw new UsageError(`${file}: not a trace (expected a file from --out or check --json)`);
+  if (found.version !== 1)
+    throw new UsageError(
+      `${file}: a trace of version ${JSON.stringify(found.version)}; only version 1 is supported`,
+    );
+};

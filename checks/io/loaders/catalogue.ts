@@ -1,0 +1,36 @@
+/**
+ * Loads the catalogue of bundled models. Loading all their schemas is slow, so the build caches the
+ * output of `list --json`: listing then loads no model, and loading one model loads no other.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+import type { Group } from "../../../models/index.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import { builtFile, moduleFile } from "../../base/host/paths.ts";
+import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
+import { UNLIMITED } from "../../reports/render/terminal.ts";
+
+export const loadCatalogue = async (): Promise<readonly Model[]> =>
+  (await import("../../../models/index.ts")).catalogue;
+
+export const loadGroups = async (): Promise<readonly Group[]> =>
+  (await import("../../../models/index.ts")).groups;
+
+/** The output of `list --json` stored by the build; null when running from sources. */
+export const writtenEntries = (): readonly ModelEntry[] | null => {
+  const file = builtFile("catalogue.json");
+  if (file === null || !existsSync(file)) return null;
+  const read = (_: string, part: unknown): unknown => (part === UNLIMITED ? Infinity : part);
+  return JSON.parse(readFileSync(file, "utf8"), read).models;
+};
+
+export const catalogueNames = async (): Promise<readonly string[]> =>
+  (writtenEntries() ?? (await loadCatalogue())).map(({ name }) => name);
+
+/** The model of the catalogue with this name, or null. */
+export const modelNamed = async (name: string): Promise<Model | null> => {
+  const written = writtenEntries();
+  if (written === null) return (await loadCatalogue()).find((model) => model.name === name) ?? null;
+  if (!written.some((entry) => entry.name === name)) return null;
+  return (await import(pathToFileURL(moduleFile(`models/${name}`)).href)).default;
+};

@@ -1,0 +1,152 @@
+/**
+ * Loads the MODEL argument: the name of a catalogue model, or the path of a module whose default
+ * export is a model.
+ */
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import type { Model } from "../../../models/language/protocol.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
+import { throwLocation } from "../../base/host/stack.ts";
+import { watchLoading } from "../../base/host/watchdog.ts";
+import { unknownName } from "../../base/names.ts";
+import { encodingOf } from "../files/text-file.ts";
+import { noteLoaded } from "../modules/reads.ts";
+import { keepListening } from "../process/watchdog.ts";
+import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
+
+export interface Loaded {
+  readonly model: Model;
+  /** The model's path relative to the current folder; null for a catalogue model. */
+  readonly module: string | null;
+}
+
+export const loadModel = async (name: string): Promise<Loaded> => {
+  if (isPath(name)) return modelAt(name);
+  const model = await modelNamed(name);
+  if (model === null) {
+    const famous = (await import("./famous-bugs.ts")).famousBugAsModelText(name);
+    if (famous !== null && fileOf(name) === null) throw new UsageError(famous);
+    const list = (): string => commandLine("list");
+    const names = await catalogueNames();
+    const meant = (await import("./topics.ts")).modelsMeant(name, names);
+    const unknown = unknownName("model", name, names, { list, meant });
+    const file = fileOf(name);
+    const hint = file === null ? "" : `: did you mean ${file}?`;
+    throw new UsageError(`${unknown}; a path must contain "/" or end in .ts or .js${hint}`);
+  }
+  return { model, module: null };
+};
+
+/** Adds `.ts` or `.js` to a path if such a file exists; otherwise returns null. */
+export const fileOf = (name: string): string | null =>
+  [".ts", ".js"].map((end) => name + end).find((path) => existsSync(path)) ?? null;
+
+export const isModule = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
+export const isPath = (name: string): boolean => /[\\/]/.test(name) || isModule(name);
+
+const modelAt = async (path: string): Promise<Loaded> => {
+  // The validators load while the module does.
+  const [exports] = await Promise.all([exportsAt(path), validators()]);
+  const loaded = await modelIn(exports, path);
+  if (loaded !== null) return loaded;
+  const { worldsIn } = await import("./exported-worlds.ts");
+  throw new UsageError(
+    worldsIn(exports).size > 0
+      ? `${path} exports a world, not a model; try: ${commandLine("simulate", path)}`
+      : `${path} exports no model: its default export must be the result of model({ ... })`,
+  );
+};
+
+const validators = () =>
+  Promise.all([import("../../model/validate.ts"), import("../../model/parts.ts")]);
+
+/** The model among the exports of a module; null if the default export is none. */
+export const modelIn = async (exports: unknown, path: string): Promise<Loaded | null> => {
+  const [model, [{ isModel }, { validateParts }]] = [defaultOf(exports), await validators()];
+  if (!isModel(model)) return null;
+  validateParts(model);
+  return { model, module: relative("", resolve(path)) };
+};
+
+const defaultOf = (exports: unknown): unknown => Object(exports).default ?? exports;
+
+export const defaultExportAt = async (path: string): Promise<unknown> =>
+  defaultOf(await exportsAt(path));
+
+/**
+ * Imports a user's module, and returns its exports.
+ * @throws UsageError with file, line and column if it cannot be loaded.
+ */
+export const exportsAt = async (path: string): Promise<unknown> => {
+  const file = resolve(path);
+  if (!existsSync(file)) throw new UsageError(`${path}: no such file`);
+  if (!statSync(file).isFile()) throw new UsageError(`${path}: not a file`);
+  if (!isModule(path))
+    throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
+  // Standard output is reserved for the report, so redirect modules' logging to standard error.
+  console.log = console.info = console.debug = console.error;
+  const { importModule } = await import("../modules/module-loader.ts");
+  keepListening();
+  try {
+    const exports = await watchLoading(() => importModule(file));
+    noteLoaded();
+    return exports;
+  } catch (error) {
+    throw new UsageError(await loadFailure(error, path));
+  }
+};
+
+/**
+ * Formats a load error as `FILE:LINE:COLUMN: message`, where the position is that of the faulty
+ * code and not of the loader.
+ */
+const loadFailure = async (error: unknown, path: string): Promise<string> => {
+  if (!(error instanceof Error)) return `${path}: throws ${String(error)} while loading`;
+  // The module loader puts the position of a syntax error on the line after its message.
+  const syntaxError = /^ParseError: ([^]*?)\s*\n\s*(.+:\d+:\d+)/.exec(error.message);
+  if (syntaxError !== null) return syntaxErrorText(syntaxError[2]!, syntaxError[1]!.trim());
+  // Imported lazily: it loads the model language, which would dominate the run time of `list`.
+  const { messageOf } = await import("../../model/missing-exports.ts");
+  const [line = ""] = messageOf(error).split("\n");
+  const message = suggestModule(line);
+  const place = throwLocation(error) ?? path;
+  const remedy = SCHEMA_LIBRARY.test(message) ? `; if it is for a schema, ${SCHEMA_IMPORT}` : "";
+  return `${place}: ${error.name === "Error" ? "" : `${error.name}: `}${message}${remedy}`;
+};
+
+const SCHEMA_LIBRARY = /^Cannot find module '(?:@effect\/schema|effect)[/']/;
+
+/**
+ * Formats a syntax error. Compilers assume UTF-8 and give misleading errors for other encodings, so
+ * these are detected and named.
+ */
+const syntaxErrorText = (place: string, message: string): string => {
+  const [, file = place, rest = ""] = /^(.*?)((?::\d+)+)$/.exec(place) ?? [];
+  const encoding = existsSync(file) ? encodingOf(readFileSync(file)) : "utf-8";
+  return encoding === "utf-8"
+    ? `${shownPath(file)}${rest}: ${message}`
+    : `${shownPath(file)}: encoded in ${encoding.toUpperCase()}; save it as UTF-8`;
+};
+
+/**
+ * Improves a loader error about an unknown `strategos/...` module by suggesting those that exist.
+ * @param message the loader's message, in which the package name appears as its entry file.
+ */
+const suggestModule = (message: string): string => {
+  const named = message.replace(moduleFile("checks/index"), "strategos");
+  const [, specifier] = /^Cannot find module '(strategos\/[^']*)'/.exec(named) ?? [];
+  if (specifier === undefined) return message;
+  const isImpl = (name: string) => name.startsWith("strategos/impl");
+  const known = packageModules().filter((name) => isImpl(name) === isImpl(specifier));
+  return unknownName("module", specifier, known);
+};
+
+const packageModules = (): readonly string[] => {
+  const { name, exports } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8"));
+  const models = (writtenEntries() ?? []).map((model) => `${name}/models/${model.name}`);
+  const others = Object.keys(exports).filter((path) => !/json|schemas|\*/.test(path));
+  const cores = Object.keys(implFiles()).filter((path) => path.split("/").length === 3);
+  return [...others.map((path) => path.replace(".", name)), ...models, ...cores];
+};

@@ -1,0 +1,19 @@
+/** Loads the module of `linearize --object FILE`, which exports an object of the user's own. */
+import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/records.ts";
+import type { OwnObject } from "../../histories/linearizability/history.ts";
+import { validateOwnObject } from "../../histories/linearizability/own-object.ts";
+import { inFile } from "../histories/history-file.ts";
+import { exportsAt } from "./load-model.ts";
+
+export const loadObject = async (path: string): Promise<OwnObject> => {
+  const { default: object } = (await exportsAt(path)) as { readonly default?: unknown };
+  if (!isRecord(object))
+    throw new UsageError(`${path} exports no object: export { initial, apply } by default`);
+  try {
+    validateOwnObject(object);
+  } catch (error) {
+    throw inFile(path, error);
+  }
+  return object as unknown as OwnObject;
+};

@@ -1,0 +1,94 @@
+/** Describes one model for `list`: its parameters, scenarios, properties and bugs. */
+import type { Bug, Model, Scenario } from "../../../models/language/protocol.ts";
+import { budgetsOf } from "../../model/budgets.ts";
+import { inScenario } from "../../model/instance.ts";
+import { rangesOf } from "../../model/parameters.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { validateScenario } from "../../model/validate.ts";
+import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
+import { networkOf, resolutionOf } from "../../reports/check/bounds-text.ts";
+import {
+  commentOfParameter,
+  firstSentenceOf,
+  headerCommentOf,
+} from "../../reports/trace/source-comments.ts";
+
+/**
+ * Builds the description of a model that the `list` command prints.
+ * @param source the model's source text, whose comments describe it and its parameters.
+ * @throws UsageError for a scenario with invalid bounds.
+ */
+export const entryOf = (model: Model, source: string): ModelEntry => {
+  for (const [name, scenario] of Object.entries(model.scenarios)) {
+    validateScenario(model, name);
+    // A drift that names a parameter is validated once the parameters are known.
+    const { faults } = scenario;
+    const known = typeof faults?.drift === "string" && { faults: { ...faults, drift: 0 } };
+    inScenario(name, () => budgetsOf(model, { ...scenario, ...known }));
+  }
+  return allOf(model, source);
+};
+
+const allOf = (model: Model, source: string): ModelEntry => ({
+  name: model.name,
+  source: model.source,
+  ...summaryOf(source),
+  parameters: rangesOf(model).map((parameter) => {
+    const meaning = commentOfParameter(source, parameter.name);
+    return meaning === null ? parameter : { ...parameter, meaning };
+  }),
+  roles: Object.entries(model.vocabulary.roles).map(([name, { ordered = null }]) => ({
+    name,
+    ordered,
+  })),
+  scenarios: Object.entries(model.scenarios).map(([name, scenario]) =>
+    scenarioOf(model, name, scenario),
+  ),
+  properties: Object.entries(model.properties).map(([name, { kind, forEach }]) => ({
+    name,
+    kind,
+    ...(forEach !== undefined && { forEach }),
+  })),
+  bugs: Object.entries(model.bugs).map(([name, bug]) => bugOf(name, bug)),
+});
+
+const summaryOf = (source: string): Pick<ModelEntry, "summary"> => {
+  const summary = firstSentenceOf(headerCommentOf(source).summary);
+  return summary === "" ? {} : { summary };
+};
+
+const scenarioOf = (
+  model: Model,
+  name: string,
+  scenario: Scenario,
+): ModelEntry["scenarios"][number] => ({
+  name,
+  parameters: toJsonRecord(scenario.parameters ?? {}),
+  network: networkOf(model, scenario),
+  ...(scenario.lossy === true && { lossy: true }),
+  ...(scenario.delay !== undefined && { delay: scenario.delay }),
+  ...(scenario.timely !== undefined && { timely: scenario.timely }),
+  ...resolutionOf(model, scenario),
+  faults: scenario.faults ?? {},
+  ...(scenario.down !== undefined && { down: scenario.down }),
+  ...(scenario.apart !== undefined && { apart: scenario.apart }),
+  resetsLinks: scenario.resetsLinks === true,
+  perfect: scenario.perfect ?? [],
+  silence: scenario.silence ?? [],
+  ...(scenario.unfair !== undefined && { unfair: scenario.unfair }),
+  ...(scenario.stronglyFair !== undefined && { stronglyFair: scenario.stronglyFair }),
+  caps: scenario.caps ?? {},
+  limits: scenario.limits ?? {},
+  outOfReach: scenario.outOfReach ?? [],
+  ...(scenario.nightly && { nightly: true }),
+  pinned: scenario.expect !== undefined,
+  expect: scenario.expect ?? { verdict: "holds-within-bounds" },
+});
+
+const bugOf = (name: string, bug: Bug): ModelEntry["bugs"][number] => ({
+  name,
+  breaks: bug.breaks,
+  in: bug.in,
+  length: bug.length,
+  ...(bug.nightly && { nightly: true }),
+});

@@ -1,0 +1,99 @@
+/** Finds the files that the LOG arguments of `validate` stand for. */
+import { type Dirent, existsSync, readdirSync, type Stats, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { UsageError } from "../../base/errors.ts";
+import { whyUnreadable } from "../files/text-file.ts";
+
+export type Warn = (warning: string) => void;
+
+/** Such as `n0.log`, `n0.jsonl.2.gz` or `n0.log-20250131`. */
+const LOG = /^(.*\.(?:jsonl|ndjson|log))(?:[.-](\d[\d_T-]*))?(\.gz)?$/i;
+const NAMES = "*.jsonl, *.ndjson or *.log";
+/** Other names that a log may have; not that of this command's own report. */
+const MAYBE_LOG = /^(?!validate\.json$)(?:[^.]+|.*\.(?:json|txt|out|err|gz)|.*\.log\..*)$/i;
+
+/** Whether a log's name says that it was rotated or compressed, and so grows no more. */
+export const isArchived = (file: string): boolean =>
+  (LOG.exec(basename(file))?.slice(2) ?? []).some((part) => part !== undefined);
+
+/** Identifies a file under any name. */
+export const identityOf = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
+
+/** Runs a file operation. @throws UsageError that names the path */
+export const inPath = <T>(path: string, operation: () => T): T => {
+  try {
+    return operation();
+  } catch (error) {
+    throw new UsageError(`${path}: ${whyUnreadable(error)}`);
+  }
+};
+
+export const statOf = (path: string): Stats => inPath(path, () => statSync(path));
+
+export const isFolder = (path: string): boolean => path !== "-" && statOf(path).isDirectory();
+
+/**
+ * The files in the order of the arguments, each once.
+ * @param mayBeEmpty whether a folder need not have a log yet.
+ * @throws UsageError
+ */
+export const logFilesOf = (
+  paths: readonly string[],
+  mayBeEmpty: boolean,
+  warn: Warn,
+): readonly string[] => {
+  const seen = new Set<string>();
+  const filesOf = (path: string): readonly string[] => {
+    if (!isFolder(path)) return [path];
+    const files = logsIn(path, warn);
+    if (files.length > 0 || mayBeEmpty) return files;
+    const isCluster = isNodeFolder(path) || isNodeFolder(join(path, "n0"));
+    const remedy = isCluster
+      ? "a cluster writes them with --trace DIR"
+      : "name its logs as arguments";
+    throw new UsageError(`${path}: a folder without ${NAMES} files; ${remedy}`);
+  };
+  return paths.flatMap(filesOf).filter((file) => {
+    const identity = file === "-" ? file : identityOf(statOf(file));
+    if (!seen.has(identity)) return seen.add(identity);
+    warn(`${file}: given twice, and read once`);
+    return false;
+  });
+};
+
+const isNodeFolder = (folder: string): boolean => existsSync(join(folder, "cluster.json"));
+
+/** The logs in a folder and below it, the older parts of each first. @throws UsageError */
+export const logsIn = (folder: string, warn?: Warn): readonly string[] => {
+  // The folder of a run also has its client history and its journal of messages.
+  if (existsSync(join(folder, "node-logs"))) {
+    const traces = join(folder, "traces");
+    return logsIn(existsSync(traces) ? traces : join(folder, "node-logs"), warn);
+  }
+  // A node's write-ahead log is in files named *.log.
+  const left = isNodeFolder(folder) ? ["data", "cluster.json"] : ["node_modules"];
+  return entriesOf(folder)
+    .filter(({ name }) => !name.startsWith(".") && !left.includes(name))
+    .toSorted((a, b) => byAge(a.name, b.name))
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) return logsIn(path, warn);
+      if (LOG.test(entry.name)) return [path];
+      if (entry.isSymbolicLink() || MAYBE_LOG.test(entry.name))
+        warn?.(`${path}: not read, since only ${NAMES} files of a folder are`);
+      return [];
+    });
+};
+
+const entriesOf = (folder: string): readonly Dirent[] =>
+  inPath(folder, () => readdirSync(folder, { withFileTypes: true }));
+
+const byName = (a: string, b: string): number => a.localeCompare(b, "en", { numeric: true });
+
+/** Rotation counts upwards from the newest part, or appends a date. The plain name is the newest. */
+const byAge = (a: string, b: string): number => {
+  const [[, logA = a, partA], [, logB = b, partB]] = [LOG.exec(a) ?? [], LOG.exec(b) ?? []];
+  if (logA !== logB) return byName(logA, logB);
+  if (partA === undefined || partB === undefined) return Number(!partA) - Number(!partB);
+  return /^\d{1,5}$/.test(partA) ? byName(partB, partA) : byName(partA, partB);
+};

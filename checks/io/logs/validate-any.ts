@@ -1,0 +1,64 @@
+/** `validate` for tests, which also takes files and folders, and knows the built-in mappings. */
+import { fileURLToPath } from "node:url";
+import type { Model } from "../../../models/language/protocol.ts";
+import { validateOptions } from "../../analyses/validate/input/options.ts";
+import { sourcesOf } from "../../analyses/validate/input/sources.ts";
+import { validateSources } from "../../analyses/validate/validate.ts";
+import { isRecord } from "../../base/records.ts";
+import type { LogMapping, Logs } from "../../results/log.ts";
+import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import { logFilesOf } from "./log-files.ts";
+import { loadMapping, recognisedIn } from "./log-mapping.ts";
+import { namesFor, nodesOfRun, sizeFor } from "./log-nodes.ts";
+import { logSourceOf } from "./log-source.ts";
+
+/** A text without a line break and without `{` is the path of a file or a folder. */
+export type LogsOrPaths = Logs | URL | readonly (string | URL)[];
+
+export interface LogsOptions extends Omit<ValidateOptions, "mapping" | "follow"> {
+  /** A mapping, or the name of a built-in one. Default: the one that recognises the logs, if any. */
+  readonly mapping?: LogMapping | string | undefined;
+}
+
+/** @throws UsageError for an invalid option, an unreadable file, or a malformed line */
+export const validateAny = async (
+  model: Model,
+  logs: LogsOrPaths,
+  given: LogsOptions,
+): Promise<ValidateReport> => {
+  const isNamed = isRecord(given) && typeof given.mapping === "string";
+  const options = (isNamed ? { ...given, mapping: undefined } : given) as ValidateOptions;
+  validateOptions(options);
+  const warnings: string[] = [];
+  const warn = (warning: string): void => void warnings.push(warning);
+  const paths = pathsIn(logs);
+  const sources =
+    paths.length === 0
+      ? [...sourcesOf(logs as Logs, warn)]
+      : logFilesOf(paths, false, warn).map((file) => logSourceOf(file, { warn }));
+  const { mapping: chosen, signal = new AbortController().signal } = given;
+  const mapping =
+    typeof chosen === "string"
+      ? (await loadMapping(chosen)).mapping
+      : (chosen ?? (await recognisedIn(sources, signal))?.mapping);
+  const ofRun = options.nodes ? undefined : namesFor(mapping, nodesOfRun(paths));
+  const report = await validateSources(model, sources, {
+    ...options,
+    mapping,
+    nodes: options.nodes ?? ofRun,
+    parameters: { ...sizeFor(model, ofRun), ...options.parameters },
+  });
+  return { ...report, warnings };
+};
+
+/** Empty unless the logs are given as paths. */
+const pathsIn = (logs: LogsOrPaths): readonly string[] => {
+  const items = (Array.isArray(logs) ? logs : [logs]).map((item: unknown) =>
+    item instanceof URL ? fileURLToPath(item) : item,
+  );
+  return items.every(isPath) ? items : [];
+};
+
+/** Not `-`, since a test has no standard input. */
+const isPath = (item: unknown): item is string =>
+  typeof item === "string" && /^[^\n{]+$/.test(item) && item !== "-";

@@ -1,0 +1,8 @@
+import { sanitize } from "../../reports/render/terminal.ts";
+
+/** Formats a one-line error or warning, escaping control characters. */
+export const errorLine = (text: string): string => `strategos: ${sanitize(text)}\n`;
+
+export const printError = (text: string): void => {
+  process.stderr.write(errorLine(text));
+};

@@ -1,0 +1,78 @@
+/**
+ * Handles process exit. A user's module may end the process before there is a result, which must
+ * never look like success.
+ */
+import { writeSync } from "node:fs";
+import { throwLocation } from "../../base/host/stack.ts";
+import { described } from "../../model/schema/print.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
+import { errorLine } from "./print-error.ts";
+
+/** Exit status for errors in the user's code; the same as for usage errors. */
+const USER_ERROR = 2;
+/** Exit status for a bug in Strategos itself: `EX_SOFTWARE` of sysexits.h. */
+const INTERNAL_ERROR = 70;
+/** Exit statuses of a process ended by SIGINT and by SIGTERM: 128 + the signal's number. */
+export const INTERRUPTED = 130;
+export const TERMINATED = 143;
+
+let isExpected = false;
+/** Whether the event loop has run empty. */
+let isIdle = false;
+
+export const exitWith = (status?: number): never => {
+  isExpected = true;
+  // `process.exit()` keeps `process.exitCode`, but `process.exit(undefined)` would reset it.
+  return status === undefined ? process.exit() : process.exit(status);
+};
+
+/** Turns every exit that bypasses `exitWith` into a failure with a one-line message. */
+export const reportUnexpectedExits = (): void => {
+  process.on("beforeExit", () => (isIdle = true));
+  process.on("exit", () => {
+    if (isExpected) return;
+    process.exitCode = USER_ERROR;
+    const place = throwLocation(new Error("ended here")) ?? "a module";
+    const why = isIdle
+      ? "a module awaits a promise that never settles, so there is no result"
+      : `${place} ended the process, so there is no result`;
+    writeStderr(lineOf(why));
+  });
+  process.on("unhandledRejection", failed);
+  process.on("uncaughtException", failed);
+};
+
+const failed = (reason: unknown): void => {
+  const { text, status } = uncaught(reason, " (unhandled)");
+  writeStderr(text);
+  exitWith(status);
+};
+
+/**
+ * The message and exit status for an uncaught error: one line if a user's module threw it,
+ * otherwise a stack trace for a bug report.
+ * @param suffix a suffix for the one-line message.
+ */
+export const uncaught = (
+  reason: unknown,
+  suffix: string = "",
+): { readonly text: string; readonly status: number } => {
+  const error = reason instanceof Error ? reason : new Error(described(reason));
+  const place = throwLocation(error);
+  if (place !== null || !(reason instanceof Error)) {
+    const line = `${place ?? "a module"}: ${error.name}: ${error.message}${suffix}`;
+    return { text: lineOf(line), status: USER_ERROR };
+  }
+  const stack = (error.stack ?? error.message).split("\n").map(sanitize).join("\n");
+  return { text: `${lineOf(INTERNAL_BUG)}${stack}\n`, status: INTERNAL_ERROR };
+};
+
+const INTERNAL_BUG =
+  "this is a bug in strategos, not in your model; please report it with these lines:";
+
+const lineOf = (text: string): string => errorLine(text.replaceAll(/\s+/g, " "));
+
+/** Writes synchronously, since the process may be about to exit. */
+const writeStderr = (text: string): void => {
+  writeSync(2, text);
+};

@@ -1,0 +1,146 @@
+/** `check --all --cache`: a check runner that repeats no check whose inputs are all unchanged. */
+import { join, relative } from "node:path";
+import type { Model } from "../../../models/language/protocol.ts";
+import { modelDigest } from "../../analyses/check/identity.ts";
+import type { CheckOutcome, CheckRunner, SuiteCheck } from "../../analyses/suite/runner.ts";
+import { packageRoot, shownPath } from "../../base/host/paths.ts";
+import { isPath } from "../../io/loaders/load-model.ts";
+import { describeRead, readsSoFar } from "../../io/modules/reads.ts";
+import { readEngine, type Sources } from "../../io/modules/source-digest.ts";
+import { printError } from "../../io/process/print-error.ts";
+import { EntryFolder } from "./entry-folder.ts";
+import { snapshotOf, type Snapshot } from "./snapshot.ts";
+import { findUnknownInput } from "./unknown-inputs.ts";
+
+/** What the results of a model's checks depend on, but for their options. */
+interface Inputs extends Snapshot {
+  /** Null if the sources changed while they were loaded. */
+  readonly key: string | null;
+}
+
+export class CheckCache {
+  readonly #path: string;
+  readonly #entries: EntryFolder<CheckOutcome>;
+  /** The sources of the user's model before it was loaded; null for the catalogue. */
+  readonly #own: Snapshot | null;
+  readonly #inputs = new Map<Model, Inputs>();
+
+  /**
+   * Call it before loading the model.
+   * @param name the MODEL argument; null for the whole catalogue.
+   * @throws UsageError if the path is not that of a folder.
+   */
+  constructor(path: string, name: string | null) {
+    this.#path = path;
+    this.#entries = new EntryFolder(path);
+    this.#own = name !== null && isPath(name) ? snapshotOf(name) : null;
+  }
+
+  /**
+   * Wraps a runner, which then gets only the checks that are not in the cache.
+   * @param isDeferred whether to write only at the end. A queue knows a run by its checks, so a
+   * coordinator that is killed must find the same ones missing when it starts again.
+   */
+  around(runner: CheckRunner, isDeferred: boolean): CheckRunner {
+    return (checks, signal) => this.#outcomes(runner, isDeferred, checks, signal);
+  }
+
+  async *#outcomes(
+    runner: CheckRunner,
+    isDeferred: boolean,
+    checks: readonly SuiteCheck[],
+    signal: AbortSignal | undefined,
+  ): AsyncGenerator<CheckOutcome, void> {
+    const keys = checks.map((check) => this.#keyOf(check));
+    const hits = keys.map((key) => (key === null ? null : this.#entries.read(key)));
+    const misses = checks.filter((_, at) => hits[at] === null);
+    const deferred = new Map<string, CheckOutcome>();
+    let fresh: ReturnType<CheckRunner> | undefined;
+    try {
+      for (const [at, hit] of hits.entries()) {
+        if (hit !== null) {
+          yield { ...hit, marks: { cached: true } };
+          continue;
+        }
+        const { model } = checks[at]!;
+        // Before the runner starts, since this can take a second from a check's time limit.
+        const unknown = this.#unknownInputOf(model);
+        const { done, value } = await (fresh ??= runner(misses, signal)).next();
+        if (done) return;
+        const key = keys[at]!;
+        let notCached = unknown ?? this.#objectionTo(model, key, value);
+        if (notCached === null && isDeferred) deferred.set(key, value);
+        else notCached ??= this.#write(key, value);
+        yield notCached === null ? value : { ...value, marks: { notCached } };
+      }
+    } finally {
+      await fresh?.return();
+      const failure = [...deferred].map((entry) => this.#write(...entry)).find(Boolean);
+      if (failure) printError(`not cached: ${failure}`);
+      if (fresh !== undefined) this.#entries.prune();
+    }
+  }
+
+  #keyOf({ model, options }: SuiteCheck): string | null {
+    const { key } = this.#inputsOf(model);
+    // The options of a suite are numbers and names, and callbacks, which JSON omits.
+    return key && key + JSON.stringify(options);
+  }
+
+  #inputsOf(model: Model): Inputs {
+    let inputs = this.#inputs.get(model);
+    if (inputs !== undefined) return inputs;
+    const snapshot = this.#own ?? snapshotOf(model.name);
+    inputs = { ...snapshot, key: snapshot.isCurrent() ? keyOf(model, snapshot.sources) : null };
+    this.#inputs.set(model, inputs);
+    return inputs;
+  }
+
+  /** Only a miss needs this slow analysis: sources that have an entry have passed it. */
+  #unknownInputOf(model: Model): string | null {
+    const flag = RESOLVER_FLAG.exec(nodeOptions())?.[0];
+    if (flag !== undefined) return `Node's option ${flag} changes what is imported`;
+    const found = findUnknownInput(this.#inputsOf(model).sources);
+    return found && `${found}, so not all inputs are known`;
+  }
+
+  /** @returns why the outcome must not be stored; null if it may. */
+  #objectionTo(model: Model, key: string | null, outcome: CheckOutcome): string | null {
+    if (outcome.isReproducible !== true)
+      return "time or memory ran out, or the run was interrupted";
+    if (outcome.report.problem !== null) return "the model is invalid";
+    if (key === null || !this.#inputsOf(model).isCurrent())
+      return "a source file changed during the run";
+    // The analysis of the sources misses a roundabout way to `process`, but finds every import.
+    const read = Object.keys(readsSoFar()).find((one) => !one.startsWith("module:"));
+    return read === undefined ? null : `the model has read ${describeRead(read)}`;
+  }
+
+  /** @returns why the outcome was not stored; null if it was. */
+  #write(key: string, outcome: CheckOutcome): string | null {
+    try {
+      this.#entries.write(key, outcome);
+      return null;
+    } catch (error) {
+      // The rest of a system error's message names a temporary file.
+      return `cannot write to ${this.#path}: ${(error as Error).message.split(",")[0]}`;
+    }
+  }
+}
+
+const RESOLVER_FLAG = /(?<!\S)(?:-C|--conditions|--preserve-symlinks)\b/;
+
+const nodeOptions = (): string => [...process.execArgv, process.env["NODE_OPTIONS"]].join(" ");
+
+const keyOf = (model: Model, { digest, files }: Sources): string =>
+  JSON.stringify({
+    model: [model.name, modelDigest(model), digest],
+    engine: readEngine().digest,
+    node: [process.version, process.platform, process.arch, nodeOptions()],
+    loader: Object.entries(process.env).filter(([name]) => name.startsWith("JITI_")),
+    // `localeCompare` depends on it.
+    locale: new Intl.Collator().resolvedOptions().locale,
+    // Reports name files as they are seen from the current folder.
+    paths: [...files.keys(), join(packageRoot, "models")].map(shownPath),
+    folder: process.cwd().startsWith(packageRoot) ? relative(packageRoot, "") : null,
+  });

@@ -1,0 +1,141 @@
+/** Gives checks their folders of checkpoints, each tied to a model's sources and to options. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { identityOf } from "../../analyses/check/identity.ts";
+import type { CheckRunner } from "../../analyses/suite/runner.ts";
+import { UsageError } from "../../base/errors.ts";
+import { digestOf } from "../../base/host/host.ts";
+import { shownPath } from "../../base/host/paths.ts";
+import { orNull } from "../../base/or-null.ts";
+import type { CheckpointFlags } from "../../cli/options/checkpoint-flags.ts";
+import type { Loaded } from "../../io/loaders/load-model.ts";
+import { wasSavedSinceStart } from "../../io/modules/module-files.ts";
+import { keyPath } from "../../io/modules/reads.ts";
+import {
+  lastingDigestOf,
+  readEngine,
+  readSources,
+  type Sources,
+} from "../../io/modules/source-digest.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Checkpoints } from "../../results/checkpoints.ts";
+import type { CheckOptions } from "../../results/report.ts";
+import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
+import { formatOf } from "./file.ts";
+import { CheckpointFolder, EXTENSION, type FolderSettings } from "./folder.ts";
+import { format1Of, mayHaveUnsaved } from "./format-1.ts";
+
+/** Adds checkpoints to the options of a single check. @throws UsageError */
+export const withFolder = (
+  loaded: Loaded,
+  options: CheckOptions,
+  flags: CheckpointFlags,
+): CheckOptions => {
+  const folder = flags.checkpoint!;
+  const checkpoints = folderOf(folder, loaded, options, flags);
+  if (flags.resume && !hasCheckpoints(folder))
+    checkpoints.note("there is no checkpoint yet, so the search starts");
+  return { ...options, checkpoints };
+};
+
+/** Gives each check of a suite a subfolder. */
+export const withSubfolders =
+  (runner: CheckRunner, subjects: readonly Loaded[], flags: CheckpointFlags): CheckRunner =>
+  (checks, signal) =>
+    runner(
+      checks.map(({ model, options }) => {
+        const { bug, scenario = "" } = options;
+        const words = [model.name, ...(bug === undefined ? [scenario] : ["bug", bug])];
+        const folder = join(flags.checkpoint!, words.map(encodeURIComponent).join("+"));
+        const loaded = subjects.find((one) => one.model === model)!;
+        const checkpoints = folderOf(folder, loaded, options, flags);
+        return { model, options: { ...options, checkpoints } };
+      }),
+      signal,
+    );
+
+/**
+ * Rebuilds checkpoints that a worker process has received as plain data. The worker has loaded the
+ * model later than its parent, so it reads the sources itself.
+ */
+export const receivedCheckpoints = (data: Checkpoints, name: string): Checkpoints =>
+  new CheckpointFolder({ ...(data as CheckpointFolder).settings, ...inputsOf(name) });
+
+const folderOf = (
+  folder: string,
+  loaded: Loaded,
+  options: CheckOptions,
+  { resume, checkpointEvery }: CheckpointFlags,
+): CheckpointFolder => {
+  if (!resume && hasCheckpoints(folder))
+    throw new UsageError(`${folder} has checkpoints; add --resume, or delete them to start again`);
+  return new CheckpointFolder({
+    folder,
+    interval: checkpointEvery ?? null,
+    ...inputsOf(loaded.module ?? loaded.model.name),
+    module: loaded.module === null ? undefined : keyPath(loaded.module),
+    assumptions: loaded.module === null ? [] : assumptionsOf(folder, sourcesOf(loaded.module)),
+    engine: readEngine().digest,
+    options: decisiveOf(loaded, options),
+  });
+};
+
+const inputsOf = (name: string): Pick<FolderSettings, "sources" | "files" | "format1"> => {
+  const sources = sourcesOf(name);
+  const lasting = lastingDigestOf(sources);
+  return {
+    sources: lasting,
+    files: [...sources.files.keys()],
+    format1: format1Of(sources, lasting),
+  };
+};
+
+/** A process loads each model once, so later edits of its files must not change the digest. */
+const known = new Map<string, Sources>();
+
+/** @throws UsageError if the digest may not be that of the code that was loaded. */
+const sourcesOf = (name: string): Sources => {
+  if (known.has(name)) return known.get(name)!;
+  const sources = readSources(name);
+  const saved = [...sources.files.keys()].find(wasSavedSinceStart);
+  if (saved !== undefined)
+    throw new UsageError(`${shownPath(saved)} was saved while the model was loading; try again`);
+  known.set(name, sources);
+  return sources;
+};
+
+/** The search reports a folder that it cannot use. */
+const checkpointsIn = (folder: string): readonly string[] =>
+  (orNull(() => readdirSync(folder)) ?? []).filter((name) => name.endsWith(EXTENSION));
+
+const hasCheckpoints = (folder: string): boolean => checkpointsIn(folder).length > 0;
+
+/** Names the inputs of a resumed search that may have changed unnoticed. */
+const assumptionsOf = (folder: string, sources: Sources): readonly string[] => {
+  const formats = checkpointsIn(folder).map((name) => orNull(() => formatOf(join(folder, name))));
+  if (formats.length === 0) return [];
+  const found = findUnrecordedInput(sources);
+  const inputs = [
+    ...(found === null ? [] : [`the inputs that are not recorded (${found})`]),
+    ...(formats.includes("1") && mayHaveUnsaved(sources)
+      ? ["the environment variables and files that the model reads"]
+      : []),
+  ];
+  return inputs.map((what) => `${what} have not changed since the first checkpoint`);
+};
+
+/** The options that determine which states are searched. Limits and outputs may differ. */
+const decisiveOf = ({ model }: Loaded, options: CheckOptions): Readonly<Record<string, string>> => {
+  const { bug, properties, parameters = {}, goOn, verifyReductions, from } = options;
+  const assignments = Object.entries(parameters).map(([name, one]) => `${name}=${print(one)}`);
+  return {
+    "the model": model.name,
+    ...(bug !== undefined && { "--bug": bug }),
+    "--scenario": identityOf(model, options).scenario,
+    ...(assignments.length > 0 && { "--param": assignments.toSorted().join(" --param ") }),
+    ...(properties && { "--property": [...new Set(properties)].toSorted().join(" --property ") }),
+    ...(goOn && { "--continue": "" }),
+    ...(verifyReductions && { "--verify-reductions": "" }),
+    ...(from && { "--from": `a trace with the digest ${digestOf(JSON.stringify(from))}` }),
+  };
+};

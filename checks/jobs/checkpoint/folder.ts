@@ -1,0 +1,197 @@
+/**
+ * The checkpoints of one check, as numbered files in a folder. A file gets its name only when it is
+ * complete, is never changed, and holds the checksum of the one before it.
+ */
+import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { counted } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { readsSoFar } from "../../io/modules/reads.ts";
+import { printError } from "../../io/process/print-error.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import type {
+  Block,
+  CheckpointLog,
+  Checkpoints,
+  CheckpointSummary,
+} from "../../results/checkpoints.ts";
+import { blocksIn, FORMAT, inspectCheckpoint, writeCheckpoint } from "./file.ts";
+import { differenceOf, type Identity, ownReads, type Subject, unsavedOf } from "./identity.ts";
+import { lock, unlock } from "./lock.ts";
+
+export const EXTENSION = ".checkpoint";
+
+/** Plain data, so that it can be sent to a worker process. */
+export interface FolderSettings extends Subject {
+  readonly folder: string;
+  readonly interval: number | null;
+  readonly assumptions?: readonly string[];
+}
+
+interface Header extends Identity {
+  readonly summary: CheckpointSummary;
+  /** The checksum of the file before; 0 for the first. */
+  readonly previous: number;
+}
+
+export class CheckpointFolder implements Checkpoints {
+  readonly settings: FolderSettings;
+
+  constructor(settings: FolderSettings) {
+    this.settings = settings;
+  }
+
+  get assumptions(): readonly string[] {
+    return this.settings.assumptions ?? [];
+  }
+
+  open(search: string): CheckpointLog {
+    return new FileLog(this, search);
+  }
+
+  note(text: string): void {
+    progressLine("").clear();
+    printError(`${this.settings.folder}: ${text}`);
+  }
+}
+
+class FileLog implements CheckpointLog {
+  last: CheckpointSummary | null = null;
+  isForeign = false;
+  format = Infinity;
+  readonly interval: number | null;
+  readonly #owner: CheckpointFolder;
+  readonly #search: string;
+  readonly #lock: string;
+  /** The number of intact checkpoints, and the checksum of the last. */
+  #count = 0;
+  #checksum = 0;
+  /** Files from a damaged one on. They stay until there is a checkpoint to replace them. */
+  #useless: readonly string[] = [];
+
+  constructor(owner: CheckpointFolder, search: string) {
+    const { folder, interval } = owner.settings;
+    this.interval = interval;
+    this.#owner = owner;
+    this.#search = search;
+    this.#lock = join(folder, `${search}.lock`);
+    try {
+      mkdirSync(folder, { recursive: true });
+      const holder = lock(this.#lock);
+      if (holder !== null) throw this.#error(`it is in use by process ${holder}`);
+      for (const draft of this.#files(".draft")) rmSync(draft, { force: true });
+      this.#scan();
+    } catch (error) {
+      this.close();
+      throw error instanceof UsageError ? error : this.#error((error as Error).message);
+    }
+  }
+
+  *blocks(): Generator<Block> {
+    for (let number = 1; number <= this.#count; number++) yield* blocksIn(this.#fileOf(number));
+  }
+
+  append(summary: CheckpointSummary, blocks: Iterable<Block>): void {
+    const { settings } = this.#owner;
+    // A rule or property may first read something after the search has resumed.
+    const unsaved = this.format === 1 ? unsavedOf(settings) : null;
+    if (unsaved !== null) throw this.refusal(unsaved);
+    const { sources, engine, options, module } = settings;
+    const identity = { sources, engine, options, module, reads: ownReads(readsSoFar(), settings) };
+    const header: Header = { ...identity, summary, previous: this.#checksum };
+    const file = this.#fileOf(this.#count + 1);
+    const draft = `${file}.${process.pid}.draft`;
+    try {
+      const checksum = writeCheckpoint(draft, header, blocks);
+      for (const useless of this.#useless) rmSync(useless, { force: true });
+      this.#useless = [];
+      publish(draft, file);
+      this.#accept(FORMAT, checksum, header);
+    } catch (error) {
+      if (!(error instanceof Error && "code" in error)) throw error;
+      const why = error.code === "EEXIST" ? "another process writes there" : error.message;
+      const text = `cannot write a checkpoint: ${why}; ${this.#survivor}`;
+      // A search that has ended goes on to its verdict.
+      if (!summary.isFinished) throw this.#error(text);
+      this.#owner.note(text);
+    } finally {
+      rmSync(draft, { force: true });
+    }
+  }
+
+  refusal(reason: string): Error {
+    return this.#error(`cannot resume: ${reason}; to start again, delete its checkpoints`);
+  }
+
+  close(): void {
+    unlock(this.#lock);
+  }
+
+  /** Accepts the files up to the first that is damaged or missing. */
+  #scan(): void {
+    const files = this.#files(EXTENSION);
+    while (this.#count < files.length) {
+      const file = this.#fileOf(this.#count + 1);
+      const found = files.includes(file) ? inspectCheckpoint(file) : null;
+      if (found?.kind === "other-format")
+        throw this.refusal(
+          `it has format ${found.format}, and this strategos reads 1 to ${FORMAT}`,
+        );
+      if (found?.kind !== "intact" || (found.header as Header).previous !== this.#checksum) {
+        const what = `${this.#nameOf(this.#count + 1)} is ${found === null ? "missing" : "damaged"}`;
+        if (this.#count === 0) throw this.refusal(what);
+        this.#useless = files.slice(this.#count).toReversed();
+        return this.#owner.note(`${what}; ${this.#survivor}`);
+      }
+      const difference = differenceOf(found.format, found.header as Header, this.#owner.settings);
+      if (difference !== null) throw this.refusal(difference);
+      this.#accept(found.format, found.checksum, found.header as Header);
+    }
+  }
+
+  #accept(format: number, checksum: number, { summary, engine }: Header): void {
+    this.format = Math.min(this.format, format);
+    this.#count++;
+    this.#checksum = checksum;
+    this.last = summary;
+    this.isForeign ||= engine !== this.#owner.settings.engine;
+  }
+
+  get #survivor(): string {
+    return this.last === null
+      ? "there is no earlier one"
+      : `the last good checkpoint has ${counted(this.last.states, "state")}`;
+  }
+
+  #nameOf(number: number): string {
+    return `${this.#search}.${String(number).padStart(6, "0")}${EXTENSION}`;
+  }
+
+  #fileOf(number: number): string {
+    return join(this.#owner.settings.folder, this.#nameOf(number));
+  }
+
+  /** Lists the files of this search that have an extension, in order. */
+  #files(extension: string): readonly string[] {
+    const { folder } = this.#owner.settings;
+    return readdirSync(folder)
+      .filter((name) => name.startsWith(`${this.#search}.`) && name.endsWith(extension))
+      .filter((name) => /^[^.]+\.\d+\.checkpoint(?:\.\d+\.draft)?$/.test(name))
+      .toSorted()
+      .map((name) => join(folder, name));
+  }
+
+  #error(text: string): UsageError {
+    return new UsageError(`${this.#owner.settings.folder}: ${text}`);
+  }
+}
+
+/** Gives a file its name unless that is taken; atomically, if the file system has hard links. */
+const publish = (draft: string, file: string): void => {
+  try {
+    linkSync(draft, file);
+  } catch (error) {
+    if (existsSync(file)) throw error;
+    renameSync(draft, file);
+  }
+};

@@ -1,0 +1,91 @@
+/**
+ * Compares the sources of a coordinator and a worker. A name from the queue is only ever looked up
+ * among those that the worker was started with, so it cannot make the worker read any other file.
+ */
+import { relative, resolve, sep } from "node:path";
+import { UsageError } from "../../base/errors.ts";
+import { moduleFile } from "../../base/host/paths.ts";
+import { catalogueNames } from "../../io/loaders/catalogue.ts";
+import { isModule } from "../../io/loaders/load-model.ts";
+import { ABSENT, stampOf } from "../../io/modules/module-files.ts";
+import { firstDifference, variablesIn } from "../../io/modules/named-variables.ts";
+import { readEngine, readSources } from "../../io/modules/source-digest.ts";
+import { FORMAT, type Manifest } from "./format.ts";
+import { hashOf } from "./run-stream.ts";
+
+/** The name of a module in the queue, which is the same on all operating systems. */
+export const nameOfModule = (path: string): string =>
+  relative("", resolve(path)).replaceAll(sep, "/");
+
+export const titleOf = ({ subject }: Partial<Manifest>): string => subject ?? "the catalogue";
+
+const sourcesOfAll = (names: readonly string[]) => {
+  const all = names.map(readSources);
+  const files = new Set(all.flatMap((sources) => [...sources.files.keys()]));
+  return {
+    digest: hashOf(all.map(({ digest }) => digest).join()),
+    variables: Object.fromEntries(all.flatMap((sources) => Object.entries(variablesIn(sources)))),
+    files: [...files],
+  };
+};
+
+export const manifestOf = async (subject: string | null): Promise<Manifest> => {
+  const { digest, variables } = sourcesOfAll(subject === null ? await catalogueNames() : [subject]);
+  return { format: FORMAT, subject, engine: readEngine().digest, sources: digest, variables };
+};
+
+/** Returns a test of whether none of these files has been saved since. */
+const watching = (files: readonly string[]): (() => boolean) => {
+  const stamps = files.map(stampOf);
+  return () => files.every((file, at) => stampOf(file) === stamps[at]);
+};
+
+/** The part of a checkout that equals the sources of a run. */
+export interface Verified {
+  /** The models or modules that the run's jobs may name. */
+  readonly names: readonly string[];
+  readonly isUnchanged: () => boolean;
+}
+
+export class Checkout {
+  readonly modules: readonly string[];
+  readonly #catalogue: readonly string[];
+  readonly #isSameEngine = watching([...readEngine().files]);
+
+  /** @throws UsageError if a path is not that of a module. */
+  static async of(paths: readonly string[]): Promise<Checkout> {
+    const catalogue = await catalogueNames();
+    const modules = paths.filter((path) => !catalogue.includes(path));
+    for (const path of modules) {
+      if (!isModule(path))
+        throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
+      if (stampOf(path) === ABSENT) throw new UsageError(`${path}: no such file`);
+    }
+    return new Checkout([...new Set(modules.map(nameOfModule))], catalogue);
+  }
+
+  private constructor(modules: readonly string[], catalogue: readonly string[]) {
+    this.modules = modules;
+    this.#catalogue = catalogue;
+  }
+
+  /** Reads the sources of a run, without importing them. Returns why if it must be refused. */
+  verify({ format, subject, engine, sources, variables }: Partial<Manifest>): Verified | string {
+    if (format !== FORMAT) return `it reads messages of format ${FORMAT}, not ${format}`;
+    if (!this.#isSameEngine()) return "its strategos has changed since it started; restart it";
+    if (engine !== readEngine().digest) return "it has another version or build of strategos";
+    const names =
+      subject === null
+        ? this.#catalogue
+        : [...this.#catalogue, ...this.modules].filter((name) => name === subject);
+    if (names.length === 0) return "it was not started with that module";
+    // Installing or building the engine rewrites all its files, so one of them tells.
+    const isUnchanged = watching([...sourcesOfAll(names).files, moduleFile("checks/cli/main")]);
+    // Read again, since a file may have been saved before its stamp was taken.
+    const own = sourcesOfAll(names);
+    if (own.digest !== sources) return "its sources, or their imports, differ";
+    const variable = firstDifference(own.variables, variables);
+    if (variable !== undefined) return `its environment variable ${variable} differs`;
+    return { names, isUnchanged };
+  }
+}

@@ -1,0 +1,177 @@
+/** Connects to a NATS server, with the credentials of the environment. */
+import { isIP } from "node:net";
+import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
+import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
+import { UsageError } from "../../base/errors.ts";
+import type { QueueAddress } from "../../cli/options/queue-option.ts";
+import { readText } from "../../io/files/text-file.ts";
+import { printError } from "../../io/process/print-error.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+
+export interface Connection {
+  readonly nats: NatsConnection;
+  readonly client: JetStreamClient;
+  readonly manager: JetStreamManager;
+  /**
+   * Resolves to undefined if the operation may succeed later: the server is away, or another
+   * process has removed the run.
+   * @throws UsageError if the server refuses it.
+   */
+  readonly attempt: <T>(operation: () => Promise<T>) => Promise<T | undefined>;
+  readonly close: () => Promise<void>;
+}
+
+/** Prints a warning in place of the progress line. */
+export const warn = (text: string): void => {
+  progressLine("").clear();
+  printError(text);
+};
+
+/**
+ * Once it is established, the connection is restored whenever it breaks.
+ * @throws UsageError
+ */
+export const connect = async ({ url }: QueueAddress): Promise<Connection> => {
+  const [transport, { jetstreamManager }] = await loadClient();
+  const options = {
+    servers: new URL(url).host,
+    name: "strategos",
+    timeout: 10_000,
+    pingInterval: 10_000,
+    maxReconnectAttempts: -1,
+    reconnectTimeWait: 500,
+    ...credentials(transport),
+    ...tlsFor(new URL(url)),
+  };
+  const refused = (error: unknown): UsageError => new UsageError(`${url}: ${reasonOf(error)}`);
+  const nats = await transport.connect(options).catch((error: unknown) => {
+    throw refused(error);
+  });
+  const manager = await jetstreamManager(nats).catch(async (error: unknown) => {
+    await nats.close();
+    throw refused(error);
+  });
+  let isUp = true;
+  void (async () => {
+    for await (const { type } of nats.status()) {
+      if (type !== (isUp ? "disconnect" : "reconnect")) continue;
+      isUp = !isUp;
+      warn(
+        `${url}: ${isUp ? "connected again" : "the connection is lost; waiting for the server"}`,
+      );
+    }
+  })();
+  return {
+    nats,
+    manager,
+    client: manager.jetstream(),
+    attempt: async (operation) => {
+      if (nats.isClosed()) throw refused((await nats.closed()) ?? "the connection was closed");
+      try {
+        return isUp ? await operation() : undefined;
+      } catch (error) {
+        if (isTransient(error)) return undefined;
+        throw error instanceof UsageError ? error : refused(error);
+      }
+    },
+    close: () => nats.close(),
+  };
+};
+
+const loadClient = () =>
+  Promise.all([import("@nats-io/transport-node"), import("@nats-io/jetstream")]).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
+      throw new UsageError(
+        "--queue needs the NATS client: npm install --save-dev @nats-io/transport-node@3 " +
+          "@nats-io/jetstream@3",
+      );
+    },
+  );
+
+type Transport = Awaited<ReturnType<typeof loadClient>>[0];
+
+/** An empty variable counts as absent: CI systems set a secret that they lack to nothing. */
+const variable = (name: string): string | undefined => process.env[name] || undefined;
+
+/** Errors name the variable and not its value, in case that is the secret itself. */
+const fileIn = (name: string): string | undefined => {
+  const file = variable(name);
+  try {
+    return file && readText(file);
+  } catch {
+    throw new UsageError(`${name}: expected the path of a file that can be read`);
+  }
+};
+
+const assertBoth = (one: string, other: string): void => {
+  if ((variable(one) === undefined) !== (variable(other) === undefined))
+    throw new UsageError(`set both ${one} and ${other}, or neither`);
+};
+
+const credentials = (transport: Transport): ConnectionOptions => {
+  assertBoth("NATS_USER", "NATS_PASSWORD");
+  const [name, other] = ["NATS_CREDS", "NATS_NKEY", "NATS_TOKEN", "NATS_USER"].filter(variable);
+  if (name === undefined) return {};
+  if (other !== undefined) throw new UsageError(`set either ${name} or ${other}, not both`);
+  if (name === "NATS_TOKEN") return { token: variable(name)! };
+  if (name === "NATS_USER") return { user: variable(name)!, pass: variable("NATS_PASSWORD")! };
+  const text = `${fileIn(name)!.replaceAll("\r", "")}\n`;
+  const [authenticator, expected] =
+    name === "NATS_CREDS"
+      ? [transport.credsAuthenticator(Buffer.from(text)), "a user's JWT and seed"]
+      : [
+          transport.nkeyAuthenticator(Buffer.from(/\bSU\w+/.exec(text)?.[0] ?? "")),
+          "a user's seed",
+        ];
+  try {
+    authenticator("a nonce");
+  } catch {
+    throw new UsageError(`${name}: expected a file with ${expected}`);
+  }
+  return { authenticator };
+};
+
+const tlsFor = ({ protocol, hostname }: URL): ConnectionOptions => {
+  assertBoth("NATS_CERT", "NATS_KEY");
+  const [ca, cert, key] = ["NATS_CA", "NATS_CERT", "NATS_KEY"].map(fileIn);
+  const files = { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
+  if (protocol !== "tls:" && !variable("NATS_CA") && !variable("NATS_CERT")) return {};
+  // Given only an IP address, the client would accept a certificate for `localhost`.
+  const host = hostname.replaceAll(/[[\]]/g, "");
+  return { tls: { ...files, ...(isIP(host) !== 0 && { host }) } };
+};
+
+const TRANSIENT =
+  /^(?:Timeout|Request|JetStream(?:Status)?|(?:Stream|Consumer)NotFound)Error$|^JetStreamNotEnabled/;
+
+const FULL = /maximum bytes exceeded/;
+export const TOO_SMALL =
+  "the run does not fit its size: raise ?size=BYTES in the coordinator's URL";
+
+/** Whether a stream has refused a message for lack of room. */
+export const isFull = (error: unknown): boolean => FULL.test(Object(error).message);
+
+const isTransient = (error: unknown): boolean => {
+  const { name, status, cause } = Object(error);
+  if (isFull(error)) return false;
+  return cause?.name !== "PermissionViolationError" && (TRANSIENT.test(name) || status === 503);
+};
+
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/jetstream (?:is )?not enabled/i, "start the server with --jetstream"],
+  [/max bytes set/, "add the most bytes of a run to the URL, as in ?size=100000000"],
+  [/insufficient (?:storage )?resources|max bytes exceeds/, "try a smaller ?size=BYTES in the URL"],
+  [FULL, TOO_SMALL],
+  [/authorization|authentication/i, "see strategos worker --help for credentials"],
+  [/certificate|alert/i, "see strategos worker --help for TLS"],
+  [/refused|timeout|ENOTFOUND|EAI_AGAIN|UNREACH/i, "is a NATS server running there?"],
+];
+
+const reasonOf = (error: unknown): string => {
+  // The message of an OpenSSL error is mostly codes and file names.
+  const { library, reason, message = error } = Object(error);
+  const [text = ""] = String(library === undefined ? message : reason).split(/[:\s]*(?:\n|$)/);
+  const [, advice] = ADVICE.find(([pattern]) => pattern.test(text)) ?? [];
+  return advice === undefined ? text : `${text}; ${advice}`;
+};

@@ -1,0 +1,246 @@
+/**
+ * Hands numbered jobs to the workers of a queue, and yields their results in order. It keeps no
+ * state of its own: the same jobs on the same sources are the same run, which it continues.
+ */
+import { commandLine } from "../../base/command-line.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { UsageError } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
+import type { QueueAddress } from "../../cli/options/queue-option.ts";
+import { isPath } from "../../io/loaders/load-model.ts";
+import { readsSoFar, type Reads } from "../../io/modules/reads.ts";
+import { readSources } from "../../io/modules/source-digest.ts";
+import { progressLine } from "../../reports/render/progress.ts";
+import type { UnboundedChannel } from "../../results/report.ts";
+import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
+import { manifestOf, titleOf } from "./checkout.ts";
+import { connect, TOO_SMALL, warn, type Connection } from "./connection.ts";
+import { decode, encode, type Job, type Manifest, type News, type Result } from "./format.ts";
+import { hashOf, listRuns, RunStream } from "./run-stream.ts";
+
+export interface Batch {
+  readonly subject: Manifest["subject"];
+  readonly count: number;
+  readonly jobAt: (index: number) => Job;
+  /** Determines all jobs. */
+  readonly key: unknown;
+  /** Why the results are no longer awaited; null while they are. */
+  readonly stopped: () => "time" | "interrupt" | null;
+  readonly onPile?: (index: number, pile: UnboundedChannel) => void;
+  /** Called if the results of an earlier coordinator rest on an assumption. */
+  readonly onAssumption?: (text: string) => void;
+}
+
+/** The number of jobs that are queued ahead of the awaited one. A simulation may have millions. */
+const WINDOW = 2_000;
+/** The number of jobs that are published without waiting for the server's answer. */
+const PIPELINE = 100;
+/** In seconds: between two looks for a result, and at the stream; and until silence is reported. */
+const [TICK, CHECK_UP, SILENCE] = [0.25, 1, 5];
+
+/**
+ * Yields a result for each job. Once the batch is stopped, it goes on to the last result that exists
+ * by then, and yields null for a job without one. It never ends early without such a null, which
+ * callers would take for a complete run.
+ * @throws UsageError if the server cannot be reached at first, or refuses an operation.
+ */
+export async function* resultsOf(
+  address: QueueAddress,
+  batch: Batch,
+): AsyncGenerator<Result | null, void> {
+  const manifest = await manifestOf(batch.subject);
+  const connection = await connect(address);
+  try {
+    const coordinator = new Coordinator(connection, address, manifest, batch);
+    yield* coordinator.results();
+  } finally {
+    await connection.close();
+  }
+}
+
+class Coordinator {
+  readonly #connection: Connection;
+  readonly #address: QueueAddress;
+  readonly #manifest: Manifest;
+  readonly #batch: Batch;
+  readonly #run: RunStream;
+  readonly #line = progressLine("queue");
+  readonly #since = host.now();
+  /** The index of the result to be yielded next. */
+  #awaited = 0;
+  /** The index of the next job to be queued. */
+  #queued = 0;
+  #isAttached = false;
+  #isFull = false;
+  readonly #reads: Reads = readsSoFar();
+  #checkedAt = host.now();
+  /** When a worker was last heard of; null once the silence has been reported. */
+  #heardAt: number | null = host.now();
+  #finished = new Set<number>();
+  /** When each running job was last heard of. */
+  readonly #running = new Map<number, number>();
+  readonly #refusals = new Set<string>();
+  #wake = (): void => {};
+
+  constructor(connection: Connection, address: QueueAddress, manifest: Manifest, batch: Batch) {
+    this.#connection = connection;
+    this.#address = address;
+    this.#manifest = manifest;
+    this.#batch = batch;
+    const reads = Object.entries(this.#reads).map(String).toSorted();
+    this.#run = new RunStream(
+      connection,
+      hashOf(encode([manifest, reads, batch.count, batch.key])),
+    );
+  }
+
+  async *results(): AsyncGenerator<Result | null, void> {
+    const { nats, attempt } = this.#connection;
+    nats.subscribe(this.#run.subject("news"), {
+      callback: (error, message) => this.#hear(error ? null : (decode(message.string()) as News)),
+    });
+    const presence = nats.subscribe(this.#run.subject("coordinators"), {
+      callback: (error, message) => void (error ?? message.respond()),
+    });
+    try {
+      for (; this.#awaited < this.#batch.count; this.#awaited++) {
+        const result = await this.#next();
+        this.#line.clear();
+        if (result === null) return yield* this.#rest();
+        yield result;
+      }
+    } finally {
+      presence.unsubscribe();
+      // What cannot be cleaned up expires, and must not cost the user the results.
+      await attempt(() => this.#leave()).catch(() => {});
+    }
+  }
+
+  /** Waits for the awaited result; null if the batch is stopped first. */
+  async #next(): Promise<Result | null> {
+    const { attempt } = this.#connection;
+    while (this.#batch.stopped() === null) {
+      if (this.#isFull) throw new UsageError(`${this.#address.url}: ${TOO_SMALL}`);
+      let timer: NodeJS.Timeout | undefined;
+      const woken = new Promise<void>((resolve) => {
+        this.#wake = resolve;
+        timer = setTimeout(resolve, TICK * 1_000);
+      });
+      try {
+        await attempt(() => this.#supply());
+        const result = this.#isAttached && (await attempt(() => this.#run.result(this.#awaited)));
+        if (result) return result;
+        if (result === null) this.#show();
+        // Workers cannot be heard while the server is away.
+        else this.#heardAt &&= host.now();
+        await woken;
+      } finally {
+        clearTimeout(timer);
+      }
+    }
+    return null;
+  }
+
+  async *#rest(): AsyncGenerator<Result | null, void> {
+    const { attempt } = this.#connection;
+    const stored = this.#isAttached ? await attempt(() => this.#run.finished()) : undefined;
+    const finished = stored ?? new Set<number>();
+    let firstMissing = this.#awaited;
+    while (finished.has(firstMissing)) firstMissing++;
+    const last = [...finished].reduce((a, b) => Math.max(a, b), firstMissing);
+    for (let index = this.#awaited; index <= Math.min(last, this.#batch.count - 1); index++)
+      yield (finished.has(index) && (await attempt(() => this.#run.result(index)))) || null;
+  }
+
+  /** Keeps the queue filled, and restores a run that has expired or lost its messages. */
+  async #supply(): Promise<void> {
+    if (!this.#isAttached || (await this.#isStalled())) await this.#attach();
+    const { count } = this.#batch;
+    const jobAt = (index: number): Job => ({ ...this.#batch.jobAt(index), reads: this.#reads });
+    if (this.#queued >= Math.min(count, this.#awaited + WINDOW / 2)) return;
+    const end = Math.min(count, this.#awaited + WINDOW);
+    while (this.#queued < end && this.#batch.stopped() === null) {
+      const length = Math.min(PIPELINE, end - this.#queued);
+      const indices = Array.from({ length }, (_, at) => this.#queued + at);
+      const missing = indices.filter((index) => !this.#finished.has(index));
+      await Promise.all(missing.map((index) => this.#run.enqueue(index, jobAt(index))));
+      this.#queued += length;
+    }
+  }
+
+  async #isStalled(): Promise<boolean> {
+    if (host.now() - this.#checkedAt < CHECK_UP) return false;
+    this.#checkedAt = host.now();
+    const consumer = await this.#run.consumer();
+    return consumer === null || consumer.num_pending + consumer.num_ack_pending === 0;
+  }
+
+  async #attach(): Promise<void> {
+    const isContinued = await this.#run.open(this.#manifest, this.#address);
+    if (!this.#isAttached) {
+      if (isContinued) this.#nameUnrecorded();
+      await listRuns(this.#connection);
+      await this.#run.dropProvisional();
+    }
+    this.#finished = await this.#run.finished();
+    if (!this.#isAttached && this.#finished.size > 0)
+      warn(`continuing a run in the queue, which has finished ${this.#progress()}`);
+    this.#queued = this.#awaited;
+    this.#isAttached = true;
+  }
+
+  #nameUnrecorded(): void {
+    const { subject } = this.#manifest;
+    if (subject === null || !isPath(subject) || this.#batch.onAssumption === undefined) return;
+    const found = findUnrecordedInput(readSources(subject));
+    if (found === null) return;
+    this.#batch.onAssumption(
+      `the inputs that are not recorded (${found}) have not changed since the run began in the queue`,
+    );
+  }
+
+  #progress(): string {
+    return `${grouped(this.#finished.size)} of ${counted(this.#batch.count, "job")}`;
+  }
+
+  /** The last coordinator of a run ends it. After Ctrl-C, or if it is full, its results stay. */
+  async #leave(): Promise<void> {
+    const isLast = await this.#connection.nats.request(this.#run.subject("coordinators")).then(
+      () => false,
+      (error: Error) => Object(error.cause).name === "NoResponders",
+    );
+    if (!isLast) return;
+    await (this.#isFull || this.#batch.stopped() === "interrupt"
+      ? this.#run.withdraw()
+      : this.#run.delete());
+  }
+
+  #hear(news: News | null): void {
+    if (news === null) return;
+    if (news.kind === "full") return void (this.#isFull = true);
+    if (news.kind === "refusal") {
+      if (!this.#refusals.has(news.why))
+        warn(`the worker on ${news.worker} refuses ${titleOf(this.#manifest)}: ${news.why}`);
+      return void this.#refusals.add(news.why);
+    }
+    this.#heardAt = host.now();
+    if (news.kind === "pile") return this.#batch.onPile?.(news.index, news.pile);
+    if (news.kind === "working") return void this.#running.set(news.index, host.now());
+    this.#running.delete(news.index);
+    this.#finished.add(news.index);
+    if (news.index === this.#awaited) this.#wake();
+  }
+
+  #show(): void {
+    const now = host.now();
+    for (const [index, at] of this.#running) if (now - at > SILENCE) this.#running.delete(index);
+    const running = `${grouped(this.#running.size)} running`;
+    this.#line.showText?.(`${this.#progress()}, ${running}`, now - this.#since);
+    if (now - (this.#heardAt ?? now) <= SILENCE) return;
+    this.#heardAt = null;
+    const { subject } = this.#manifest;
+    const modules = subject !== null && isPath(subject) ? [subject] : [];
+    const command = commandLine("worker", "--queue", this.#address.url, ...modules);
+    warn(`no worker is taking the jobs; still waiting. Start one in this checkout: ${command}`);
+  }
+}

@@ -1,0 +1,126 @@
+/** What coordinators and workers tell each other through the queue. It is data, and never code. */
+import type { SearchOptions } from "../../analyses/simulate/guided/searcher.ts";
+import type { Variables } from "../../io/modules/named-variables.ts";
+import type { Reads } from "../../io/modules/reads.ts";
+import type { UnboundedChannel } from "../../results/report.ts";
+import type { Settings } from "../../sim/search/settings.ts";
+import type { CheckRequest, JobRequest, SimulateRequest } from "../messages.ts";
+
+/** The version of all types in this file. A worker refuses a run that has another. */
+export const FORMAT = 2;
+
+/** Describes a run: the jobs of one command line on one set of sources. */
+export interface Manifest {
+  readonly format: number;
+  /** The path of a module, or the name of a catalogue model; null for the whole catalogue. */
+  readonly subject: string | null;
+  /** The digests of the engine, and of the subject's sources. */
+  readonly engine: string;
+  readonly sources: string;
+  readonly variables: Variables;
+}
+
+/** A request to a worker process, without what depends on the worker's machine. */
+export type Job = {
+  readonly model: string;
+  /** The digest of the loaded model, or the fingerprint of the world, in the coordinator. */
+  readonly digest: string;
+  /** What the module has read in the coordinator. */
+  readonly reads?: Reads;
+} & (
+  | Pick<CheckRequest, "kind" | "options">
+  | Pick<SimulateRequest, "kind" | "options">
+  | {
+      readonly kind: "world";
+      readonly exported: string;
+      readonly settings: Settings;
+      /** Consecutive jobs of the search. The result has their tallies, up to the first finding. */
+      readonly jobs: readonly JobRequest["job"][];
+    }
+  | {
+      readonly kind: "search";
+      readonly options: SearchOptions;
+      readonly index: number;
+      /** In MiB; null for a share of what the machine has. */
+      readonly maxMemory: number | null;
+    }
+);
+
+/** The options of a check that may come from a queue. Others name folders, as checkpoints do. */
+const CHECK_OPTIONS: readonly string[] = [
+  "scenario",
+  "bug",
+  "parameters",
+  "maxStates",
+  "maxDepth",
+  "maxMemory",
+  "maxStrategies",
+  "timeout",
+] satisfies (keyof CheckRequest["options"])[];
+
+export const hasPlainOptions = (job: Job): boolean =>
+  job.kind === "world" ||
+  job.kind === "search" ||
+  job.kind === "simulate" ||
+  Object.keys({ ...job.options }).every((name) => CHECK_OPTIONS.includes(name));
+
+export type Result =
+  | {
+      readonly kind: "done";
+      readonly value: unknown;
+      /** The source files that the value names, as it shows them. */
+      readonly paths: readonly string[];
+      /** What the module has read in the worker. */
+      readonly reads: Reads;
+    }
+  /** The job threw an error. The coordinator repeats it, and reports the error itself. */
+  | { readonly kind: "failed" }
+  | { readonly kind: "lost"; readonly why: string };
+
+/** From a worker to the coordinators. It is not stored, so nothing may depend on its arrival. */
+export type News =
+  | { readonly kind: "working" | "stored"; readonly index: number }
+  | { readonly kind: "pile"; readonly index: number; readonly pile: UnboundedChannel }
+  /** A result does not fit the size of the run. */
+  | { readonly kind: "full" }
+  | { readonly kind: "refusal"; readonly worker: string; readonly why: string };
+
+/**
+ * JSON that preserves sets, maps and Infinity. Unlike V8's serialisation, it is the same for equal
+ * values and in all versions of Node, so it can be hashed.
+ */
+export const encode = (value: unknown): string => JSON.stringify(tagged(value));
+
+const tagged = (value: unknown): unknown => {
+  if (typeof value === "function") throw new TypeError("a function cannot be sent to a queue");
+  if (value === undefined) return { $: "undefined" };
+  if (typeof value === "bigint") return { $: "bigint", of: String(value) };
+  if (typeof value === "number" && !Number.isFinite(value)) return { $: "number", of: `${value}` };
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(tagged);
+  if (value instanceof Set) return { $: "set", of: tagged([...value]) };
+  if (value instanceof Map) return { $: "map", of: tagged([...value]) };
+  const entries = Object.entries(value).map(([key, part]) => [key, tagged(part)]);
+  return "$" in value ? { $: "object", of: entries } : Object.fromEntries(entries);
+};
+
+const UNTAG = new Map<unknown, (of: never) => unknown>([
+  ["undefined", () => undefined],
+  ["bigint", BigInt],
+  ["number", Number],
+  ["set", (of) => new Set(of)],
+  ["map", (of) => new Map(of)],
+  ["object", Object.fromEntries],
+]);
+
+/** The object that `encode` was given; null if the text is damaged. */
+export const decode = (text: string): object | null => {
+  try {
+    const value: unknown = JSON.parse(text, (_, part) =>
+      part?.$ === undefined ? part : UNTAG.get(part.$)!(part.of as never),
+    );
+    return typeof value === "object" ? value : null;
+  } catch {
+    return null;
+  }
+};

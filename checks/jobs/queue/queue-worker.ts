@@ -1,0 +1,218 @@
+/**
+ * Takes jobs from the runs in a queue whose sources equal its own. Child processes run them, which
+ * leaves this one free to renew their leases. A job is acknowledged only once its result is stored.
+ */
+import { setMaxListeners } from "node:events";
+import { hostname } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ConsumerInfo, JsMsg } from "@nats-io/jetstream";
+import { host } from "../../base/host/host.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
+import { titleOf, type Checkout, type Verified } from "./checkout.ts";
+import { isFull, warn, type Connection } from "./connection.ts";
+import { decode, hasPlainOptions, type Job, type Manifest, type Result } from "./format.ts";
+import { JobProcess, type Attempt } from "./job-process.ts";
+import { listRuns, type RunStream } from "./run-stream.ts";
+import { SharedLock } from "./shared-lock.ts";
+
+/** A job that has ended this many processes or machines is given up, before it ends all others. */
+const MAX_DELIVERIES = 3;
+/** In seconds: between two looks for runs, until a refusal is reconsidered, and of a run's turn. */
+const [POLL, RECONSIDER, TURN] = [0.25, 5, 30];
+
+interface Run {
+  readonly stream: RunStream;
+  readonly title: string;
+  /** Aborted once this worker no longer takes the run's jobs. */
+  readonly closed: AbortController;
+  readonly verified: Verified;
+  consumer: ConsumerInfo;
+}
+
+/** The reason for closing a run that its coordinator has ended. */
+const GONE = "gone";
+
+export const say = (text: string): void => void process.stdout.write(`${sanitize(text)}\n`);
+
+const pause = (): Promise<void> => sleep(POLL * 1_000);
+
+const hasJobs = ({ num_pending, num_ack_pending }: ConsumerInfo): boolean =>
+  num_pending + num_ack_pending > 0;
+
+export class QueueWorker {
+  readonly #connection: Connection;
+  readonly #checkout: Checkout;
+  readonly #processes: readonly JobProcess[];
+  /** Jobs share the machine's memory, except for one that needs it all. */
+  readonly #memory = new SharedLock();
+  readonly #runs = new Map<string, Run>();
+  readonly #refusals = new Map<string, { readonly why: string; readonly at: number }>();
+  #isStopped = false;
+
+  constructor(connection: Connection, checkout: Checkout, processes: number) {
+    this.#connection = connection;
+    this.#checkout = checkout;
+    this.#processes = Array.from({ length: processes }, () => new JobProcess());
+  }
+
+  /** Works until the signal is aborted, and then hands its jobs back. */
+  async work(signal: AbortSignal): Promise<void> {
+    const stop = (): void => {
+      this.#isStopped = true;
+      for (const run of this.#runs.values()) this.#close(run);
+    };
+    signal.addEventListener("abort", stop);
+    const loops = [this.#watch(), ...this.#processes.map((child, at) => this.#keepBusy(child, at))];
+    await Promise.allSettled(loops.map((loop) => loop.finally(stop)));
+    await Promise.all(loops);
+  }
+
+  async #watch(): Promise<void> {
+    for (; !this.#isStopped; await pause()) await this.#connection.attempt(() => this.#look());
+  }
+
+  async #look(): Promise<void> {
+    const open = new Set<string>();
+    for (const { run: stream, manifest } of await listRuns(this.#connection)) {
+      const consumer = await stream.consumer();
+      if (consumer === null || this.#isStopped) continue;
+      open.add(stream.id);
+      const run = this.#runs.get(stream.id);
+      if (run !== undefined) run.consumer = consumer;
+      else if (hasJobs(consumer)) this.#consider(stream, manifest, consumer);
+    }
+    for (const [id, run] of this.#runs) if (!open.has(id)) this.#close(run, GONE);
+    for (const id of this.#refusals.keys()) if (!open.has(id)) this.#refusals.delete(id);
+  }
+
+  #consider(stream: RunStream, manifest: Partial<Manifest>, consumer: ConsumerInfo): void {
+    const [title, refusal] = [titleOf(manifest), this.#refusals.get(stream.id)];
+    if (refusal !== undefined && host.now() - refusal.at < RECONSIDER) return;
+    const verified = this.#checkout.verify(manifest);
+    if (typeof verified === "string") return this.#refuse({ stream, title }, verified);
+    this.#runs.set(stream.id, { stream, title, consumer, verified, closed: new AbortController() });
+    if (refusal === undefined) say(`takes jobs of ${title}`);
+  }
+
+  #refuse({ stream, title }: Pick<Run, "stream" | "title">, why: string): void {
+    if (this.#refusals.get(stream.id)?.why !== why) warn(`this worker refuses ${title}: ${why}`);
+    this.#refusals.set(stream.id, { why, at: host.now() });
+    stream.tell({ kind: "refusal", worker: hostname(), why });
+  }
+
+  #close(run: Run, reason?: typeof GONE): void {
+    if (this.#runs.get(run.stream.id) === run) this.#runs.delete(run.stream.id);
+    run.closed.abort(reason);
+  }
+
+  /** Serves the runs in turn. Each process begins with another, so that none has to wait. */
+  async #keepBusy(child: JobProcess, first: number): Promise<void> {
+    const waiting = (): readonly Run[] =>
+      [...this.#runs.values()].filter(({ consumer }) => hasJobs(consumer));
+    for (let turn = first; !this.#isStopped; turn++) {
+      while (waiting().length === 0 && !this.#isStopped) await pause();
+      const runs = waiting();
+      const [run, since] = [runs[turn % runs.length], host.now()];
+      const isOver = (): boolean => host.now() - since > TURN && waiting().length > 1;
+      if (run !== undefined) await this.#serve(run, child, isOver);
+    }
+  }
+
+  async #serve(run: Run, child: JobProcess, isOver: () => boolean): Promise<void> {
+    const [{ signal }, end] = [run.closed, (): void => child.end()];
+    setMaxListeners(0, signal);
+    signal.addEventListener("abort", end);
+    try {
+      while (!signal.aborted && !isOver()) {
+        await this.#memory.shared(async () => {});
+        const message = await this.#connection.attempt(() => run.stream.next(run.consumer));
+        if (message === undefined) await pause();
+        if (!message) return;
+        await this.#withLease(run, message, child);
+      }
+    } finally {
+      signal.removeEventListener("abort", end);
+      end();
+    }
+  }
+
+  async #withLease(run: Run, message: JsMsg, child: JobProcess): Promise<void> {
+    const index = Number(message.subject.split(".").at(-1));
+    const tell = (): void => run.stream.tell({ kind: "working", index });
+    const renew = (): void => {
+      if (!this.#connection.nats.isClosed()) message.working();
+      tell();
+    };
+    const renewing = setInterval(renew, Math.min(1_000, run.consumer.config.ack_wait! / 4e6));
+    tell();
+    try {
+      await this.#handle(run, message, index, child);
+    } finally {
+      clearInterval(renewing);
+    }
+  }
+
+  async #handle(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<void> {
+    const [{ stream, closed }, { attempt: tryTo }] = [run, this.#connection];
+    // A worker may have died between storing the result and acknowledging the job, or finished it
+    // just before a coordinator that was attaching queued it again.
+    const stored = await tryTo(() => stream.hasResult(index));
+    const attempt = stored ? null : await this.#attempt(run, message, index, child);
+    if (attempt?.kind === "refused") this.#refuse(run, attempt.why);
+    if (attempt?.kind === "refused" || !run.verified.isUnchanged()) this.#close(run);
+    if (closed.signal.reason === GONE) return;
+    if (closed.signal.aborted) return tryTo(() => stream.release(message));
+    if (attempt?.kind === "killed") {
+      warn(`job ${index + 1} of ${run.title}: its process was killed by ${attempt.signal}`);
+      return tryTo(async () => message.nak());
+    }
+    if (attempt?.kind === "result" && !(await this.#store(run, index, attempt))) return;
+    await tryTo(async () => message.ack());
+    stream.tell({ kind: "stored", index });
+  }
+
+  async #attempt(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<Attempt> {
+    const job = decode(message.string()) as Job | null;
+    if (job === null || !run.verified.names.includes(job.model))
+      return lost("its job names nothing that the worker serves in this run");
+    if (!hasPlainOptions(job)) return lost("its job has an option that workers do not take");
+    if (message.info.deliveryCount > MAX_DELIVERIES)
+      return lost(`${MAX_DELIVERIES} worker processes died while they ran it`);
+    const runAmong = async (processes: number): Promise<Attempt> =>
+      run.closed.signal.aborted || !run.verified.isUnchanged()
+        ? lost("the run is closed")
+        : child.run(job, processes, {
+            onPile: (pile) => run.stream.tell({ kind: "pile", index, pile }),
+          });
+    const attempt = await this.#memory.shared(() => runAmong(this.#processes.length));
+    if (attempt.kind !== "oversized") return attempt;
+    return this.#memory.exclusive(() => {
+      for (const other of this.#processes) other.end();
+      return runAmong(1).finally(() => child.end());
+    });
+  }
+
+  /** Keeps a result until the server is back. Returns false if the run is closed first. */
+  async #store(
+    run: Run,
+    index: number,
+    { result, isLasting }: Attempt & { kind: "result" },
+  ): Promise<boolean> {
+    const store = (): Promise<boolean> =>
+      run.stream.store(index, result, isLasting).then(() => true);
+    try {
+      for (; !run.closed.signal.aborted; await pause())
+        if (await this.#connection.attempt(store)) return true;
+    } catch (error) {
+      if (isFull(error)) run.stream.tell({ kind: "full" });
+      this.#refuse(run, `it cannot store a result: ${(error as Error).message}`);
+      this.#close(run);
+    }
+    return false;
+  }
+}
+
+const lost = (why: string): Attempt => {
+  const result: Result = { kind: "lost", why };
+  return { kind: "result", result, isLasting: false };
+};

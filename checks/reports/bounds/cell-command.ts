@@ -1,0 +1,35 @@
+/** Builds the command line that repeats the check of one combination in a parameter sweep. */
+import { commandLine } from "../../base/command-line.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Cell } from "../../results/bounds-report.ts";
+import { type Assignment, assignmentWords } from "../render/command-lines.ts";
+
+interface Choices {
+  /** Parameters given on the command line, with their values in this check of a parameter sweep. */
+  readonly given?: readonly Assignment[];
+  readonly bug?: string | undefined;
+}
+
+/**
+ * Returns the command line that checks one combination of a parameter sweep.
+ * @param words the command and the model, as in `check paxos`.
+ * @param axes the parameters that the sweep varies. Default: nodes and traitors.
+ */
+export const cellCommand = (
+  words: readonly string[],
+  axes: readonly string[] = ["nodes", "traitors"],
+  { parameters, nodes, traitors }: Cell,
+  { given = [], bug }: Choices = {},
+): string => {
+  const typed = new Set(given.map(([parameter]) => parameter));
+  const open = axes.filter((axis) => !typed.has(axis));
+  const others = open.filter((axis) => axis !== "nodes" && axis !== "traitors");
+  const assigned = others.map((axis): Assignment => [axis, print(parameters[axis])]);
+  return commandLine(
+    ...words,
+    ...(open.includes("nodes") ? ["--nodes", String(nodes)] : []),
+    ...(open.includes("traitors") ? ["--traitors", String(traitors)] : []),
+    ...assignmentWords([...assigned, ...given]),
+    ...(bug === undefined ? [] : ["--bug", bug]),
+  );
+};

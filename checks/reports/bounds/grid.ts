@@ -1,0 +1,300 @@
+/** Texts of a table of verdicts by parameter values, shared by terminal, Markdown and HTML. */
+import { match } from "ts-pattern";
+import type { Model } from "../../../models/language/protocol.ts";
+import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
+import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import { listed } from "../../base/listed.ts";
+import { print } from "../../model/schema/print.ts";
+import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
+import { boundsOf } from "../check/bounds-text.ts";
+import { liesText, secondsText } from "../render/numbers.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { sanitize } from "../render/terminal.ts";
+import { type Layout, layoutOf, valueOn } from "./layout.ts";
+import { type MetricTable, metricTables } from "./metric-tables.ts";
+import { resilienceText } from "./resilience.ts";
+
+export interface Grid {
+  readonly model: string;
+  readonly bug: string | null;
+  /** The model parameters that are swept; the last one varies across the table's columns. */
+  readonly axes: readonly string[];
+  readonly cells: readonly Cell[];
+  /**
+   * Bounds shared by all checks of a parameter sweep: network, faults and time limit, one clause
+   * each.
+   */
+  readonly bounds: readonly string[];
+  /**
+   * Unit of counterexample lengths: `message` for models with synchronous rounds, otherwise
+   * `action`.
+   */
+  readonly unit: string;
+  /** Returns the command line that reproduces the counterexample of one parameter combination. */
+  readonly commandOf: (cell: Cell) => string;
+}
+
+/**
+ * Adds to the report of a parameter sweep what its renderers need: network and fault bounds, the
+ * unit of counterexample lengths, and commands that reproduce them.
+ */
+export const gridOf = (
+  model: Model,
+  { bug, axes = ["nodes", "traitors"], cells }: BoundsReport,
+  options: Pick<BoundsOptions, "bug" | "timeout">,
+  commandOf: Grid["commandOf"],
+): Grid => {
+  const [first = ""] = Object.keys(model.scenarios);
+  const scenario = model.bugs[bug ?? ""]?.in ?? first;
+  const timeout = defaultTimeout(model, options);
+  const limit = `${timeout} s per cell, since this bug rules out compositional checking`;
+  return {
+    model: model.name,
+    bug,
+    axes,
+    cells,
+    bounds: [
+      ...boundsOf(model, { scenario, parameters: constantIn(cells) }),
+      ...(timeout === null ? [] : [limit]),
+    ],
+    unit: model.vocabulary.synchronous ? "message" : "action",
+    commandOf,
+  };
+};
+
+/** The parameters that have the same value in all cells. */
+const constantIn = (cells: readonly Cell[]): object =>
+  Object.fromEntries(
+    Object.entries(cells[0]?.parameters ?? {}).filter(([name, value]) =>
+      cells.every(({ parameters }) => parameters[name] === value),
+    ),
+  );
+
+/**
+ * Layout and legend of a table of verdicts by parameter values, and its comparison with the
+ * predicted verdicts. The verdicts come from `bounds`, or from the scenarios of `check --all`.
+ */
+interface TableTexts<C extends Cell> extends Layout<C> {
+  /** Legend of the words and marks in the table of verdicts. */
+  readonly legend: readonly string[];
+  /** One sentence on whether the verdicts match those that theory predicts. */
+  readonly agreement: string;
+  /** Parameter combinations whose verdict contradicts the one that the model predicts. */
+  readonly differing: readonly C[];
+}
+
+export const tableTexts = <C extends Cell>(
+  cells: readonly C[],
+  axes: readonly string[],
+  bug: string | null,
+): TableTexts<C> => {
+  const differing = cells.filter(differs);
+  return {
+    ...layoutOf(cells, axes),
+    legend: legendOf(cells, axes),
+    agreement: agreementOf(cells, differing.length, bug),
+    differing,
+  };
+};
+
+interface CellTexts extends Cell {
+  /** The parameter values of this check, such as `nodes 3, traitors 1`. */
+  readonly place: string;
+  readonly word: string;
+  /** Summary of the counterexample, such as `ic2, 1 lie, 2 messages`; null if there is none. */
+  readonly failure: string | null;
+  /** Mismatch with the predicted verdict: `expected violated, actual vacuous`; null if none. */
+  readonly difference: string | null;
+  readonly command: string;
+}
+
+/**
+ * Checks in one row of the verdict table that have the same counterexample summary, and the command
+ * that repeats the first of them.
+ */
+type FailureTexts = Pick<CellTexts, "place" | "failure" | "command">;
+
+/**
+ * All texts of a table of verdicts by parameter values. Control characters in names are escaped.
+ */
+interface GridTexts extends TableTexts<CellTexts> {
+  readonly model: string;
+  /** The part of the title after the model name, such as `verdicts by nodes and traitors`. */
+  readonly subject: string;
+  /** The parameters that are not swept, and the bounds that all checks of the sweep share. */
+  readonly bounds: readonly string[];
+  readonly time: string;
+  /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
+  readonly resilience: string | null;
+  /** All cells of the table of verdicts, row by row. */
+  readonly cells: readonly CellTexts[];
+  readonly failures: readonly FailureTexts[];
+  readonly figures: readonly MetricTable[];
+}
+
+export const gridTexts = (drawn: Grid): GridTexts => {
+  const grid = sanitizeReport(drawn);
+  const { model, bug } = grid;
+  const cells = grid.cells.map((cell) => cellTexts(grid, cell));
+  const names = Object.keys(cells[0]?.parameters ?? {});
+  const others = names.filter((name) => !grid.axes.includes(name));
+  const seconds = cells.reduce((sum, cell) => sum + cell.seconds, 0);
+  const table = tableTexts(cells, grid.axes, bug);
+  return {
+    ...table,
+    model: `${model}${bug === null ? "" : ` with the bug ${bug}`}`,
+    subject: `verdicts by ${listed(grid.axes)}`,
+    bounds: [...others.map((name) => parameterText(grid, name)), ...grid.bounds],
+    // Sum of the times of all checks, not wall-clock time: they may have run in parallel.
+    time: `${counted(cells.length, "cell")}, ${secondsText(seconds)} of work`,
+    resilience: resilienceText(cells, grid.axes),
+    cells,
+    failures: table.rows.flatMap((row) => failuresIn(row.cells, table.columnAxis)),
+    figures: metricTables(grid.cells, grid.axes),
+  };
+};
+
+const cellTexts = (grid: Grid, cell: Cell): CellTexts => ({
+  ...cell,
+  place: grid.axes.map((name) => `${name} ${valueOn(name, cell)}`).join(", "),
+  word: wordOf(cell),
+  failure: cell.verdict === "violated" ? failureText(grid, cell) : null,
+  difference: differs(cell) ? `expected ${cell.expected}, actual ${cell.verdict}` : null,
+  command: sanitize(grid.commandOf(cell)),
+});
+
+const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly FailureTexts[] => {
+  const failing = row.filter(({ verdict }) => verdict === "violated");
+  return [...groupedBy(failing, ({ failure }) => String(failure)).values()].map((group) => {
+    const [first, ...others] = group;
+    const values = others.map((cell) => String(valueOn(columnAxis, cell)));
+    return { ...first!, place: listed([first!.place, ...values]) };
+  });
+};
+
+/**
+ * Formats a verdict for a table: `holds`, `violated: 1 lie`. A trailing `*` marks a result of
+ * compositional verification, and `†` a verdict with unverified assumptions.
+ */
+export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
+  if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
+  const word = match(verdict)
+    .with("holds-within-bounds", () => "holds")
+    .with("violated", () => (lies === null ? "violated" : `violated: ${liesText(lies)}`))
+    .with("budget-exceeded", () => "unknown")
+    .with("vacuous", "n/a", (same) => same)
+    .exhaustive();
+  if (method === "composition") return `${word}*`;
+  return assumptions === undefined ? word : `${word}†`;
+};
+
+/**
+ * Formats a parameter that is not swept: `m = 1` if it is constant, `m = traitors` if it equals a
+ * swept one.
+ */
+const parameterText = ({ axes, cells }: Grid, name: string): string => {
+  const values = cells.map(({ parameters }) => print(parameters[name]));
+  const [first = ""] = values;
+  if (values.every((value) => value === first)) return `${name} = ${first}`;
+  const followed = axes
+    .toReversed()
+    .find((axis) => cells.every((cell, index) => String(valueOn(axis, cell)) === values[index]));
+  return followed === undefined ? `${name}: the model's default` : `${name} = ${followed}`;
+};
+
+const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly string[] => {
+  const skipped = axes.join() === "nodes,traitors" ? TOO_FEW_LOYAL : NOT_ALLOWED;
+  const has = (verdict: Cell["verdict"]): boolean =>
+    cells.some((it) => it.verdict === verdict && !it.interrupted);
+  const composed = cells.filter(({ method }) => method === "composition");
+  const vectors = composed.reduce((sum, { states }) => sum + states, 0);
+  const others = cells.some(({ method }) => method === "search") ? "; the others by search" : "";
+  const unchecked = [...new Set(cells.flatMap((cell) => cell.unchecked ?? []))];
+  return [
+    ...(composed.length === 0
+      ? []
+      : [
+          `* by composition of sub-instances, ${counted(vectors, "outcome vector")} in all` +
+            others,
+        ]),
+    ...assumedIn("*", composed),
+    ...assumedIn(
+      "†",
+      cells.filter(({ method }) => method !== "composition"),
+    ),
+    ...(has("holds-within-bounds")
+      ? ["holds: no violation at this size; larger sizes are not covered"]
+      : []),
+    ...(unchecked.length > 0 ? [`not checked in synchronous rounds: ${listed(unchecked)}`] : []),
+    ...(cells.some(({ verdict, surplus }) => verdict === "n/a" && !surplus) ? [skipped] : []),
+    ...(cells.some(({ surplus }) => surplus) ? [SURPLUS] : []),
+    ...(has("vacuous")
+      ? ["vacuous: no property is violated, but only because too little happens in the model"]
+      : []),
+    ...(has("budget-exceeded") ? [UNKNOWN] : []),
+    ...(cells.some(({ interrupted }) => interrupted) ? [INTERRUPTED] : []),
+  ];
+};
+
+const assumedIn = (mark: string, cells: readonly Cell[]): readonly string[] =>
+  [...new Set(cells.flatMap(({ assumptions = [] }) => assumptions))].map(
+    (assumption) => `${mark} assuming that ${assumption}`,
+  );
+
+const TOO_FEW_LOYAL = "n/a: fewer than two loyal nodes, so agreement is trivial";
+const NOT_ALLOWED = "n/a: the model does not allow these values together";
+const SURPLUS = "n/a: traitors are confined to a role that has too few nodes for them";
+const INTERRUPTED = "interrupted: not started or not finished; a counterexample may not be minimal";
+const UNKNOWN =
+  "unknown: stopped at a limit, or skipped since traitors have more than " +
+  `${grouped(MAX_SEARCHED_STRATEGIES)} strategies`;
+
+const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
+  // A predicted verdict of "n/a" predicts nothing, so an actual verdict neither confirms nor
+  // refutes it.
+  const unpredictedCells = cells.filter(
+    ({ expected, verdict }) => expected === "n/a" && verdict !== "n/a",
+  );
+  const predicted = cells.filter(
+    (cell) => cell.expected !== null && !unpredictedCells.includes(cell),
+  );
+  const violated = unpredictedCells.filter(({ verdict }) => verdict === "violated").length;
+  const some = violated === 0 ? "" : ` (${grouped(violated)} violated)`;
+  const unpredicted = `no prediction for ${counted(unpredictedCells.length, "cell")}${some}`;
+  if (unpredictedCells.length === 0) return comparisonOf(predicted, differing, bug);
+  if (predicted.length === 0) return unpredicted;
+  return `${unpredicted}; ${comparisonOf(predicted, differing, bug)}`;
+};
+
+const comparisonOf = (
+  predicted: readonly Cell[],
+  differing: number,
+  bug: string | null,
+): string => {
+  if (predicted.length === 0) return "the model predicts nothing, so nothing was compared";
+  const theory = `theory predicts${bug === null ? "" : " of the model without the bug"}`;
+  const all = counted(predicted.length, "verdict");
+  const same = predicted.filter(({ verdict, expected }) => verdict === expected).length;
+  if (differing > 0) return `as ${theory}: ${grouped(same)} of ${all}; mismatches:`;
+  if (predicted.some(({ verdict }) => verdict === "budget-exceeded"))
+    return `as ${theory}: ${grouped(same)} of ${all}; the others are unknown`;
+  return predicted.length === 1
+    ? `the verdict is the one that ${theory}`
+    : `all ${all} are those that ${theory}`;
+};
+
+/**
+ * Whether a check's verdict contradicts the one that the model predicts. False if either is
+ * missing.
+ */
+const differs = ({ expected, verdict }: Cell): boolean =>
+  expected !== null && expected !== "n/a" && expected !== verdict && verdict !== "budget-exceeded";
+
+const failureText = ({ unit }: Grid, { property, lies, length }: Cell): string =>
+  [
+    property ?? "violated",
+    ...(lies === null ? [] : [liesText(lies)]),
+    ...(length === null ? [] : [counted(length, unit)]),
+  ].join(", ");

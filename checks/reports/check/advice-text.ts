@@ -1,0 +1,79 @@
+/** Renders what would most likely help a check that ran out of budget, most specific first. */
+import type { Advice } from "../../analyses/check/advice.ts";
+import { grouped } from "../../base/counted.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
+import type { CheckReport, Coverage } from "../../results/report.ts";
+import { wrapped } from "../render/terminal.ts";
+import { unboundedChannelText } from "./unbounded-channel-text.ts";
+
+/** The reductions that apply, and the command lines that run the same check in other ways. */
+export interface Remedies extends Advice {
+  readonly reduceCommand: string;
+  /** Null if the check cannot be simulated. */
+  readonly simulateCommand: string | null;
+}
+
+/**
+ * A type of message or other event is reported as the cause of state explosion if it has over this
+ * many times as many distinct values as any state field.
+ */
+const WIDE = 10;
+
+export const adviceText = (report: CheckReport, remedies?: Remedies): readonly string[] => {
+  if (report.verdict !== "budget-exceeded") return [];
+  const causes = report.coverage === null ? [] : causesOf(report.coverage);
+  const items = [
+    ...causes.map((cause) => item(cause)),
+    ...(remedies ? remediesOf(report, remedies) : []),
+  ];
+  return items.length === 0 ? [] : ["what may help:", ...items];
+};
+
+/** A command gets a line of its own, which is never wrapped, so that it can be copied. */
+const item = (text: string, command?: string): string =>
+  wrapped("  - ", text) + (command === undefined ? "" : `:\n      ${command}`);
+
+/** The messages and events that cause a state explosion, each with its remedy. */
+export const causesOf = ({ actions, fields, pile, widest }: Coverage): readonly string[] => {
+  const isWide = widest !== undefined && widest.values > WIDE * (fields[0]?.values ?? 1);
+  const lies = timesOf(actions.filter(({ action }) => action === "lie")) / timesOf(actions);
+  return [
+    ...(pile === null ? [] : [unboundedChannelText(pile)]),
+    ...(isWide ? [widestText(widest)] : []),
+    ...(lies > 0.5 && !(isWide && widest.isForged) ? [liesText(lies)] : []),
+  ];
+};
+
+const timesOf = (actions: Coverage["actions"]): number =>
+  actions.reduce((sum, { times }) => sum + times, 0);
+
+const widestText = ({ rule, values, isForged }: NonNullable<Coverage["widest"]>): string => {
+  const what = isForged
+    ? `a traitor can give the message ${rule} ${grouped(values)} values`
+    : `${rule} has ${grouped(values)} values`;
+  return `${what}, and each is tried: make the ranges and lists in its fields smaller`;
+};
+
+const liesText = (share: number): string =>
+  `${Math.round(100 * share)} % of all transitions deliver a traitor's lie: smaller ranges in ` +
+  "the fields of messages leave traitors fewer choices";
+
+const remediesOf = (report: CheckReport, remedies: Remedies): readonly string[] => {
+  const { canReduce, interchangeable, canCountVotes, reduceCommand, simulateCommand } = remedies;
+  const canFail = report.properties.some(({ kind }) => !isWitnessKind(kind));
+  return [
+    ...(canReduce ? [item(REDUCE, reduceCommand)] : []),
+    ...(canCountVotes ? [item(COUNT_VOTES)] : []),
+    ...(interchangeable.length > 0 ? [item(symmetryText(interchangeable))] : []),
+    ...(simulateCommand !== null && canFail ? [item(SIMULATE, simulateCommand)] : []),
+  ];
+};
+
+const REDUCE = "partial-order reduction skips interleavings that cannot change the verdict";
+const COUNT_VOTES =
+  "votes are delivered one by one: with countsVotes: true in the scenario, a quorum takes one step";
+const SIMULATE = "a random search can find a deep violation, but cannot show that there is none";
+
+const symmetryText = (roles: Advice["interchangeable"]): string =>
+  `${roles.map(({ role, nodes }) => `the ${nodes} ${role} nodes`).join(" and ")} are ` +
+  "interchangeable: with symmetric: true in the scenario, their permutations count as one state";

@@ -1,0 +1,87 @@
+/**
+ * Formats the caveats of a verdict: assumptions, disabled state-space reductions, and checks that
+ * ran on a sample only.
+ */
+import { listed } from "../../base/listed.ts";
+import type { CheckReport } from "../../results/report.ts";
+import type { WorldReport } from "../../results/world-report.ts";
+import { sanitize, wrapped } from "../render/terminal.ts";
+
+export type Caveats = Pick<CheckReport, "assumptions" | "reduced" | "fallbacks" | "sampled">;
+
+/** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
+export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
+  assumptions.length === 0 ? "" : `, assuming that ${assumptions.join(", and that ")}`;
+
+/** Returns the paragraph `Not checked: ...`, with its line end; empty if nothing is left out. */
+export const uncheckedText = (unchecked: readonly string[]): string =>
+  unchecked.length === 0
+    ? ""
+    : `${wrapped("", sanitize(`Not checked: ${[...new Set(unchecked)].join("; ")}.`), 2)}\n`;
+
+/** Returns the suffix `, with NAME not checked, assuming that ...` for a verdict; usually empty. */
+export const qualifiersOf = (
+  report: Pick<CheckReport, "verdict" | "properties" | "assumptions">,
+): string => {
+  const names = report.properties.flatMap(({ name, status }) =>
+    status === "not-judged" ? [name] : [],
+  );
+  const isPass = report.verdict === "holds-within-bounds";
+  return (
+    (isPass && names.length > 0 ? `, with ${listed(names)} not checked` : "") + assumingText(report)
+  );
+};
+
+/**
+ * Prints a verdict with its assumptions, if any, to standard error. For callers whose output would
+ * not show them.
+ */
+export const warnOfAssumptions = (report: CheckReport): void => {
+  const { model, scenario, verdict, assumptions } = report;
+  if (assumptions === undefined) return;
+  process.stderr.write(`${sanitize(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
+};
+
+/** Prints the assumptions and warnings of a world, if any, to standard error. */
+export const warnOfWorld = (report: WorldReport): void => {
+  const { world, verdict, assumptions, warnings } = report;
+  const lines = [
+    ...(assumptions.length === 0 ? [] : [verdict + assumingText(report)]),
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
+  for (const line of lines) process.stderr.write(`${sanitize(`${world}: ${line}`)}\n`);
+};
+
+const REDUCED = {
+  deadMessages: "dead messages",
+  commutingDeliveries: "commuting deliveries",
+  eagerSends: "eager sends",
+};
+
+const NOT_USED = {
+  reduce: "reduce is not used",
+  deadMessages: "reduce does not infer all dead messages",
+  commutingDeliveries: "reduce does not infer all commuting deliveries",
+  eagerSends: "reduce takes no eager sends",
+  symmetric: "symmetric is not used",
+  countsVotes: "countsVotes is not used",
+  lossy: "lossy is replaced by explicit drops",
+  resolution: "time passes in a finer unit",
+  limits: "a limit does not stop time",
+};
+
+/** Returns notes on partial-order reduction, on disabled reductions, and on sampled checks. */
+export const caveatNotes = ({
+  reduced,
+  fallbacks = [],
+  sampled = [],
+}: Caveats): readonly string[] => [
+  ...(reduced
+    ? [`partial-order reduction is on: ${listed(reduced.map((it) => REDUCED[it]))}`]
+    : []),
+  ...fallbacks.map(
+    ({ reduction, property, reason }) =>
+      `${NOT_USED[reduction]}${property === null ? "" : ` for ${property}`}: ${reason}`,
+  ),
+  ...sampled.map((text) => `sampled ${text}`),
+];

@@ -1,0 +1,171 @@
+/** Renders the comparison of protocols: message cost of a decision, and fault tolerance. */
+import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { counted } from "../../base/counted.ts";
+import { assumingText } from "../check/caveats.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { aligned, paint, sanitize, wrapped } from "../render/terminal.ts";
+import { briefText } from "../trace/counterexample-text.ts";
+
+/** Header and legend entry of each column of the comparison table, after the protocol name. */
+export const COLUMNS: readonly (readonly [head: string, meaning: string])[] = [
+  [
+    "messages",
+    "messages between servers until the first decision, including the election if the model " +
+      "has one.",
+  ],
+  ["chain", "the longest causal chain of these messages (message delays)."],
+  ["next", "messages of the next decision, under the same leader if there is one."],
+  [
+    "may crash",
+    "crashes tolerated: if any this many servers crash, at any time, another server can " +
+      "still decide. Their messages in flight may be lost.",
+  ],
+  [
+    "may lie",
+    "Byzantine servers tolerated: with any this many, no two others decide differently under the " +
+      "first leader. A dash: the model has no Byzantine faults.",
+  ],
+  [
+    "no leader",
+    "whether the others can always decide if the leader crashes. The leader is the server that " +
+      "takes the first step, such as a coordinator.",
+  ],
+  [
+    "partition costs",
+    "what is lost while any one server is partitioned away: agreement, or progress on one side.",
+  ],
+];
+
+export const HEADS: readonly string[] = ["protocol", ...COLUMNS.map(([head]) => head)];
+
+const LOSSES: Readonly<Record<Loss, string>> = {
+  nothing: "nothing",
+  "smaller-side": "smaller side",
+  "side-without-leader": "leaderless side",
+  "any-side": "either side",
+  agreement: "agreement",
+};
+
+/** Returns a protocol's row of the comparison table, in the order of `HEADS`. */
+export const cellsOf = (protocol: ComparedProtocol): readonly string[] => {
+  const { model, servers, messages, chain, next, mayStop, mayLie, withoutLeader, loss } = protocol;
+  const known = <T>(value: T | null, text: (value: T) => string): string =>
+    value === null ? "unknown" : text(value);
+  const ofServers = (most: number): string => `${most} of ${servers.length}`;
+  return [
+    sanitize(model),
+    known(messages, String),
+    known(chain, String),
+    known(next, String),
+    known(mayStop, ofServers),
+    known(mayLie, (most) => (most === "not-modelled" ? "–" : ofServers(most))),
+    known(withoutLeader, (decide) => (decide ? "decides" : "may block")),
+    known(loss, (what) => LOSSES[what]),
+  ];
+};
+
+/** Returns a sentence on the assumptions behind a protocol's Byzantine fault tolerance, if any. */
+export const assumedOf = (protocol: ComparedProtocol): readonly string[] =>
+  protocol.assumptions === undefined
+    ? []
+    : [
+        sanitize(
+          `In ${protocol.model} this many Byzantine servers are tolerated${assumingText(protocol)}.`,
+        ),
+      ];
+
+export const SUBJECT = "message cost of a decision, and fault tolerance, by protocol";
+
+export const comparisonText = (protocols: readonly ComparedProtocol[]): string =>
+  `${[
+    `${SUBJECT}:`,
+    "",
+    ...aligned([
+      HEADS,
+      ...protocols.map(cellsOf).map(([name = "", ...cells]) => [paint("strong", name), ...cells]),
+    ]),
+    "",
+    ...COLUMNS.map(([head, meaning]) => wrapped(`${paint("strong", head)}: `, meaning, 2)),
+    ...protocols.flatMap(assumedOf).map((text) => wrapped("", text, 2)),
+    "",
+    "to see why, with the shortest run:",
+    `  ${sanitize(commandLine("compare", protocols[0]!.model))}`,
+  ].join("\n")}\n`;
+
+/**
+ * Renders one protocol in detail: its shortest deciding run, and which servers can still decide if
+ * the others crash after each step.
+ */
+export const comparedText = (protocol: ComparedProtocol, bounds: readonly string[]): string => {
+  const [name = "", ...cells] = cellsOf(protocol);
+  const parts = [
+    [
+      paint("strong", name),
+      ...notesOf(protocol).map((text) => wrapped("", text)),
+      wrapped("bounds  ", bounds.join("; ")),
+    ],
+    aligned([HEADS.slice(1), cells]),
+    ...evidenceOf(protocol),
+  ];
+  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+};
+
+export const notesOf = (protocol: ComparedProtocol): readonly string[] =>
+  [sanitize(protocol.because), ...assumedOf(protocol)].filter((text) => text !== "");
+
+export const FAULTLESS = "a decision without faults";
+export const UNFINISHED = "the search did not finish";
+export const DISAGREES = "two nodes decide differently";
+
+/** The runs that break agreement, each with the head of the column that it explains. */
+export const disagreementsOf = ({ disagreement, betrayal }: ComparedProtocol) =>
+  [
+    disagreement && {
+      run: disagreement.run,
+      head: "partition costs",
+      cause: `the network is partitioned after ${counted(disagreement.after, "step")}`,
+    },
+    betrayal && {
+      run: betrayal.run,
+      head: "may lie",
+      cause: `${counted(betrayal.traitors, "server")} ${betrayal.traitors === 1 ? "lies" : "lie"}`,
+    },
+  ]
+    .filter((one) => one !== null)
+    .map(({ run, head, cause }) => ({ run, head, title: `agreement is lost if ${cause}` }));
+
+export const evidenceOf = (protocol: ComparedProtocol): readonly (readonly string[])[] => {
+  const { run, remaining } = protocol;
+  if (run === null) return [[UNFINISHED]];
+  return [
+    briefText(sanitizeReport(run), { title: FAULTLESS, end: paint("good", "decides") }, false),
+    remainingText(remaining),
+    ...disagreementsOf(protocol).map(({ run, title }) =>
+      briefText(sanitizeReport(run), { title, end: DISAGREES }, false),
+    ),
+  ];
+};
+
+export const survivorsText = ({ servers }: Remaining): string =>
+  sanitize(servers.flat().join(", "));
+
+/**
+ * Renders a table of who can still decide: a row for each set of survivors, a column for each step.
+ */
+const remainingText = (remaining: readonly Remaining[]): readonly string[] => {
+  const steps = remaining[0]!.decide.map((_, after) => String(after));
+  return [
+    paint(
+      "strong",
+      "which servers can still decide if all others crash after the given number of steps",
+    ),
+    ...aligned([
+      ["", ...steps],
+      ...remaining.map((row) => [
+        survivorsText(row),
+        ...row.decide.map((can) => (can === null ? "?" : can ? "●" : "·")),
+      ]),
+    ]),
+  ];
+};

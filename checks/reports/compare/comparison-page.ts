@@ -1,0 +1,159 @@
+/** Builds the pages of `compare` and `split-brain`: a table whose cells lead to runs. */
+import type { ComparedProtocol } from "../../analyses/compare/compare.ts";
+import type { Analysed, Checked } from "../../analyses/compare/run-check.ts";
+import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
+import type { PartitionedElection } from "../../analyses/compare/split-brain.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { capitalised } from "../../base/listed.ts";
+import { instanceOf } from "../../model/instance.ts";
+import type { Counterexample } from "../../results/trace.ts";
+import { assumptionsIn, checkedBounds, partitionBounds } from "../check/checked-text.ts";
+import type { ComparedRow, ComparisonPage, Finding } from "../render/page-document.ts";
+import { sanitize } from "../render/terminal.ts";
+import { excerptsIn } from "../trace/trace-page.ts";
+import { traceView } from "../trace/trace-view.ts";
+import * as compare from "./compare-text.ts";
+import * as split from "./split-brain-text.ts";
+
+const BOUNDED = "Each name leads to its runs, and to the bounds within which its results hold.";
+
+export const pageOfComparison = (
+  protocols: readonly Analysed<ComparedProtocol>[],
+  command: string,
+): ComparisonPage =>
+  pageOf(protocols.map(protocolRow), {
+    kind: "compare",
+    title: "Protocols compared",
+    about: `${capitalised(compare.SUBJECT)}. ${BOUNDED}`,
+    heads: compare.HEADS,
+    legend: compare.COLUMNS,
+    command,
+  });
+
+const protocolRow = ({ result, checks }: Analysed<ComparedProtocol>): ComparedRow => {
+  const [name = "", ...texts] = compare.cellsOf(result);
+  const commands = [commandLine("compare", result.model)];
+  const disagreements = compare.disagreementsOf(result);
+  const faultless = { title: compare.FAULTLESS, end: "decides", isBad: false, commands };
+  const survivors = result.remaining.map((row) => ({
+    servers: compare.survivorsText(row),
+    decide: row.decide,
+  }));
+  return {
+    name,
+    notes: [...compare.notesOf(result), ...(result.assumptions ? [] : assumptionsIn(checks))],
+    cells: texts.map((text, column) => {
+      const at = disagreements.findIndex(({ head }) => head === compare.HEADS[column + 1]);
+      const tone = text === "unknown" ? "doubtful" : text === "agreement" ? "bad" : null;
+      return { text, tone, finding: at < 0 ? null : at + 1 };
+    }),
+    findings: [
+      result.run === null
+        ? { title: compare.FAULTLESS, run: compare.UNFINISHED, bounds: checkedBounds(checks[0]!) }
+        : { ...findingOf(result.run, checks, faultless), survivors },
+      ...disagreements.map(({ run, title }) =>
+        findingOf(run, checks, { title, end: compare.DISAGREES, isBad: true, commands }),
+      ),
+    ],
+  };
+};
+
+export const pageOfSideBySide = (
+  { result: { model, about, properties, sides }, checks }: Analysed<SideBySide>,
+  command: string,
+): ComparisonPage => {
+  const rows = sides.map(({ title, scenario, statuses, violated, run }, at): ComparedRow => {
+    const commands = [commandLine("check", model, "--scenario", scenario, "--continue")];
+    const summary = properties.map((name, column) => `${name}: ${statuses[column]}`).join("; ");
+    return {
+      name: title,
+      notes: [`Scenario ${scenario}.`, ...assumptionsIn([checks[at]!])],
+      cells: statuses.map((text, column) => ({
+        text,
+        tone: text === "holds" ? "good" : text === "violated" ? "bad" : "doubtful",
+        finding: properties[column] === violated ? 0 : null,
+      })),
+      findings: [
+        run === null
+          ? { title: "no counterexample", run: summary, bounds: checkedBounds(checks[at]!) }
+          : findingOf(run, checks, {
+              title: "counterexample",
+              end: `violates ${violated}`,
+              isBad: true,
+              commands,
+            }),
+      ],
+    };
+  });
+  return pageOf(rows, {
+    kind: "compare",
+    title: model,
+    about: `${about} ${BOUNDED}`,
+    heads: ["configuration", ...properties],
+    legend: [],
+    command,
+  });
+};
+
+export const pageOfSplitBrain = (
+  elections: readonly Analysed<PartitionedElection>[],
+  command: string,
+): ComparisonPage =>
+  pageOf(elections.map(electionRow), {
+    kind: "split-brain",
+    title: "Split brain",
+    about: `${capitalised(split.SUBJECT)}, by the number of nodes on each side. ${BOUNDED}`,
+    heads: ["election", ...elections[0]!.result.divisions.map(split.sidesText)],
+    legend: [
+      ["two", "two nodes lead at once: a split brain."],
+      ["one", "a node can lead, but never two at once."],
+      ["none", "no node ever leads, so neither side is available."],
+    ],
+    command,
+  });
+
+const electionRow = ({ result, checks }: Analysed<PartitionedElection>): ComparedRow => {
+  const { model, setting, because, divisions } = result;
+  const commands = [commandLine("split-brain", model)];
+  const [first, ...others] = divisions.map((division): Finding => {
+    const title = `${split.sidesText(division)}: ${split.leadersText(division)}`;
+    const [end, isBad] = [split.outcomeText(division), division.leaders === 2];
+    return division.run === null
+      ? { title, run: end, bounds: partitionBounds(checks, division) }
+      : findingOf(division.run, checks, { title, end, isBad, commands });
+  });
+  return {
+    name: sanitize(setting === undefined ? model : `${model}, ${setting}`),
+    notes: [sanitize(because).replaceAll("`", ""), ...assumptionsIn(checks)],
+    cells: divisions.map((division, finding) => ({
+      text: split.leadersText(division),
+      tone: division.leaders === 0 ? null : split.toneOf(division),
+      finding,
+    })),
+    findings: [first!, ...others],
+  };
+};
+
+const findingOf = (
+  run: Counterexample,
+  checks: readonly Checked[],
+  words: Parameters<typeof traceView>[2],
+): Finding => {
+  // The analyses annotate copies of a counterexample, which share its initial states.
+  const found = checks.find(({ report }) => report.counterexample?.initial === run.initial)!;
+  const instance = instanceOf(found.model, {
+    scenario: found.report.scenario,
+    without: run.without,
+    timing: run.timing,
+  });
+  return { title: words.title, run: traceView(run, instance, words), bounds: checkedBounds(found) };
+};
+
+const pageOf = (
+  rows: readonly ComparedRow[],
+  words: Omit<ComparisonPage, "rows" | "bounds" | "excerpts">,
+): ComparisonPage => {
+  const runs = rows.flatMap(({ findings }) => findings.map(({ run }) => run));
+  const excerpts = excerptsIn(runs.filter((run) => typeof run !== "string"));
+  return { ...words, command: sanitize(words.command), bounds: [], rows, excerpts };
+};

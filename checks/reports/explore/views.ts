@@ -1,0 +1,98 @@
+/** Words a position of a play, and its outlook. */
+import type { Game, Position } from "../../analyses/play/game.ts";
+import type { Move } from "../../analyses/play/moves.ts";
+import type { Outlook } from "../../analyses/play/outlook.ts";
+import { counted } from "../../base/counted.ts";
+import { listed } from "../../base/listed.ts";
+import { print } from "../../model/schema/print.ts";
+import { boundsOf, parametersText } from "../check/bounds-text.ts";
+import { assumingText, type Caveats } from "../check/caveats.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { sanitize } from "../render/terminal.ts";
+import { titleOf } from "../render/titles.ts";
+import { traceView } from "../trace/trace-view.ts";
+import type { MoveView, OutlookView, PositionView } from "./document.ts";
+
+export const positionView = (
+  { instance, goals, seeks, notChecked }: Game,
+  { moves, run, end, isFinal, refusal }: Position,
+): PositionView => {
+  const { model, parameters, scenarioName: scenario, bug } = instance;
+  const view = traceView(end?.trace ?? run.trace, instance, {
+    title: "run",
+    end: end === null ? "" : `${seeks ? "meets" : "violates"} ${end.property.name}`,
+    isBad: end !== null && !seeks,
+    commands: [],
+  });
+  const bounds = [...parametersText(parameters), ...boundsOf(model, { scenario, parameters })];
+  const typed = (value: unknown): string => (typeof value === "string" ? value : print(value));
+  return {
+    title: sanitize(titleOf(instance)),
+    scenario,
+    parameters: Object.fromEntries(Object.entries(parameters).map(([one, it]) => [one, typed(it)])),
+    bounds: bounds.map(sanitize),
+    goals: goals.map(({ name }) => sanitize(name)),
+    seeks,
+    notChecked: notChecked.map(sanitize),
+    hasScenes: model.scenes !== undefined && instance.inRounds && bug === null,
+    played: moves,
+    refusal: refusal && sanitize(refusal),
+    view: { ...view, heading: "run" },
+    isOver: end !== null,
+    moves: isFinal ? [] : run.moves.map(moveView).toSorted(repeatsLast),
+  };
+};
+
+const repeatsLast = (a: Move, b: Move): number => Number(a.isRepeat ?? 0) - Number(b.isRepeat ?? 0);
+
+/** Completes the names that would be unclear on a button. */
+const ENDINGS: Partial<Record<Move["kind"], string>> = {
+  partition: " from the others",
+  "one-way": ": block their messages to the others",
+  elapse: " (let time pass)",
+};
+
+const moveView = ({ head, choices, ...move }: Move): MoveView => ({
+  ...sanitizeReport(move),
+  head,
+  label: `${sanitize(head)}${move.isRepeat ? " again" : (ENDINGS[move.kind] ?? "")}`,
+  choices: choices.map(({ label, options }) => ({
+    label: sanitize(label),
+    options: options.map((option) => ({ ...option, label: sanitize(option.label) })),
+  })),
+});
+
+export const outlookView = (game: Game, outlook: Outlook): OutlookView => ({
+  verdict: outlook.verdict,
+  sentence: sanitize(sentenceOf(game, outlook)),
+  details: outlook.verdict === "unreachable" ? sanitize(checkedText(game, outlook)) : "",
+  property: outlook.verdict === "reachable" ? sanitize(outlook.property) : null,
+  moves: outlook.verdict === "reachable" ? outlook.moves : null,
+  isCut: outlook.verdict === "unknown" && outlook.isCut === true,
+});
+
+const sentenceOf = ({ goals, seeks }: Game, outlook: Outlook): string => {
+  const verb = seeks ? "met" : "violated";
+  switch (outlook.verdict) {
+    case "reachable": {
+      const { property, moves } = outlook;
+      if (moves === null)
+        return `${property} can be ${verb}, by steps that the scenario's reductions hide.`;
+      return moves.length === 0
+        ? `${property} is violated: from here, no run without further faults reaches its goal.`
+        : `${property} can be ${verb} in ${counted(moves.length, "step")}.`;
+    }
+    case "unreachable":
+      return goals.length === 1
+        ? `${goals[0]!.name} cannot be ${verb} from here, within the bounds.`
+        : "No violation is reachable from here, within the bounds.";
+    case "unknown":
+      return `Unknown: ${outlook.reason}.`;
+  }
+};
+
+const checkedText = ({ goals, notChecked }: Game, caveats: Caveats): string => {
+  if (goals.length === 1 && caveats.assumptions === undefined) return "";
+  const checked = `Checked: ${listed(goals.map(({ name }) => name))}${assumingText(caveats)}.`;
+  return notChecked.length === 0 ? checked : `${checked} Not checked: ${listed(notChecked)}.`;
+};

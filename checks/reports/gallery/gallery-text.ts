@@ -1,0 +1,65 @@
+/** Renders the gallery of published bugs as a table, or one bug with its counterexample. */
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { aligned, folded, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { briefText } from "../trace/counterexample-text.ts";
+import { type Change, type FamousBug, titlesOf } from "./changes.ts";
+import type { FoundBug } from "./found-bug.ts";
+
+export const galleryText = (bugs: readonly FamousBug[]): string => {
+  const rows = bugs.map(({ name, year, where }) => [paint("strong", name), `${year}`, where]);
+  return `${aligned(rows).join("\n")}\n`;
+};
+
+export const famousBugText = ({
+  famous,
+  instance,
+  property,
+  propertyDoc,
+  changes,
+  counterexample,
+  command,
+}: FoundBug): string => {
+  const { name, year, where, sentence, report, shown } = famous;
+  const words = { title: "counterexample", end: paint("bad", `violates ${property}`) };
+  const parts = [
+    [
+      `${paint("strong", name)}, ${year}, ${where}`,
+      wrapped("", sentence),
+      wrapped("report    ", `${report.title}: ${report.url}`),
+      ...(propertyDoc === null ? [] : [wrapped("property  ", `${property}: ${propertyDoc}`)]),
+    ],
+    briefText(sanitizeReport(counterexample), words, instance.inRounds),
+    ...("bug" in shown ? [] : [[wrapped("", shown.because)]]),
+    ...changes.map((change) => changeText(change, titlesOf(change, famous))),
+    ["to see it again, with the final states:", `  ${command}`],
+  ];
+  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+};
+
+/** Renders the faulty code on the left, and the fixed code on the right. */
+const changeText = (
+  { faulty, mended }: Change,
+  [bad, good]: readonly [string, string],
+): readonly string[] => {
+  const left = [paint("bad", bad), ...passageText(faulty)];
+  const right = [paint("good", good), ...passageText(mended)];
+  const rows = Array.from({ length: Math.max(left.length, right.length) }, (_, row) => [
+    left[row] ?? "",
+    right[row] ?? "",
+  ]);
+  return aligned(rows, " │ ");
+};
+
+const passageText = ({ source, text }: Change["faulty"]): readonly string[] => [
+  ...(source === null ? [] : [paint("faint", source)]),
+  ...text.split("\n").flatMap(columnOf),
+];
+
+const COLUMN = Math.floor((widthMax - 3) / 2);
+
+/** Breaks a line of code that is wider than a column, and keeps its indentation. */
+const columnOf = (line: string): readonly string[] => {
+  const indent = line.length - line.trimStart().length;
+  const parts = folded(line.trimStart(), 4, COLUMN - indent);
+  return parts.map((text) => " ".repeat(indent) + text);
+};

@@ -1,0 +1,65 @@
+/**
+ * Reporter for GitHub Actions. Prints the lines of the text reporter, and below each failure the
+ * workflow command that annotates the line of the model at fault.
+ */
+import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
+import { nameOf } from "../../analyses/suite/names.ts";
+import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { sanitize, plain } from "../render/terminal.ts";
+import type { RerunCommand, Reporter } from "./reporter.ts";
+import { textReporter } from "./text.ts";
+import {
+  failureReasonsOf,
+  INTERRUPTED,
+  placeFrom,
+  sourceOf,
+  RUN_NAME,
+  type SourceLine,
+} from "./wording.ts";
+
+/** @param folder the working directory relative to the repository root; empty for the root. */
+export const githubReporter = (again: RerunCommand, folder: string): Reporter => {
+  const text = textReporter(again);
+  return {
+    onResult: (result, status) =>
+      escapeCommands(text.onResult(result, status)) +
+      (result.ok ? "" : failureCommand(sanitizeReport(result), sanitize(again(result)), folder)),
+    silentRules: (model, rules) =>
+      escapeCommands(text.silentRules(model, rules)) +
+      rules.map((rule) => unfiredRuleCommand(sanitize(model), rule, folder)).join(""),
+    end: (run) =>
+      escapeCommands(text.end(run)) +
+      (run.interrupted ? errorCommand(RUN_NAME, INTERRUPTED, null) : ""),
+  };
+};
+
+const unfiredRuleCommand = (model: string, { rule, source }: SilentRule, folder: string): string =>
+  errorCommand(model, deadRulesText(sanitize(rule)), placeFrom(source && sanitize(source), folder));
+
+const failureCommand = (result: CheckResult, again: string, folder: string): string => {
+  const message = [...failureReasonsOf(result), `try ${again}`].join("\n");
+  return errorCommand(nameOf(result), message, placeFrom(sourceOf(result), folder));
+};
+
+const errorCommand = (title: string, message: string, place: SourceLine | null): string => {
+  const properties = Object.entries({ ...place, title });
+  const pairs = properties.map(([name, value]) => `${name}=${propertyOf(String(value))}`);
+  return `::error ${pairs.join(",")}::${dataOf(message)}\n`;
+};
+
+const dataOf = (text: string): string =>
+  withoutOldCommands(text).replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
+
+const propertyOf = (text: string): string =>
+  dataOf(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+
+/**
+ * Escapes workflow commands: the runner executes every line that begins with two colons, even after
+ * white space.
+ */
+const escapeCommands = (text: string): string =>
+  withoutOldCommands(plain(text)).replaceAll(/^(\s*):(?=:)/gm, "$1\\u{3a}");
+
+/** Escapes GitHub's legacy `##[command]` syntax, which the runner executes even mid-line. */
+const withoutOldCommands = (text: string): string => text.replaceAll("##[", "#\\u{23}[");

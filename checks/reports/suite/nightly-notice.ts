@@ -1,0 +1,62 @@
+/** The notice before a search that the model marks as `nightly`, and that may take minutes. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { commandLine } from "../../base/command-line.ts";
+import { counted } from "../../base/counted.ts";
+import { assignmentsOf, choiceWords, type Choices } from "../render/command-lines.ts";
+import { sanitize } from "../render/terminal.ts";
+
+/**
+ * If the search is nightly, says on standard error how large it is, and names a quick alternative.
+ * @param name the model as the user named it.
+ * @param command the command to suggest for a quick scenario, with its arguments.
+ */
+export const warnIfNightly = (
+  model: Model,
+  name: string,
+  choices: Choices & { readonly reduce?: boolean },
+  command: readonly string[] = ["check", name],
+): void => {
+  const lines = linesOf(model, name, choices, command);
+  if (lines.length > 0) process.stderr.write(`${lines.map(sanitize).join("\n  ")}\n`);
+};
+
+const linesOf = (
+  model: Model,
+  name: string,
+  choices: Choices & { readonly reduce?: boolean },
+  command: readonly string[],
+): readonly string[] => {
+  const bug = choices.bug === undefined ? undefined : model.bugs[choices.bug];
+  const scenario = choices.scenario ?? bug?.in ?? Object.keys(model.scenarios)[0] ?? "";
+  // A search ends at the violation, so the size of a bug's own scenario says nothing about it.
+  if (bug?.in === scenario)
+    return bug.nightly
+      ? [
+          `${model.name}: the search for the bug ${choices.bug} may take minutes`,
+          `a random search may be quicker: ${commandLine("simulate", name, ...choiceWords(choices))}`,
+        ]
+      : [];
+  if (!model.scenarios[scenario]?.nightly) return [];
+  const sizeOf = (of: string): string => {
+    const { expect, reduce } = model.scenarios[of]!;
+    if (expect?.verdict !== "holds-within-bounds" || expect.states === undefined) return "";
+    const isChanged = bug !== undefined || assignmentsOf(choices).length > 0;
+    const isReduced = choices.reduce === true && reduce === undefined;
+    const how = isChanged ? " as declared" : isReduced ? " without --reduce" : "";
+    return ` (${counted(expect.states, "state")}${how})`;
+  };
+  const quick = quickScenarioOf(model);
+  const words = (other: string) => [...command, ...choiceWords({ ...choices, scenario: other })];
+  return [
+    `${model.name}: scenario ${scenario} is large${sizeOf(scenario)}, and may take minutes`,
+    ...(quick === undefined
+      ? []
+      : [`a quick one${sizeOf(quick)}: ${commandLine(...words(quick))}`]),
+  ];
+};
+
+/** The first scenario that is not nightly; one that is expected to hold is preferred. */
+const quickScenarioOf = ({ scenarios }: Model): string | undefined => {
+  const quick = Object.keys(scenarios).filter((name) => !scenarios[name]!.nightly);
+  return quick.find((name) => scenarios[name]!.expect?.verdict !== "violated") ?? quick[0];
+};

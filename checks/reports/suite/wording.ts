@@ -1,0 +1,146 @@
+/** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
+import { posix } from "node:path";
+import { nameOf } from "../../analyses/suite/names.ts";
+import { counted, grouped } from "../../base/counted.ts";
+import { groupedBy } from "../../base/grouped.ts";
+import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
+import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
+import { problemLine } from "../check/problem-text.ts";
+import { memoryText, secondsText, statesText } from "../render/numbers.ts";
+import { sanitize, plain } from "../render/terminal.ts";
+import { traceText } from "../trace/counterexample-text.ts";
+
+/** Line width of counterexamples in report files, where there is no terminal width. */
+const WIDTH = 100;
+
+export const verdictTextOf = (result: CheckResult): string => {
+  const { verdict, property } = result;
+  return (property === null ? verdict : `${verdict}: ${property}`) + qualifiersOf(result);
+};
+
+/** Marks a result that is from the cache. */
+export const CACHED = "cached";
+
+export const statisticsOf = ({ states, method, seconds, memory, cached }: CheckResult): string => {
+  if (cached) return `${statesText(states, method)}, ${CACHED}`;
+  const statistics = `${statesText(states, method)}, ${secondsText(seconds)}`;
+  return memory === undefined ? statistics : `${statistics}, ${memoryText(memory)}`;
+};
+
+/** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
+export const failureReasonsOf = (result: CheckResult): readonly string[] => {
+  const { differences, vacuity, problem } = result;
+  const defects = problem === null ? [] : [problemLine(problem)];
+  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${statisticsOf(result)}`, ...defects];
+  const violation = violationOf(result);
+  return [...differences, ...(violation === null ? [] : [violation]), ...vacuity, ...defects];
+};
+
+/**
+ * Returns the warnings and disabled reductions of all checks: escaped, deduplicated per model, and
+ * prefixed with the first check that has them. Then the reasons why results were not cached.
+ */
+export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
+  const all = results.flatMap((result) => {
+    const fallbacks = result.fallbacks?.filter(({ property }) => property === null) ?? [];
+    return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
+  });
+  const groups = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
+  const warnings = [...groups.values()].map(
+    ([first]) => `${nameOf(first!.result)}  ${first!.text}`,
+  );
+  return [...warnings, ...notCachedTexts(results)].map((text) => sanitize(text));
+};
+
+const notCachedTexts = (results: readonly CheckResult[]): readonly string[] => {
+  const missed = results.filter((one) => one.notCached !== undefined && !isInterrupted(one));
+  return [...groupedBy(missed, ({ notCached = "" }) => notCached)].map(
+    ([why, [first, ...rest]]) => {
+      const others = rest.length === 0 ? "" : ` and ${counted(rest.length, "other check")}`;
+      return `${nameOf(first!)}${others}  not cached: ${why}`;
+    },
+  );
+};
+
+/** Name for a whole run of checks, in report formats where only single checks have names. */
+export const RUN_NAME = "strategos check";
+export const INTERRUPTED = "interrupted before the end";
+
+/** Renders the counterexample without colours; returns no lines if there is none. */
+export const counterexampleLines = (result: CheckResult): readonly string[] => {
+  const { counterexample, property } = result;
+  if (counterexample === null) return [];
+  const words = { title: "counterexample", end: `violates ${property ?? "nothing"}` };
+  const inRounds = counterexample.steps.some(({ action }) => action === "turn");
+  return traceText(counterexample, words, inRounds, WIDTH).map(plain);
+};
+
+/**
+ * Returns the source location to annotate for a failure: the error in an invalid model, else the
+ * last rule that fired, else the violated property.
+ */
+export const sourceOf = ({ counterexample, problem }: CheckResult): string | null => {
+  const rules = counterexample?.steps.flatMap((step) => [...step.reads, step]) ?? [];
+  const last = rules.findLast(({ source }) => source !== null);
+  return problem?.source ?? last?.source ?? counterexample?.why?.source ?? null;
+};
+
+/** Formats a violation as `violates exclusive (lock.ts:36)`; null if there is none. */
+const violationOf = ({ property, counterexample }: CheckResult): string | null => {
+  if (property === null) return null;
+  const source = counterexample?.why?.source ?? null;
+  return `violates ${property}${source === null ? "" : ` (${source})`}`;
+};
+
+/** A parsed source location such as `models/lock.ts:38`. */
+export interface SourceLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+/**
+ * Parses a source location, and makes its path relative to the repository root.
+ * @param folder the working directory relative to that root.
+ */
+export const placeFrom = (source: string | null, folder: string): SourceLine | null => {
+  const [, file, line] = /^(.+?):(\d+)(?::\d+)?$/.exec(source ?? "") ?? [];
+  if (file === undefined) return null;
+  return { file: posix.isAbsolute(file) ? file : posix.join(folder, file), line: Number(line) };
+};
+
+/** Whether an interrupt left the check without a verdict. It has then neither passed nor failed. */
+export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
+  stopped === "interrupt" && verdict === "budget-exceeded";
+
+export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
+
+/** Whether the check gave no verdict: the model is invalid, or a limit ended the search. */
+export const hasNoVerdict = ({ verdict }: CheckResult): boolean =>
+  verdict === "invalid-model" || verdict === "budget-exceeded";
+
+export const summaryOf = (run: CheckAllReport): string => {
+  const { results, interrupted, nightly = [], shard, updated } = run;
+  const left = nightly.length === 0 ? "" : `; ${counted(nightly.length, "nightly check")} skipped`;
+  const end = `${left}${interrupted ? `; ${INTERRUPTED}` : ""}`;
+  const part = shard === undefined ? "" : `shard ${shard.index}/${shard.count}`;
+  if (shard !== undefined && results.length === 0)
+    return `${part} has none of ${counted(shard.checks, "check")}${end}`;
+  const checks =
+    shard === undefined
+      ? counted(results.length, "check")
+      : `${part}: ${grouped(results.length)} of ${counted(shard.checks, "check")}`;
+  const written = (updated ?? []).filter(({ line }) => line !== null).length;
+  const news = written === 0 ? "" : `; ${counted(written, "pinned count")} updated`;
+  const hits = results.filter(({ cached }) => cached).length;
+  const reused = hits === 0 ? "" : `; ${grouped(hits)} from the cache`;
+  return `${checks}, ${tallyOf(results)}${reused}${news}${end}`;
+};
+
+/** Summarises results: `all as expected`, `2 not as expected`, `3 as expected, 1 interrupted`. */
+const tallyOf = (results: readonly CheckResult[]): string => {
+  const failed = results.filter(hasFailed).length;
+  const cut = results.filter(isInterrupted).length;
+  const passed = cut === 0 ? "all" : grouped(results.length - cut);
+  const tally = `${failed === 0 ? passed : `${failed} not`} as expected`;
+  return cut === 0 ? tally : `${tally}, ${cut} interrupted`;
+};

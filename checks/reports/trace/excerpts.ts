@@ -1,0 +1,101 @@
+/** Reads source excerpts for HTML reports: the code of a rule, with the comment above it. */
+import { sourceShownAs } from "../../base/host/sources.ts";
+import type { Excerpt, Excerpts } from "../render/page-document.ts";
+import { sanitize } from "../render/terminal.ts";
+import { commentAbove } from "./source-comments.ts";
+
+/** Maximum number of lines in the source excerpt of a rule; the rest is truncated. */
+const MAX_LINES = 40;
+/** Maximum number of lines of the comment above a rule. */
+const MAX_COMMENT = 6;
+
+/** Returns source excerpts by location, such as `lock.ts:21`. Unreadable files are skipped. */
+export const excerptsOf = (places: Iterable<string>, select = excerptFrom): Excerpts => {
+  const texts = new Map<string, readonly string[] | null>();
+  const excerpts = [...new Set(places)].flatMap((place) => {
+    const { path, line } = placeOf(place);
+    if (!texts.has(path)) texts.set(path, linesOf(path));
+    const excerpt = select(texts.get(path) ?? [], line);
+    return excerpt === null ? [] : [[sanitize(place), excerpt] as const];
+  });
+  return Object.fromEntries(excerpts);
+};
+
+/** The number of lines above and below a call. */
+const AROUND = 3;
+/** Longer lines, as in a minified package, are cut. */
+const MAX_WIDTH = 200;
+
+/** Like `excerptsOf`, but with the lines around each place, which is a call and not a whole rule. */
+export const surroundingsOf = (places: Iterable<string>): Excerpts =>
+  excerptsOf(places, (lines, line) => {
+    if (lines[line - 1] === undefined) return null;
+    const start = Math.max(1, line - AROUND);
+    const shown = lines.slice(start - 1, line + AROUND);
+    return {
+      line: start,
+      text: dedented(shown.map((text) => text.slice(0, MAX_WIDTH).replaceAll("\t", "  "))),
+    };
+  });
+
+/**
+ * Returns the comment above a property in its model, or null.
+ * @param place source location of the property's predicate.
+ */
+export const propertyComment = (place: string, property: string): string | null => {
+  const text = sourceShownAs(placeOf(place).path);
+  const comment = text === null ? null : commentAbove(text, "properties", property);
+  return comment === null ? null : sanitize(comment);
+};
+
+const placeOf = (place: string): { readonly path: string; readonly line: number } => {
+  const [, path = "", line = ""] = /^(.*):(\d+)$/s.exec(place) ?? [];
+  return { path, line: Number(line) };
+};
+
+const linesOf = (path: string): readonly string[] | null =>
+  sourceShownAs(path)?.split(/\r?\n/) ?? null;
+
+/**
+ * Returns the excerpt that begins at `line`: all lines that are indented further, and the brackets
+ * that close it. This relies on indentation alone, so no language has to be parsed. Returns null
+ * for an empty line.
+ */
+export const excerptFrom = (lines: readonly string[], line: number): Excerpt | null => {
+  const first = lines[line - 1];
+  if (first === undefined || first.trim() === "") return null;
+  const depth = indentOf(first);
+  let end = line;
+  let isOpen = true;
+  while (isOpen && end < lines.length && end - line < MAX_LINES) {
+    const next = lines[end] ?? "";
+    if (next.trim() !== "" && indentOf(next) <= depth) {
+      if (indentOf(next) < depth || !CLOSES.test(next)) break;
+      isOpen = OPENS.test(next);
+    }
+    end++;
+  }
+  const start = startAbove(lines, line);
+  const text = dedented(lines.slice(start - 1, end));
+  const isCut = isOpen && end - line === MAX_LINES && end < lines.length;
+  return { line: start, text: `${text.trimEnd()}${isCut ? "\n…" : ""}` };
+};
+
+const dedented = (lines: readonly string[]): string => {
+  const margin = Math.min(...lines.filter((text) => text.trim() !== "").map(indentOf));
+  return lines.map((text) => sanitize(text.slice(margin))).join("\n");
+};
+
+const CLOSES = /^\s*[)\]}]/;
+const OPENS = /[([{]\s*$|=>\s*$/;
+
+const indentOf = (text: string): number => /^\s*/.exec(text)![0].length;
+
+/** Returns the first line of the comment directly above, or `line` if there is none. */
+const startAbove = (lines: readonly string[], line: number): number => {
+  let start = line;
+  while (line - start < MAX_COMMENT && /^\s*(?:\/\/|\/?\*)/.test(lines[start - 2] ?? "")) start--;
+  // Omit a comment that exceeds the line limit instead of showing a fragment.
+  const isWhole = /^\s*\/[/*]/.test(lines[start - 1] ?? "");
+  return isWhole ? start : line;
+};

@@ -1,0 +1,77 @@
+/** Builds the page of `validate`: the verdict, its reasons, and the excerpt as a trace. */
+import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
+import type { LimitOptions } from "../../results/report.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
+import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";
+import type { StepView, TraceView, ValidatePage } from "../render/page-document.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { breakable, sanitize } from "../render/terminal.ts";
+import { surroundingsOf } from "../trace/excerpts.ts";
+import { placesOfRules } from "../trace/phrases.ts";
+import { refinementView } from "../trace/refinement-view.ts";
+import { excerptsIn } from "../trace/trace-page.ts";
+import { timelineText } from "../trace/why-sentences.ts";
+import { excerptHeading, excerptSentence, logPlaceText, statusText } from "./excerpt-steps.ts";
+import { summaryOf } from "./validate-summary.ts";
+
+export const pageOfValidation = (
+  report: ValidateReport,
+  limits: LimitOptions,
+  command: string,
+): ValidatePage => {
+  const summary = summaryOf(report, limits);
+  const view = report.excerpt && viewOf(sanitizeReport(report.excerpt), report.verdict);
+  return {
+    ...summary,
+    kind: "validate",
+    view,
+    excerpts: view === null ? {} : excerptsIn([view]),
+    guards: surroundingsOf(summary.reasons.flatMap(({ guard }) => guard ?? [])),
+    command: sanitize(command),
+  };
+};
+
+const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceView => ({
+  heading: excerptHeading(trace),
+  end: trace.why === null ? "" : `violates ${trace.why.property}`,
+  isBad: verdict !== "budget-exceeded",
+  trace,
+  flights: trace.steps.flatMap(flightsTo),
+  steps: trace.steps.map((step): StepView => {
+    const status = statusText(step, verdict);
+    return {
+      sentence: breakable(excerptSentence(step)),
+      details: status === null ? [] : [status],
+      places: placesOfRules([step]),
+      time: shortPlace(step, trace),
+    };
+  }),
+  timelines: Object.fromEntries(
+    (trace.why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
+  ),
+  why: null,
+  propertyDoc: null,
+  faults: [],
+  lies: [],
+  heard: [],
+  commands: [],
+  ...(trace.why?.refinement && { refinement: refinementView(trace.why.refinement, trace.steps) }),
+});
+
+/** Omits the folders that all files of the excerpt share. */
+const shortPlace = (step: ExcerptStep, { steps }: LogExcerpt): string => {
+  const files = steps.flatMap(({ at }) => at?.file ?? []);
+  const folders = (step.at?.file ?? "").split(/(?<=[/\\])/).slice(0, -1);
+  const shared = folders
+    .map((_, at) => folders.slice(0, at + 1).join(""))
+    .findLast((folder) => files.every((file) => file.startsWith(folder)));
+  return logPlaceText(step).slice(shared?.length ?? 0);
+};
+
+const flightsTo = ({ from, node, message, cause, action }: ExcerptStep, at: number): Flight[] => {
+  if (from === null || message === null) return [];
+  const fate = action === "discard" ? "discarded" : "delivered";
+  return [
+    { from, to: node!, ...message, sent: cause, since: cause, ended: at + 1, fate, ...PLAIN },
+  ];
+};

@@ -1,0 +1,234 @@
+/** Words the report of `validate`, for both the terminal and the page. */
+import { match } from "ts-pattern";
+import { counted, grouped } from "../../base/counted.ts";
+import { listed } from "../../base/listed.ts";
+import type { LimitOptions } from "../../results/report.ts";
+import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/validate-report.ts";
+import { parametersText } from "../check/bounds-text.ts";
+import { stopText } from "../check/limits.ts";
+import { problemLine } from "../check/problem-text.ts";
+import type { Row } from "../harness/run-summary.ts";
+import { secondsText } from "../render/numbers.ts";
+import { NO_BREAK_SPACE, sanitizeDeep } from "../render/terminal.ts";
+import { placesOf } from "../trace/phrases.ts";
+
+/** All texts are escaped. */
+export interface ValidateSummary {
+  readonly title: string;
+  readonly bounds: readonly string[];
+  readonly tone: "good" | "bad" | "doubtful";
+  readonly headline: string;
+  readonly sentences: readonly string[];
+  /** The line that the run does not explain, as it was logged. */
+  readonly logged: string | null;
+  readonly reasons: readonly ReasonView[];
+  readonly advice: readonly string[];
+  /** What was read and checked, and what the verdict assumes. */
+  readonly rows: readonly Row[];
+}
+
+export interface ReasonView extends Pick<Reason, "text" | "guard"> {
+  /** Such as `rule server.Vote, raft.ts:88 (cites 3.4)`; null if the reason above has the same. */
+  readonly rule: string | null;
+}
+
+/** @param limits those that were given, to name the one that stopped the check. */
+export const summaryOf = (report: ValidateReport, limits: LimitOptions): ValidateSummary => {
+  const { model, scenario, bug, parameters, bounds, rejection } = report;
+  const { unlogged, maxUnlogged, window } = bounds;
+  const steps = `at most ${counted(maxUnlogged, "unlogged step")} between two lines of a node`;
+  return sanitizeDeep({
+    title: `${model}, scenario ${scenario}${bug === null ? "" : `, with the bug ${bug}`}`,
+    bounds: [
+      ...parametersText(parameters),
+      unlogged.length === 0 ? "no unlogged steps" : `${steps}: ${unlogged.join(", ")}`,
+      `a window of ${counted(window, "line")}`,
+    ],
+    ...verdictOf(report, limits),
+    logged: rejection?.logged ?? null,
+    reasons: (rejection?.reasons ?? []).map((reason, at, all) => ({
+      text: reason.text,
+      guard: reason.guard,
+      rule: reason.rule === (all[at - 1]?.rule ?? null) ? null : ruleText(reason),
+    })),
+    advice: adviceOf(report),
+    rows: report.problem === null ? rowsOf(report) : [],
+  });
+};
+
+const ruleText = (reason: Reason): string | null =>
+  reason.rule && [`rule ${reason.rule}`, ...placesOf([reason])].join(", ");
+
+const placeText = ({ node, file, line }: LogPlace): string => `${node} at ${file}:${line}`;
+
+const verdictOf = (
+  report: ValidateReport,
+  limits: LimitOptions,
+): Pick<ValidateSummary, "tone" | "headline" | "sentences"> => {
+  const { lines, rejection, violation, problem, stopped } = report;
+  const counts = `${grouped(lines.explained)} of ${counted(lines.read, "line")}`;
+  const verdict = (tone: ValidateSummary["tone"], headline: string, ...sentences: string[]) => ({
+    tone,
+    headline,
+    sentences,
+  });
+  return match(report.verdict)
+    .with("explained", () =>
+      verdict(
+        "good",
+        `explained: ${counts}`,
+        "A run of the model does what the logs say. Other executions may differ.",
+      ),
+    )
+    .with("not-explained", () =>
+      verdict("bad", `not explained${rejection === null ? "" : `: ${placeText(rejection)}`}`),
+    )
+    .with("violated", () => {
+      const { property, at } = violation!;
+      const where = at === null ? "in a step that has no line" : `by ${placeText(at)}`;
+      return verdict(
+        "bad",
+        `violated: ${property}, ${where}`,
+        "The model allows these steps, so it violates the invariant too.",
+      );
+    })
+    .with("vacuous", () =>
+      verdict(
+        "doubtful",
+        "vacuous",
+        lines.read === 0
+          ? "The logs have no line of a node, so nothing was checked."
+          : "No line made a rule of the model fire, so nothing was checked.",
+      ),
+    )
+    .with("budget-exceeded", () =>
+      verdict(
+        "doubtful",
+        "budget exceeded",
+        `${stopSentence(report, limits)} The logs are neither explained nor rejected.`,
+        ...(problem === null ? [] : [problemLine(problem)]),
+        ...(rejection === null
+          ? []
+          : [
+              `The best run ended before the line of ${placeText(rejection)}. ` +
+                `${stopped === "interrupt" ? "A later line" : "Another run"} may explain it.`,
+            ]),
+      ),
+    )
+    .with("invalid-model", () =>
+      verdict("bad", "invalid model", ...(problem === null ? [] : [problemLine(problem)])),
+    )
+    .exhaustive();
+};
+
+const stopSentence = (report: ValidateReport, limits: LimitOptions): string => {
+  if (report.stopped === "depth")
+    return `No run was found, but untried choices had left --window ${report.bounds.window}.`;
+  const stopped = `Stopped by ${stopText(report, limits)}`;
+  return report.stopped === "states"
+    ? `${stopped}: that many rule calls explained no further line.`
+    : `${stopped}.`;
+};
+
+const adviceOf = (report: ValidateReport): readonly string[] => {
+  const { verdict, stopped, lines, rules } = report;
+  if (verdict === "vacuous") {
+    if (lines.read === 0)
+      return [
+        'Each line needs the fields "node" and "on", or a --mapping whose node(line) finds its node.',
+      ];
+    return rules.some(({ ignored }) => ignored > 0)
+      ? ["The model ignored every message that was received. Log the timers and requests too."]
+      : ['Name the message, timer or request of each line in its field "on", or in the mapping.'];
+  }
+  const option = stopped === null || report.problem !== null ? undefined : OPTIONS[stopped];
+  const narrower =
+    stopped === "states" || stopped === "depth"
+      ? ", or log more fields and allow fewer unlogged steps, which leaves less to search"
+      : "";
+  return [
+    ...(option === undefined ? [] : [`Raise ${option}${narrower}.`]),
+    ...unloggedAdvice(report),
+  ];
+};
+
+const OPTIONS: Readonly<Record<string, string>> = {
+  states: "--max-states",
+  depth: "--window",
+  time: "--timeout",
+  memory: "--max-memory",
+};
+
+const unloggedAdvice = ({ rejection, rules, bounds }: ValidateReport): readonly string[] => {
+  const missing = rules.filter(({ name }) => rejection?.unlogged.includes(name));
+  if (missing.length === 0) return [];
+  const start = `One unlogged step of ${listed(missing.map(shortIn(rules)), "or")} would explain the line`;
+  const unused = missing.find(({ logged }) => logged === 0);
+  // To allow a step that is logged elsewhere would hide the defect of a program that skips it.
+  if (unused === undefined) return [`${start}, but other lines log such steps.`];
+  const option = `--unlogged ${[...bounds.unlogged, shortIn(rules)(unused)].join(",")}`;
+  return [`${start}. If the program takes it without logging it, give ${option}`];
+};
+
+/** Omits the role of a rule if the model has only one. */
+const shortIn = (rules: readonly RuleUse[]) => {
+  const roles = new Set(rules.map(({ name }) => name.split(".")[0]));
+  return ({ name }: RuleUse): string => (roles.size > 1 ? name : name.slice(name.indexOf(".") + 1));
+};
+
+const rowsOf = (report: ValidateReport): readonly Row[] => {
+  const { lines, nodes, seconds, verdict, assumptions } = report;
+  const ofNodes = nodes.map(({ node, lines }) => `${node} ${grouped(lines)}`).join(", ");
+  const counts = [
+    `${grouped(lines.read)} read${ofNodes === "" ? "" : ` (${ofNodes})`}`,
+    `${grouped(lines.explained)} explained`,
+    ...(lines.undone > 0 ? [`${grouped(lines.undone)} of them undone by restarts`] : []),
+    ...(lines.skipped > 0 ? [`${grouped(lines.skipped)} of other loggers skipped`] : []),
+    secondsText(seconds),
+  ];
+  const isWhole = verdict === "explained" || verdict === "vacuous";
+  const names = nodes.flatMap(({ node, name }) => (name === node ? [] : `${node} is ${name}`));
+  const compared = [...new Set(nodes.flatMap((node) => node.compared))].join(", ");
+  return [
+    ["lines", counts.join(", ")],
+    ...(names.length === 0 ? [] : [["names", `in the log, ${names.join(", ")}`] as const]),
+    ...(verdict === "explained"
+      ? [["compared", compared || "no field of the state"] as const]
+      : []),
+    ...(isWhole ? [...ruleRows(report), ...propertyRows(report)] : []),
+    ["assumes", assumptions.join("; ")],
+  ];
+};
+
+const ruleRows = ({ rules }: ValidateReport): readonly Row[] => {
+  const nameOf = shortIn(rules);
+  const row = (label: string, count: "logged" | "unlogged" | "ignored", start = ""): Row[] => {
+    const used = rules.filter((rule) => rule[count] > 0);
+    const texts = used.map((rule) => `${nameOf(rule)}${NO_BREAK_SPACE}${grouped(rule[count])}`);
+    return used.length === 0 ? [] : [[label, start + texts.join(", ")]];
+  };
+  const never = rules.filter(({ logged }) => logged === 0);
+  const exercised = `${rules.length - never.length} of ${counted(rules.length, "rule")}: `;
+  return [
+    ...row("exercised", "logged", exercised),
+    ...(never.length === 0 ? [] : [["never", never.map(nameOf).join(", ")] as const]),
+    ...row("unlogged", "unlogged"),
+    ...row("ignored", "ignored", "messages whose rule was not enabled: "),
+  ];
+};
+
+const propertyRows = ({ properties, verdict }: ValidateReport): readonly Row[] => {
+  if (verdict !== "explained") return [];
+  const held = properties.filter(({ status }) => status === "holds").map(({ name }) => name);
+  const others = properties
+    .filter(({ status }) => status !== "holds")
+    .map(({ name, kind }) => {
+      const isInvariant = kind === "always" || kind === "alwaysStep";
+      const other = kind === "refines" ? "only stutters, or reads inboxEmpty" : kind;
+      return `${name}${NO_BREAK_SPACE}(${isInvariant ? "reads inboxEmpty" : other})`;
+    });
+  return [
+    ["holds", held.length === 0 ? "no invariant was checked" : `after every step: ${listed(held)}`],
+    ...(others.length === 0 ? [] : [["unchecked", others.join(", ")] as const]),
+  ];
+};

@@ -1,0 +1,87 @@
+/** Renders the report of `validate` for a terminal. */
+import type { ExcerptStep } from "../../results/log-excerpt.ts";
+import type { LimitOptions } from "../../results/report.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
+import type { Row } from "../harness/run-summary.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { folded, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { surroundingsOf } from "../trace/excerpts.ts";
+import { refinementText } from "../trace/refinement-text.ts";
+import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
+import { outcomeText } from "../trace/why-text.ts";
+import { paragraphs } from "../world/world-text.ts";
+import {
+  excerptChanges,
+  excerptHeading,
+  excerptSentence,
+  logPlaceText,
+  statusText,
+} from "./excerpt-steps.ts";
+import { type ReasonView, summaryOf } from "./validate-summary.ts";
+
+const LABEL_WIDTH = 11;
+
+/** @param limits those that were given, to name the one that stopped the check. */
+export const validateText = (report: ValidateReport, limits: LimitOptions = {}): string => {
+  const summary = summaryOf(report, limits);
+  const { title, bounds, tone, headline, sentences, logged, reasons, advice, rows } = summary;
+  const parts = [
+    [paint("strong", title), rowText(["bounds", bounds.join("; ")])],
+    [
+      paint(tone, headline),
+      ...sentences.map(below),
+      ...folded(logged ?? "", 0, widthMax - 2).flatMap((line) =>
+        line === "" ? [] : [`  ${paint("faint", line)}`],
+      ),
+      ...reasons.flatMap(reasonLines),
+      ...advice.map(below),
+    ],
+    ...excerptParts(report),
+    rows.map(rowText),
+  ];
+  return `${paragraphs(parts)}\n`;
+};
+
+const below = (text: string): string => wrapped("  ", text);
+
+const rowText = ([label, text]: Row): string => wrapped(label.padEnd(LABEL_WIDTH), text);
+
+const reasonLines = ({ rule, text, guard }: ReasonView): readonly string[] => [
+  ...(rule === null ? [] : [below(`${rule}:`)]),
+  wrapped("    ", text),
+  ...(guard === null ? [] : [wrapped("    ", `${paint("faint", guard)}  ${lineAt(guard)}`, 6)]),
+];
+
+const lineAt = (place: string): string => {
+  const excerpt = surroundingsOf([place])[place];
+  const lines = excerpt?.text.split("\n") ?? [];
+  return lines.find((_, at) => place.endsWith(`:${excerpt!.line + at}`))?.trim() ?? "";
+};
+
+const excerptParts = ({ excerpt, verdict }: ValidateReport): readonly (readonly string[])[] => {
+  if (excerpt === null) return [];
+  const trace = sanitizeReport(excerpt);
+  const describe = (step: ExcerptStep): StepDescription => {
+    const status = statusText(step, verdict);
+    const tone = step.status === "rejected" && verdict === "not-explained" ? "bad" : "doubtful";
+    return {
+      sentence: excerptSentence(step),
+      details: excerptChanges(step, trace),
+      places: [logPlaceText(step)],
+      remarks: status === null ? [] : [paint(tone, `^ ${status}`)],
+    };
+  };
+  const { why } = trace;
+  return [
+    [
+      paint("strong", excerptHeading(trace)),
+      ...swimlane(trace, (step) => describe(step as ExcerptStep)),
+    ],
+    why === null
+      ? []
+      : [
+          ...outcomeText(why, paint("bad", `violates ${why.property}`), widthMax),
+          ...refinementText(trace, widthMax),
+        ],
+  ];
+};
