@@ -1,5 +1,5 @@
 /** Measures which bugs of the catalogue guided simulation finds on one core, and how quickly. */
-import { grouped } from "../checks/base/counted.ts";
+import { grouped } from "../checks/base/text.ts";
 import { KINDS } from "../checks/model/kinds.ts";
 import { isWitnessIn } from "../checks/model/properties/witnesses.ts";
 import { catalogue } from "../models/index.ts";

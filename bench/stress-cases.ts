@@ -1,5 +1,5 @@
 /** Benchmark cases with extreme state graph shapes, whose counts have closed forms. */
-import { grouped } from "../checks/base/counted.ts";
+import { grouped } from "../checks/base/text.ts";
 import type { Case } from "./case.ts";
 
 const shared = { explorer: "engine", when: "full, once" } as const;

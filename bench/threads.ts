@@ -1,6 +1,6 @@
 /** Measures searches on all cores: what threads gain, and how time and memory grow with size. */
 import { availableParallelism } from "node:os";
-import { grouped } from "../checks/base/counted.ts";
+import { grouped } from "../checks/base/text.ts";
 import { runJsonScript } from "./command.ts";
 import { medianOf } from "./median.ts";
 import type { ThreadedRun } from "./threaded-run.ts";

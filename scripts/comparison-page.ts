@@ -5,7 +5,7 @@
 import { fileURLToPath } from "node:url";
 import { comparedProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
 import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
-import { commandLine } from "../checks/base/command-line.ts";
+import { commandLine } from "../checks/base/text.ts";
 import { check } from "../checks/index.ts";
 import {
   assumedOf,

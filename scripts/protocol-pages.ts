@@ -4,8 +4,8 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { boundsWith } from "../checks/analyses/bounds/bounds.ts";
 import type { CheckRunner } from "../checks/analyses/suite/runner.ts";
-import { commandLine } from "../checks/base/command-line.ts";
 import { fileNamed } from "../checks/base/host/paths.ts";
+import { commandLine } from "../checks/base/text.ts";
 import {
   check,
   scenes,

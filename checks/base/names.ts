@@ -1,6 +1,6 @@
 /** Error messages for unknown names, with "did you mean" suggestions. */
-import { listed } from "./listed.ts";
 import { closest, distance } from "fastest-levenshtein";
+import { listed } from "./text.ts";
 
 /** The closest known name, for suggestions; null if none is close. */
 export const nearestOf = (name: string, known: readonly string[]): string | null => {

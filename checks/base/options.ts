@@ -1,7 +1,7 @@
 /** Validates the options of library functions, for callers that no compiler checks. */
 import { UsageError } from "./errors.ts";
 import { unknownName } from "./names.ts";
-import { isRecord } from "./records.ts";
+import { isRecord } from "./values.ts";
 
 export type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
 

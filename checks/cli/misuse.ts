@@ -1,7 +1,7 @@
 /** Turns errors of `commander` into one line that suggests the option or command that was meant. */
 import type { Command, CommanderError } from "commander";
-import { commandLine } from "../base/command-line.ts";
 import { nearestOf, unknownName } from "../base/names.ts";
+import { commandLine } from "../base/text.ts";
 import { catalogueNames } from "../io/loaders/catalogue.ts";
 import { commandAlias, isVersion, optionAlias } from "./aliases.ts";
 

@@ -1,5 +1,5 @@
 /** Searches a world on all cores with a progress line, and lets Ctrl-C stop it. */
-import { counted } from "../base/counted.ts";
+import { counted } from "../base/text.ts";
 import type { LoadedWorld } from "../io/loaders/load-world.ts";
 import { worldRunnerFor } from "../jobs/world-pool.ts";
 import { secondsText } from "../reports/render/numbers.ts";

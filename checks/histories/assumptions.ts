@@ -1,5 +1,5 @@
 /** What a pass assumes because of how its file was read. Each text completes "assuming that". */
-import { counted } from "../base/counted.ts";
+import { counted } from "../base/text.ts";
 
 interface Reading {
   /** The number of ambiguous responses that were left out. */

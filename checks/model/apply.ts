@@ -5,12 +5,12 @@
 import type { Context, Outcome, Rule, Send } from "../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation, WrongCall } from "../base/errors.ts";
 import { beginCall, endCall } from "../base/host/host.ts";
-import { isPromise } from "../base/thenable.ts";
-import { described } from "./schema/print.ts";
+import { isPromise } from "../base/values.ts";
+import { enterModel, expectDeterministic, hasReadHost, leaveModel } from "./determinism.ts";
 import { firstDifference } from "./difference.ts";
 import { isMutation } from "./freeze.ts";
 import { messageOf } from "./missing-exports.ts";
-import { enterModel, expectDeterministic, hasReadHost, leaveModel } from "./determinism.ts";
+import { described } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
 export type RuleResult = Outcome<object> | null;

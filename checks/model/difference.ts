@@ -2,7 +2,7 @@
  * The path of the first field in which two values differ, such as `state.votes` or `sends[0]`; null
  * if they are equal.
  */
-import { isRecord } from "../base/records.ts";
+import { isRecord } from "../base/values.ts";
 
 export const firstDifference = (a: unknown, b: unknown, path = ""): string | null => {
   if (Object.is(a, b)) return null;

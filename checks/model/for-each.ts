@@ -1,6 +1,6 @@
 /** Expands `forEach(role, property)` into one property for each node, named `property@node`. */
 import type { Model, Observed, Property } from "../../models/language/protocol.ts";
-import { isRecord } from "../base/records.ts";
+import { isRecord } from "../base/values.ts";
 import { isWitnessKind } from "./kinds.ts";
 import { observedBy } from "./observed.ts";
 import type { ObserveFunction } from "./predicate.ts";

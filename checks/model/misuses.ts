@@ -2,10 +2,10 @@
 import { Schema as S } from "@effect/schema";
 import type { Property } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
-import { isRecord } from "../base/records.ts";
 import { locateRules } from "../base/host/host.ts";
-import type { Validator } from "./validators.ts";
+import { isRecord } from "../base/values.ts";
 import { KINDS } from "./kinds.ts";
+import type { Validator } from "./validators.ts";
 
 const isProperty = (value: unknown): value is Property =>
   isRecord(value) && Object.hasOwn(KINDS, String(value["kind"]));

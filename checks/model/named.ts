@@ -1,9 +1,9 @@
 /** Looks up scenarios, bugs and other parts of a model by user-supplied name. */
 import type { Model } from "../../models/language/protocol.ts";
-import { commandLine } from "../base/command-line.ts";
 import { UsageError } from "../base/errors.ts";
-import { unknownName } from "../base/names.ts";
 import { fileOf } from "../base/host/host.ts";
+import { unknownName } from "../base/names.ts";
+import { commandLine } from "../base/text.ts";
 
 /** Looks up an entry by name. @throws UsageError that lists the known names. */
 export const named = <T>(

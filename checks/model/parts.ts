@@ -20,10 +20,12 @@ import type {
   Within,
 } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
-import { isRecord } from "../base/records.ts";
-import { print } from "./schema/print.ts";
+import { isRecord } from "../base/values.ts";
 import { precedingTags } from "./before-message.ts";
 import { noticeTags } from "./connections.ts";
+import { KINDS, type Kind } from "./kinds.ts";
+import { notASchema, notFair, notNested } from "./misuses.ts";
+import { print } from "./schema/print.ts";
 import {
   all,
   anything,
@@ -43,8 +45,6 @@ import {
   textOrTable,
   type Validator,
 } from "./validators.ts";
-import { KINDS, type Kind } from "./kinds.ts";
-import { notASchema, notFair, notNested } from "./misuses.ts";
 
 type History = NonNullable<Model["history"]>;
 type Expected = NonNullable<Scenario["expect"]>;

@@ -1,7 +1,7 @@
 /** Validates what a model and its scenario say about time. */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
-import { grouped } from "../base/counted.ts";
 import { UsageError } from "../base/errors.ts";
+import { grouped } from "../base/text.ts";
 import type { TraceTiming } from "../results/trace.ts";
 import type { AnyRule } from "./apply.ts";
 import { isStabilising } from "./budgets.ts";

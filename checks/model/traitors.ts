@@ -1,7 +1,7 @@
 /** Reads a model's `traitors`: how many nodes are Byzantine, and of which roles. */
 import type { Model } from "../../models/language/protocol.ts";
-import { counted } from "../base/counted.ts";
 import { InvalidModel } from "../base/errors.ts";
+import { counted } from "../base/text.ts";
 import { print } from "./schema/print.ts";
 
 type Parameters = Readonly<Record<string, unknown>>;

@@ -1,18 +1,18 @@
 /** Runtime validation of a model, repeating the checks that TypeScript makes at compile time. */
-import { isRecord } from "../base/records.ts";
 import type { Model, Within } from "../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../base/errors.ts";
+import { isRecord } from "../base/values.ts";
 import { amountOf, expectNames, namesOf } from "./amounts.ts";
 import { FAULTS, limitableTags } from "./budgets.ts";
-import { NOTICES } from "./connections.ts";
 import { assertCheckable } from "./checkable.ts";
+import { NOTICES } from "./connections.ts";
 import { isWitnessKind, KINDS } from "./kinds.ts";
+import { NETWORKS } from "./network-kinds.ts";
+import { validateObsolete } from "./obsolete.ts";
+import { validateParts } from "./parts.ts";
 import { print } from "./schema/print.ts";
 import { nameCheckerIn } from "./validators.ts";
-import { validateObsolete } from "./obsolete.ts";
 import { validateVotes } from "./votes.ts";
-import { validateParts } from "./parts.ts";
-import { NETWORKS } from "./network-kinds.ts";
 
 /** Whether a value looks like a model. Its parts are not validated. */
 export const isModel = (value: unknown): value is Model =>

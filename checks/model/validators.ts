@@ -3,9 +3,9 @@
  * path; otherwise it would be ignored, or fail far from its cause.
  */
 import { Schema as S, type SchemaAST as AST } from "@effect/schema";
-import { isRecord } from "../base/records.ts";
 import { SCHEMA_IMPORT, UsageError } from "../base/errors.ts";
 import { unknownName } from "../base/names.ts";
+import { isRecord } from "../base/values.ts";
 import { described } from "./schema/print.ts";
 
 /**

@@ -3,9 +3,8 @@
  * to reproduce it.
  */
 import { match } from "ts-pattern";
-import { commandLine } from "../base/command-line.ts";
-import { counted, grouped } from "../base/counted.ts";
 import { fileOf } from "../base/host/model-file.ts";
+import { commandLine, counted, grouped } from "../base/text.ts";
 import { boundsOf, parametersText } from "../reports/check/bounds-text.ts";
 import { caveatNotes } from "../reports/check/caveats.ts";
 import { HEAP, limitWords } from "../reports/check/limits.ts";

@@ -1,7 +1,7 @@
 /** Runs the check behind each Vitest matcher. */
 import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
-import { counted } from "../base/counted.ts";
+import { counted } from "../base/text.ts";
 import { assertWitness, assertNotWitness } from "../model/properties/witnesses.ts";
 import { assumingText, warnOfAssumptions } from "../reports/check/caveats.ts";
 import { warnOfUnboundedChannel } from "../reports/check/unbounded-channel-text.ts";

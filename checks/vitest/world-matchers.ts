@@ -1,8 +1,8 @@
 /** The matchers for worlds. Each runs one search. */
 import { match } from "ts-pattern";
 import { onTestFailed } from "vitest";
-import { counted, grouped } from "../base/counted.ts";
 import { UsageError } from "../base/errors.ts";
+import { counted, grouped } from "../base/text.ts";
 import { assumingText, warnOfWorld } from "../reports/check/caveats.ts";
 import { secondsText } from "../reports/render/numbers.ts";
 import { sanitize } from "../reports/render/terminal.ts";

@@ -1,7 +1,6 @@
 /** Shows a running cluster: its leader, and each node's state and links. */
 import { useEffect, useState } from "preact/hooks";
-import { counted } from "../../checks/base/counted.ts";
-import { truncated } from "../../checks/base/truncated.ts";
+import { counted, truncated } from "../../checks/base/text.ts";
 import type {
   ClusterPage as Page,
   ClusterState,

@@ -1,7 +1,7 @@
 /** The forms in which a move is composed: a start, a turn, a crash in mid-step, or a lie. */
 import { useState } from "preact/hooks";
 import { joined } from "../../checks/analyses/play/moves.ts";
-import { isRecord } from "../../checks/base/records.ts";
+import { isRecord } from "../../checks/base/values.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { MoveView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";

@@ -1,8 +1,6 @@
 /** The moves of the current line, the other branches, and how to repeat this moment elsewhere. */
 import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
-import { commandLine } from "../../checks/base/command-line.ts";
-import { counted } from "../../checks/base/counted.ts";
-import { sanitize } from "../../checks/base/sanitize.ts";
+import { commandLine, counted, sanitize } from "../../checks/base/text.ts";
 import type { PositionView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
 

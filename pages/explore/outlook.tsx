@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
-import { counted } from "../../checks/base/counted.ts";
+import { counted } from "../../checks/base/text.ts";
 import type { ModelView, PositionView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
 import { useAnswer, type Checker } from "./checker.ts";

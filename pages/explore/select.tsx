@@ -1,5 +1,5 @@
 /** A labelled choice of one text. */
-import { sanitize } from "../../checks/base/sanitize.ts";
+import { sanitize } from "../../checks/base/text.ts";
 
 interface SelectProps {
   readonly label: string;

@@ -1,5 +1,5 @@
 /** Plots the latency of calls over time, with the periods of faults shaded. */
-import { grouped } from "../../checks/base/counted.ts";
+import { grouped } from "../../checks/base/text.ts";
 import type { LatencyPlot, PlotPoint } from "../../checks/reports/harness/latency-plot.ts";
 
 const [WIDTH, HEIGHT] = [1200, 300];

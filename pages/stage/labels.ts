@@ -2,7 +2,7 @@
  * Words the labels of messages and walls, and places them greedily: the most important first, each
  * at the free place nearest to its wire. A label that finds none is shortened, and at last left out.
  */
-import { isRecord } from "../../checks/base/records.ts";
+import { isRecord } from "../../checks/base/values.ts";
 import { fieldTexts, wordsOf } from "../../checks/reports/trace/stage/marks.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import type { Arrangement } from "./arrange.ts";

@@ -2,7 +2,7 @@
  * The state of every node, highlighting those that take part in the step, and the messages in
  * flight.
  */
-import { isRecord } from "../../checks/base/records.ts";
+import { isRecord } from "../../checks/base/values.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";

@@ -1,6 +1,6 @@
 /** Renders a model's seeded bugs, each with the property that it violates and a counterexample. */
 import { locateRules } from "../../checks/base/host/locate.ts";
-import { listed } from "../../checks/base/listed.ts";
+import { listed } from "../../checks/base/text.ts";
 import { block, escaped, named, prose } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { excerptsOf } from "../../checks/reports/trace/excerpts.ts";

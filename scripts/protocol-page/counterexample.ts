@@ -1,5 +1,5 @@
 /** Renders a counterexample for a protocol page, with the commands that reproduce it. */
-import { counted } from "../../checks/base/counted.ts";
+import { counted } from "../../checks/base/text.ts";
 import { block, folded, named } from "../../checks/reports/render/markdown.ts";
 import { liesText } from "../../checks/reports/render/numbers.ts";
 import type { TraceCaptions } from "../../checks/reports/trace/counterexample-text.ts";

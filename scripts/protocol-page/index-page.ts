@@ -1,5 +1,5 @@
 /** Renders the index of all protocol pages. */
-import { pluralOf } from "../../checks/base/counted.ts";
+import { pluralOf } from "../../checks/base/text.ts";
 import { escaped, prose, tableOf } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { firstSentenceOf, headerCommentOf } from "../../checks/reports/trace/source-comments.ts";

@@ -1,5 +1,5 @@
 /** Renders every rule with its section of the paper, its file, and the scenarios that fire it. */
-import { listed } from "../../checks/base/listed.ts";
+import { listed } from "../../checks/base/text.ts";
 import { isPreceding } from "../../checks/model/before-message.ts";
 import { noticeTags } from "../../checks/model/connections.ts";
 import { escaped, named, tableOf } from "../../checks/reports/render/markdown.ts";

@@ -1,5 +1,5 @@
 /** Renders the scenarios of a protocol: bounds, verdicts, state counts and counterexamples. */
-import { grouped } from "../../checks/base/counted.ts";
+import { grouped } from "../../checks/base/text.ts";
 import { parametersOf } from "../../checks/model/parameters.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { toJsonRecord } from "../../checks/model/schema/to-json.ts";

@@ -1,6 +1,6 @@
 /** Describes the values that a schema allows, as Markdown. */
 import { match } from "ts-pattern";
-import { listed } from "../../checks/base/listed.ts";
+import { listed } from "../../checks/base/text.ts";
 import { ANY } from "../../checks/model/schema/bounds.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { Field, Literal, Shape } from "../../checks/model/schema/shape.ts";

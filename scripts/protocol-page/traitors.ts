@@ -2,7 +2,7 @@
  * Renders a protocol's table of verdicts by parameter: usually how many traitors a number of nodes
  * tolerates, and why no other decision rule tolerates more.
  */
-import { capitalised, listed } from "../../checks/base/listed.ts";
+import { capitalised, listed } from "../../checks/base/text.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { gridBody } from "../../checks/reports/bounds/grid-markdown.ts";
 import { block, escaped, folded } from "../../checks/reports/render/markdown.ts";

@@ -1,7 +1,6 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { commandLine } from "../../checks/base/command-line.ts";
-import { listed } from "../../checks/base/listed.ts";
+import { commandLine, listed } from "../../checks/base/text.ts";
 import { check } from "../../checks/index.ts";
 import { block, code, escaped, prose, tableOf } from "../../checks/reports/render/markdown.ts";
 import { commentAbove, headerCommentOf } from "../../checks/reports/trace/source-comments.ts";

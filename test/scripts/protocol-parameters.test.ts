@@ -1,8 +1,8 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { commandLine } from "../../checks/base/command-line.ts";
-import { parametersText } from "../../scripts/protocol-page/parameters.ts";
+import { commandLine } from "../../checks/base/text.ts";
 import { int, type Model } from "../../models/language/protocol.ts";
+import { parametersText } from "../../scripts/protocol-page/parameters.ts";
 
 const model: Model = {
   name: "d_e*sk",

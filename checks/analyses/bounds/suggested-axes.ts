@@ -1,10 +1,11 @@
 /** Suggests a working `bounds` command when the model lacks the parameters to sweep. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { fileOf } from "../../base/host/host.ts";
+import { commandLine } from "../../base/text.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/parameters.ts";
-import { fileOf } from "../../base/host/host.ts";
+import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
 import {
   allowedRange,
   DEFAULT_SPAN,
@@ -12,7 +13,6 @@ import {
   rangesOfList,
   type AxisOptions,
 } from "./ranges.ts";
-import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 interface GridRequest extends AxisOptions {

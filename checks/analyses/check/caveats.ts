@@ -1,15 +1,15 @@
 /** The caveats on a verdict: assumptions, abandoned reductions, and sampled checks. */
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { grouped } from "../../base/text.ts";
 import {
   assumptionsOfHolding,
   assumptionsOfObsolete,
   VOTES_AS_GUARDS,
 } from "../../engine/reductions/assumptions.ts";
-import type { CheckReport } from "../../results/report.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import { grouped } from "../../base/counted.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isLiveness } from "../../model/kinds.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { CheckReport } from "../../results/report.ts";
 import type { Decision } from "./decide.ts";
 
 /** @param violated the violated property that determines the verdict, if any. */

@@ -1,12 +1,12 @@
 /** Builds the coverage part of a report. */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
-import { findUnboundedChannel } from "./unbounded.ts";
-import type { Kind } from "../../semantics/actions.ts";
 import type { Search } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import { hasFiles } from "../../model/restarts.ts";
 import type { Coverage, RuleReport } from "../../results/report.ts";
+import type { Kind } from "../../semantics/actions.ts";
+import { findUnboundedChannel } from "./unbounded.ts";
 
 /** The number of local states sampled per node to count the distinct values of each field. */
 const SAMPLE_SIZE = 2_000;

@@ -1,6 +1,6 @@
 /** Keeps a check that has abandoned a reduction from passing in silence where that one failed. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { listed } from "../../base/listed.ts";
+import { listed } from "../../base/text.ts";
 import { type Kind, KINDS } from "../../model/kinds.ts";
 import type { NotReducible } from "../../model/reductions.ts";
 import type { CheckReport } from "../../results/report.ts";

@@ -1,7 +1,7 @@
 /** Identifies the subject of a check (model, scenario, bug, parameters) in options and reports. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { digestOf } from "../../base/host/host.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { validateParts } from "../../model/parts.ts";
 import type { CheckOptions } from "../../results/report.ts";
 

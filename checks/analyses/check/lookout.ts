@@ -2,10 +2,10 @@
  * Looks for liveness violations in searches that are not complete: at growing intervals while they
  * run, and once more after a limit has stopped them. It never shows that a property holds.
  */
-import { grouped } from "../../base/counted.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer, unlessExhausted } from "../../base/pacer.ts";
+import { grouped } from "../../base/text.ts";
 import { seekViolation } from "../../engine/liveness/check.ts";
 import type { LivenessFallback, LivenessViolation } from "../../engine/liveness/result.ts";
 import type { IsOver } from "../../engine/liveness/sweeps.ts";

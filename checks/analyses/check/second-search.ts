@@ -2,9 +2,9 @@
  * Verifies a pass that rests on a simplified semantics, by a second search that has more runs. The
  * counts stay those of the first search, so that pinned counts do not depend on the second.
  */
-import { grouped } from "../../base/counted.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { grouped } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckOptions, CheckReport, Fallback } from "../../results/report.ts";
 

@@ -5,14 +5,14 @@
  */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
-import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
-import { type RunCheck, findWitness, assertValid, withoutSource } from "./run-check.ts";
+import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { type ByzantineTolerance, toleratedTraitors } from "./byzantine.ts";
-import { messageCostOf } from "./message-cost.ts";
 import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./derived-models.ts";
+import { messageCostOf } from "./message-cost.ts";
+import { type RunCheck, findWitness, assertValid, withoutSource } from "./run-check.ts";
 
 type Server = readonly string[];
 

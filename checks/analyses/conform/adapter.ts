@@ -1,8 +1,15 @@
 /** Validates adapters at run time, since user code may not be type-checked. */
-import { isRecord } from "../../base/records.ts";
 import type { Adapter, StartNode } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { callUser } from "../../base/host/host.ts";
+import { unknownName } from "../../base/names.ts";
+import { isPromise, isRecord } from "../../base/values.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import { insideSchema } from "../../model/inside-schema.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { described } from "../../model/schema/print.ts";
 import {
   anything,
   count,
@@ -13,16 +20,8 @@ import {
   text,
   type Validator,
 } from "../../model/validators.ts";
-import { deepFreeze } from "../../model/freeze.ts";
-import { initialOutcomes } from "../../model/initial.ts";
-import type { Instance, Node } from "../../model/instance.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
-import { unknownName } from "../../base/names.ts";
-import { isPromise } from "../../base/thenable.ts";
-import { described } from "../../model/schema/print.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
-import { callUser } from "../../base/host/host.ts";
 import { IMPLEMENTATION, undeclaredAsync } from "./call-results.ts";
 import { durableOf, restartsIn } from "./disks.ts";
 import { implementationOf, startNode } from "./start-node.ts";

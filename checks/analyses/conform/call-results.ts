@@ -1,10 +1,10 @@
 /** Validates calls into the implementation under test, which may throw or return anything. */
 import type { Send } from "../../../models/language/protocol.ts";
 import { OutsideSchema, UsageError } from "../../base/errors.ts";
+import { callUser, throwLocation } from "../../base/host/host.ts";
+import { isPromise } from "../../base/values.ts";
 import { firstDifference } from "../../model/difference.ts";
 import type { Node } from "../../model/instance.ts";
-import { isPromise } from "../../base/thenable.ts";
-import { callUser, throwLocation } from "../../base/host/host.ts";
 import { described } from "../../model/schema/print.ts";
 
 /**

@@ -3,7 +3,7 @@
  * enabled actions, and its wording must not change. A name has a head, such as `turn lieutenant1`,
  * and a part for each choice that was made, such as a message of a traitor.
  */
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { ActionKind, Message } from "../../results/trace.ts";
 

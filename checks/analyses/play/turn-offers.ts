@@ -1,12 +1,11 @@
 /** What traitors can tell the node whose turn is next in a synchronous round. */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy, isRecord } from "../../base/values.ts";
 import { applyRule } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import type { Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
+import type { Node } from "../../model/instance.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
 import { sameJson } from "../../model/schema/to-json.ts";
-import { isRecord } from "../../base/records.ts";
 import type { Message } from "../../results/trace.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import type { Said } from "../../semantics/adversary/strategy.ts";

@@ -4,14 +4,14 @@
  * orders.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
+import type { Search } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import { textOf } from "../../model/observed.ts";
 import { symmetryClasses, countPermutations, orders } from "../../model/permutations.ts";
-import type { Case } from "../../results/scenes-report.ts";
 import { print } from "../../model/schema/print.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
-import type { Search } from "../../engine/search/search.ts";
+import type { Case } from "../../results/scenes-report.ts";
 import { outcomeReader, type RunOutcome, type Vote } from "./run-outcome.ts";
 import type { SceneTable } from "./scene-table.ts";
 

@@ -4,11 +4,11 @@
  */
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
-import { traitorsOf, type Tables } from "../../engine/states/tables.ts";
+import { isRecord } from "../../base/values.ts";
 import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
-import type { ObserveFunction } from "../../model/predicate.ts";
+import { traitorsOf, type Tables } from "../../engine/states/tables.ts";
 import type { Node } from "../../model/instance.ts";
+import type { ObserveFunction } from "../../model/predicate.ts";
 import { described } from "../../model/schema/print.ts";
 import { observed, type SceneTable } from "./scene-table.ts";
 

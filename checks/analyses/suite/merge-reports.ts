@@ -1,13 +1,13 @@
 /** Merges JSON reports of `check --all`, and rejects reports that are inconsistent. */
 import { UsageError } from "../../base/errors.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { counted } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import type {
   CheckAllReport,
   CheckResult,
   NightlyCheck,
   Shard,
 } from "../../results/check-all-report.ts";
-import { counted } from "../../base/counted.ts";
 import { nameOf } from "./names.ts";
 import { interleaved, sizeOfShard } from "./shards.ts";
 

@@ -1,7 +1,7 @@
 /** Determines which parameters a model's functions read, and which parameter is its node count. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { counted } from "../../base/text.ts";
 import { callModel } from "../../model/apply.ts";
 import { parametersOf, rangesOf } from "../../model/parameters.ts";
 

@@ -1,7 +1,7 @@
 /** Validates what the hosts of one simulated run have printed. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { isModel } from "../../model/validate.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";

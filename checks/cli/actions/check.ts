@@ -9,8 +9,8 @@ import {
   expectationOf,
   type Expectation,
 } from "../../analyses/suite/expectation.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";

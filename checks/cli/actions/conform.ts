@@ -1,8 +1,8 @@
 /** `strategos conform MODEL`: compares an implementation with its model. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { ConformOptions } from "../../analyses/conform/conform.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { printError } from "../../io/process/print-error.ts";

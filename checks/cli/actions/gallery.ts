@@ -1,8 +1,8 @@
 /** `strategos gallery`: lists famous bugs, or reproduces and explains them. */
 import { gallery } from "../../../models/gallery.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { printError } from "../../io/process/print-error.ts";

@@ -1,8 +1,8 @@
 /** `strategos init`: creates a starter model or world, and its test, in the user's project. */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, posix, sep } from "node:path";
-import { quoted } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { quoted } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { quote } from "../../model/schema/print.ts";

@@ -1,8 +1,7 @@
 /** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { commandLine, counted } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import type { AmbiguityPolicy } from "../../histories/formats/operations.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";

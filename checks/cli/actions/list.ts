@@ -2,7 +2,7 @@
  * `strategos list`: prints the catalogue, the models that match a word, or the scenarios,
  * properties and bugs of one model.
  */
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { allEntries, describe } from "../../io/loaders/entries.ts";
 import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";

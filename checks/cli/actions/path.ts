@@ -2,8 +2,8 @@
 import { followLink } from "../../analyses/play/follow-link.ts";
 import { fragmentOf, linkIn } from "../../analyses/play/link.ts";
 import { follow, type Followed } from "../../analyses/simulate/follow.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { modelNamed } from "../../io/loaders/catalogue.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";

@@ -1,6 +1,6 @@
 /** `strategos replay FILE` for a world: runs the schedule of a saved report on the current code. */
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { decodedAs, type JsonFile } from "../../io/files/json-file.ts";
 import { loadWorld } from "../../io/loaders/load-world.ts";

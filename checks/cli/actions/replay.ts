@@ -1,9 +1,8 @@
 /** `strategos replay FILE`: runs a recorded counterexample through the current model. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { readJson } from "../../io/files/json-file.ts";
 import { isOfWorld, traceIn, type TraceFile } from "../../io/files/trace-file.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";

@@ -4,7 +4,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { assertScenes, scenes } from "../../analyses/scenes/scenes.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import {

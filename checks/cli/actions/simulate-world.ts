@@ -1,6 +1,6 @@
 /** `strategos simulate FILE` for a world: searches the schedules of ordinary asynchronous code. */
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import type { LoadedWorld } from "../../io/loaders/load-world.ts";
 import { jsonText } from "../../reports/render/terminal.ts";

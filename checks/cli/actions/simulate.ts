@@ -1,8 +1,7 @@
 /** `strategos simulate MODEL`: runs random schedules of models that are too large to explore. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { isNamed } from "../../model/for-each.ts";

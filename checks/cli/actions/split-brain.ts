@@ -3,7 +3,7 @@ import { elections } from "../../../models/split-brain.ts";
 import { splitOwn } from "../../analyses/compare/own-election.ts";
 import type { Analysed } from "../../analyses/compare/run-check.ts";
 import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { partitionBounds } from "../../reports/check/checked-text.ts";
 import { pageOfSplitBrain } from "../../reports/compare/comparison-page.ts";

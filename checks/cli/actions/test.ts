@@ -1,5 +1,5 @@
 /** `strategos test`: runs a program that speaks Maelstrom's protocol, and checks its history. */
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import type { JournalEntry } from "../../harness/maelstrom/report.ts";
 import { testProgram } from "../../harness/maelstrom/test-program.ts";
 import type { ExitStatus } from "../exit-status.ts";

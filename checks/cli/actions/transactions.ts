@@ -1,9 +1,8 @@
 /** `strategos transactions FILE...`: reports which isolation levels a recorded history violates. */
 import { runInNewContext } from "node:vm";
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
 import { Interrupted } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { commandLine, counted } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
 import type { Level } from "../../histories/transactions/levels.ts";
 import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/limited-check.ts";

@@ -1,9 +1,8 @@
 /** `strategos validate MODEL LOG...`: checks that a model explains the logs of a system. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { counted, grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine, counted, grouped } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { FollowedLogs } from "../../io/logs/followed-logs.ts";

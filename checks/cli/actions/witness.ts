@@ -3,7 +3,7 @@
  * (`sometimes`) property.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";

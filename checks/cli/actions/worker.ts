@@ -1,5 +1,5 @@
 /** `strategos worker`: runs jobs from a queue until it is stopped. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import { stopSignal } from "../../harness/cluster/stop-signal.ts";
 import { Checkout } from "../../jobs/queue/checkout.ts";
 import { connect } from "../../jobs/queue/connection.ts";

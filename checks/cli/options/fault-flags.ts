@@ -1,7 +1,7 @@
 /** Parses `--fault NAME=N` and `--fault NAME.HOST=N`, and applies them to a world's budgets. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { quote } from "../../model/schema/print.ts";
 import { UNLIMITED } from "../../reports/render/terminal.ts";
 import { WORLD_FAULTS, type WorldFaults } from "../../results/world-report.ts";

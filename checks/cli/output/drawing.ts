@@ -1,8 +1,8 @@
 /** `--dump FILE.dot`: draws the state graph of a small search. */
 import { existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { grouped } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { dotText } from "../../reports/trace/dot.ts";

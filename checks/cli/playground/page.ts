@@ -1,7 +1,7 @@
 /** Builds the document of the playground: for the catalogue, or for a user's model. */
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
-import { sanitize } from "../../base/sanitize.ts";
+import { sanitize } from "../../base/text.ts";
 import { allEntries, describe, sourceOf } from "../../io/loaders/entries.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
 import { isWitnessKind } from "../../model/kinds.ts";

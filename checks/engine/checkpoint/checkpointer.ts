@@ -2,9 +2,9 @@
  * Saves a search now and then, and restores it. Nearly all of a search is append-only, so a
  * checkpoint holds only what is new: entries of intern tables and memos, and states.
  */
-import { counted } from "../../base/counted.ts";
 import { OutOfMemory } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
+import { counted } from "../../base/text.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";

@@ -2,11 +2,11 @@
  * Finds joint (multi-node) steps that a crashed, partitioned or Byzantine node blocks. A model's
  * clock tick is such a step, and blocking it can hide bugs: a lease that never expires is safe.
  */
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
 import { mayBetray } from "../../model/traitors.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 
 /** Names the multi-node steps that are never enabled, except those declared as `unused`. */
 export const stoppedSteps = (instance: Instance): readonly string[] => {

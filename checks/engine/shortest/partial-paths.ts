@@ -4,7 +4,7 @@
  * switches between nodes, with ties following the order of actions.
  */
 import { Interrupted } from "../../base/errors.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Tables } from "../states/tables.ts";
 import { ActionMultisets, type ActionMultiset } from "./action-multisets.ts";
 import { SETTLED_BY_STEP, type Edge, type IsOver, type ShortestGraph } from "./shortest-graph.ts";

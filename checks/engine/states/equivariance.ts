@@ -7,22 +7,22 @@
  * The image of a step may be that of another rule of its group (`interchangeable.ts`). It is enough
  * that every enabled step has an image: a permutation has finite order, so the sets are then equal.
  */
+import { equal, type Observed } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
+import { groupedBy } from "../../base/values.ts";
+import type { Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/joint-steps.ts";
+import { textOf } from "../../model/observed.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { areSameSends } from "../../semantics/network/same-sends.ts";
+import type { VoteGroups } from "../../semantics/network/votes.ts";
+import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
+import type { TimeMemo } from "../memos/time-memo.ts";
+import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
 import type { ImageSources, Images } from "./images.ts";
 import { type Groups, inputGroupsOf, jointGroupsOf } from "./interchangeable.ts";
 import type { Symmetry } from "./symmetry.ts";
-import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
-import type { TimeMemo } from "../memos/time-memo.ts";
-import { groupedBy } from "../../base/grouped.ts";
-import { textOf } from "../../model/observed.ts";
-import { equal, type Observed } from "../../../models/language/protocol.ts";
-import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
-import type { VoteGroups } from "../../semantics/network/votes.ts";
-import type { Node } from "../../model/instance.ts";
 
 type Sources = ImageSources & {
   readonly joint: JointMemo;

@@ -3,7 +3,7 @@
  * may map an action to any other of its group, such as `ProposeA` to `ProposeB`: symmetry needs only
  * the set of successors to be permuted. Whatever a scenario says by name separates groups.
  */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { recorderOf } from "../../model/recorders.ts";
 

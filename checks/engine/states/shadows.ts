@@ -4,13 +4,13 @@
  * as many of those messages as possible.
  */
 import { attempt, InvalidModel } from "../../base/errors.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
+import { toJson } from "../../model/schema/to-json.ts";
 import { isSameAction, type Action } from "../../semantics/actions.ts";
+import { movesIn, type Move } from "./moves.ts";
 import { continued, pathFrom, type Path } from "./path.ts";
 import { distinctStarts } from "./starts.ts";
 import { countingTables, type Tables } from "./tables.ts";
-import { toJson } from "../../model/schema/to-json.ts";
-import { movesIn, type Move } from "./moves.ts";
 
 /**
  * The maximum number of states explored by steps of shadows (traitors' loyal copies): before a

@@ -1,6 +1,5 @@
 /** What `strategos cluster` reports while it runs: as text, or with `--json` as one line each. */
-import { counted } from "../../base/counted.ts";
-import { listed } from "../../base/listed.ts";
+import { counted, listed } from "../../base/text.ts";
 import { aligned, paint, sanitize } from "../../reports/render/terminal.ts";
 import { nameOf } from "./folders.ts";
 import type { Service } from "./service.ts";

@@ -1,6 +1,6 @@
 /** Writes the folders of a cluster whose nodes are started singly. */
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { counted } from "../../base/text.ts";
 import { aligned, jsonText, sanitize } from "../../reports/render/terminal.ts";
 import { parseAddresses, urlOf } from "./addresses.ts";
 import { createFolders, nameOf, nodeFolder } from "./folders.ts";

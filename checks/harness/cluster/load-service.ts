@@ -1,9 +1,9 @@
 /** Finds a service by its name or its module. Only the chosen protocol is loaded. */
 import { keyValueApi } from "../../../impl/services/key-value-api.ts";
 import { keyValueStore } from "../../../impl/services/key-value.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import { commandLine } from "../../base/text.ts";
 import { ANY_NODES, type Service, SHORT_LOG, SHORT_TAIL, storeOn } from "./service.ts";
 
 const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {

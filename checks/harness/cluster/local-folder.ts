@@ -1,8 +1,8 @@
 /** Creates the folders of a cluster on this machine, or continues with those of an earlier start. */
 import type { ClusterConfig } from "../../../impl/runtime.ts";
 import { LOOPBACK } from "../../../impl/runtime/config.ts";
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { counted } from "../../base/text.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
 import {

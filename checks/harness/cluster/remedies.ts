@@ -1,5 +1,5 @@
 /** What to do about a node that cannot start. */
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { nameOf } from "./folders.ts";
 import type { Service } from "./service.ts";
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { type ClusterConfig, readDataFolder } from "../../../impl/runtime.ts";
 import { NodeError } from "../../../impl/runtime/node-error.ts";
 import { UsageError } from "../../base/errors.ts";
-import { orNull } from "../../base/or-null.ts";
+import { orNull } from "../../base/values.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import {
   configFile,

@@ -1,7 +1,7 @@
 /** The nodes and services of a run, and the clients' calls to them. */
 import { setTimeout } from "node:timers/promises";
-import { grouped } from "../../base/counted.ts";
 import type { Random } from "../../base/random.ts";
+import { grouped } from "../../base/text.ts";
 import { Failed } from "../run/recorder.ts";
 import { commandOf, whyCannotStart } from "./command.ts";
 import type { LatencyDist } from "./fault-names.ts";

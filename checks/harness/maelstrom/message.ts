@@ -1,7 +1,6 @@
 /** Reads the messages that programs print, without rounding their numbers. */
-import { mapNumbers } from "../../base/json-numbers.ts";
-import { isRecord } from "../../base/records.ts";
-import { truncated } from "../../base/truncated.ts";
+import { mapNumbers, truncated } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import { MAX_DEPTH } from "./limits.ts";
 import type { JournalEntry } from "./report.ts";
 

@@ -1,6 +1,6 @@
 /** The network between nodes, services and clients: latency, faults, queues and counts. */
-import { groupedBy } from "../../base/grouped.ts";
 import type { Random } from "../../base/random.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { LatencyDist } from "./fault-names.ts";
 import type { Envelope, Journal } from "./journal.ts";
 import { MAX_BACKLOG, sizeOf } from "./limits.ts";

@@ -1,6 +1,6 @@
 /** The standard error of one node, through all its restarts. */
 import { join } from "node:path";
-import { truncated } from "../../base/truncated.ts";
+import { truncated } from "../../base/text.ts";
 import { CappedFile } from "./capped-file.ts";
 import { LOG_FLOOD, MAX_LOG } from "./limits.ts";
 import { Lines } from "./lines.ts";

@@ -1,7 +1,6 @@
 /** Maelstrom's workloads: our generators, with their calls translated to and from its messages. */
-import { listed } from "../../base/listed.ts";
-import { isRecord } from "../../base/records.ts";
-import { truncated } from "../../base/truncated.ts";
+import { listed, truncated } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Refusal } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
 import { Failed, type RecordedCall, type Request } from "../run/recorder.ts";

@@ -1,5 +1,5 @@
 /** What the pass of a run rests on. Each text completes "assuming that". */
-import { listed } from "../../base/listed.ts";
+import { listed } from "../../base/text.ts";
 import type { RunReport } from "./report.ts";
 
 export const ONE_SAMPLE = "other runs are like this one, which is one sample";

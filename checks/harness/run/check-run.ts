@@ -1,6 +1,6 @@
 /** Checks the history of a finished run, and decides its verdict. */
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { counted } from "../../base/text.ts";
 import { readTransactionRecords } from "../../histories/formats/read-events.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";

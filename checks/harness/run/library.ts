@@ -9,7 +9,7 @@ import {
   validatedOptions,
   whole,
 } from "../../base/options.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { type RecordedCall, Recorder, type Request } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import * as internal from "./run-workload.ts";

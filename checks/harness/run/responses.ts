@@ -1,6 +1,6 @@
 /** What `invoke` may return for the calls of the built-in objects, and for transactions. */
 import { UsageError } from "../../base/errors.ts";
-import { truncated } from "../../base/truncated.ts";
+import { truncated } from "../../base/text.ts";
 import type { ObjectKind } from "../../histories/linearizability/history.ts";
 import { callErrorOf } from "../../histories/linearizability/validate.ts";
 import type { Json } from "../../results/trace.ts";

@@ -1,7 +1,7 @@
 /** The workload of Kafka-style logs: each client is both a producer and a consumer. */
 import { validatedOptions } from "../../base/options.ts";
 import type { Random } from "../../base/random.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { CallGenerator, Workload } from "../run/workload.ts";
 import { KEY_RULES, type KeyOptions, Keys } from "./keys.ts";

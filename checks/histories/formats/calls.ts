@@ -1,6 +1,6 @@
 /** Translates Jepsen's operations (`:f` and `:value`) to this checker's calls and responses. */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
 import { briefly, isList, isPair, syntaxError } from "./entry.ts";

@@ -4,7 +4,7 @@
  * are dropped. Within an operation's `:key` and `:value`, `Spellings` keeps unequal values apart.
  */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { characterNamed, type Literal, unescaped, valueOfWord } from "./edn-words.ts";
 import { briefly, type Entry, entryOf } from "./entry.ts";

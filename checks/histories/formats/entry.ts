@@ -1,6 +1,6 @@
 /** One record of a history, with the line on which it starts. */
 import { UsageError } from "../../base/errors.ts";
-import { truncated } from "../../base/truncated.ts";
+import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 
 export type Fields = { readonly [name: string]: Json };

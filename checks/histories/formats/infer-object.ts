@@ -1,6 +1,6 @@
 /** Infers the object of a history from its calls, and gives these the form that it expects. */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { OBJECTS, type ObjectKind, type Operation } from "../linearizability/history.ts";
 import { callsOf } from "../linearizability/validate.ts";

@@ -1,6 +1,6 @@
 /** Reads a sequence of JSON objects: one per line, pretty-printed, or inside an array. */
 import { UsageError } from "../../base/errors.ts";
-import { mapNumbers } from "../../base/json-numbers.ts";
+import { mapNumbers } from "../../base/text.ts";
 import { briefly, entryOf, type Entry, type Fields } from "./entry.ts";
 import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
 import { isTooLarge } from "./numbers.ts";

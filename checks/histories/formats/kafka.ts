@@ -1,6 +1,6 @@
 /** Translates the operations of Jepsen's and Maelstrom's Kafka workload to calls of a log. */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
 import { type Entry, isList, isPair, syntaxError } from "./entry.ts";

@@ -3,7 +3,7 @@
  * an assumption, such as that it is sorted, and is then read again.
  */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { textOf } from "../linearizability/values.ts";
 import { noHistory, type Records, recordsOf } from "./detect.ts";

@@ -3,7 +3,7 @@
  * and whose bottom is the completion.
  */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { EdnParser } from "./edn-parser.ts";
 import { entryOf, type Entry, type Fields, syntaxError } from "./entry.ts";

@@ -1,7 +1,6 @@
 /** Checks Jepsen's bank: transfers only move money, so every read shows the same total. */
 import { UsageError } from "../../base/errors.ts";
-import { groupedBy } from "../../base/grouped.ts";
-import { isRecord } from "../../base/records.ts";
+import { groupedBy, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 import { byKey, textOf } from "../linearizability/values.ts";

@@ -1,6 +1,6 @@
 /** Checks an eventually consistent counter: each read is a possible sum of the adds. */
-import { counted } from "../../base/counted.ts";
 import { firstIndex } from "../../base/sorted.ts";
+import { counted } from "../../base/text.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey } from "../linearizability/values.ts";
 import { readsOf } from "./elements.ts";

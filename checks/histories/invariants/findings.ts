@@ -1,6 +1,5 @@
 /** Collects what a check without search finds, and turns it into a verdict. */
-import { counted } from "../../base/counted.ts";
-import { truncated } from "../../base/truncated.ts";
+import { counted, truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 import {
   byInvocation,

@@ -1,5 +1,5 @@
 /** The compound arguments and answers of sets, banks and logs, by their names in messages. */
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 
 type Test = (value: unknown) => boolean;
 

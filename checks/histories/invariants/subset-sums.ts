@@ -1,5 +1,5 @@
 /** The subset sums of whole numbers, as ranges: many small numbers soon leave only one range. */
-import { gcd } from "../../base/gcd.ts";
+import { gcd } from "../../base/values.ts";
 
 export interface Budget {
   steps: number;

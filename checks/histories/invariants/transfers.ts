@@ -2,7 +2,7 @@
  * Compares a bank's final balances with its transfers. The total stays right if a transfer is lost,
  * is applied twice, or takes effect although it failed.
  */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 import { textOf } from "../linearizability/values.ts";

@@ -1,7 +1,7 @@
 /** The precedence order of a history, which determines the operations that may linearize next. */
-import { groupedBy } from "../../base/grouped.ts";
-import { isReadOnly } from "./validate.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Operation } from "./history.ts";
+import { isReadOnly } from "./validate.ts";
 import { textOf } from "./values.ts";
 
 /**

@@ -1,6 +1,5 @@
 /** Extracts and compares the values that operations write and read. */
-import { groupedBy } from "../../base/grouped.ts";
-import { isRecord } from "../../base/records.ts";
+import { groupedBy, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "./history.ts";
 

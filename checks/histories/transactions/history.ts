@@ -1,6 +1,6 @@
 /** A history of transactions, stored in columns so that millions of them fit in memory. */
 import { UsageError } from "../../base/errors.ts";
-import { truncated } from "../../base/truncated.ts";
+import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 import { hasSteps } from "../formats/calls.ts";
 import type { Event } from "../formats/event.ts";

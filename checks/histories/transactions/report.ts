@@ -1,5 +1,5 @@
 /** The result of checking a history of transactions against one isolation level. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import { assumptionsOfReading } from "../assumptions.ts";
 import type { Ignored } from "../formats/event.ts";
 import { type Dependency, type Finding, type Findings, forbiddenBy } from "./finding.ts";

@@ -1,6 +1,6 @@
 /** Reads saved traces from files, with one-line error messages. */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Published } from "../../cli/output/trace-files.ts";
 import { CheckDocument, PathDocument, WitnessDocument } from "../../reports/documents/documents.ts";
 import { SimulateDocument } from "../../reports/documents/simulate-document.ts";

@@ -3,7 +3,7 @@
  * confuse bug names with model names.
  */
 import { gallery, type FamousBug } from "../../../models/gallery.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 
 const checkOf = ({ model, shown }: FamousBug): string =>

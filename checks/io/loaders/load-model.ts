@@ -5,12 +5,12 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { commandLine } from "../../base/command-line.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { watchLoading } from "../../base/host/watchdog.ts";
 import { unknownName } from "../../base/names.ts";
+import { commandLine } from "../../base/text.ts";
 import { encodingOf } from "../files/text-file.ts";
 import { noteLoaded } from "../modules/reads.ts";
 import { keepListening } from "../process/watchdog.ts";

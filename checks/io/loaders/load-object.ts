@@ -1,6 +1,6 @@
 /** Loads the module of `linearize --object FILE`, which exports an object of the user's own. */
 import { UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { OwnObject } from "../../histories/linearizability/history.ts";
 import { validateOwnObject } from "../../histories/linearizability/own-object.ts";
 import { inFile } from "../histories/history-file.ts";

@@ -6,7 +6,7 @@ import { validateMapping } from "../../analyses/validate/input/options.ts";
 import { iteratorOf } from "../../analyses/validate/lines/feed.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { isModel } from "../../model/validate.ts";
 import type { LogMapping, LogSource, ParsedLine } from "../../results/log.ts";
 import { inFile } from "../histories/history-file.ts";

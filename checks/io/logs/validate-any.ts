@@ -4,7 +4,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { validateOptions } from "../../analyses/validate/input/options.ts";
 import { sourcesOf } from "../../analyses/validate/input/sources.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { LogMapping, Logs } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import { logFilesOf } from "./log-files.ts";

@@ -5,7 +5,7 @@
 import { statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { orNull } from "../../base/or-null.ts";
+import { orNull } from "../../base/values.ts";
 import { textAt } from "../files/text-at.ts";
 import { isModule } from "../loaders/load-model.ts";
 

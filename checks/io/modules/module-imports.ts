@@ -7,8 +7,8 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createJiti } from "jiti";
-import { orNull } from "../../base/or-null.ts";
 import { providedFiles } from "../../base/host/paths.ts";
+import { orNull } from "../../base/values.ts";
 
 const GAP = String.raw`(?:\s|/\*(?:[^*]|\*(?!/))*\*/|//[^\n]*\n)*`;
 const CALL = String.raw`(?:import|require|resolve)(?:<[^;]*?>)?${GAP}\(`;

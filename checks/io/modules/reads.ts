@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { isAbsolute, relative, resolve, sep } from "node:path";
-import { orNull } from "../../base/or-null.ts";
+import { orNull } from "../../base/values.ts";
 
 /** By `KIND:NAME`, a digest of what was read: a value may be a secret. */
 export type Reads = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 /** Tracks the expected counts that `check --all --update` rewrites in the models' sources. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { changedCounts } from "../../analyses/suite/expectation.ts";
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { UpdateStatus } from "../../reports/suite/reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";

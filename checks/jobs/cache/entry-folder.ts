@@ -16,7 +16,7 @@ import {
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { UsageError } from "../../base/errors.ts";
-import { orNull } from "../../base/or-null.ts";
+import { orNull } from "../../base/values.ts";
 import { createFile } from "../../io/files/atomic-files.ts";
 
 /** The first line of an entry has the format's version, and a checksum of the key and the rest. */

@@ -6,7 +6,7 @@ import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { UsageError } from "../../base/errors.ts";
 import { digestOf } from "../../base/host/host.ts";
 import { shownPath } from "../../base/host/paths.ts";
-import { orNull } from "../../base/or-null.ts";
+import { orNull } from "../../base/values.ts";
 import type { CheckpointFlags } from "../../cli/options/checkpoint-flags.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { wasSavedSinceStart } from "../../io/modules/module-files.ts";

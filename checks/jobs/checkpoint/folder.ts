@@ -4,8 +4,8 @@
  */
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { counted } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
+import { counted } from "../../base/text.ts";
 import { readsSoFar } from "../../io/modules/reads.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { progressLine } from "../../reports/render/progress.ts";

@@ -2,10 +2,9 @@
  * Hands numbered jobs to the workers of a queue, and yields their results in order. It keeps no
  * state of its own: the same jobs on the same sources are the same run, which it continues.
  */
-import { commandLine } from "../../base/command-line.ts";
-import { counted, grouped } from "../../base/counted.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { commandLine, counted, grouped } from "../../base/text.ts";
 import type { QueueAddress } from "../../cli/options/queue-option.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { readsSoFar, type Reads } from "../../io/modules/reads.ts";

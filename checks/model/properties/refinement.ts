@@ -5,7 +5,7 @@
 import type { Model, Refinement } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { RefinementReport } from "../../results/report.ts";
 import { callModel } from "../apply.ts";
 import { rangesOf } from "../parameters.ts";

@@ -1,5 +1,5 @@
 /** Prints values for traces: `{phase: prepared, votes: {node1, node2}}`. */
-import { isPromise } from "../../base/thenable.ts";
+import { isPromise } from "../../base/values.ts";
 
 export const print = (value: unknown): string => {
   if (typeof value === "string") return isWord(value) ? value : quote(value);

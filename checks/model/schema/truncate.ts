@@ -1,5 +1,5 @@
 /** Prints values like `print`, but elides items of long lists to stay within a length. */
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/report.ts";
 import { print } from "./print.ts";
 

@@ -1,5 +1,5 @@
 /** Builds the command line that repeats the check of one combination in a parameter sweep. */
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { type Assignment, assignmentWords } from "../render/command-lines.ts";

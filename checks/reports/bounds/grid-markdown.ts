@@ -1,5 +1,5 @@
 /** Renders the verdicts of a parameter sweep (`bounds`) as a Markdown table for GitHub. */
-import { capitalised } from "../../base/listed.ts";
+import { capitalised } from "../../base/text.ts";
 import { code, escaped } from "../render/markdown.ts";
 import { gridTexts, type Grid } from "./grid.ts";
 import type { Layout } from "./layout.ts";

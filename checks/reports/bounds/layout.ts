@@ -1,5 +1,5 @@
 /** Lays out the results of a parameter sweep as rows and columns, by parameter values. */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 
 /** One value of a swept parameter: a number, or the name of an enumerated value. */

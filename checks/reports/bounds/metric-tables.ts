@@ -1,8 +1,8 @@
 /**
  * Tables of the metrics that a model computes from its parameters, shown below the verdict grid.
  */
-import { groupedBy } from "../../base/grouped.ts";
-import { listed } from "../../base/listed.ts";
+import { listed } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { metricText } from "../render/numbers.ts";
 import { groupedOn, type Layout, layoutOf } from "./layout.ts";

@@ -1,7 +1,7 @@
 /** Renders the catalogue of models as a table, or the details of one model. */
 import type { Scenario } from "../../../models/language/protocol.ts";
-import { counted, grouped } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { counted, grouped } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import { boundsText, parametersText, type Network } from "../check/bounds-text.ts";
 import { aligned, lengthOf, sanitizeDeep, paint, widthMax, wrapped } from "../render/terminal.ts";
 

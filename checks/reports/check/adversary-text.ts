@@ -2,8 +2,7 @@
  * Describes the Byzantine adversary of a check: the traitors, which sets of nodes they can be,
  * their strategies, and the checking method.
  */
-import { counted, grouped } from "../../base/counted.ts";
-import { listed } from "../../base/listed.ts";
+import { counted, grouped, listed } from "../../base/text.ts";
 import type { Adversary, CheckReport } from "../../results/report.ts";
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { wrapped } from "../render/terminal.ts";

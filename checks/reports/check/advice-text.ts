@@ -1,6 +1,6 @@
 /** Renders what would most likely help a check that ran out of budget, most specific first. */
 import type { Advice } from "../../analyses/check/advice.ts";
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { CheckReport, Coverage } from "../../results/report.ts";
 import { wrapped } from "../render/terminal.ts";

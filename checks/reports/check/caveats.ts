@@ -2,7 +2,7 @@
  * Formats the caveats of a verdict: assumptions, disabled state-space reductions, and checks that
  * ran on a sample only.
  */
-import { listed } from "../../base/listed.ts";
+import { listed } from "../../base/text.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";

@@ -1,6 +1,6 @@
 /** Renders the report of `check` for a terminal. */
 import { match } from "ts-pattern";
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import type { LimitOptions, CheckReport, PropertyReport } from "../../results/report.ts";
 import { liesText, statesText } from "../render/numbers.ts";

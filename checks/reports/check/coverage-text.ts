@@ -1,5 +1,5 @@
 /** Renders the coverage of a check and, if there are too many states, how they grow. */
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import { estimateSize } from "../../engine/search/estimate.ts";
 import type { CheckReport, Coverage, RuleReport } from "../../results/report.ts";
 import { estimateText, rateText, secondsText, statesText } from "../render/numbers.ts";

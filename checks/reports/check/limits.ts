@@ -1,6 +1,6 @@
 /** Describes the limits of a search: as command-line options, and as the reason why it stopped. */
 import { match } from "ts-pattern";
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import type { LimitOptions, CheckReport } from "../../results/report.ts";
 
 const OPTIONS = {

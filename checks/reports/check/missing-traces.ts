@@ -1,5 +1,5 @@
 /** Explains why a report shows fewer traces than were requested. */
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { wrapped } from "../render/terminal.ts";

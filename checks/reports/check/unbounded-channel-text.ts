@@ -1,5 +1,5 @@
 /** Describes an unbounded channel (messages accumulate in flight), and how to bound it. */
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import type { UnboundedChannel } from "../../results/report.ts";
 import { sanitize } from "../render/terminal.ts";
 

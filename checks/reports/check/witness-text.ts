@@ -1,6 +1,6 @@
 /** Renders the report of `witness` for a terminal. */
 import { match } from "ts-pattern";
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
 import { secondsText } from "../render/numbers.ts";

@@ -1,7 +1,6 @@
 /** Renders the comparison of protocols: message cost of a decision, and fault tolerance. */
 import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { aligned, paint, sanitize, wrapped } from "../render/terminal.ts";

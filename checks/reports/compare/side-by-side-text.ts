@@ -1,6 +1,6 @@
 /** Renders scenarios of one model side by side: each property's status, and the counterexamples. */
 import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { aligned, paint, wrapped } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";

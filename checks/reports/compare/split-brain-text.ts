@@ -1,7 +1,6 @@
 /** Renders the report of `split-brain`: how many leaders are elected under a network partition. */
 import type { PartitionResult, PartitionedElection } from "../../analyses/compare/split-brain.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { aligned, paint, sanitize, wrapped } from "../render/terminal.ts";

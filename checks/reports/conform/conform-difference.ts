@@ -2,7 +2,7 @@
  * Renders a difference between an implementation and its model, in the form of a counterexample.
  */
 import { match } from "ts-pattern";
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type {
   Difference,

@@ -1,6 +1,6 @@
 /** Renders the results of `conform` for a terminal. */
 import { match } from "ts-pattern";
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { AsyncCoverage, ConformResult, Random } from "../../results/conform-report.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import { parametersText } from "../check/bounds-text.ts";

@@ -4,7 +4,7 @@ import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf, type Link } from "../../analyses/play/link.ts";
 import { outlookOf, type Outlook } from "../../analyses/play/outlook.ts";
 import { scenes } from "../../analyses/scenes/scenes.ts";
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import { assignmentWords } from "../render/command-lines.ts";
 import type { ScenesPage } from "../render/page-document.ts";
 import { pageOfScenes } from "../scenes/scenes-page.ts";

@@ -2,8 +2,7 @@
 import type { Game, Position } from "../../analyses/play/game.ts";
 import type { Move } from "../../analyses/play/moves.ts";
 import type { Outlook } from "../../analyses/play/outlook.ts";
-import { counted } from "../../base/counted.ts";
-import { listed } from "../../base/listed.ts";
+import { counted, listed } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText, type Caveats } from "../check/caveats.ts";

@@ -1,5 +1,5 @@
 /** The data of a plot of latency over time, thinned so that its size is bounded. */
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import type { Completion, RecordedCall } from "../../harness/run/recorder.ts";
 import { faultText, periodText, type NamedCall } from "./run-conflict.ts";
 import { excerpt, type AnyRun } from "./run-summary.ts";

@@ -1,12 +1,11 @@
 /** The calls that violate a run's guarantee together: where they went, when, under which faults. */
-import { grouped } from "../../base/counted.ts";
+import { grouped, listed } from "../../base/text.ts";
 import { explainedCalls } from "../../harness/maelstrom/report.ts";
 import type { FaultPeriod } from "../../harness/run/nemesis.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
 import { drawingText } from "../histories/history-report.ts";
 import { timeAxisOf, type TimeAxis } from "../histories/time-axis.ts";
-import { listed } from "../../base/listed.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { excerpt, historyOf, type AnyRun } from "./run-summary.ts";
 

@@ -1,5 +1,5 @@
 /** Builds the HTML page data for `test`: one run against a real system. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { ProgramRun } from "../../harness/maelstrom/report.ts";
 import type { LogView, RunPage } from "../render/page-document.ts";
 import { plain, sanitize } from "../render/terminal.ts";

@@ -1,9 +1,6 @@
 /** Words the verdict, the bounds and the figures of a run, for the terminal, pages and JUnit. */
-import { quoted } from "../../base/command-line.ts";
-import { counted, grouped } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
-import { capitalised, listed } from "../../base/listed.ts";
-import { truncated } from "../../base/truncated.ts";
+import { capitalised, counted, grouped, listed, quoted, truncated } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
 import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";

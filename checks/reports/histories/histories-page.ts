@@ -1,5 +1,5 @@
 /** Builds the HTML page data for `linearize`: each history's verdict and conflicting calls. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { HistoriesPage, HistoryView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
 import {

@@ -1,5 +1,5 @@
 /** Renders the results of `linearize` for a terminal. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import {
   aligned,
   nonBreaking,

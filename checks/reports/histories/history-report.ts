@@ -1,5 +1,5 @@
 /** The result of checking a client history for consistency, and the wording of its verdict. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { Ignored } from "../../histories/formats/event.ts";
 import type {
   Guarantee,

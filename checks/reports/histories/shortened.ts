@@ -1,5 +1,5 @@
 /** Escapes and shortens the values, names and sentences that come from a history. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/trace.ts";
 import { sanitize } from "../render/terminal.ts";

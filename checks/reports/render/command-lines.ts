@@ -1,5 +1,5 @@
 /** Builds command lines that repeat a check. */
-import { commandLine } from "../../base/command-line.ts";
+import { commandLine } from "../../base/text.ts";
 import type { Counterexample } from "../../results/report.ts";
 
 /** Returns the command that runs one check of a suite: a model's bug, or else its scenario. */

@@ -1,5 +1,5 @@
 /** Formats counts, durations, rates and memory sizes for display. */
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import type { Method, SizeEstimate } from "../../results/report.ts";
 
 /** Formats a number of lies: `no lies`, `1 lie`, `2 lies`. */

@@ -1,5 +1,5 @@
 /** Progress line on a terminal, which is overwritten while a search runs. */
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import type { Progress } from "../../results/report.ts";
 import { estimateText, memoryText, rateText, secondsText } from "./numbers.ts";
 import { sanitize } from "./terminal.ts";

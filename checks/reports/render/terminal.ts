@@ -1,6 +1,6 @@
 /** Formats text for terminals: colours, columns, line breaks, and escaped control characters. */
-import { sanitize } from "../../base/sanitize.ts";
 import { columns, styled, unstyled } from "../../base/host/terminal.ts";
+import { sanitize } from "../../base/text.ts";
 
 const styles = {
   good: ["bold", "green"],

@@ -1,8 +1,8 @@
 /**
  * Texts and tables for the case analysis of all traitor behaviours, shared by terminal and HTML.
  */
-import { counted } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { counted } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
 import type { CaseView, CasesView } from "../render/page-document.ts";
 import { titlesOf, valueText } from "./scenes-sentences.ts";

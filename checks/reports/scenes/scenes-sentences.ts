@@ -4,8 +4,8 @@
  */
 import { match } from "ts-pattern";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
-import { counted, grouped } from "../../base/counted.ts";
-import { isRecord } from "../../base/records.ts";
+import { counted, grouped } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { LimitOptions, Json } from "../../results/report.ts";
 import type { Case, Scene, ScenesReport, ReportedLie } from "../../results/scenes-report.ts";

@@ -1,6 +1,6 @@
 /** Renders the report of `simulate` for a terminal. */
 import { match } from "ts-pattern";
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/for-each.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import {

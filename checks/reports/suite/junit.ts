@@ -1,6 +1,6 @@
 /** Reporter that prints JUnit's XML, for build servers. */
 import { labelOf } from "../../analyses/suite/names.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { CheckAllReport, CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";

@@ -1,7 +1,7 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
 import { labelOf } from "../../analyses/suite/names.ts";
-import { grouped } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { grouped } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import { longestWithin } from "../../model/schema/truncate.ts";
 import { type CheckResult } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";

@@ -1,7 +1,6 @@
 /** The notice before a search that the model marks as `nightly`, and that may take minutes. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { commandLine } from "../../base/command-line.ts";
-import { counted } from "../../base/counted.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { assignmentsOf, choiceWords, type Choices } from "../render/command-lines.ts";
 import { sanitize } from "../render/terminal.ts";
 

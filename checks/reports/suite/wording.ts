@@ -1,8 +1,8 @@
 /** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
 import { posix } from "node:path";
 import { nameOf } from "../../analyses/suite/names.ts";
-import { counted, grouped } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { counted, grouped } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { problemLine } from "../check/problem-text.ts";

@@ -1,5 +1,5 @@
 /** Describes the calls and answers of clients in the steps of a model's trace. */
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { ClientEvent, Json, Step } from "../../results/trace.ts";
 

@@ -1,5 +1,5 @@
 /** Renders a trace for a terminal: headline, swimlane diagram, and the states at its end. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../render/numbers.ts";
 import { paint, widthMax, wrapped } from "../render/terminal.ts";

@@ -1,7 +1,7 @@
 /** Diffs two JSON values field by field, to show how a step changes the state of a node. */
-import type { ArrayKinds, Json } from "../../results/trace.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { isList } from "../../model/schema/truncate.ts";
+import type { ArrayKinds, Json } from "../../results/trace.ts";
 
 export interface ValueDifference {
   /**

@@ -1,7 +1,7 @@
 /** Explains liveness counterexamples (lassos, unreachable goals); shared by terminal and HTML. */
-import { sentenceOf } from "./steps-text.ts";
-import { listed } from "../../base/listed.ts";
+import { listed } from "../../base/text.ts";
 import type { Counterexample, UnreachableGoalReport } from "../../results/trace.ts";
+import { sentenceOf } from "./steps-text.ts";
 
 /** Maximum number of rules, and of steps, to list when explaining an unreachable goal. */
 const MAX_LISTED = 4;

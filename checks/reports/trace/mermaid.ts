@@ -2,8 +2,8 @@
  * Renders a trace as a Mermaid sequence diagram. A message is drawn at the step where it arrives.
  */
 import { match } from "ts-pattern";
-import { counted, grouped } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
+import { counted, grouped } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";

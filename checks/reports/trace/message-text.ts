@@ -1,7 +1,7 @@
 /** Renders a message in one line: `Report {path: [], order: attack}`. */
-import type { Json } from "../../results/report.ts";
+import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
-import { isRecord } from "../../base/records.ts";
+import type { Json } from "../../results/report.ts";
 
 type Said = { readonly tag: string; readonly payload: Json };
 

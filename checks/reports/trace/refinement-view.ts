@@ -1,5 +1,5 @@
 /** Puts a trace beside the abstract run that it maps to, as texts for terminals and pages. */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { AbstractRun, AbstractStep, Step } from "../../results/trace.ts";
 import { parametersText } from "../check/bounds-text.ts";

@@ -2,7 +2,7 @@
  * Renders a counterexample as a Vitest test, which fails for as long as the steps violate the
  * property.
  */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";

@@ -1,6 +1,5 @@
 /** Describes time and its faults in the trace of a model. Time has no unit but the model's own. */
-import { counted, grouped } from "../../base/counted.ts";
-import { listed } from "../../base/listed.ts";
+import { counted, grouped, listed } from "../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { sanitize } from "../render/terminal.ts";
 import { differencesOf } from "./differences.ts";

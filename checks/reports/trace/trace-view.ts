@@ -1,5 +1,5 @@
 /** Builds the data from which an HTML report renders one trace. */
-import { capitalised, listed } from "../../base/listed.ts";
+import { capitalised, listed } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { Counterexample, Json, Why } from "../../results/report.ts";

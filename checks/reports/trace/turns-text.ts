@@ -2,7 +2,7 @@
  * Describes one node's step of a synchronous round: the messages read, state changes and sends.
  * Source locations are printed only once, since the same few rules fire repeatedly.
  */
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import type { Read, Step } from "../../results/report.ts";
 import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../render/terminal.ts";
 import { messageText, truthText } from "./message-text.ts";

@@ -1,10 +1,10 @@
 /** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import { listed } from "../../base/text.ts";
 import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
-import { actorsOf, isSilent } from "../../semantics/explanation/causality.ts";
-import { FAULTS } from "../../semantics/actions.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
-import { listed } from "../../base/listed.ts";
+import { FAULTS } from "../../semantics/actions.ts";
+import { actorsOf, isSilent } from "../../semantics/explanation/causality.ts";
+import { interruptedText } from "../../semantics/traces/interrupted.ts";
 import { messageText, truthText } from "./message-text.ts";
 import { sentenceOf } from "./steps-text.ts";
 

@@ -1,5 +1,5 @@
 /** An anomaly as the terminal and the page show it: long cycles and transactions are shortened. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { Dependency } from "../../histories/transactions/finding.ts";
 import type { Anomaly } from "../../histories/transactions/report.ts";
 import { sanitizeDeep } from "../render/terminal.ts";

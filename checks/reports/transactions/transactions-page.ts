@@ -1,5 +1,5 @@
 /** Builds the HTML page data for `transactions`: each history's verdict, levels and anomalies. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import { LEVELS } from "../../histories/transactions/levels.ts";
 import type { TransactionsPage, TransactionsView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";

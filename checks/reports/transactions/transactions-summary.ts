@@ -1,5 +1,5 @@
 /** The phrases that the terminal and the page of `transactions` share. */
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import type { TransactionsReport } from "../../histories/transactions/report.ts";
 import { assumingText } from "../check/caveats.ts";
 import { sanitize } from "../render/terminal.ts";

@@ -1,7 +1,6 @@
 /** Describes the steps of an excerpt of logs, briefly however large their messages are. */
-import { counted } from "../../base/counted.ts";
-import { groupedBy } from "../../base/grouped.ts";
-import { truncated } from "../../base/truncated.ts";
+import { counted, truncated } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { messageText } from "../trace/message-text.ts";

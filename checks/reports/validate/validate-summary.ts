@@ -1,7 +1,6 @@
 /** Words the report of `validate`, for both the terminal and the page. */
 import { match } from "ts-pattern";
-import { counted, grouped } from "../../base/counted.ts";
-import { listed } from "../../base/listed.ts";
+import { counted, grouped, listed } from "../../base/text.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/validate-report.ts";
 import { parametersText } from "../check/bounds-text.ts";

@@ -1,5 +1,5 @@
 /** Builds the page of a world's counterexample. */
-import { capitalised } from "../../base/listed.ts";
+import { capitalised } from "../../base/text.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { isFault, type WorldTrace } from "../../results/world-trace.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";

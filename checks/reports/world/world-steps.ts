@@ -1,6 +1,5 @@
 /** Describes the steps of a world's trace, for the terminal, the page and Mermaid. */
-import { counted, grouped } from "../../base/counted.ts";
-import { capitalised } from "../../base/listed.ts";
+import { capitalised, counted, grouped } from "../../base/text.ts";
 import type { Guarantee } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-trace.ts";

@@ -1,6 +1,6 @@
 /** Renders the report of a world for a terminal. */
 import { match } from "ts-pattern";
-import { counted, grouped } from "../../base/counted.ts";
+import { counted, grouped } from "../../base/text.ts";
 import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";

@@ -1,16 +1,12 @@
 /** Calls rules on plain values, and validates and canonicalises what they return. */
-import type { Outcome } from "../../../models/language/protocol.ts";
+import { ClientEventsId, equal, type Outcome } from "../../../models/language/protocol.ts";
 import type { DefectLocation } from "../../base/errors.ts";
-import { isRecord } from "../../base/records.ts";
-import type { Action } from "../actions.ts";
-import { canonical } from "../canonical.ts";
-import type { EnvelopeTable } from "../network/envelopes.ts";
-import { applyRule, callModel } from "../../model/apply.ts";
+import { isRecord } from "../../base/values.ts";
+import { type AnyRule, applyRule, callModel } from "../../model/apply.ts";
 import { type FileCrash, fileUseOf, isInterruptible } from "../../model/file-crashes.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import type { AnyRule } from "../../model/apply.ts";
-import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
+import type { Instance, Node } from "../../model/instance.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
   isJointStepRecorded,
@@ -21,10 +17,12 @@ import {
 } from "../../model/recorders.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/votes.ts";
+import type { Action } from "../actions.ts";
+import { canonical } from "../canonical.ts";
+import type { EnvelopeTable } from "../network/envelopes.ts";
 import { inputEvent } from "../network/events.ts";
 import { VoteGroups } from "../network/votes.ts";
 import { Impossible, NotEnabled, type World } from "./world.ts";
-import { ClientEventsId, equal } from "../../../models/language/protocol.ts";
 
 /** The effect of a rule on its nodes, before its messages are sent. */
 export interface Fired {

@@ -3,17 +3,17 @@
  * without memo tables. Each traitor has a shadow, an honest copy that receives the same messages; a
  * lie is any difference from what the shadow sends. Among themselves, traitors follow the protocol.
  */
-import type { Said, Strategy } from "../adversary/strategy.ts";
-import { groupedBy } from "../../base/grouped.ts";
-import { canonical } from "../canonical.ts";
-import { EnvelopeTable } from "../network/envelopes.ts";
+import { groupedBy } from "../../base/values.ts";
 import { applyRule } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { combinations, initialOutcomes } from "../../model/initial.ts";
-import type { Instance, Node } from "../../model/instance.ts";
 import { insideSchema } from "../../model/inside-schema.ts";
-import { envelopesOf } from "../../model/sends.ts";
+import type { Instance, Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import type { Said, Strategy } from "../adversary/strategy.ts";
+import { canonical } from "../canonical.ts";
+import { EnvelopeTable } from "../network/envelopes.ts";
 import { HeardSignatures } from "./heard-signatures.ts";
 import type { Received, NamedRule, NextTurn, Turn } from "./turn.ts";
 

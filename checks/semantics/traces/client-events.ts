@@ -1,6 +1,6 @@
 /** Finds the calls and answers of clients that each step of a trace records. */
 import { ClientEventsId, type RecordedEvent } from "../../../models/language/protocol.ts";
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { ClientEvent, Json, Step } from "../../results/trace.ts";
 import type { Action } from "../actions.ts";

@@ -1,9 +1,9 @@
 /** Reports which initial state a trace chose, for nodes that have several. */
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Counterexample, Json } from "../../results/trace.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
+import type { Counterexample, Json } from "../../results/trace.ts";
 
 /**
  * Returns, per loyal node, the fields of its initial state that were chosen nondeterministically.

@@ -2,20 +2,20 @@
  * Checks liveness counterexamples in the reference interpreter: whether a lasso is fair and
  * violates the property.
  */
-import { grouped } from "../../base/counted.ts";
 import { isPastDeadline } from "../../base/deadline.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { isTraitorControlled, type Action } from "../actions.ts";
-import { type Classes, Fairness, Starvation } from "../fairness.ts";
-import { whyOf } from "../explanation/why.ts";
+import { grouped } from "../../base/text.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { isTriggered, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
-import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
-import { seesLostMessages } from "./lost-messages.ts";
+import { isTraitorControlled, type Action } from "../actions.ts";
+import { whyOf } from "../explanation/why.ts";
+import { type Classes, Fairness, Starvation } from "../fairness.ts";
 import { inputAction } from "../interpreter/enabled.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world.ts";
+import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
+import { seesLostMessages } from "./lost-messages.ts";
 
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
 export const MAX_FOLLOWING = 20_000;

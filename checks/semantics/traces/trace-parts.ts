@@ -7,16 +7,16 @@ import {
   OutsideSchema,
   UsageError,
 } from "../../base/errors.ts";
-import { counted } from "../../base/counted.ts";
+import { unknownName } from "../../base/names.ts";
+import { counted } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { unknownName } from "../../base/names.ts";
-import type { Counterexample, Json, Message } from "../../results/report.ts";
-import { isRecord } from "../../base/records.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import type { Recorded, RecordedMessage } from "./recorded.ts";
+import type { Counterexample, Json, Message } from "../../results/report.ts";
 import { Impossible } from "../interpreter/world.ts";
+import type { Recorded, RecordedMessage } from "./recorded.ts";
 
 /** A recorded trace that was replayed until its property was violated, or to its end. */
 export interface ReplayedRun<T> {

@@ -1,5 +1,5 @@
 /** The functions of `node:timers/promises` in virtual time. */
-import { isRecord } from "../../base/records.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Life } from "../kernel/run.ts";
 import { AbortError, invalidType } from "./errors.ts";
 import { durationOf, Timer } from "./timers.ts";

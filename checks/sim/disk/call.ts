@@ -2,8 +2,8 @@
  * A function of `node:fs` is written once, as a generator of system calls. Its synchronous,
  * callback and promise forms differ only in how they run the calls.
  */
-import { counted } from "../../base/counted.ts";
-import { isPromise } from "../../base/thenable.ts";
+import { counted } from "../../base/text.ts";
+import { isPromise } from "../../base/values.ts";
 import type { Code } from "./errno.ts";
 import type { System, Target } from "./system.ts";
 

@@ -1,5 +1,5 @@
 /** Chooses what a disk holds after a power loss. */
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 import type { Run } from "../kernel/run.ts";
 import { Directory } from "./directory.ts";
 import { type Fate, File, keptBy, prefixesOf } from "./file.ts";

@@ -1,6 +1,6 @@
 /** Describes the bytes of a write in a few words, for traces. */
 import { isUtf8 } from "node:buffer";
-import { counted } from "../../base/counted.ts";
+import { counted } from "../../base/text.ts";
 
 const MAX_LENGTH = 100;
 /** Only this many bytes are parsed. */

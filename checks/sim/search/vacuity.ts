@@ -1,5 +1,5 @@
 /** Finds the reasons why a search without a violation shows nothing. */
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/world-report.ts";
 import { Timer } from "../builtins/timers.ts";
 import { Budgets } from "../kernel/budgets.ts";

@@ -1,5 +1,5 @@
 /** Converts the recording of a run to the trace format of models. */
-import { groupedBy } from "../../base/grouped.ts";
+import { groupedBy } from "../../base/values.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import {
   isFault,

@@ -1,5 +1,5 @@
 /** Describes a deviation in words. */
-import { grouped } from "../../base/counted.ts";
+import { grouped } from "../../base/text.ts";
 import type { Deviation } from "../kernel/choices.ts";
 import { RACE } from "../kernel/link.ts";
 

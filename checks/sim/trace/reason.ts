@@ -1,7 +1,6 @@
 /** Says what violates a property, where its name alone does not. */
 import { inspect, types } from "node:util";
-import { counted, grouped } from "../../base/counted.ts";
-import { truncated } from "../../base/truncated.ts";
+import { counted, grouped, truncated } from "../../base/text.ts";
 import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
 import type { Run } from "../kernel/run.ts";

@@ -1,6 +1,6 @@
 /** Copies the user's values as bounded JSON. It runs no getter, proxy trap or other user code. */
 import { types } from "node:util";
-import { truncated } from "../../base/truncated.ts";
+import { truncated } from "../../base/text.ts";
 import type { ArrayKinds, Json } from "../../results/trace.ts";
 
 const MAX_DEPTH = 5;

@@ -1,5 +1,5 @@
 /** Converts a group of entries of the log to a step of a trace. */
-import { truncated } from "../../base/truncated.ts";
+import { truncated } from "../../base/text.ts";
 import type { ActionKind, Message } from "../../results/trace.ts";
 import type { WorldEvent, WorldStep } from "../../results/world-trace.ts";
 import type { Entry, Sending } from "../kernel/log.ts";

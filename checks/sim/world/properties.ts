@@ -1,5 +1,5 @@
 /** The properties of one run, and their evaluation between steps. */
-import { isPromise } from "../../base/thenable.ts";
+import { isPromise } from "../../base/values.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
 import { within } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";

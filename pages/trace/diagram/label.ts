@@ -1,9 +1,9 @@
 /** Short labels for the message arrows and the marks of a space-time diagram. */
-import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
-import { isRecord } from "../../../checks/base/records.ts";
+import { isRecord } from "../../../checks/base/values.ts";
+import { print } from "../../../checks/model/schema/print.ts";
 import type { Step } from "../../../checks/results/trace.ts";
 import { isWorldStep } from "../../../checks/results/world-trace.ts";
-import { print } from "../../../checks/model/schema/print.ts";
+import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
 
 const MAX_LENGTH = 26;
 

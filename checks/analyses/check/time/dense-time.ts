@@ -3,16 +3,16 @@
  * constraints are closed, or else on clock regions. Finer units give the counterexamples.
  */
 import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
-import { gcd } from "../../../base/gcd.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
+import { gcd } from "../../../base/values.ts";
+import { IN_PART } from "../../../engine/reductions/assumptions.ts";
 import {
   isClosed,
   respectsRegions,
   unitOfThresholds,
 } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf, type Probe } from "../../../engine/reductions/digitization/probes.ts";
-import { IN_PART } from "../../../engine/reductions/assumptions.ts";
 import { limitsOf } from "../../../engine/search/limits.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";

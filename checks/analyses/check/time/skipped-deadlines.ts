@@ -3,7 +3,7 @@
  * liveness, a skipped instant at which the goal is true or a fair action is enabled. A violation of
  * such a model is therefore sought again, in a unit that skips none of them.
  */
-import { gcd } from "../../../base/gcd.ts";
+import { gcd } from "../../../base/values.ts";
 import { unitOfThresholds } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf } from "../../../engine/reductions/digitization/probes.ts";
 import type { Tables } from "../../../engine/states/tables.ts";

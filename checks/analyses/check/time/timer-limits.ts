@@ -3,8 +3,8 @@
  * The runs that this cuts off are searched afterwards. In those the timer stays overdue, which can
  * itself cause a violation, as when heartbeats cease; so a violation is confirmed without the limit.
  */
-import { listed } from "../../../base/listed.ts";
 import { host } from "../../../base/host/host.ts";
+import { listed } from "../../../base/text.ts";
 import { limitEndsRunsText } from "../../../engine/reductions/assumptions.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { declaredName } from "../../../model/for-each.ts";

@@ -4,8 +4,8 @@
  */
 import type { Loss, NodeEvent } from "../../../../impl/adapter.ts";
 import type { Send } from "../../../../models/language/protocol.ts";
-import { grouped } from "../../../base/counted.ts";
-import { isRecord } from "../../../base/records.ts";
+import { grouped } from "../../../base/text.ts";
+import { isRecord } from "../../../base/values.ts";
 import { described } from "../../../model/schema/print.ts";
 import type { Site } from "../../../sim/kernel/choices.ts";
 import { currentLife } from "../../../sim/kernel/context.ts";

@@ -1,8 +1,7 @@
 /** What a verdict on a log takes for granted about the network and the nodes, and leaves out. */
+import { counted, listed } from "../../../base/text.ts";
+import { groupedBy } from "../../../base/values.ts";
 import type { Message } from "../../../model/instance.ts";
-import { groupedBy } from "../../../base/grouped.ts";
-import { counted } from "../../../base/counted.ts";
-import { listed } from "../../../base/listed.ts";
 import { isLiveness, isWitnessKind } from "../../../model/kinds.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";
 import type { Feed } from "../lines/feed.ts";

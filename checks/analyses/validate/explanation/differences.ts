@@ -1,9 +1,9 @@
 /** Says where a logged value differs from the model's, briefly however large they are. */
+import { truncated } from "../../../base/text.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";
 import { print } from "../../../model/schema/print.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import { printShort } from "../../../model/schema/truncate.ts";
-import { truncated } from "../../../base/truncated.ts";
 import type { Json } from "../../../results/trace.ts";
 import { type Fields, matches, type Names } from "../lines/values.ts";
 

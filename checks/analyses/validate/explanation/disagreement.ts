@@ -1,6 +1,6 @@
 /** Says why a node's state does not survive a line: a guard, a field of the state, or a send. */
 import { nearestOf } from "../../../base/names.ts";
-import { counted } from "../../../base/counted.ts";
+import { counted } from "../../../base/text.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Reason } from "../../../results/validate-report.ts";
 import { type ExpectedSend, isRestart, type Line } from "../lines/line.ts";

@@ -1,5 +1,5 @@
 /** Says why the run that explains most of a log cannot take one more line. */
-import { truncated } from "../../../base/truncated.ts";
+import { truncated } from "../../../base/text.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";
 import { type Handler, isEvent } from "../lines/handlers.ts";

@@ -1,6 +1,6 @@
 /** Says why the message that a line receives cannot be delivered. */
 import type { Scenario } from "../../../../models/language/protocol.ts";
-import { counted } from "../../../base/counted.ts";
+import { counted } from "../../../base/text.ts";
 import { budgetsOf } from "../../../model/budgets.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { kindOfNetwork } from "../../../model/network-kinds.ts";

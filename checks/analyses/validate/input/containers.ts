@@ -1,6 +1,6 @@
 /** Recovers what a program has printed from the records of Docker, CRI and journald. */
 import { UsageError } from "../../../base/errors.ts";
-import { isRecord } from "../../../base/records.ts";
+import { isRecord } from "../../../base/values.ts";
 
 /** A record holds a line of the program's output, or a part of one. */
 export interface Printed {

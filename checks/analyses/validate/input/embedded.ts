@@ -1,6 +1,6 @@
 /** Finds JSON objects among other text, and inside the objects of logging libraries. */
 import { UsageError } from "../../../base/errors.ts";
-import { isRecord } from "../../../base/records.ts";
+import { isRecord } from "../../../base/values.ts";
 import { endOfObject, parsed } from "../../../histories/formats/json.ts";
 import { MAX_DEPTH } from "../../../histories/formats/limits.ts";
 import type { ParsedLine } from "../../../results/log.ts";

@@ -11,7 +11,7 @@ import {
   validatedOptions,
   whole,
 } from "../../../base/options.ts";
-import { isRecord } from "../../../base/records.ts";
+import { isRecord } from "../../../base/values.ts";
 import type { LogMapping, LogOptions } from "../../../results/log.ts";
 import type { ValidateOptions } from "../../../results/validate-report.ts";
 

@@ -1,8 +1,8 @@
 /** Turns the logs that a program gives to `validate` into sources. */
 import { UsageError } from "../../../base/errors.ts";
 import { shown } from "../../../base/options.ts";
-import { isRecord } from "../../../base/records.ts";
-import { truncated } from "../../../base/truncated.ts";
+import { truncated } from "../../../base/text.ts";
+import { isRecord } from "../../../base/values.ts";
 import type { Log, Logs, LogSource, ParsedLine } from "../../../results/log.ts";
 import { LogParser } from "./log-parser.ts";
 

@@ -2,7 +2,7 @@
 import { equal } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
-import { truncated } from "../../../base/truncated.ts";
+import { truncated } from "../../../base/text.ts";
 import type { Node } from "../../../model/instance.ts";
 import { fieldNamesOf } from "../../../model/restarts.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";

@@ -1,7 +1,7 @@
 /** Relates the JSON values of a log to the values of a model, ignoring the bounds of schemas. */
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
-import { truncated } from "../../../base/truncated.ts";
+import { truncated } from "../../../base/text.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";
 import { described } from "../../../model/schema/print.ts";
 import type { Shape, StructShape } from "../../../model/schema/shape.ts";

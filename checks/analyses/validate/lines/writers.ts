@@ -1,7 +1,7 @@
 /** Tells the lines of nodes from those of other loggers, and takes them out of a logger's object. */
 import { UsageError } from "../../../base/errors.ts";
-import { orNull } from "../../../base/or-null.ts";
-import { truncated } from "../../../base/truncated.ts";
+import { truncated } from "../../../base/text.ts";
+import { orNull } from "../../../base/values.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isPlainObject } from "../../../model/schema/plain.ts";
 import type { ParsedLine } from "../../../results/log.ts";

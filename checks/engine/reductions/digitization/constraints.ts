@@ -3,7 +3,7 @@
  * Whole units give the verdicts of dense time if all constraints are closed, and on multiples of the
  * unit (digitization: Henzinger, Manna and Pnueli, 1992).
  */
-import { gcd } from "../../../base/gcd.ts";
+import { gcd } from "../../../base/values.ts";
 import { MAX_SCALE } from "../../../model/time.ts";
 import { fractionsOf } from "../../../semantics/time/regions.ts";
 import { becomes, effectAt, timesOf, type Probe, type Retime } from "./probes.ts";

@@ -2,11 +2,11 @@
  * Finds the writes that an operation may have read from. Without them, a counterexample would show
  * a lone read, although its value was written.
  */
-import { groupedBy } from "../../../base/grouped.ts";
+import { groupedBy } from "../../../base/values.ts";
 import type { Json } from "../../../results/trace.ts";
-import { isReadOnly } from "../validate.ts";
 import type { Operation, HistorySpec } from "../history.ts";
 import { type Footprint, nameOf } from "../multi-register.ts";
+import { isReadOnly } from "../validate.ts";
 import { byKey, observedBy, textOf, writtenBy } from "../values.ts";
 
 export type Groups = readonly (readonly Operation[])[];

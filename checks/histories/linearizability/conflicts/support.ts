@@ -3,11 +3,11 @@
  * for a read of its value. If a set of operations has a linearizable superset, it has one within
  * the transitive closure of its support.
  */
-import { groupedBy } from "../../../base/grouped.ts";
+import { groupedBy } from "../../../base/values.ts";
 import type { Json } from "../../../results/trace.ts";
-import { isPendingDequeue, isReadOnly } from "../validate.ts";
 import type { Operation, HistorySpec } from "../history.ts";
 import { isAppendable } from "../objects.ts";
+import { isPendingDequeue, isReadOnly } from "../validate.ts";
 import { observedBy, textOf, writtenBy } from "../values.ts";
 import { forEachKey, type GroupsOf, transactionsReadBy } from "./sources.ts";
 

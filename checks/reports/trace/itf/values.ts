@@ -3,11 +3,11 @@
  * https://apalache-mc.org/docs/adr/015adr-trace.html. ITF distinguishes sets, maps and tuples from
  * lists, which our own JSON does not, so values are encoded by their schema.
  */
-import type { Json } from "../../../results/trace.ts";
+import { isRecord } from "../../../base/values.ts";
 import { memberOf } from "../../../model/schema/json.ts";
 import type { Field, Shape } from "../../../model/schema/shape.ts";
-import { isRecord } from "../../../base/records.ts";
 import { isList } from "../../../model/schema/truncate.ts";
+import type { Json } from "../../../results/trace.ts";
 
 export type Itf = string | boolean | readonly Itf[] | { readonly [field: string]: Itf };
 

@@ -1,5 +1,5 @@
 /** Renders the events of a ShiViz log: one line each, which names the step. */
-import { counted } from "../../../base/counted.ts";
+import { counted } from "../../../base/text.ts";
 import { printShort } from "../../../model/schema/truncate.ts";
 import type { Counterexample, Json, Read, Step } from "../../../results/trace.ts";
 import { changedBy } from "../../../semantics/explanation/step-effects.ts";

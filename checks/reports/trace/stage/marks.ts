@@ -1,5 +1,5 @@
 /** Turns a node's state into the labelled marks that the stage draws, in words instead of JSON. */
-import { isRecord } from "../../../base/records.ts";
+import { isRecord } from "../../../base/values.ts";
 import { quote } from "../../../model/schema/print.ts";
 import { isList } from "../../../model/schema/truncate.ts";
 import type { ArrayKinds, Json } from "../../../results/trace.ts";

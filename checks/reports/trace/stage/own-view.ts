@@ -1,6 +1,6 @@
 /** Runs a model's own `view` of its nodes. Pages hold the marks, since they cannot run the model. */
 import { InvalidModel } from "../../../base/errors.ts";
-import { isRecord } from "../../../base/records.ts";
+import { isRecord } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { fromJson, toJson } from "../../../model/schema/json.ts";
