@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe, it } from "vitest";
 import { freeAddresses } from "../../../checks/harness/cluster/addresses.ts";
 import { lockFolder } from "../../../impl/runtime/storage/lock.ts";
+import { strategos, strategosHere, temporaryFolder } from "../../cli/strategos.ts";
 import { sized } from "../../support/tiers.ts";
-import { strategos, strategosHere, temporaryFolder } from "../strategos.ts";
 import { background, call, cluster, eventually } from "./running.ts";
 
 /** Writes the folders of a cluster on this machine, and starts nothing. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
 import { VolatileDisk } from "../../../checks/harness/cluster/chaos/volatile-disk.ts";
-import { temporaryFolder, write } from "../strategos.ts";
+import { temporaryFolder, write } from "../../cli/strategos.ts";
 
 /** All that power losses leave of a folder that began with a file `old`. */
 const outcomesOf = async (work: (disk: VolatileDisk, folder: string) => Promise<void>) => {

@@ -5,11 +5,11 @@ import { describe, expect, it } from "vitest";
 import { CHAOS_FAULTS } from "../../../checks/harness/cluster/chaos/names.ts";
 import type { ProgramReport } from "../../../checks/harness/maelstrom/report.ts";
 import type { ValidateReport } from "../../../checks/results/validate-report.ts";
+import { main, root, strategos, temporaryFolder, write } from "../../cli/strategos.ts";
 import { mutate } from "../../impl/defects/defect.ts";
 import { SEEDED_DEFECTS } from "../../impl/defects/seeded.ts";
 import { runNode } from "../../support/processes.ts";
 import { sized } from "../../support/tiers.ts";
-import { main, root, strategos, temporaryFolder, write } from "../strategos.ts";
 
 const chaos = async (protocol: string, flags: string, program = main) => {
   const out = temporaryFolder();

@@ -4,9 +4,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, it } from "vitest";
+import { strategos, temporaryFolder, write } from "../../cli/strategos.ts";
 import { blocksOf, pageAt } from "../../docs/page.ts";
 import { ended, start } from "../../support/processes.ts";
-import { strategos, temporaryFolder, write } from "../strategos.ts";
 import { background, call, cluster, eventually } from "./running.ts";
 
 const isGone = (url: string): Promise<boolean> =>

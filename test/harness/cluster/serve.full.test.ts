@@ -4,8 +4,8 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, it } from "vitest";
 import { freeAddresses, urlOf } from "../../../checks/harness/cluster/addresses.ts";
+import { main, strategos, temporaryFolder } from "../../cli/strategos.ts";
 import { ended, start } from "../../support/processes.ts";
-import { main, strategos, temporaryFolder } from "../strategos.ts";
 import { background, call, eventually } from "./running.ts";
 
 /** Writes a cluster, and moves each node's folder elsewhere, as to another machine. */

@@ -1,8 +1,8 @@
 /** Tests `strategos node`: alone on its pipes, and as a cluster under `strategos test`. */
 import { describe, it } from "vitest";
+import { main, strategos, temporaryFolder } from "../../cli/strategos.ts";
 import { ended, start } from "../../support/processes.ts";
 import { sized } from "../../support/tiers.ts";
-import { main, strategos, temporaryFolder } from "../strategos.ts";
 import { eventually } from "./running.ts";
 
 /** Starts n0, and returns the function that sends it a request and waits for the reply. */

@@ -1,7 +1,7 @@
 /** Tests the command lines of `cluster` and `node` that start no process. */
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { strategosHere, temporaryFolder, write } from "../strategos.ts";
+import { strategosHere, temporaryFolder, write } from "../../cli/strategos.ts";
 
 describe("cluster --init", () => {
   it("gives the nodes of one host consecutive ports, and the last addresses to spares", async () => {
