@@ -13,7 +13,8 @@ import type { ComparisonPage } from "../reports/render/page-document.ts";
 import { jsonText, sanitize, wrapped } from "../reports/render/terminal.ts";
 import { destinationOf, type OutFlags, writePage } from "./output/page-files.ts";
 import { writtenText } from "./output/trace-folder.ts";
-import { explore, onInterrupt } from "./search-model.ts";
+import { onInterrupt } from "../io/process/interrupt.ts";
+import { explore } from "./search-model.ts";
 
 /** The flags of both commands, as parsed by `commander`. */
 export interface ComparisonFlags extends OutFlags {

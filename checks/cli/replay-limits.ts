@@ -5,7 +5,7 @@ import { host } from "../base/host/host.ts";
 import { shared } from "../base/host/watchdog.ts";
 import { stopText } from "../reports/check/limits.ts";
 import { TOO_MANY_FOLLOW } from "../semantics/traces/lasso-check.ts";
-import { onInterrupt } from "./search-model.ts";
+import { onInterrupt } from "../io/process/interrupt.ts";
 
 export interface ReplayLimits {
   readonly timeout?: number;

@@ -5,10 +5,10 @@ import { CommanderError } from "commander";
 import { InvalidParameter } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
 import { printError } from "../io/process/print-error.ts";
+import { reportError } from "../io/process/process-exit.ts";
 import { withCommand } from "./implicit-command.ts";
 import { misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";
-import { reportError } from "./report-error.ts";
 import { watchingCalls } from "./stuck-calls.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {

@@ -1,37 +1,8 @@
 /** Runs one check with a progress line, and lets Ctrl-C stop it. */
 import type { Model } from "../../models/language/protocol.ts";
-import { exitWith, INTERRUPTED } from "../io/process/process-exit.ts";
-import { DUPLICATE_MS } from "../io/process/watchdog.ts";
 import { warnOfUnboundedChannel } from "../reports/check/unbounded-channel-text.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
-
-export interface Interrupt {
-  readonly signal: AbortSignal;
-  readonly stopListening: () => void;
-}
-
-/** Removes the previous SIGINT listener, which a failed command may have left behind. */
-let stopLast = (): void => {};
-
-/**
- * Handles Ctrl-C: the first aborts the signal, so that results so far are reported; the second ends
- * the process.
- */
-export const onInterrupt = (): Interrupt => {
-  stopLast();
-  const controller = new AbortController();
-  let first = 0;
-  const listener = (): void => {
-    if (!controller.signal.aborted) first = performance.now();
-    else if (performance.now() - first > DUPLICATE_MS) exitWith(INTERRUPTED);
-    controller.abort();
-  };
-  process.on("SIGINT", listener);
-  const stopListening = (): void => void process.off("SIGINT", listener);
-  stopLast = stopListening;
-  return { signal: controller.signal, stopListening };
-};
 
 /**
  * Runs one check, and shows its progress on a terminal.

@@ -7,7 +7,7 @@ import { progressLine } from "../reports/render/progress.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
 import { simulateWith } from "../sim/search/simulate.ts";
 import type { QueueFlags } from "./options/queue-option.ts";
-import { onInterrupt } from "./search-model.ts";
+import { onInterrupt } from "../io/process/interrupt.ts";
 
 /** `jobs` is the number of processes; by default, the number of cores. */
 export const searchWorld = async (

@@ -19,7 +19,7 @@ import { flagOf } from "./options/run-options.ts";
 import type { OutFlags } from "./output/page-files.ts";
 import { published } from "./output/published.ts";
 import { clearRun, REPORT_FILES, runFolder } from "./output/run-folder.ts";
-import { onInterrupt } from "./search-model.ts";
+import { onInterrupt } from "../io/process/interrupt.ts";
 
 export interface ReportFlags extends OutFlags {
   readonly testCount?: number;

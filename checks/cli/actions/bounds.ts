@@ -37,7 +37,8 @@ import {
   type OutFlags,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt, progressOf } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
+import { progressOf } from "../search-model.ts";
 
 type Format = "text" | "json" | "markdown";
 

@@ -22,7 +22,8 @@ import { limitsGiven } from "../options/limit-flags.ts";
 import type { QueueFlags } from "../options/queue-option.ts";
 import { reporterIn, type ReporterFlags } from "../options/reporter-flags.ts";
 import { outputIn, type Output } from "../output/outputs.ts";
-import { onInterrupt, progressOf } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
+import { progressOf } from "../search-model.ts";
 
 /** The flags of `check --all`. Search limits apply to each check separately. */
 export interface AllFlags

@@ -40,7 +40,8 @@ import { parametersOf } from "../options/parameters.ts";
 import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";
 import { drawingIn } from "../output/drawing.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
-import { explore, onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
+import { explore } from "../search-model.ts";
 
 /** The flags of `check`, as parsed by `commander`. */
 export interface CheckFlags extends ParameterFlags, CheckpointFlags, LimitOptions {

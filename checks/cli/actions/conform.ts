@@ -31,7 +31,7 @@ import { worstOf, type ExitStatus } from "../exit-status.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { randomGiven } from "../options/random-flags.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `conform`, as parsed by `commander`. */
 export interface ConformFlags extends ParameterFlags {

@@ -14,7 +14,7 @@ import { openInBrowser } from "../playground/browser.ts";
 import { explorePage } from "../playground/page.ts";
 import { rebuildOnSave, type Watched } from "../playground/rebuild.ts";
 import { servePage } from "../playground/server.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `explore`, as parsed by `commander`. */
 export interface ExploreFlags extends ParameterFlags, OutFlags {

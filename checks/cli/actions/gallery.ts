@@ -24,7 +24,8 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { explore, onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
+import { explore } from "../search-model.ts";
 
 /** The flags of `gallery`, as parsed by `commander`. */
 export interface GalleryFlags extends OutFlags {

@@ -28,7 +28,7 @@ import { initialOf } from "../options/initial-value.ts";
 import { historyFolder } from "../output/history-files.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `linearize`, as parsed by `commander`. */
 export interface LinearizeFlags extends OutFlags, AmbiguityPolicy {

@@ -10,9 +10,8 @@ import { type Body, error, perform } from "../../harness/cluster/maelstrom/lin-k
 import { type PipeNode, startPipeNode } from "../../harness/cluster/maelstrom/pipe-node.ts";
 import { excerptOf, type Message, parseMessage } from "../../harness/maelstrom/message.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { exitWith } from "../../io/process/process-exit.ts";
+import { exitWith, reportError } from "../../io/process/process-exit.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import { reportError } from "../report-error.ts";
 
 /** Less than the second for which a client waits, so that it learns of a definite failure. */
 const TIMEOUT_MS = 900;

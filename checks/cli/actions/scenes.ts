@@ -28,7 +28,7 @@ import {
   type OutFlags,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `scenes`, as parsed by `commander`. */
 export interface ScenesFlags extends ParameterFlags, LimitOptions, OutFlags {

@@ -26,7 +26,7 @@ import { randomGiven } from "../options/random-flags.ts";
 import { checkErrorText } from "../output/check-errors.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `simulate`, as parsed by `commander`. */
 export interface SimulateFlags extends ParameterFlags, OutFlags, QueueFlags {

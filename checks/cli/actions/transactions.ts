@@ -25,7 +25,7 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `transactions`, as parsed by `commander`. */
 export interface TransactionsFlags extends OutFlags {

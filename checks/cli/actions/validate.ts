@@ -31,7 +31,7 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { type Interrupt, onInterrupt } from "../search-model.ts";
+import { type Interrupt, onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `validate`, as parsed by `commander`. */
 export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traitors"> {

@@ -12,7 +12,7 @@ import { ABSENT, savedOf, sourcesOf } from "../../io/modules/module-files.ts";
 import { exitWith, INTERRUPTED, TERMINATED } from "../../io/process/process-exit.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import { onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /**
  * Repeats the check until Ctrl-C, and returns the exit status of the last one.

@@ -26,7 +26,8 @@ import { parametersOf } from "../options/parameters.ts";
 import { checkErrorText } from "../output/check-errors.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { witnessFolder, writeWitness } from "../output/trace-files.ts";
-import { explore, onInterrupt } from "../search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
+import { explore } from "../search-model.ts";
 
 /** The flags of `witness`, as parsed by `commander`. */
 export interface WitnessFlags extends ParameterFlags, LimitOptions, OutFlags {

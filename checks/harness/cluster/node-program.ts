@@ -1,6 +1,5 @@
 /** Entry point of a node that `strategos cluster` starts. It prints one line once it serves. */
-import { reportError } from "../../cli/report-error.ts";
-import { exitWith, reportUnexpectedExits } from "../../io/process/process-exit.ts";
+import { exitWith, reportError, reportUnexpectedExits } from "../../io/process/process-exit.ts";
 import type { NodeOrder } from "./node-process.ts";
 import { serveNode } from "./serve-node.ts";
 

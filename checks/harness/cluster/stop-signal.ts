@@ -1,6 +1,6 @@
 /** The signals that stop a long-running command gracefully. */
 import { once } from "node:events";
-import { onInterrupt } from "../../cli/search-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 
 export const stopSignal = (): { signal: AbortSignal; received: Promise<unknown> } => {
   const terminated = new AbortController();

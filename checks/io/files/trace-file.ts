@@ -1,7 +1,6 @@
 /** Reads saved traces from files, with one-line error messages. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import type { Published } from "../../cli/output/trace-files.ts";
 import { CheckDocument, PathDocument, WitnessDocument } from "../../reports/documents/documents.ts";
 import { SimulateDocument } from "../../reports/documents/simulate-document.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -14,7 +13,7 @@ export interface TraceFile extends Violation {
   readonly property: string;
   readonly module?: string;
   /** The trace file's original JSON document, and the name of its schema. */
-  readonly published: Published;
+  readonly published: { readonly document: object; readonly schema: string };
 }
 
 /** Whether a document is the report of a world, and not of a model. */

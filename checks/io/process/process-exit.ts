@@ -3,10 +3,11 @@
  * never look like success.
  */
 import { writeSync } from "node:fs";
+import { UsageError } from "../../base/errors.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { described } from "../../model/schema/print.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import { errorLine } from "./print-error.ts";
+import { errorLine, printError } from "./print-error.ts";
 
 /** Exit status for errors in the user's code; the same as for usage errors. */
 const USER_ERROR = 2;
@@ -53,7 +54,7 @@ const failed = (reason: unknown): void => {
  * otherwise a stack trace for a bug report.
  * @param suffix a suffix for the one-line message.
  */
-export const uncaught = (
+const uncaught = (
   reason: unknown,
   suffix: string = "",
 ): { readonly text: string; readonly status: number } => {
@@ -76,3 +77,26 @@ const lineOf = (text: string): string => errorLine(text.replaceAll(/\s+/g, " "))
 const writeStderr = (text: string): void => {
   writeSync(2, text);
 };
+
+// Reports the error that ends a command.
+
+/** Prints one line, or a stack trace for a bug in Strategos, and returns the exit status. */
+export const reportError = (error: unknown): number => {
+  if (error instanceof UsageError || isNamed(error, "NodeError") || isNamed(error, "WorkerFailure"))
+    printError(error.message);
+  else if (isNamed(error, "InvalidModel")) printError(`invalid model: ${whereAndWhat(error)}`);
+  else {
+    const { text, status } = uncaught(error);
+    process.stderr.write(text);
+    return status;
+  }
+  return 2;
+};
+
+const isNamed = (error: unknown, name: string): error is Error =>
+  error instanceof Error && error.name === name;
+
+const whereAndWhat = (error: Error & { rule?: unknown; field?: unknown }): string =>
+  [error.rule, error.field, error.message]
+    .filter((part) => typeof part === "string" && part !== "")
+    .join(": ");
