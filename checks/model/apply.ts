@@ -2,14 +2,20 @@
  * The only file that calls the user's protocol code. Callers pass frozen input. Mutation,
  * exceptions, Promises and malformed return values become `InvalidModel`.
  */
-import type { Context, Outcome, Rule, Send } from "../../models/language/protocol.ts";
-import { InvalidModel, type DefectLocation, WrongCall } from "../base/errors.ts";
+import type { Context, Model, Outcome, Rule, Send } from "../../models/language/protocol.ts";
+import * as language from "../../models/language/protocol.ts";
+import { type DefectLocation, InvalidModel, OutsideSchema, WrongCall } from "../base/errors.ts";
 import { beginCall, endCall } from "../base/host/host.ts";
+import { misspelt } from "../base/names.ts";
 import { isPromise } from "../base/values.ts";
-import { enterModel, expectDeterministic, hasReadHost, leaveModel } from "./determinism.ts";
-import { firstDifference } from "./difference.ts";
+import {
+  enterModel,
+  expectDeterministic,
+  firstDifference,
+  hasReadHost,
+  leaveModel,
+} from "./determinism.ts";
 import { isMutation } from "./freeze.ts";
-import { messageOf } from "./missing-exports.ts";
 import { described } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
@@ -78,7 +84,7 @@ const toInvalidModel = (
 ): InvalidModel => {
   if (error instanceof InvalidModel) return error;
   if (error instanceof WrongCall) return new InvalidModel(error.message, place);
-  const text = error instanceof Error ? messageOf(error) : String(error);
+  const text = error instanceof Error ? explainedMessage(error) : String(error);
   if (!isMutation(error)) return new InvalidModel(`it throws: ${text}`, place);
   const field = mutated() ?? place.field ?? /property '?([A-Za-z_]\w*)/.exec(text)?.[1];
   return new InvalidModel(`it mutates its input: ${text}`, { ...place, ...(field && { field }) });
@@ -110,3 +116,60 @@ const isOutcome = (result: unknown): result is Outcome<object> =>
 
 const isSend = (send: unknown): send is Send =>
   typeof send === "object" && send !== null && "to" in send && Array.isArray(send.to);
+
+// Rewrites the cryptic error that transpiled code throws when it calls a missing export.
+
+const MISSING = /^\(0\s?,\s?_\w+\.(\w+)\) is not a function$/;
+
+/** An error's message; for a missing export, one that names it and suggests a correction. */
+const explainedMessage = ({ message }: Error): string => {
+  const [, name] = MISSING.exec(message) ?? [];
+  if (name === undefined) return message;
+  const known = Object.keys(language);
+  if (known.includes(name)) return `${name} is an export of "strategos/model", not of this module`;
+  const meant = misspelt(name, known);
+  return `no module exports ${name}${meant === null ? "" : `; did you mean ${meant}?`}`;
+};
+
+/**
+ * Runs an encoder. Turns `OutsideSchema` into an `InvalidModel` that names the rule and the field.
+ */
+export const insideSchema = <T>(field: string, place: DefectLocation, intern: () => T): T => {
+  try {
+    return intern();
+  } catch (error) {
+    if (!(error instanceof OutsideSchema)) throw error;
+    const path = error.path === "" ? field : `${field}.${error.path}`;
+    throw new InvalidModel(`${field} is outside its schema: ${error.message}`, {
+      ...place,
+      field: path,
+    });
+  }
+};
+
+/**
+ * The possible initial states of one node, each with the messages that it sends.
+ * @throws InvalidModel if there are none, or `initial` is not deterministic.
+ */
+export const outcomesOf = (
+  model: Model,
+  role: string,
+  context: Context,
+): readonly Outcome<object>[] => {
+  const place = { rule: `initial.${role}` };
+  const outcomes = callModel(() => model.initial[role]!(context), place);
+  if (
+    firstDifference(
+      outcomes,
+      callModel(() => model.initial[role]!(context), place),
+    ) !== null
+  )
+    throw new InvalidModel("it is not deterministic: two calls return different results", place);
+  if (!Array.isArray(outcomes) || outcomes.length === 0)
+    throw new InvalidModel("expected a list of one outcome or more", place);
+  return outcomes.map((given) => {
+    const outcome = checkedOutcome(given, place);
+    if (outcome === null) throw new InvalidModel("expected become(...), actual null", place);
+    return outcome;
+  });
+};

@@ -1,12 +1,12 @@
 /**
- * Detects protocol code that depends on the clock or on randomness, by replacing `Date`,
- * `performance.now` and `Math.random` while it runs. Running it twice would not suffice, since both
- * runs may fall within one millisecond.
+ * Keeps protocol code a function of the values that it is given. While it runs, sets and maps
+ * compare by value, and `Date`, `performance.now` and `Math.random` are replaced to detect their
+ * use. Running it twice would not suffice, since both runs may fall within one millisecond.
  */
+import { ownKey } from "../../models/language/collections.ts";
 import { InvalidModel, type DefectLocation } from "../base/errors.ts";
 import { callUser, onTermination } from "../base/host/host.ts";
-import { firstDifference } from "./difference.ts";
-import { compareByValue } from "./by-value.ts";
+import { isRecord } from "../base/values.ts";
 
 const [SECOND, HOUR, DAY] = [1e3, 3.6e6, 864e5];
 /** Clock offsets in ms, chosen so that every date component (second, weekday, ...) varies. */
@@ -113,4 +113,70 @@ export const expectDeterministic = (
   } finally {
     moment = 0;
   }
+};
+
+// Patches Set and Map to compare members and keys by value while protocol code runs. States are
+// decoded afresh from bytes, so object identity is meaningless in a model.
+
+type Method = (this: Set<unknown>, key: unknown, value?: unknown) => unknown;
+type Methods = Record<"has" | "delete" | "add" | "get" | "set", Method>;
+
+const [sets, maps] = [Set.prototype, Map.prototype] as unknown as [Methods, Methods];
+
+const byValue = (native: Method): Method =>
+  function (key, value) {
+    return native.call(this, typeof key === "object" ? ownKey(this, key) : key, value);
+  };
+
+const methodsOf = (wrap: (native: Method) => Method) => ({
+  setHas: wrap(sets.has),
+  setAdd: wrap(sets.add),
+  setDelete: wrap(sets.delete),
+  mapHas: wrap(maps.has),
+  mapGet: wrap(maps.get),
+  mapSet: wrap(maps.set),
+  mapDelete: wrap(maps.delete),
+});
+const [NATIVE, BY_VALUE] = [methodsOf((native) => native), methodsOf(byValue)];
+
+/** Patches or restores Set and Map process-wide. Safe because protocol code is synchronous. */
+const compareByValue = (isOn: boolean): void => {
+  const methods = isOn ? BY_VALUE : NATIVE;
+  sets.has = methods.setHas;
+  sets.add = methods.setAdd;
+  sets.delete = methods.setDelete;
+  maps.has = methods.mapHas;
+  maps.get = methods.mapGet;
+  maps.set = methods.mapSet;
+  maps.delete = methods.mapDelete;
+};
+
+/**
+ * The path of the first field in which two values differ, such as `state.votes` or `sends[0]`; null
+ * if they are equal.
+ */
+export const firstDifference = (a: unknown, b: unknown, path = ""): string | null => {
+  if (Object.is(a, b)) return null;
+  if (a instanceof Set && b instanceof Set) return ofLists([...a], [...b], path);
+  if (a instanceof Map && b instanceof Map) return ofLists([...a], [...b], path);
+  if (Array.isArray(a) && Array.isArray(b)) return ofLists(a, b, path);
+  if (!isRecord(a) || !isRecord(b)) return path;
+  for (const name of new Set([...Object.keys(a), ...Object.keys(b)])) {
+    const found = firstDifference(a[name], b[name], path === "" ? name : `${path}.${name}`);
+    if (found !== null) return found;
+  }
+  return null;
+};
+
+/**
+ * If two lists differ in length, reports the whole list as the difference: any item could be the
+ * missing one.
+ */
+const ofLists = (a: readonly unknown[], b: readonly unknown[], path: string): string | null => {
+  if (a.length !== b.length) return path;
+  for (const [index, item] of a.entries()) {
+    const found = firstDifference(item, b[index], `${path}[${index}]`);
+    if (found !== null) return found;
+  }
+  return null;
 };

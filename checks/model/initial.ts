@@ -1,15 +1,13 @@
 /** Computes the initial states of a model's nodes. */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
-import { guardedContext } from "./misspelt-reads.ts";
-import { evaluatePredicate, type ObserveFunction } from "./predicate.ts";
-import { observedBy } from "./observed.ts";
-import { firstDifference } from "./difference.ts";
+import { insideSchema, outcomesOf } from "./apply.ts";
+import { assertNoForgery } from "./byzantine/forgery.ts";
+import { firstDifference } from "./determinism.ts";
 import { deepFreeze } from "./freeze.ts";
-import { assertNoForgery } from "./forgery.ts";
 import type { Instance } from "./instance.ts";
-import { outcomesOf } from "./outcomes.ts";
-import { insideSchema } from "./inside-schema.ts";
+import { evaluatePredicate, observedBy, type ObserveFunction } from "./observed.ts";
+import { guardedContext } from "./warnings.ts";
 
 /**
  * Marks initial states taken from the middle of a run. Unlike true initial states, they may hold

@@ -13,43 +13,19 @@ import type {
   Setting,
 } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
-import { codecOf, type Codec } from "./schema/codec.ts";
-import { withFractions } from "./schema/countdowns.ts";
-import { named } from "./named.ts";
-import { parametersOf } from "./parameters.ts";
-import { shapeOf, shapeOfFields } from "./schema/read.ts";
-import { type Shape } from "./schema/shape.ts";
-import { budgetsOf, type Budgets } from "./budgets.ts";
-import type { AnyRule } from "./apply.ts";
-import { initialPartition, initiallyDown } from "./initial-faults.ts";
-import { preceded, precedingRule } from "./before-message.ts";
-import { guardedContext } from "./misspelt-reads.ts";
-import { deepFreeze } from "./freeze.ts";
-import { inputsOf, type Input } from "./inputs.ts";
-import { jointStepsOf, type JointStep } from "./joint-steps.ts";
-import { isInOrder, kindOfNetwork } from "./network-kinds.ts";
-import { obsoleteOf, type Obsolete } from "./obsolete.ts";
-import { partitionsOf, type Cut, type Partition } from "./partitions.ts";
-import { interruptingFaults, powerLossOf, refuseUnknownFields, restartsOf } from "./restarts.ts";
-import { withForgeryChecks } from "./forgery.ts";
-import { settingOf } from "./setting.ts";
-import { flawsOf } from "./signature-flaws.ts";
-import { Signatures } from "./signatures.ts";
-import { surplusOf, traitorsOf, type Traitors } from "./traitors.ts";
-import { votesOf, type Votes } from "./votes.ts";
-import { slotOf, type Slot } from "./slot.ts";
-import { validate, validateBug, validateScenario } from "./validate.ts";
 import {
-  delayOf,
-  durationOf,
-  scaleOf,
-  type Time,
-  timeOf,
-  type TimeOverrides,
-  validateDeadlines,
-  withDurations,
-  withTiming,
-} from "./time.ts";
+  REDUCTIONS,
+  type Interrupted,
+  type Reduction,
+  type TraceTiming,
+} from "../results/trace.ts";
+import type { AnyRule } from "./apply.ts";
+import { withForgeryChecks } from "./byzantine/forgery.ts";
+import { flawsOf } from "./byzantine/signature-flaws.ts";
+import { Signatures } from "./byzantine/signatures.ts";
+import { slotOf, type Slot } from "./byzantine/slot.ts";
+import { surplusOf, traitorsOf, type Traitors } from "./byzantine/traitors.ts";
+import { budgetsOf, type Budgets } from "./faults/budgets.ts";
 import {
   type Connection,
   connectionsOf,
@@ -60,14 +36,42 @@ import {
   noticeRule,
   noticeTags,
   validateConnections,
-} from "./connections.ts";
-import { unreduced } from "./reductions.ts";
+} from "./faults/connections.ts";
+import { partitionsOf, type Cut, type Partition } from "./faults/partitions.ts";
 import {
-  REDUCTIONS,
-  type Interrupted,
-  type Reduction,
-  type TraceTiming,
-} from "../results/trace.ts";
+  interruptingFaults,
+  powerLossOf,
+  refuseUnknownFields,
+  restartsOf,
+} from "./faults/restarts.ts";
+import { deepFreeze } from "./freeze.ts";
+import { preceded, precedingRule } from "./instance/before-message.ts";
+import { inputsOf, type Input } from "./instance/inputs.ts";
+import { jointStepsOf, type JointStep } from "./instance/joint-steps.ts";
+import { isInOrder, kindOfNetwork } from "./instance/network-kinds.ts";
+import { obsoleteOf, type Obsolete } from "./instance/obsolete.ts";
+import { parametersOf } from "./instance/parameters.ts";
+import { initiallyDown, initialPartition, settingOf } from "./instance/setting.ts";
+import {
+  delayOf,
+  durationOf,
+  scaleOf,
+  type Time,
+  timeOf,
+  type TimeOverrides,
+  validateDeadlines,
+  withDurations,
+  withTiming,
+} from "./instance/time.ts";
+import { votesOf, type Votes } from "./instance/votes.ts";
+import { unreduced } from "./reductions.ts";
+import { codecOf, type Codec } from "./schema/codec.ts";
+import { withFractions } from "./schema/countdowns.ts";
+import { shapeOf, shapeOfFields } from "./schema/read.ts";
+import { type Shape } from "./schema/shape.ts";
+import { named } from "./validation/named.ts";
+import { validate, validateBug, validateScenario } from "./validation/validate.ts";
+import { guardedContext } from "./warnings.ts";
 
 export interface Instance extends Traitors {
   readonly model: Model;

@@ -1,12 +1,12 @@
 /** Calls the rules of joint steps (atomic steps of several nodes). */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
-import { print } from "./schema/print.ts";
 import { callModel, checkedOutcome } from "./apply.ts";
-import { evaluatePredicate } from "./predicate.ts";
-import { assertNoForgery } from "./forgery.ts";
+import { assertNoForgery } from "./byzantine/forgery.ts";
 import type { Instance } from "./instance.ts";
-import type { JointStep } from "./joint-steps.ts";
+import type { JointStep } from "./instance/joint-steps.ts";
+import { evaluatePredicate } from "./observed.ts";
+import { print } from "./schema/print.ts";
 
 /**
  * Aborts a trial run of a multi-node rule when it reads the state of a node other than the

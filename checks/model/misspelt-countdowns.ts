@@ -2,10 +2,9 @@
 import { attempt } from "../base/errors.ts";
 import { misspelt } from "../base/names.ts";
 import { callModel } from "./apply.ts";
-import type { Input } from "./inputs.ts";
 import type { Node } from "./instance.ts";
-import { isPlainObject } from "./schema/plain.ts";
-import { partsOf, type Shape } from "./schema/shape.ts";
+import type { Input } from "./instance/inputs.ts";
+import { isPlainObject, partsOf, type Shape } from "./schema/shape.ts";
 import { warn } from "./warnings.ts";
 
 /** The most states in which one timer is examined. */

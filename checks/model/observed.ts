@@ -1,10 +1,11 @@
 /**
- * Canonicalizes the values that properties observe. Equal values get the same string and the same
- * representation, whatever the insertion order of their sets and maps.
+ * Calls the observations and predicates of properties. Observed values are canonical: equal ones
+ * get the same string and representation, whatever the insertion order of their sets and maps.
  */
 import type { Observed } from "../../models/language/protocol.ts";
-import { InvalidModel, type DefectLocation } from "../base/errors.ts";
+import { type DefectLocation, InvalidModel } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
+import { deepFreeze } from "./freeze.ts";
 import { described, print } from "./schema/print.ts";
 
 /**
@@ -95,3 +96,31 @@ const isPlain = (value: object): boolean => {
 
 const EXPECTED =
   "expected text, finite numbers, booleans, null, and lists, records, sets and maps of these";
+
+/** An observation function: projects a value onto the part that a property inspects. */
+export type ObserveFunction = (value: object, context: object) => Observed;
+
+/**
+ * Evaluates a predicate. Calls it twice on frozen input, to detect hidden state.
+ * @param of the property's name, for error messages.
+ * @throws InvalidModel if it throws, mutates, is not deterministic, or returns a non-boolean.
+ */
+export const evaluatePredicate = (
+  holds: (...seen: readonly object[]) => unknown,
+  seen: readonly object[],
+  of: string,
+): boolean => {
+  const place = { rule: of };
+  deepFreeze(seen);
+  const result = callModel(() => holds(...seen), place);
+  if (result !== callModel(() => holds(...seen), place) && typeof result === "boolean")
+    throw new InvalidModel("it is not deterministic: two calls return different results", place);
+  if (typeof result === "boolean") return result;
+  throw new InvalidModel(`expected true or false, actual ${described(result)}`, place);
+};
+
+/** Like `evaluatePredicate`, but faster: it neither freezes the input nor repeats the call. */
+export const evaluateOnce: typeof evaluatePredicate = (holds, seen, of) => {
+  const result = callModel(() => holds(...seen), { rule: of });
+  return typeof result === "boolean" ? result : evaluatePredicate(holds, seen, of);
+};

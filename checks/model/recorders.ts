@@ -1,8 +1,8 @@
 /** Runs recorders: the model's functions that update the history variable after a step. */
 import type { Model, Recorder } from "../../models/language/protocol.ts";
-import { guardedContext } from "./misspelt-reads.ts";
 import type { Instance, Node } from "./instance.ts";
-import type { JointStep } from "./joint-steps.ts";
+import type { JointStep } from "./instance/joint-steps.ts";
+import { guardedContext } from "./warnings.ts";
 
 /** A node's step, as passed to the function that updates the history variable. */
 interface Recorded {

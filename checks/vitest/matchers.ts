@@ -3,7 +3,7 @@ import { onTestFinished } from "vitest";
 import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import type { LogsOptions, LogsOrPaths } from "../io/logs/validate-any.ts";
-import { isModel } from "../model/validate.ts";
+import { isModel } from "../model/validation/validate.ts";
 import type { CheckOptions } from "../results/report.ts";
 import { isWorld } from "../sim/world/world.ts";
 import { failureText } from "./failure-text.ts";

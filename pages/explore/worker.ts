@@ -1,7 +1,7 @@
 /** The worker of the playground. `scripts/bundle-checker.mjs` bundles it with the catalogue. */
 import type { Link } from "../../checks/analyses/play/link.ts";
 import { InvalidModel, UsageError } from "../../checks/base/errors.ts";
-import { isModel } from "../../checks/model/validate.ts";
+import { isModel } from "../../checks/model/validation/validate.ts";
 import {
   evaluate,
   LINKED,

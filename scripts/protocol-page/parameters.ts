@@ -1,6 +1,6 @@
 /** Renders the parameters of a protocol, and the command that checks which values are safe. */
 import { suggestedAxes } from "../../checks/analyses/bounds/suggested-axes.ts";
-import { rangesOf, withDefaults } from "../../checks/model/parameters.ts";
+import { rangesOf, withDefaults } from "../../checks/model/instance/parameters.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { block, escaped, named, prose, tableOf } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";

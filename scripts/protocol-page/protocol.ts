@@ -1,5 +1,5 @@
 /** Data from which the page of one protocol is rendered. */
-import { parametersOf, rangesOf } from "../../checks/model/parameters.ts";
+import { parametersOf, rangesOf } from "../../checks/model/instance/parameters.ts";
 import type { Grid } from "../../checks/reports/bounds/grid.ts";
 import type { CheckReport, Counterexample } from "../../checks/results/report.ts";
 import type { ScenesReport } from "../../checks/results/scenes-report.ts";

@@ -1,6 +1,6 @@
 /** Renders the scenarios of a protocol: bounds, verdicts, state counts and counterexamples. */
 import { grouped } from "../../checks/base/text.ts";
-import { parametersOf } from "../../checks/model/parameters.ts";
+import { parametersOf } from "../../checks/model/instance/parameters.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { toJsonRecord } from "../../checks/model/schema/to-json.ts";
 import { boundsOf } from "../../checks/reports/check/bounds-text.ts";

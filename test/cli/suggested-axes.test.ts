@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { rangesOf } from "../../checks/model/parameters.ts";
+import { rangesOf } from "../../checks/model/instance/parameters.ts";
 import { catalogue } from "../../models/index.ts";
 import { sized } from "../support/tiers.ts";
 import { root, strategosHere } from "./strategos.ts";

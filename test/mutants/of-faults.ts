@@ -24,7 +24,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "partition-cuts-one-direction",
     class: "wrong fault semantics",
-    file: "checks/model/partitions.ts",
+    file: "checks/model/faults/partitions.ts",
     find: "links: [...linksFrom(side, nodes), ...linksTo(side, nodes)],",
     replace: "links: linksFrom(side, nodes),",
     tests: MESSAGES,
@@ -64,7 +64,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "restart-keeps-volatile-fields",
     class: "wrong fault semantics",
-    file: "checks/model/restarts.ts",
+    file: "checks/model/faults/restarts.ts",
     find: "const base = canonical(codec, withDurable(start, state as Fields, durable));",
     replace: "const base = canonical(codec, state as Fields);",
     tests: NODES,

@@ -128,7 +128,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "slot-key-omits-position-fields",
     class: "distinct cases merged",
-    file: "checks/model/slot.ts",
+    file: "checks/model/byzantine/slot.ts",
     find: "const marked = Object.keys(fields).filter((name) => isPosition(fields[name]));",
     replace: "const marked = Object.keys(fields).filter((name) => isPosition(name));",
     tests: ["test/semantics/adversary/traitors.test.ts"],

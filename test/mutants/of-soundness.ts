@@ -253,7 +253,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "sets-compare-by-identity",
     class: "unsound verdict",
-    file: "checks/model/by-value.ts",
+    file: "checks/model/determinism.ts",
     find: "sets.has = methods.setHas;",
     replace: "",
     tests: language,
@@ -261,7 +261,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "maps-compare-by-identity",
     class: "unsound verdict",
-    file: "checks/model/by-value.ts",
+    file: "checks/model/determinism.ts",
     find: "maps.get = methods.mapGet;",
     replace: "",
     tests: language,

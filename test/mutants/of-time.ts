@@ -20,7 +20,7 @@ export const TIME: readonly Mutant[] = [
   {
     name: "time-jumps-over-a-strongly-fair-action",
     class: "wrong liveness verdict",
-    file: "checks/model/time.ts",
+    file: "checks/model/instance/time.ts",
     find: "mayJump: stronglyFair.length === 0",
     replace: "mayJump: true",
     tests: JUMPS,

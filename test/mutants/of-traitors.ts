@@ -108,7 +108,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "a-certificate-needs-one-signature-less",
     class: "limit not enforced",
-    file: "checks/model/signatures.ts",
+    file: "checks/model/byzantine/signatures.ts",
     find: "size >= proves.needed &&",
     replace: "size >= proves.needed - 1 &&",
     tests: ["test/semantics/adversary/signatures.full.test.ts"],
@@ -116,7 +116,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "one-signature-counts-for-two-contents",
     class: "equality check skipped",
-    file: "checks/model/signatures.ts",
+    file: "checks/model/byzantine/signatures.ts",
     find: "hasDistinctRepresentatives(signers);",
     replace: "signers.length > 0;",
     tests: ["test/semantics/adversary/signatures.full.test.ts"],
@@ -124,7 +124,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "loyal-nodes-forge-signatures",
     class: "cross-check dropped",
-    file: "checks/model/forgery.ts",
+    file: "checks/model/byzantine/forgery.ts",
     find: "if (forged === undefined || !accepts(shape!, value)) return;",
     replace: "if (forged !== self) return;",
     tests: ["test/semantics/adversary/signatures.full.test.ts"],
@@ -132,7 +132,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "traitors-do-not-replay-signatures",
     class: "outcome dropped",
-    file: "checks/model/signatures.ts",
+    file: "checks/model/byzantine/signatures.ts",
     find: "if (this.flaws.length === 0) return values;",
     replace: "if (this.flaws.length >= 0) return values;",
     tests: ["test/semantics/adversary/signature-flaws.test.ts"],

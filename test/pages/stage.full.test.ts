@@ -1,7 +1,7 @@
 /** The marks, the layout and the moments of the stage. */
 import { describe, expect, it } from "vitest";
 import { modelDigest } from "../../checks/analyses/check/identity.ts";
-import { validateParts } from "../../checks/model/parts.ts";
+import { validateParts } from "../../checks/model/validation/parts.ts";
 import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { marksOf } from "../../checks/reports/trace/stage/marks.ts";
 import type { Model } from "../../models/language/protocol.ts";

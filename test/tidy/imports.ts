@@ -80,7 +80,8 @@ function forbidden(from: string, to: string, clause: string): string | null {
   if (LANGUAGE.test(from)) return LANGUAGE.test(to) ? null : "the language imports nothing of ours";
   if (to === "models/language/protocol.ts") return null;
   // `ownKey` is internal: the modelling language does not export it.
-  if (to === "models/language/collections.ts" && from === "checks/model/by-value.ts") return null;
+  if (to === "models/language/collections.ts" && from === "checks/model/determinism.ts")
+    return null;
   // Checking histories must not load the schema library, which the rest of the language imports.
   if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";

@@ -3,7 +3,7 @@
  * which all properties hold.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import type { BoundsReport } from "../../results/bounds-report.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { scenes } from "../scenes/scenes.ts";

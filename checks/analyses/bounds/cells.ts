@@ -1,25 +1,25 @@
 /** Plans the checks of a parameter sweep (parameters, predicted verdict) and fills in results. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { leavesTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import type { CheckOptions, CheckReport } from "../../results/report.ts";
-import type { Cell } from "../../results/bounds-report.ts";
 import { UsageError } from "../../base/errors.ts";
-import { named, unknownPart } from "../../model/named.ts";
-import { validateParts } from "../../model/parts.ts";
-import { parametersOf, rangesOf, withDefaults } from "../../model/parameters.ts";
-import { toJsonRecord } from "../../model/schema/to-json.ts";
-import type { Literal } from "../../model/schema/shape.ts";
 import {
   surplusOf,
   traitorParametersOf,
   traitorRolesOf,
   traitorsOf,
-} from "../../model/traitors.ts";
+} from "../../model/byzantine/traitors.ts";
+import { parametersOf, rangesOf, withDefaults } from "../../model/instance/parameters.ts";
+import type { Literal } from "../../model/schema/shape.ts";
+import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { named, unknownPart } from "../../model/validation/named.ts";
+import { validateParts } from "../../model/validation/parts.ts";
+import type { Cell } from "../../results/bounds-report.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import { leavesTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { validParametersOf, populationOf } from "../suite/node-count.ts";
+import { predictedOf } from "../suite/prediction.ts";
 import { metricsOf } from "./metrics.ts";
 import { axesOf, valuesOf, type Axis } from "./ranges.ts";
-import { validParametersOf, populationOf } from "../suite/node-count.ts";
 import { suggestionText } from "./suggested-axes.ts";
-import { predictedOf } from "../suite/prediction.ts";
 
 type NodeCounts = Pick<Cell, "nodes" | "traitors">;
 

@@ -1,9 +1,9 @@
 /** Builds the axes of a parameter sweep from integer ranges: `3..7`, `4`, or lists of these. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidParameter } from "../../base/errors.ts";
+import { choicesOf, rangesOf } from "../../model/instance/parameters.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
-import { choicesOf, rangesOf } from "../../model/parameters.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
 
 export interface Range {

@@ -4,7 +4,7 @@ import { UsageError } from "../../base/errors.ts";
 import { fileOf } from "../../base/host/host.ts";
 import { commandLine } from "../../base/text.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { rangesOf } from "../../model/parameters.ts";
+import { rangesOf } from "../../model/instance/parameters.ts";
 import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
 import {
   allowedRange,

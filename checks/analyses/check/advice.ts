@@ -5,7 +5,7 @@
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import { symmetryClasses } from "../../model/permutations.ts";
+import { symmetryClasses } from "../../model/instance/permutations.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { check } from "./check.ts";
 import { selectionOf } from "./identity.ts";

@@ -4,11 +4,12 @@ import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { compose } from "../../engine/composition/compose.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
-import { withUnchecked } from "../../model/checkable.ts";
 import { instanceOf, instanceWithout, type Instance } from "../../model/instance.ts";
 import { propertiesOf, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { unlessStuck } from "../../model/stuck.ts";
+import { withUnchecked } from "../../model/validation/checkable.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
@@ -20,6 +21,7 @@ import { qualified } from "./fallback.ts";
 import { identityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
+import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
 import { hasCountedStrategies, planOf } from "./plan.ts";
 import { defectOf } from "./problem.ts";
 import { BLANK, report, unexplored } from "./report.ts";
@@ -27,8 +29,6 @@ import { assertSymmetric, hasSymmetricStart, search } from "./search.ts";
 import type { Recheck } from "./second-search.ts";
 import { verifyTime } from "./time/verify-time.ts";
 import { warningsOf } from "./warnings.ts";
-import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.

@@ -4,10 +4,10 @@
  */
 import type { Connections, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { dialling, MAX_BROKEN, noticeTags } from "../../model/connections.ts";
+import { dialling, MAX_BROKEN, noticeTags } from "../../model/faults/connections.ts";
 import { instanceWithout, type Instance, type Node } from "../../model/instance.ts";
+import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { assuming, claimsAbsence, searchAgain, type Recheck } from "./second-search.ts";
 

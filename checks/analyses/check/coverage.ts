@@ -2,8 +2,8 @@
 import { groupedBy } from "../../base/values.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
 import type { Search } from "../../engine/search/search.ts";
+import { hasFiles } from "../../model/faults/restarts.ts";
 import type { Instance } from "../../model/instance.ts";
-import { hasFiles } from "../../model/restarts.ts";
 import type { Coverage, RuleReport } from "../../results/report.ts";
 import type { Kind } from "../../semantics/actions.ts";
 import { findUnboundedChannel } from "./unbounded.ts";

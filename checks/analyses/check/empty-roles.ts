@@ -2,12 +2,12 @@
  * Explains a property that fails, or holds trivially, because it sees no node of a role: properties
  * see only loyal nodes, and unless the model confines traitors, even its only client can be one.
  */
-import { locateRules } from "../../base/host/host.ts";
 import type { InvalidModel } from "../../base/errors.ts";
-import { declaredName } from "../../model/for-each.ts";
+import { locateRules } from "../../base/host/host.ts";
+import { mayBetray } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { mayBetray } from "../../model/traitors.ts";
 import type { CheckReport } from "../../results/report.ts";
 
 /**

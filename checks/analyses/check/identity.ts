@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { digestOf } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
-import { validateParts } from "../../model/parts.ts";
+import { validateParts } from "../../model/validation/parts.ts";
 import type { CheckOptions } from "../../results/report.ts";
 
 type Selection = Pick<CheckOptions, "scenario" | "bug" | "parameters">;

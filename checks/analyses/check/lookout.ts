@@ -11,8 +11,8 @@ import type { LivenessFallback, LivenessViolation } from "../../engine/liveness/
 import type { IsOver } from "../../engine/liveness/sweeps.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Limits } from "../../engine/search/limits.ts";
-import { isNamed } from "../../model/for-each.ts";
 import type { Instance } from "../../model/instance.ts";
+import { isNamed } from "../../model/instance/for-each.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { warn } from "../../model/warnings.ts";
 import type { CheckOptions } from "../../results/report.ts";

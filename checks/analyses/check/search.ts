@@ -1,29 +1,29 @@
 /** The phase of `check` that explores the state space and checks safety properties. */
 import { OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { searchReduced } from "../../engine/reductions/partial-order/reduced-search.ts";
+import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { Saver } from "../../engine/search/saver.ts";
+import type { Watching } from "../../engine/search/search.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { tablesOf, type Tables } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
+import { singlesOutNode } from "../../model/instance/for-each.ts";
 import {
   type CheckedProperty,
   propertyScope,
   readsHistory,
 } from "../../model/properties/checked-property.ts";
-import { singlesOutNode } from "../../model/for-each.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { CheckOptions, Progress } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
-import { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Saver } from "../../engine/search/saver.ts";
-import type { Watching } from "../../engine/search/search.ts";
 import { startAtEndOf } from "./continue-trace.ts";
-import { findUnboundedChannel } from "./unbounded.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { Lookout } from "./lookout.ts";
-import { vacuityOf } from "./vacuity.ts";
-import type { CheckTask, Explored } from "./task.ts";
-import { searchReduced } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { wantsReduction } from "./partial-order.ts";
+import type { CheckTask, Explored } from "./task.ts";
+import { findUnboundedChannel } from "./unbounded.ts";
+import { vacuityOf } from "./vacuity.ts";
 
 export const search = async (task: CheckTask): Promise<Explored> => {
   const lookout = new Lookout(task, (without, limits, signal, size) =>

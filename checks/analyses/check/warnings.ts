@@ -1,13 +1,12 @@
 /** Collects a check's warnings about the model, and adds those that need separate analysis. */
+import { locateProperty } from "../../base/host/host.ts";
 import { View } from "../../engine/evaluation/view.ts";
-import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import type { Instance } from "../../model/instance.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
-import { declaredName } from "../../model/for-each.ts";
-import { warn, modelWarningsOf } from "../../model/warnings.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
+import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { misspeltReadsOf, modelWarningsOf, warn } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { emptyRolesOfViolation } from "./empty-roles.ts";
-import { locateProperty } from "../../base/host/host.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 
 /** Collects all warnings. Call it last, since running the model's functions can add warnings. */

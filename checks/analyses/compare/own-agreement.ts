@@ -12,7 +12,7 @@ import {
   record,
   table,
   text,
-} from "../../model/validators.ts";
+} from "../../model/validation/validators.ts";
 import { comparedProtocol, type ComparedProtocol } from "./compare.ts";
 import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
 import type { RunCheck } from "./run-check.ts";

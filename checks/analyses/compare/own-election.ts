@@ -3,8 +3,8 @@ import { type Election, type Model, sometimes } from "../../../models/language/p
 import { UsageError } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { rangesOf } from "../../model/parameters.ts";
-import { callable, each, optional, record, text } from "../../model/validators.ts";
+import { rangesOf } from "../../model/instance/parameters.ts";
+import { callable, each, optional, record, text } from "../../model/validation/validators.ts";
 import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
 import { findWitness, type RunCheck } from "./run-check.ts";
 import { checkSplitBrain, type PartitionedElection, SIDES } from "./split-brain.ts";

@@ -1,9 +1,9 @@
 /** What `compare` and `split-brain` both need of a user's model. */
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { validateParts } from "../../model/parts.ts";
 import { described } from "../../model/schema/print.ts";
-import { nameCheckerIn } from "../../model/validators.ts";
+import { validateParts } from "../../model/validation/parts.ts";
+import { nameCheckerIn } from "../../model/validation/validators.ts";
 
 /** A user's module: its path as typed, its model, and all its exports. */
 export interface OwnModule {

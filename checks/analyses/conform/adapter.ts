@@ -5,9 +5,9 @@ import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
 import { unknownName } from "../../base/names.ts";
 import { isPromise, isRecord } from "../../base/values.ts";
+import { insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { described } from "../../model/schema/print.ts";
 import {
@@ -19,7 +19,7 @@ import {
   record,
   text,
   type Validator,
-} from "../../model/validators.ts";
+} from "../../model/validation/validators.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { IMPLEMENTATION, undeclaredAsync } from "./call-results.ts";

@@ -3,7 +3,7 @@ import type { Send } from "../../../models/language/protocol.ts";
 import { OutsideSchema, UsageError } from "../../base/errors.ts";
 import { callUser, throwLocation } from "../../base/host/host.ts";
 import { isPromise } from "../../base/values.ts";
-import { firstDifference } from "../../model/difference.ts";
+import { firstDifference } from "../../model/determinism.ts";
 import type { Node } from "../../model/instance.ts";
 import { described } from "../../model/schema/print.ts";
 

@@ -4,15 +4,16 @@
  */
 import type { Adapter, Loss, NodeEvent, RunningNode } from "../../../impl/adapter.ts";
 import type { Outcome, Send } from "../../../models/language/protocol.ts";
-import { messageOf } from "../../semantics/traces/counterexample.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { NONE } from "../../semantics/network/events.ts";
-import { areSameSends } from "../../semantics/network/same-sends.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Node } from "../../model/instance.ts";
-import { envelopesOf } from "../../model/sends.ts";
-import { compareBytes } from "../../model/schema/compare.ts";
+import { compareBytes } from "../../model/schema/bytes.ts";
 import { toJson } from "../../model/schema/to-json.ts";
+import { envelopesOf } from "../../model/sends.ts";
+import type { Difference, Reaction } from "../../results/conform-report.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import { areSameSends } from "../../semantics/network/same-sends.ts";
+import { messageOf } from "../../semantics/traces/counterexample.ts";
 import {
   callImplementation,
   canonical,
@@ -23,7 +24,6 @@ import {
   sendsIn,
 } from "./call-results.ts";
 import { Disks, durableOf } from "./disks.ts";
-import type { Difference, Reaction } from "../../results/conform-report.ts";
 import { PlaybackNode, UNOBSERVED } from "./playback.ts";
 import type { Sources } from "./sources.ts";
 import { implementationOf, restartNode, startNode } from "./start-node.ts";

@@ -4,23 +4,23 @@
  */
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { defectOf } from "../check/problem.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
-import { withAtomicRules } from "../../model/file-crashes.ts";
+import { withAtomicRules } from "../../model/faults/file-crashes.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import { refuseTimeAndBreaks } from "../../model/unsupported.ts";
-import { validateParts } from "../../model/parts.ts";
-import { UNSTOPPED, type CheckOptions } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { unlessStuck } from "../../model/stuck.ts";
+import { validateParts } from "../../model/validation/parts.ts";
+import { refuseTimeAndBreaks } from "../../model/validation/unsupported.ts";
+import type { ConformResult } from "../../results/conform-report.ts";
+import { UNSTOPPED, type CheckOptions } from "../../results/report.ts";
+import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { defectOf } from "../check/problem.ts";
 import { assertFits, assertNeedsNoHost, isAsync, validateAdapter } from "./adapter.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { type Implementation, isFound, resolved } from "./implementation.ts";
-import type { ConformResult } from "../../results/conform-report.ts";
 import { startDifference } from "./starts.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 
 export type ConformOptions = Pick<
   CheckOptions,

@@ -2,12 +2,11 @@
  * Restart semantics of the model: which fields of a crashed node are durable, and its state after
  * recovery.
  */
-import { NONE } from "../../semantics/network/events.ts";
-import { applyRule, type AnyRule } from "../../model/apply.ts";
-import type { Input } from "../../model/inputs.ts";
+import { type AnyRule, applyRule, insideSchema } from "../../model/apply.ts";
+import { restartsOf } from "../../model/faults/restarts.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { restartsOf } from "../../model/restarts.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
+import type { Input } from "../../model/instance/inputs.ts";
+import { NONE } from "../../semantics/network/events.ts";
 import type { Sources } from "./sources.ts";
 
 export const durableOf = ({ model }: Instance, role: string): readonly string[] =>

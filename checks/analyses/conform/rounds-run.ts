@@ -1,15 +1,15 @@
 /** Runs a synchronous model and all loyal nodes of its implementation in lockstep. */
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Outcome } from "../../../models/language/protocol.ts";
-import type { Said } from "../../semantics/adversary/strategy.ts";
-import { roundTraceOf } from "../../semantics/traces/round-counterexample.ts";
-import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import type { SignedValue } from "../../model/signatures.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Counterexample } from "../../results/report.ts";
+import type { Said } from "../../semantics/adversary/strategy.ts";
+import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
 import { HeardSignatures } from "../../semantics/rounds/heard-signatures.ts";
 import { minRounds, MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
+import { roundTraceOf } from "../../semantics/traces/round-counterexample.ts";
 import { Cores } from "./cores.ts";
 import type { Sources } from "./sources.ts";
 

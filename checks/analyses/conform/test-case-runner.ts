@@ -3,10 +3,10 @@
  * led the model's node to the state under test.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { NONE } from "../../semantics/network/events.ts";
+import { insideSchema } from "../../model/apply.ts";
 import type { Node } from "../../model/instance.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import type { Overlap } from "../../results/conform-report.ts";
+import { NONE } from "../../semantics/network/events.ts";
 import { InvalidResult } from "./call-results.ts";
 import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
 import type { Sources } from "./sources.ts";

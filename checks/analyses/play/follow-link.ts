@@ -1,9 +1,9 @@
 /** Replays the moves of a link, for `replay`. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { CannotHappen } from "../../base/errors.ts";
-import { isSupported } from "../../model/checkable.ts";
-import { declaredName } from "../../model/for-each.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { isSupported } from "../../model/validation/checkable.ts";
 import { MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
 import { identityOf } from "../check/identity.ts";
 import { gapsOf, type Followed } from "../simulate/follow.ts";

@@ -2,8 +2,8 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { CannotHappen, UsageError } from "../../base/errors.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
+import { textToParameter } from "../../model/instance/parameters.ts";
 import { KINDS } from "../../model/kinds.ts";
-import { textToParameter } from "../../model/parameters.ts";
 import {
   isViolation,
   propertiesOf,

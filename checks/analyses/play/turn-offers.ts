@@ -1,8 +1,7 @@
 /** What traitors can tell the node whose turn is next in a synchronous round. */
 import { groupedBy, isRecord } from "../../base/values.ts";
-import { applyRule } from "../../model/apply.ts";
+import { applyRule, insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import type { Node } from "../../model/instance.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
 import { sameJson } from "../../model/schema/to-json.ts";

@@ -3,15 +3,15 @@
  * independently of the search.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
-import { guardedContext } from "../../model/misspelt-reads.ts";
-import { messageOf } from "../../semantics/traces/counterexample.ts";
-import { RoundRun } from "../../semantics/rounds/run.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import type { ObserveFunction } from "../../model/predicate.ts";
-import type { Json, Read } from "../../results/report.ts";
+import type { ObserveFunction } from "../../model/observed.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
-import type { ChosenChain } from "./choose-chain.ts";
+import { guardedContext } from "../../model/warnings.ts";
+import type { Json, Read } from "../../results/report.ts";
 import type { Scene, ReportedLie } from "../../results/scenes-report.ts";
+import { RoundRun } from "../../semantics/rounds/run.ts";
+import { messageOf } from "../../semantics/traces/counterexample.ts";
+import type { ChosenChain } from "./choose-chain.ts";
 import type { SceneTable } from "./scene-table.ts";
 
 export const chainOf = (

@@ -8,7 +8,7 @@ import { isRecord } from "../../base/values.ts";
 import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
 import { traitorsOf, type Tables } from "../../engine/states/tables.ts";
 import type { Node } from "../../model/instance.ts";
-import type { ObserveFunction } from "../../model/predicate.ts";
+import type { ObserveFunction } from "../../model/observed.ts";
 import { described } from "../../model/schema/print.ts";
 import { observed, type SceneTable } from "./scene-table.ts";
 

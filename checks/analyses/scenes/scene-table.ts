@@ -2,14 +2,13 @@
  * Interns scenes. A scene abstracts a final state to the set of traitors, the commander's order,
  * and each loyal node's view (the messages it received).
  */
-import type { ObserveFunction } from "../../model/predicate.ts";
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { textOf } from "../../model/observed.ts";
-import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
+import { type ObserveFunction, textOf } from "../../model/observed.ts";
 import { print } from "../../model/schema/print.ts";
 
 /**

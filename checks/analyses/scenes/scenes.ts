@@ -4,13 +4,10 @@
  * one order of the commander to another, regardless of the model's own decision rule.
  */
 import type { Model, Scenes } from "../../../models/language/protocol.ts";
-import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { OutOfMemory, UsageError } from "../../base/errors.ts";
-import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { host } from "../../base/host/host.ts";
-import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planOf } from "../check/plan.ts";
-import { uncheckableNames } from "../../model/checkable.ts";
+import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import {
   propertiesOf,
@@ -19,13 +16,16 @@ import {
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { uncheckableNames } from "../../model/validation/checkable.ts";
+import { UNSTOPPED } from "../../results/report.ts";
+import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
+import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planOf } from "../check/plan.ts";
 import { casesOf } from "./cases.ts";
+import { chainOf } from "./chain-report.ts";
 import { shortestLayers } from "./chains.ts";
 import { chainWithFewestLies } from "./choose-chain.ts";
-import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
-import { UNSTOPPED } from "../../results/report.ts";
 import { SceneTable, SceneReader } from "./scene-table.ts";
-import { chainOf } from "./chain-report.ts";
 
 /**
  * Finds a shortest indistinguishability chain between runs in which the commander gives different

@@ -3,19 +3,19 @@
  * actions.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { identityOf } from "../check/identity.ts";
 import { UsageError } from "../../base/errors.ts";
-import { uncheckableNames } from "../../model/checkable.ts";
-import { declaredName } from "../../model/for-each.ts";
+import { StateChecker, type RunState } from "../../engine/evaluation/state-checker.ts";
 import { instanceOf } from "../../model/instance.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
 import {
   propertiesOf,
   isViolation,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
-import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { StateChecker, type RunState } from "../../engine/evaluation/state-checker.ts";
+import { uncheckableNames } from "../../model/validation/checkable.ts";
+import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
+import { identityOf } from "../check/identity.ts";
 import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { walk, type PickMove } from "./walk.ts";
 import { PathWalker, type WalkedPath } from "./walker.ts";

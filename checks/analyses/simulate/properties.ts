@@ -1,12 +1,12 @@
 /** Selects the properties of a simulation, and reports which of them it has checked. */
 import type { Instance } from "../../model/instance.ts";
+import { isNamed } from "../../model/instance/for-each.ts";
 import {
   isWitness,
   propertiesOf,
   selectedProperties,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
-import { isNamed } from "../../model/for-each.ts";
 import type { NotChecked, SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { isLiveness } from "./liveness.ts";
 

@@ -1,9 +1,9 @@
 /** Checks every scenario and bug of a set of models against their expected (pinned) results. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { validateParts } from "../../model/parts.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
-import { traitorParametersOf } from "../../model/traitors.ts";
+import { traitorParametersOf } from "../../model/byzantine/traitors.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
+import { validateParts } from "../../model/validation/parts.ts";
 import type {
   CheckAllReport,
   CheckResult,
@@ -18,13 +18,13 @@ import type {
   UnboundedChannel,
   Progress,
 } from "../../results/report.ts";
-import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
-import { predictedOf } from "./prediction.ts";
-import { differencesOf, expectationOf, withPinnedSize } from "./expectation.ts";
-import { nameOf } from "./names.ts";
-import { nightlyOf, checksOfModel } from "./model-checks.ts";
-import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 import { withSources, findDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
+import { differencesOf, expectationOf, withPinnedSize } from "./expectation.ts";
+import { nightlyOf, checksOfModel } from "./model-checks.ts";
+import { nameOf } from "./names.ts";
+import { predictedOf } from "./prediction.ts";
+import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
+import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 
 /** Options of `checkAll`. Limits apply to each check separately. */
 export interface CheckAllOptions extends LimitOptions, Pick<CheckOptions, "signal"> {

@@ -2,7 +2,7 @@
  * Derives the expected result of a check from the model, and compares the actual result with it.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { isNamed } from "../../model/for-each.ts";
+import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport, Progress, Verdict } from "../../results/report.ts";

@@ -1,6 +1,6 @@
 /** Lists the checks of a model: one for each scenario, and one for each bug. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { isSupported } from "../../model/checkable.ts";
+import { isSupported } from "../../model/validation/checkable.ts";
 import type { NightlyCheck } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 

@@ -3,7 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { callModel } from "../../model/apply.ts";
-import { parametersOf, rangesOf } from "../../model/parameters.ts";
+import { parametersOf, rangesOf } from "../../model/instance/parameters.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 

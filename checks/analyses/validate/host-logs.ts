@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { isModel } from "../../model/validate.ts";
+import { isModel } from "../../model/validation/validate.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import type { CheckedLogs, PrintedLog } from "../../sim/world/world.ts";

@@ -8,9 +8,10 @@ import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { runnerFor, type CoreFlags } from "../../jobs/pool.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { print } from "../../model/schema/print.ts";
 import { pageOfGrid, type Failure } from "../../reports/bounds/bounds-page.ts";
 import { cellCommand } from "../../reports/bounds/cell-command.ts";
@@ -37,7 +38,6 @@ import {
   type OutFlags,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 import { progressOf } from "../search-model.ts";
 
 type Format = "text" | "json" | "markdown";

@@ -5,8 +5,9 @@ import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
 import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { traitorRolesOf } from "../../model/traitors.ts";
+import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { confinementText } from "../../reports/check/adversary-text.ts";
 import { boundsText, networkOf } from "../../reports/check/bounds-text.ts";
 import { problemLine } from "../../reports/check/problem-text.ts";
@@ -31,7 +32,6 @@ import { worstOf, type ExitStatus } from "../exit-status.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { randomGiven } from "../options/random-flags.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `conform`, as parsed by `commander`. */
 export interface ConformFlags extends ParameterFlags {

@@ -4,7 +4,8 @@ import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
-import { isNamed } from "../../model/for-each.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
+import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { problemLine } from "../../reports/check/problem-text.ts";
@@ -26,7 +27,6 @@ import { randomGiven } from "../options/random-flags.ts";
 import { checkErrorText } from "../output/check-errors.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `simulate`, as parsed by `commander`. */
 export interface SimulateFlags extends ParameterFlags, OutFlags, QueueFlags {

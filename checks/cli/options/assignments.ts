@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { sizeParameterOf } from "../../analyses/suite/node-count.ts";
 import { UsageError, InvalidParameter } from "../../base/errors.ts";
-import { textToParameter } from "../../model/parameters.ts";
+import { textToParameter } from "../../model/instance/parameters.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
 import { rangeHint } from "./values.ts";
 

@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { readTraceToContinue } from "../../io/files/trace-file.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { assignmentsOf, type ParameterFlags } from "../../reports/render/command-lines.ts";
 import type { CheckOptions } from "../../results/report.ts";
 

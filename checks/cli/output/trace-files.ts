@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import type { TracePage } from "../../reports/render/page-document.ts";
 import { titleOf } from "../../reports/render/titles.ts";

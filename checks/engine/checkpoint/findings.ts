@@ -1,7 +1,6 @@
 /** What a search has found out besides its states. It is small, so each checkpoint has all of it. */
-import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { modelWarningsOf, warn } from "../../model/warnings.ts";
+import { misspeltReadsOf, modelWarningsOf, warn } from "../../model/warnings.ts";
 import type { Kind } from "../../semantics/actions.ts";
 import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { RuleCoverage } from "../memos/coverage.ts";

@@ -1,14 +1,12 @@
 /** Evaluates properties on the nodes' final decisions, as computed by compositional checking. */
 import type { Observed } from "../../../models/language/protocol.ts";
-import { guardedContext } from "../../model/misspelt-reads.ts";
 import { UsageError } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Node } from "../../model/instance.ts";
-import { evaluatePredicate } from "../../model/predicate.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import { evaluatePredicate, observedBy, type ObserveFunction } from "../../model/observed.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { ObserveFunction } from "../../model/predicate.ts";
-import { observedBy } from "../../model/observed.ts";
+import { guardedContext } from "../../model/warnings.ts";
 import type { Part } from "./outcomes.ts";
 import type { Setup } from "./strategy.ts";
 

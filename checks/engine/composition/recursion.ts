@@ -2,9 +2,9 @@
 import type { Recursion } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
+import { mayBetray } from "../../model/byzantine/traitors.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
-import { mayBetray } from "../../model/traitors.ts";
 import { numbers, type Voting } from "./vote-automaton.ts";
 
 /** Returns the model's `recursion` with the selected bug's overrides, or null if it has none. */

@@ -4,10 +4,10 @@
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import { callRecursion, placeOf, type Roles } from "./recursion.ts";
 
 /**

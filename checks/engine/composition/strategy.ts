@@ -2,11 +2,11 @@
  * Builds a replayable counterexample for compositional checking: the traitor messages that lead the
  * loyal nodes to given decisions.
  */
-import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { insideSchema } from "../../model/apply.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
+import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import type { Outcomes, Part } from "./outcomes.ts";
 import { rebuild, type TraitorMessage } from "./rebuild.ts";
 import { callRecursion, placeOf, type Roles } from "./recursion.ts";

@@ -7,7 +7,7 @@ import { rearrange } from "../../base/arrangements.ts";
 import type { Entry } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";
-import { colouringOf, type Permutation } from "../../model/permutations.ts";
+import { colouringOf, type Permutation } from "../../model/instance/permutations.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { charge } from "../memos/work-meter.ts";
 import type { Symmetry } from "../states/symmetry.ts";

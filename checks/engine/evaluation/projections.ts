@@ -5,13 +5,19 @@ import type {
   Observed,
   Standing,
 } from "../../../models/language/protocol.ts";
-import { guardedContext } from "../../model/misspelt-reads.ts";
 import { attempt, InvalidModel, type DefectLocation } from "../../base/errors.ts";
-import { deepFreeze } from "../../model/freeze.ts";
 import { grown } from "../../base/memory/byte-table.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import {
+  evaluateOnce,
+  evaluatePredicate,
+  type ObserveFunction,
+  readBy,
+  type Seen,
+  textOf,
+} from "../../model/observed.ts";
+import { guardedContext } from "../../model/warnings.ts";
 import type { Tables } from "../states/tables.ts";
-import { evaluateOnce, evaluatePredicate, type ObserveFunction } from "../../model/predicate.ts";
-import { readBy, textOf, type Seen } from "../../model/observed.ts";
 
 /** The placeholder for a traitor's observed value, which is hidden from properties. */
 export const ABSENT: Observed = Object.freeze({ absent: true });

@@ -1,17 +1,17 @@
 /** Checks liveness properties and `alwaysPossible` on the state graph of a search. */
+import { singlesOutNode } from "../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { singlesOutNode } from "../../model/for-each.ts";
+import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { follow } from "../../semantics/traces/counterexample.ts";
+import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
 import type { StateGraph } from "../search/search.ts";
-import { truncationReason, limitedCycleReason, type LivenessResult } from "./result.ts";
+import { checkAlwaysPossible } from "./always-possible.ts";
 import { Cycles } from "./fair-cycles.ts";
 import { buildLasso } from "./lasso.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
 import { Mark, LivenessMarks } from "./marks.ts";
+import { truncationReason, limitedCycleReason, type LivenessResult } from "./result.ts";
 import type { IsOver } from "./sweeps.ts";
-import { checkAlwaysPossible } from "./always-possible.ts";
-import { follow } from "../../semantics/traces/counterexample.ts";
-import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
-import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 
 /**
  * Looks for a violation in a graph that may be incomplete. Only expanded states count, and all

@@ -3,12 +3,12 @@
  * fired. It is computed from how many states used each memoised transition list or passed each
  * guard.
  */
-import { isPreceding } from "../../model/before-message.ts";
 import type { Instance } from "../../model/instance.ts";
+import { isPreceding } from "../../model/instance/before-message.ts";
 import { ALL_KINDS, kindIndexOf, kindOf, subjectOf, type Kind } from "../../semantics/actions.ts";
 import { COUNTER, entryLength, GATE_COUNTER, GATED, HEADER } from "../store/entries.ts";
-import type { Observer } from "./observer.ts";
 import type { ListPool } from "../store/list-pool.ts";
+import type { Observer } from "./observer.ts";
 
 export interface RuleCoverage {
   /** The rule's name: role and event (`server.Vote`), or `joint.Name` for a multi-node step. */

@@ -7,14 +7,10 @@ import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import type { Entry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import { SAMPLE_SIZE, Sample } from "./sample.ts";
-import type { StepMemo } from "./steps.ts";
-import type { JointEffect } from "./joint-memo.ts";
-import { callModel } from "../../model/apply.ts";
+import { callModel, insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { JointStep } from "../../model/joint-steps.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
 import {
   isJointStepRecorded,
   recording,
@@ -22,6 +18,9 @@ import {
   recorderOf,
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
+import type { JointEffect } from "./joint-memo.ts";
+import { SAMPLE_SIZE, Sample } from "./sample.ts";
+import type { StepMemo } from "./steps.ts";
 
 const KEPT_VALUES = 2 ** 12;
 const KEPT_RECORDINGS = 2 ** 14;

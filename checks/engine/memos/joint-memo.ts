@@ -1,16 +1,16 @@
 /** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
+import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Entry, Journalled } from "../../base/journal.ts";
 import { ProjectionMap } from "../../base/memory/projection-map.ts";
-import { isInterruptible } from "../../model/file-crashes.ts";
+import { insideSchema } from "../../model/apply.ts";
+import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Instance } from "../../model/instance.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { applyJointRule } from "../../model/joint-rule.ts";
-import type { JointStep } from "../../model/joint-steps.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import { envelopesOf } from "../../model/sends.ts";
-import type { Outcome } from "../../../models/language/protocol.ts";
-import type { CellTable } from "./cells.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { CellTable } from "./cells.ts";
 import { JointGuards } from "./joint-guards.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
 import { SAMPLE_SIZE, Sample } from "./sample.ts";

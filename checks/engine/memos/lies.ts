@@ -1,6 +1,6 @@
 /** Messages that traitors forge, with the steps that they cause; deduplicated by effect. */
+import { hasPartitions } from "../../model/faults/partitions.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { hasPartitions } from "../../model/partitions.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { History } from "./ghost-state.ts";

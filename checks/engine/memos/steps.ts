@@ -3,26 +3,35 @@
  * input is first seen. To detect nondeterminism, some calls are repeated immediately, and a sample
  * again after the search.
  */
+import { equal } from "../../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
 import type { Entry, Journalled } from "../../base/journal.ts";
-import { callModel, applyRule, type RuleResult } from "../../model/apply.ts";
-import { firstDifference } from "../../model/difference.ts";
-import { fileUseOf, type FileUse, isInterruptible, NO_FILE_USE } from "../../model/file-crashes.ts";
-import { deepFreeze } from "../../model/freeze.ts";
-import type { AnyRule } from "../../model/apply.ts";
-import type { Instance, Node } from "../../model/instance.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
-import { envelopesOf } from "../../model/sends.ts";
-import { print } from "../../model/schema/print.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 import { RejectionCache } from "../../base/memory/rejection-cache.ts";
-import { Coverage } from "./coverage.ts";
+import {
+  type AnyRule,
+  applyRule,
+  callModel,
+  insideSchema,
+  type RuleResult,
+} from "../../model/apply.ts";
+import { uncheckedOf } from "../../model/byzantine/forgery.ts";
+import { firstDifference } from "../../model/determinism.ts";
+import {
+  fileUseOf,
+  type FileUse,
+  isInterruptible,
+  NO_FILE_USE,
+} from "../../model/faults/file-crashes.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { print } from "../../model/schema/print.ts";
+import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
-import { PairMap } from "../../base/memory/pair-map.ts";
+import { Coverage } from "./coverage.ts";
 import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
-import { equal } from "../../../models/language/protocol.ts";
-import { uncheckedOf } from "../../model/forgery.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
 /** The capacity of each node's cache of decoded local states. */

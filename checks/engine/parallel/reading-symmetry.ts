@@ -1,8 +1,8 @@
 /** Finds orbit representatives in a worker, as far as the main thread's memos allow. */
 import { PairMap } from "../../base/memory/pair-map.ts";
-import type { Permutation } from "../../model/permutations.ts";
-import { Group, Mapping, numberIn } from "../states/group.ts";
+import type { Permutation } from "../../model/instance/permutations.ts";
 import { addArcs } from "../states/arcs.ts";
+import { Group, Mapping, numberIn } from "../states/group.ts";
 import { Labelling, type NodeHashes } from "../states/labelling.ts";
 import type { SharedSymmetry } from "../states/symmetry.ts";
 

@@ -1,9 +1,9 @@
 /** The unverified assumptions behind a verdict. Each text completes the phrase "assuming that". */
-import type { Tables } from "../states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
+import { passingText } from "../../model/instance/time.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
-import { passingText } from "../../model/time.ts";
+import type { Tables } from "../states/tables.ts";
 import { assumptionsOfAnyFiles, assumptionsOfFiles } from "./file-assumptions.ts";
 import { stoppableSteps, stoppedSteps } from "./stopped-steps.ts";
 

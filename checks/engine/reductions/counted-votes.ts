@@ -1,15 +1,15 @@
 /** Verifies after the search that the `countsVotes` reduction missed no run of the full model. */
 import { Interrupted, InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
-import { isInterruptible } from "../../model/file-crashes.ts";
+import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { kindOfNetwork } from "../../model/network-kinds.ts";
+import { kindOfNetwork } from "../../model/instance/network-kinds.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { IsOver } from "../liveness/sweeps.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Search } from "../search/search.ts";
-import { type Pair, VoteSimulation } from "./vote-simulation.ts";
 import { ExclusiveVotes } from "./exclusive-votes.ts";
+import { type Pair, VoteSimulation } from "./vote-simulation.ts";
 
 /**
  * Verifying the `countsVotes` reduction may try this many rule inputs, or 1/16 of the number of

@@ -1,9 +1,9 @@
 /** What a pass assumes of files. Each text completes the phrase "assuming that". */
 import { attempt, InvalidModel } from "../../base/errors.ts";
-import { callsTo, haveSameFiles, isInterruptible } from "../../model/file-crashes.ts";
+import { outcomesOf } from "../../model/apply.ts";
+import { callsTo, haveSameFiles, isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Instance } from "../../model/instance.ts";
 import { applyJointRule } from "../../model/joint-rule.ts";
-import { outcomesOf } from "../../model/outcomes.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** The changes that some file systems make in parts (Pillai et al., OSDI 2014). */

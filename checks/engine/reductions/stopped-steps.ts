@@ -3,9 +3,9 @@
  * clock tick is such a step, and blocking it can hide bugs: a lease that never expires is safe.
  */
 import { groupedBy } from "../../base/values.ts";
+import { mayBetray } from "../../model/byzantine/traitors.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import type { JointStep } from "../../model/joint-steps.ts";
-import { mayBetray } from "../../model/traitors.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 
 /** Names the multi-node steps that are never enabled, except those declared as `unused`. */

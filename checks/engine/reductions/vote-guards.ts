@@ -8,7 +8,7 @@ import { attempt, InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { applyRule } from "../../model/apply.ts";
 import type { Message, Node } from "../../model/instance.ts";
-import { holdsVote } from "../../model/votes.ts";
+import { holdsVote } from "../../model/instance/votes.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** Returns the first message whose rule has acted as a guard in a search; null if there is none. */

@@ -7,13 +7,12 @@ import {
   type Standing,
 } from "../../../models/language/protocol.ts";
 import { memoisedTest } from "../../base/memory/pair-map.ts";
-import type { Tables } from "../states/tables.ts";
-import type { ObserveFunction } from "../../model/predicate.ts";
-import { guardedContext } from "../../model/misspelt-reads.ts";
 import type { Node } from "../../model/instance.ts";
-import { readBy } from "../../model/observed.ts";
-import { holdsVote, withoutVotes } from "../../model/votes.ts";
+import { holdsVote, withoutVotes } from "../../model/instance/votes.ts";
+import { type ObserveFunction, readBy } from "../../model/observed.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { guardedContext } from "../../model/warnings.ts";
+import type { Tables } from "../states/tables.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -11,7 +11,7 @@ import { equal, type Observed } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { Node } from "../../model/instance.ts";
-import type { JointStep } from "../../model/joint-steps.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { textOf } from "../../model/observed.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";

@@ -2,7 +2,7 @@
 import { grown } from "../../base/memory/byte-table.ts";
 import type { PairMap } from "../../base/memory/pair-map.ts";
 import { shared } from "../../base/memory/sharing.ts";
-import type { Permutation } from "../../model/permutations.ts";
+import type { Permutation } from "../../model/instance/permutations.ts";
 
 /** One permutation, applied to state vectors. */
 export abstract class Mapping {

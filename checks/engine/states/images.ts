@@ -4,12 +4,12 @@
  */
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Instance } from "../../model/instance.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
-import { type Permutation, permutedLink } from "../../model/permutations.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import { holdsNode, renamerOf } from "../../model/schema/rename.ts";
+import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { type Permutation, permutedLink } from "../../model/instance/permutations.ts";
 import { asymmetry } from "../../model/reductions.ts";
+import { holdsNode, renamerOf } from "../../model/schema/map-leaves.ts";
 import type { Shape } from "../../model/schema/shape.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { bits, membersOf, type Environment } from "../memos/environment.ts";
 import type { History } from "../memos/ghost-state.ts";

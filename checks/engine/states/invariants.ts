@@ -5,8 +5,8 @@
 import { grown } from "../../base/memory/byte-table.ts";
 import { mix } from "../../base/memory/hash.ts";
 import { shared } from "../../base/memory/sharing.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
-import { colouringOf } from "../../model/permutations.ts";
+import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { colouringOf } from "../../model/instance/permutations.ts";
 import { outlineOf } from "../../model/schema/outline.ts";
 import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";

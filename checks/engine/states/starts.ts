@@ -1,9 +1,9 @@
 /** Enumerates the initial states as state vectors, sorted by their canonical encoding. */
 import type { Outcome } from "../../../models/language/protocol.ts";
+import { insideSchema } from "../../model/apply.ts";
 import { combinations, initialOutcomes, mayStart } from "../../model/initial.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
+import { compareBytes } from "../../model/schema/bytes.ts";
 import { envelopesOf } from "../../model/sends.ts";
-import { compareBytes } from "../../model/schema/compare.ts";
 import type { Action } from "../../semantics/actions.ts";
 import type { Tables } from "./tables.ts";
 

@@ -9,7 +9,7 @@ import {
   generatorsOf,
   symmetryClasses,
   type Permutation,
-} from "../../model/permutations.ts";
+} from "../../model/instance/permutations.ts";
 import { Group } from "./group.ts";
 import { Images, memosFor, type ImageSources, type Memos } from "./images.ts";
 import { Invariants, type SharedInvariants } from "./invariants.ts";

@@ -2,10 +2,10 @@
  * The `countsVotes` reduction: instead of delivering votes one by one, a node processes the first k
  * equal votes in one action. Each k with a new effect is an action, labelled with the k-th vote.
  */
-import type { Instance, Node } from "../../model/instance.ts";
-import { withoutVotes, withVotes } from "../../model/votes.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { withoutVotes, withVotes } from "../../model/instance/votes.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { CellTable } from "../memos/cells.ts";

@@ -2,12 +2,12 @@
  * Writes the transitions that belong to no single node: multi-node steps, partitions, heals, breaks
  * of connections, and time.
  */
-import type { JointStep } from "../../model/joint-steps.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
+import { actionOf, driftOf } from "../../semantics/actions.ts";
 import type { Environment, Gate } from "../memos/environment.ts";
 import { FORBIDDEN } from "../memos/gate-memo.ts";
-import { actionOf, driftOf } from "../../semantics/actions.ts";
-import type { ListWriter } from "./list-writer.ts";
 import type { ListSources } from "./list-sources.ts";
+import type { ListWriter } from "./list-writer.ts";
 
 export const jointGate = (environment: Environment, { links, nodes, budget }: JointStep): number =>
   environment.gate({ open: links, running: nodes, ...(budget >= 0 && { spends: [budget] }) });

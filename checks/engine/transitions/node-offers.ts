@@ -1,15 +1,15 @@
 /** Writes the candidate actions of a node, given its state and inbox, excluding faults. */
-import { hasPartitions } from "../../model/partitions.ts";
-import { needsLink } from "../../semantics/network/connections.ts";
-import { discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
-import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
+import { hasPartitions } from "../../model/faults/partitions.ts";
 import { actionOf } from "../../semantics/actions.ts";
+import { needsLink } from "../../semantics/network/connections.ts";
+import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
+import { discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
+import { NO_GATE } from "../memos/environment.ts";
 import type { CountedVotes, VoteSteps } from "./counted-votes.ts";
 import { Detector } from "./detection.ts";
-import { NO_GATE } from "../memos/environment.ts";
+import type { Forgeries } from "./forgery-table.ts";
 import type { ListSources } from "./list-sources.ts";
 import type { OfferWriter } from "./offers.ts";
-import type { Forgeries } from "./forgery-table.ts";
 
 /** A timer or request of the node. */
 interface Input {

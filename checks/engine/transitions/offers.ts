@@ -1,7 +1,7 @@
 /** Runs the rules of one node's candidate actions (offers), and writes their transition entries. */
 import { InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import { isInterruptible } from "../../model/file-crashes.ts";
+import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Node } from "../../model/instance.ts";
 import { kindOf, subjectOf } from "../../semantics/actions.ts";
 import { causeOf, connectedSends, signalsOf } from "../../semantics/network/connections.ts";

@@ -43,7 +43,7 @@ const adapterAt = async (path: string): Promise<Adapter | AsyncAdapter> => {
   const [exported, { validateAdapter }, { isModel }] = await Promise.all([
     defaultExportAt(path),
     import("../../analyses/conform/adapter.ts"),
-    import("../../model/validate.ts"),
+    import("../../model/validation/validate.ts"),
   ]);
   if (typeof exported !== "object" || exported === null || isModel(exported))
     throw new UsageError(

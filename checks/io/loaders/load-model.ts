@@ -60,7 +60,10 @@ const modelAt = async (path: string): Promise<Loaded> => {
 };
 
 const validators = () =>
-  Promise.all([import("../../model/validate.ts"), import("../../model/parts.ts")]);
+  Promise.all([
+    import("../../model/validation/validate.ts"),
+    import("../../model/validation/parts.ts"),
+  ]);
 
 /** The model among the exports of a module; null if the default export is none. */
 export const modelIn = async (exports: unknown, path: string): Promise<Loaded | null> => {
@@ -108,8 +111,8 @@ const loadFailure = async (error: unknown, path: string): Promise<string> => {
   const syntaxError = /^ParseError: ([^]*?)\s*\n\s*(.+:\d+:\d+)/.exec(error.message);
   if (syntaxError !== null) return syntaxErrorText(syntaxError[2]!, syntaxError[1]!.trim());
   // Imported lazily: it loads the model language, which would dominate the run time of `list`.
-  const { messageOf } = await import("../../model/missing-exports.ts");
-  const [line = ""] = messageOf(error).split("\n");
+  const { explainedMessage } = await import("../../model/apply.ts");
+  const [line = ""] = explainedMessage(error).split("\n");
   const message = suggestModule(line);
   const place = throwLocation(error) ?? path;
   const remedy = SCHEMA_LIBRARY.test(message) ? `; if it is for a schema, ${SCHEMA_IMPORT}` : "";

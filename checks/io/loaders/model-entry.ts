@@ -1,10 +1,10 @@
 /** Describes one model for `list`: its parameters, scenarios, properties and bugs. */
 import type { Bug, Model, Scenario } from "../../../models/language/protocol.ts";
-import { budgetsOf } from "../../model/budgets.ts";
+import { budgetsOf } from "../../model/faults/budgets.ts";
 import { inScenario } from "../../model/instance.ts";
-import { rangesOf } from "../../model/parameters.ts";
+import { rangesOf } from "../../model/instance/parameters.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { validateScenario } from "../../model/validate.ts";
+import { validateScenario } from "../../model/validation/validate.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import { networkOf, resolutionOf } from "../../reports/check/bounds-text.ts";
 import {

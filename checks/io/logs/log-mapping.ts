@@ -7,7 +7,7 @@ import { iteratorOf } from "../../analyses/validate/lines/feed.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
-import { isModel } from "../../model/validate.ts";
+import { isModel } from "../../model/validation/validate.ts";
 import type { LogMapping, LogSource, ParsedLine } from "../../results/log.ts";
 import { inFile } from "../histories/history-file.ts";
 import { exportsAt, fileOf, isPath } from "../loaders/load-model.ts";

@@ -1,9 +1,9 @@
 /** Selects the properties to check, and how each affects the verdict. */
 import type { Instance } from "../instance.ts";
-import { checkableProperties } from "../checkable.ts";
-import { named, unknownPart } from "../named.ts";
+import { declaredName, forEachNode, type NamedProperty } from "../instance/for-each.ts";
 import { KINDS, type PropertyScope } from "../kinds.ts";
-import { declaredName, forEachNode, type NamedProperty } from "../for-each.ts";
+import { checkableProperties } from "../validation/checkable.ts";
+import { named, unknownPart } from "../validation/named.ts";
 import { RefinementChecker } from "./refinement.ts";
 
 export interface CheckedProperty extends NamedProperty {

@@ -1,12 +1,11 @@
 /** Evaluates properties directly on decoded states, without memoization, for trace replay. */
 import type { Observation, Observed } from "../../../models/language/protocol.ts";
-import { guardedContext } from "../misspelt-reads.ts";
-import { firstDifference } from "../difference.ts";
+import { firstDifference } from "../determinism.ts";
 import type { Instance, Node } from "../instance.ts";
 import { KINDS, type PropertyScope } from "../kinds.ts";
-import { evaluatePredicate, type ObserveFunction } from "../predicate.ts";
+import { evaluatePredicate, observedBy, type ObserveFunction } from "../observed.ts";
+import { guardedContext } from "../warnings.ts";
 import type { CheckedProperty } from "./checked-property.ts";
-import { observedBy } from "../observed.ts";
 
 /** A decoded global state, with the queries needed to evaluate properties on it. */
 export interface Snapshot {

@@ -8,10 +8,10 @@ import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
 import type { RefinementReport } from "../../results/report.ts";
 import { callModel } from "../apply.ts";
-import { rangesOf } from "../parameters.ts";
-import { validateParts } from "../parts.ts";
+import { rangesOf } from "../instance/parameters.ts";
 import { described } from "../schema/print.ts";
 import { toJsonRecord } from "../schema/to-json.ts";
+import { validateParts } from "../validation/parts.ts";
 import { keyOf, Specification, type AbstractState } from "./specification.ts";
 
 /** The most steps of a specification that are memoised; a long log can visit any number. */

@@ -4,9 +4,9 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
-import { named } from "../named.ts";
+import { declaredName } from "../instance/for-each.ts";
 import { isWitnessKind } from "../kinds.ts";
-import { declaredName } from "../for-each.ts";
+import { named } from "../validation/named.ts";
 
 /** Whether a property is a witness (reachability goal) that the scenario must reach. */
 export const isWitnessIn = (model: Model, property: string, scenario: string): boolean =>

@@ -101,3 +101,13 @@ export class Input {
     return ((first & 0x0f) << 12) | (middle << 6) | (this.byte() & 0x3f);
   }
 }
+
+/** Compares byte strings lexicographically; a prefix sorts first. */
+export const compareBytes = (a: Uint8Array, b: Uint8Array): number => {
+  const shorter = Math.min(a.length, b.length);
+  for (let i = 0; i < shorter; i++) {
+    const difference = a[i]! - b[i]!;
+    if (difference !== 0) return difference;
+  }
+  return a.length - b.length;
+};

@@ -6,8 +6,8 @@ import { Input, Output } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
 import { encoderOf } from "./encoder.ts";
 import { assertMatches } from "./explain.ts";
+import { holdsNode } from "./map-leaves.ts";
 import { permuterOf, type Permute } from "./permuter.ts";
-import { holdsNode } from "./rename.ts";
 import { partsOf, type Shape } from "./shape.ts";
 
 export interface Codec {

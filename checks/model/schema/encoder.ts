@@ -2,10 +2,8 @@
 import { UsageError } from "../../base/errors.ts";
 import { Output, widthOf } from "./bytes.ts";
 import { accepts } from "./explain.ts";
-import { inOrder, type Write } from "./in-order.ts";
 import { bareShapes, chooserOf, classesOfValues, isScalar } from "./members.ts";
-import { isPlainObject } from "./plain.ts";
-import type { Field, Shape } from "./shape.ts";
+import { type Field, isPlainObject, type Shape } from "./shape.ts";
 
 /**
  * Compiles an encoder. It returns false, leaving garbage output, for a value that violates the
@@ -193,3 +191,89 @@ const refuseAmbiguity = (members: readonly Shape[], nodes: readonly string[]): v
       `the node ${both} has the same name as a literal in a union with node ids`,
     );
 };
+
+// Encodes set members and map entries sorted by their bytes, without duplicates.
+
+export type Write = (value: unknown, out: Output) => boolean;
+/** Encodes a collection. Returns the number of distinct items, or -1 if one is invalid. */
+type WriteAll = (items: Iterable<unknown>, size: number, out: Output) => number;
+
+/**
+ * Compiles the encoder of a set or map. Its scratch array is shared between calls, which is safe
+ * since schemas are not recursive.
+ */
+const inOrder = (write: Write): WriteAll => {
+  const starts: number[] = [0];
+  return (items, size, out) => {
+    const head = out.at;
+    out.length(size);
+    let count = 0;
+    let rising = true;
+    for (const item of items) {
+      starts[count] = out.at;
+      if (!write(item, out)) return -1;
+      rising &&= count === 0 || precedes(out, starts[count - 1]!, starts[count]!);
+      count++;
+    }
+    starts[count] = out.at;
+    return rising ? count : arrange(out, head, starts, count);
+  };
+};
+
+/**
+ * Whether the encoded item in the byte range `first..second` sorts before the last item written,
+ * which starts at `second`.
+ */
+const precedes = ({ bytes, at }: Output, first: number, second: number): boolean =>
+  compareRanges(bytes, first, second, second, at) < 0;
+
+/** Compares two encoded items. Lengths can be ignored, since the encoding is prefix-free. */
+const compareRanges = (
+  bytes: Uint8Array,
+  a: number,
+  endOfA: number,
+  b: number,
+  endOfB: number,
+): number => {
+  for (; a < endOfA && b < endOfB; a++, b++) {
+    const difference = bytes[a]! - bytes[b]!;
+    if (difference !== 0) return difference;
+  }
+  return 0;
+};
+
+const arrange = (out: Output, head: number, starts: readonly number[], count: number): number => {
+  const bytes = out.bytes.slice(0, out.at);
+  const order =
+    count <= MAX_INSERTION_SORT ? inserted(bytes, starts, count) : sorted(bytes, starts, count);
+  const kept = order.filter(
+    (item, i) => i === 0 || compareItems(bytes, starts, order[i - 1]!, item) !== 0,
+  );
+  out.at = head;
+  out.length(kept.length);
+  for (const item of kept)
+    for (let at = starts[item]!; at < starts[item + 1]!; at++) out.byte(bytes[at]!);
+  return kept.length;
+};
+
+const compareItems = (bytes: Uint8Array, starts: readonly number[], i: number, j: number): number =>
+  compareRanges(bytes, starts[i]!, starts[i + 1]!, starts[j]!, starts[j + 1]!);
+
+const MAX_INSERTION_SORT = 64;
+
+/** Insertion sort: most sets are small, and sorted except for the member added last. */
+const inserted = (bytes: Uint8Array, starts: readonly number[], count: number): number[] => {
+  const order = [0];
+  for (let item = 1; item < count; item++) {
+    let place = item;
+    for (; place > 0 && compareItems(bytes, starts, order[place - 1]!, item) > 0; place--)
+      order[place] = order[place - 1]!;
+    order[place] = item;
+  }
+  return order;
+};
+
+const sorted = (bytes: Uint8Array, starts: readonly number[], count: number): number[] =>
+  Array.from({ length: count }, (_, index) => index).toSorted((i, j) =>
+    compareItems(bytes, starts, i, j),
+  );

@@ -3,11 +3,10 @@
  * why they rejected a value.
  */
 import { OutsideSchema } from "../../base/errors.ts";
-import { sameJson, toJson } from "./to-json.ts";
 import { chooserOf, classesOfValues, classOf, literalsOf, tagOf } from "./members.ts";
-import { isPlainObject } from "./plain.ts";
 import { print } from "./print.ts";
-import type { Field, Shape } from "./shape.ts";
+import { type Field, isPlainObject, type Shape } from "./shape.ts";
+import { sameJson, toJson } from "./to-json.ts";
 import {
   actualOf,
   expectedOf,

@@ -2,8 +2,7 @@
 import type { Json } from "../../results/report.ts";
 import { accepts, assertMatches } from "./explain.ts";
 import { chooserOf, type Class, classesOfValues } from "./members.ts";
-import { isPlainObject } from "./plain.ts";
-import type { Shape } from "./shape.ts";
+import { isPlainObject, type Shape } from "./shape.ts";
 
 export { toJson } from "./to-json.ts";
 

@@ -1,8 +1,7 @@
 /** Maps the leaves of one kind in values of a schema. Parts without them are shared, not copied. */
 import { accepts } from "./explain.ts";
 import { chooserOf } from "./members.ts";
-import { isPlainObject } from "./plain.ts";
-import { partsOf, type Shape } from "./shape.ts";
+import { isPlainObject, partsOf, type Shape } from "./shape.ts";
 
 type Mapper<Leaf> = (value: unknown, map: (leaf: Leaf) => Leaf) => unknown;
 
@@ -94,3 +93,14 @@ const ofEntries =
     const entries = Object.entries(value).map(entry);
     return Object.fromEntries(entries.map(([name, one]) => [String(name), one]));
   };
+
+const IDS: Leaves<string> = leavesOf(
+  ({ kind }) => kind === "node",
+  (value) => typeof value === "string",
+);
+
+/** The function that renames node ids in values of a schema. It does not validate them. */
+export const renamerOf: Leaves<string>["mapperOf"] = IDS.mapperOf;
+
+/** Whether values of a schema can contain node ids. */
+export const holdsNode: Leaves<string>["occurIn"] = IDS.occurIn;

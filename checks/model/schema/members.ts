@@ -2,8 +2,7 @@
  * Chooses the member of a union that a value belongs to. The choice ignores node ids, so that
  * encoder, renamer and JSON decoder always agree; otherwise symmetry reduction would be unsound.
  */
-import { isPlainObject } from "./plain.ts";
-import type { Field, Literal, Shape } from "./shape.ts";
+import { type Field, isPlainObject, type Literal, type Shape } from "./shape.ts";
 
 export type Class = "null" | "string" | "number" | "boolean" | "list" | "set" | "map" | "object";
 /** Returns the index of the union member that a value belongs to; -1 if none matches. */

@@ -4,7 +4,7 @@
  */
 import { type Input, widthOf } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
-import { holdsNode } from "./rename.ts";
+import { holdsNode } from "./map-leaves.ts";
 import type { Shape } from "./shape.ts";
 
 /** Rewrites the value at the cursor, and moves past it. `to` maps a node's index to its image's. */

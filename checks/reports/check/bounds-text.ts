@@ -1,11 +1,11 @@
 /** Describes the bounds of a scenario in a few words. */
 import type { Connections, Faults, Model, Scenario } from "../../../models/language/protocol.ts";
 import { counted, grouped } from "../../base/text.ts";
+import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
+import { durationOf, passingText, withDurations } from "../../model/instance/time.ts";
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
-import { durationOf, passingText, withDurations } from "../../model/time.ts";
-import { traitorRolesOf } from "../../model/traitors.ts";
 import type { Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
 import {

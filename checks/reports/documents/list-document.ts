@@ -1,6 +1,6 @@
 /** Schema of the JSON document that `list` prints. */
 import { Schema as S } from "@effect/schema";
-import { NETWORKS } from "../../model/network-kinds.ts";
+import { NETWORKS } from "../../model/instance/network-kinds.ts";
 import { UNLIMITED } from "../render/terminal.ts";
 import { count, JsonValue, optional } from "./trace-document.ts";
 

@@ -1,7 +1,7 @@
 /** Names the model, scenario and bug of a trace. */
 import { equal } from "../../../models/language/protocol.ts";
 import type { Instance } from "../../model/instance.ts";
-import { parametersOf } from "../../model/parameters.ts";
+import { parametersOf } from "../../model/instance/parameters.ts";
 
 /** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
 export const titleOf = ({

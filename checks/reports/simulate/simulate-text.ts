@@ -1,7 +1,7 @@
 /** Renders the report of `simulate` for a terminal. */
 import { match } from "ts-pattern";
 import { counted, grouped } from "../../base/text.ts";
-import { isNamed } from "../../model/for-each.ts";
+import { isNamed } from "../../model/instance/for-each.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import {
   MAX_STATES,

@@ -1,6 +1,6 @@
 /** Adversary knowledge: every signature of a loyal node that was ever sent to a traitor. */
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { SignedValue } from "../../model/signatures.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 
 /** The signed values that traitors have collected, keyed by `Signatures.keyOf`. */

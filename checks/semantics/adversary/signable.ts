@@ -6,7 +6,7 @@ import {
   hasDistinctRepresentatives,
   type Signatures,
   type SignedValue,
-} from "../../model/signatures.ts";
+} from "../../model/byzantine/signatures.ts";
 
 /** A value signed by loyal nodes that traitors have collected, and its key. */
 export interface KnownValue {

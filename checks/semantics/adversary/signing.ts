@@ -5,8 +5,8 @@
  * Most collected signatures are irrelevant to a given message. Lists are therefore memoised by the
  * relevant signatures only, and equal lists are shared.
  */
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import type { SignedValue } from "../../model/signatures.ts";
 import { codecOf } from "../../model/schema/codec.ts";
 import { signedDomainOf, subsetsOf } from "../../model/schema/domain.ts";
 import {

@@ -25,12 +25,12 @@
  * cause, both are included.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
+import { isInOrder } from "../../model/instance/network-kinds.ts";
 import type { Counterexample, Read, Step } from "../../results/trace.ts";
 import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
+import { InFlightMessages, type Ended, type InFlightMessage } from "./in-flight.ts";
 import { Links } from "./links.ts";
 import { SignatureSources } from "./signature-sources.ts";
-import { InFlightMessages, type Ended, type InFlightMessage } from "./in-flight.ts";
 
 /** Facts about the model and its scenario that the steps of a trace do not contain. */
 export interface Circumstances {

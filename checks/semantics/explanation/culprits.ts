@@ -3,8 +3,8 @@
  * witness.
  */
 import { InvalidModel } from "../../base/errors.ts";
-import { evaluatePredicate } from "../../model/predicate.ts";
 import { KINDS } from "../../model/kinds.ts";
+import { evaluatePredicate, textOf } from "../../model/observed.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import {
   observedValues,
@@ -12,7 +12,6 @@ import {
   type ObservedValue,
   type Snapshot,
 } from "../../model/properties/evaluate.ts";
-import { textOf } from "../../model/observed.ts";
 import { watched, type ListReads } from "./watched-lists.ts";
 
 /**

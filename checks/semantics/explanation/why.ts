@@ -2,19 +2,19 @@
  * Explains a counterexample: which nodes violate the property, and which steps caused the
  * violation.
  */
+import { locateProperty } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
+import { declaredName, unmarked } from "../../model/instance/for-each.ts";
 import type { PropertyScope } from "../../model/kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts";
-import { declaredName, unmarked } from "../../model/for-each.ts";
-import { locateProperty } from "../../base/host/host.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
 import { abstractRunOf } from "./abstract-run.ts";
-import { culpritsOf } from "./culprits.ts";
+import { finalClocks, lastStepsOf, pastOf } from "./causal-past.ts";
 import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
-import { finalClocks, lastStepsOf, pastOf } from "./causal-past.ts";
+import { culpritsOf } from "./culprits.ts";
 import { truthsOf, type UnreachableGoal } from "./truths.ts";
 
 export interface Ending {

@@ -4,13 +4,14 @@
  * report relies on memos and packed states alone.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { isOptionalAction, type Action } from "../actions.ts";
-import { canonical } from "../canonical.ts";
-import { EnvelopeTable } from "../network/envelopes.ts";
-import type { FileCrash } from "../../model/file-crashes.ts";
+import { insideSchema } from "../../model/apply.ts";
+import type { FileCrash } from "../../model/faults/file-crashes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
-import { discardsDeclined, isDeliverable } from "../network/inbox.ts";
+import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { isOptionalAction, type Action } from "../actions.ts";
+import { Forwarding } from "../adversary/forwarding.ts";
+import { canonical } from "../canonical.ts";
+import type { Transition } from "../fairness.ts";
 import {
   afterDelivery,
   causeOf,
@@ -18,7 +19,9 @@ import {
   needsLink,
   signalsOf,
 } from "../network/connections.ts";
-import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { EnvelopeTable } from "../network/envelopes.ts";
+import { discardsDeclined, isDeliverable } from "../network/inbox.ts";
+import { retransmits } from "../retransmission.ts";
 import { EnabledActions } from "./enabled.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
 import {
@@ -45,9 +48,6 @@ import {
   type ActionResult,
   type World,
 } from "./world.ts";
-import { Forwarding } from "../adversary/forwarding.ts";
-import type { Transition } from "../fairness.ts";
-import { retransmits } from "../retransmission.ts";
 
 export class Interpreter {
   readonly instance: Instance;

@@ -2,11 +2,11 @@
 import { ClientEventsId, equal, type Outcome } from "../../../models/language/protocol.ts";
 import type { DefectLocation } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { type AnyRule, applyRule, callModel } from "../../model/apply.ts";
-import { type FileCrash, fileUseOf, isInterruptible } from "../../model/file-crashes.ts";
+import { type AnyRule, applyRule, callModel, insideSchema } from "../../model/apply.ts";
+import { type FileCrash, fileUseOf, isInterruptible } from "../../model/faults/file-crashes.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import type { Instance, Node } from "../../model/instance.ts";
+import { withoutVotes, withVotes, type Votes } from "../../model/instance/votes.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
   isJointStepRecorded,
@@ -16,7 +16,6 @@ import {
   type RecordedJointStep,
 } from "../../model/recorders.ts";
 import { envelopesOf } from "../../model/sends.ts";
-import { withoutVotes, withVotes, type Votes } from "../../model/votes.ts";
 import type { Action } from "../actions.ts";
 import { canonical } from "../canonical.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";

@@ -3,14 +3,14 @@
  * define the canonical message order.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
-import type { End, Notice } from "../../model/connections.ts";
+import { ByteTable } from "../../base/memory/byte-table.ts";
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
+import type { End, Notice } from "../../model/faults/connections.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance, Message } from "../../model/instance.ts";
+import { compareBytes } from "../../model/schema/bytes.ts";
 import type { InternEnvelope } from "../../model/sends.ts";
-import type { SignedValue } from "../../model/signatures.ts";
-import { compareBytes } from "../../model/schema/compare.ts";
 import type { Envelopes } from "./inbox.ts";
-import { ByteTable } from "../../base/memory/byte-table.ts";
 
 /** Bytes before the payload: two each for receiver, sender and tag, four for the round. */
 const HEADER = 10;

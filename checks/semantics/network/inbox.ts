@@ -5,8 +5,8 @@
  * messages of a round are removed together.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
-import type { End, Notice } from "../../model/connections.ts";
-import { isInOrder } from "../../model/network-kinds.ts";
+import type { End, Notice } from "../../model/faults/connections.ts";
+import { isInOrder } from "../../model/instance/network-kinds.ts";
 
 /** Accessors for the interned messages in an inbox. */
 export interface Envelopes {

@@ -4,7 +4,7 @@
  */
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance, Message } from "../../model/instance.ts";
-import { castBy, type Vote } from "../../model/votes.ts";
+import { castBy, type Vote } from "../../model/instance/votes.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 

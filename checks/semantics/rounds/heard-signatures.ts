@@ -1,8 +1,8 @@
 /** The signatures of loyal nodes that traitors have collected in a synchronous run. */
-import { learntFrom, missingFor } from "../adversary/knowledge.ts";
 import { CannotHappen } from "../../base/errors.ts";
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { SignedValue } from "../../model/signatures.ts";
+import { learntFrom, missingFor } from "../adversary/knowledge.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 
 export class HeardSignatures {

@@ -4,10 +4,9 @@
  * lie is any difference from what the shadow sends. Among themselves, traitors follow the protocol.
  */
 import { groupedBy } from "../../base/values.ts";
-import { applyRule } from "../../model/apply.ts";
+import { applyRule, insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { combinations, initialOutcomes } from "../../model/initial.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { envelopesOf } from "../../model/sends.ts";

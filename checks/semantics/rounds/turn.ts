@@ -1,6 +1,6 @@
 /** What each correct node does in a synchronous round, as recorded by the reference interpreter. */
 import type { AnyRule } from "../../model/apply.ts";
-import type { SignedValue } from "../../model/signatures.ts";
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
 
 /** A message that a node received, or an expected message that a traitor omitted. */
 export interface Received {

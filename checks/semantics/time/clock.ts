@@ -2,15 +2,13 @@
 import type { Observation } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { shown } from "../../base/options.ts";
-import { applyRule, callModel } from "../../model/apply.ts";
-import type { Input } from "../../model/inputs.ts";
-import { insideSchema } from "../../model/inside-schema.ts";
+import { applyRule, callModel, insideSchema } from "../../model/apply.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { guardedContext } from "../../model/misspelt-reads.ts";
+import type { Input } from "../../model/instance/inputs.ts";
 import { warnOfMisspeltCountdown } from "../../model/misspelt-countdowns.ts";
-import { readBy } from "../../model/observed.ts";
-import type { ObserveFunction } from "../../model/predicate.ts";
+import { type ObserveFunction, readBy } from "../../model/observed.ts";
 import { runDown, runningIn } from "../../model/schema/countdowns.ts";
+import { guardedContext } from "../../model/warnings.ts";
 import { canonical } from "../canonical.ts";
 
 export interface Clock {

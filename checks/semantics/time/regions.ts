@@ -4,7 +4,7 @@
  * smallest multiples of `1 / MAX_SCALE`, so rules still read plain numbers.
  */
 import { InvalidModel } from "../../base/errors.ts";
-import { MAX_SCALE } from "../../model/time.ts";
+import { MAX_SCALE } from "../../model/instance/time.ts";
 
 /** The distinct fractions of a unit that some times have, ascending and without 0. */
 export const fractionsOf = (times: readonly number[], unit: number): readonly number[] =>

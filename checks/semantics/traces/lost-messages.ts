@@ -1,6 +1,6 @@
 /** The `lossy` reduction leaves lost messages in flight, where `inboxEmpty` can still see them. */
 import type { Instance } from "../../model/instance.ts";
-import { kindOfNetwork } from "../../model/network-kinds.ts";
+import { kindOfNetwork } from "../../model/instance/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { observedValues, settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";

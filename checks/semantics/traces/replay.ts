@@ -3,6 +3,7 @@ import type { Model, Outcome } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { combinations, mayStart } from "../../model/initial.ts";
 import { instanceOf } from "../../model/instance.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import {
   propertyScope,
   propertiesOf,
@@ -11,12 +12,15 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
-import { parametersFromJson } from "../../model/parameters.ts";
+import { Interpreter } from "../interpreter/interpreter.ts";
+import type { World } from "../interpreter/world.ts";
 import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
 import { endingOf, livenessTrace, TOO_MANY_FOLLOW } from "./lasso-check.ts";
+import type { Recorded, RecordedStep, Trace } from "./recorded.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
+import { actionOf } from "./trace-actions.ts";
 import {
   atStep,
   matchingFirst,
@@ -24,10 +28,6 @@ import {
   traitorsIn,
   type ReplayedRun,
 } from "./trace-parts.ts";
-import { Interpreter } from "../interpreter/interpreter.ts";
-import type { Recorded, RecordedStep, Trace } from "./recorded.ts";
-import type { World } from "../interpreter/world.ts";
-import { actionOf } from "./trace-actions.ts";
 
 /** The search that would confirm an unreachable goal did not end. */
 export class GaveUp extends UsageError {}

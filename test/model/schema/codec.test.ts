@@ -2,15 +2,15 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
-import { arbitraryOf } from "./arbitrary.ts";
+import { compareBytes } from "../../../checks/model/schema/bytes.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
-import { compareBytes } from "../../../checks/model/schema/compare.ts";
 import { schemaErrorOf } from "../../../checks/model/schema/explain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
-import { thrownBy, encoded, nodes, reversed, rich } from "./rich.ts";
+import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import { sized } from "../../support/tiers.ts";
+import { arbitraryOf } from "./arbitrary.ts";
+import { thrownBy, encoded, nodes, reversed, rich } from "./rich.ts";
 
 const RUNS = sized(1_000, 1_000, 300);
 

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
-import { int, list, NodeId } from "../../../models/language/protocol.ts";
+import { compareBytes } from "../../../checks/model/schema/bytes.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
-import { compareBytes } from "../../../checks/model/schema/compare.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
+import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import { sized } from "../../support/tiers.ts";
 import { thrownBy, nodes } from "./rich.ts";
 

@@ -1,8 +1,12 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, test } from "vitest";
-import { int, list, type Model } from "../../../models/language/protocol.ts";
-import { parametersOf, rangesOf, textToParameter } from "../../../checks/model/parameters.ts";
+import {
+  parametersOf,
+  rangesOf,
+  textToParameter,
+} from "../../../checks/model/instance/parameters.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
+import { int, list, type Model } from "../../../models/language/protocol.ts";
 import { thrownBy } from "./rich.ts";
 
 const modelOf = (parameters: S.Schema.AnyNoContext, defaults?: Model["defaults"]): Model => ({

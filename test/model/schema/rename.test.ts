@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { NodeId } from "../../../models/language/protocol.ts";
-import { arbitraryOf } from "./arbitrary.ts";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
+import { renamerOf } from "../../../checks/model/schema/map-leaves.ts";
 import { outlineOf } from "../../../checks/model/schema/outline.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { renamerOf } from "../../../checks/model/schema/rename.ts";
+import { NodeId } from "../../../models/language/protocol.ts";
+import { arbitraryOf } from "./arbitrary.ts";
 import { encoded, nodes, rich } from "./rich.ts";
 
 const rename = renamerOf(rich);

@@ -5,7 +5,7 @@
 import { check } from "../../../checks/index.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import type { Instance, Node } from "../../../checks/model/instance.ts";
-import { renamerOf } from "../../../checks/model/schema/rename.ts";
+import { renamerOf } from "../../../checks/model/schema/map-leaves.ts";
 import { toJson } from "../../../checks/model/schema/to-json.ts";
 import type { Model, NodeId, Outcome } from "../../../models/language/protocol.ts";
 import type { RuleCall } from "./rule-call.ts";

@@ -1,9 +1,9 @@
 /** Tests what a signature passes for if its verification has flaws. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
+import { flawsOf } from "../../../checks/model/byzantine/signature-flaws.ts";
+import { Signatures } from "../../../checks/model/byzantine/signatures.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
-import { flawsOf } from "../../../checks/model/signature-flaws.ts";
-import { Signatures } from "../../../checks/model/signatures.ts";
 import {
   certificate,
   int,

@@ -3,25 +3,23 @@
  * of them has received.
  */
 import { describe, expect, it } from "vitest";
-import { host } from "../../../checks/base/host/host.ts";
-import type { Action } from "../../../checks/semantics/actions.ts";
-import { recordedOf, type Trace } from "../../../checks/semantics/traces/recorded.ts";
-import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
 import { CannotHappen } from "../../../checks/base/errors.ts";
-import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
-import signedMessages from "../../../models/traitors/signed-messages.ts";
-import { prngOf } from "../../fuzz/prng.ts";
-import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { host } from "../../../checks/base/host/host.ts";
+import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { check } from "../../../checks/index.ts";
+import { Signatures } from "../../../checks/model/byzantine/signatures.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { type Instance, instanceOf } from "../../../checks/model/instance.ts";
-import { Signatures } from "../../../checks/model/signatures.ts";
-import { shapeOf } from "../../../checks/model/schema/read.ts";
+import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import { domainOf } from "../../../checks/model/schema/domain.ts";
 import { print } from "../../../checks/model/schema/print.ts";
-import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
-import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
+import { shapeOf } from "../../../checks/model/schema/read.ts";
+import type { Action } from "../../../checks/semantics/actions.ts";
+import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
+import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
+import { recordedOf, type Trace } from "../../../checks/semantics/traces/recorded.ts";
+import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
 import {
   always,
   certificate,
@@ -32,8 +30,10 @@ import {
   signed,
   sometimes,
 } from "../../../models/language/protocol.ts";
-import { type Election, election, observe, seals } from "./signed-toys.ts";
+import signedMessages from "../../../models/traitors/signed-messages.ts";
+import { prngOf } from "../../fuzz/prng.ts";
 import { sized } from "../../support/tiers.ts";
+import { type Election, election, observe, seals } from "./signed-toys.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 

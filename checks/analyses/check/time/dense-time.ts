@@ -16,10 +16,10 @@ import { probesOf, type Probe } from "../../../engine/reductions/digitization/pr
 import { limitsOf } from "../../../engine/search/limits.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";
+import { driftsOf, MAX_UNITS, passingText } from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
-import { driftsOf, MAX_UNITS, passingText } from "../../../model/time.ts";
 import type { CheckReport, Fallback } from "../../../results/report.ts";
 import { decide } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";

@@ -8,8 +8,8 @@ import { unitOfThresholds } from "../../../engine/reductions/digitization/constr
 import { probesOf } from "../../../engine/reductions/digitization/probes.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";
+import { MAX_UNITS } from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
-import { MAX_UNITS } from "../../../model/time.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import type { Recheck } from "../second-search.ts";
 import type { CheckTask } from "../task.ts";

@@ -1,7 +1,7 @@
 /** Says where a logged value differs from the model's, briefly however large they are. */
 import { truncated } from "../../../base/text.ts";
-import { isPlainObject } from "../../../model/schema/plain.ts";
 import { print } from "../../../model/schema/print.ts";
+import { isPlainObject } from "../../../model/schema/shape.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import { printShort } from "../../../model/schema/truncate.ts";
 import type { Json } from "../../../results/trace.ts";

@@ -1,8 +1,8 @@
 /** Asks the rule of a step again, to say where it is written and why it was not enabled. */
 import { locateRules } from "../../../base/host/host.ts";
 import { type AnyRule, applyRule } from "../../../model/apply.ts";
-import { precedingRule } from "../../../model/before-message.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
+import { precedingRule } from "../../../model/instance/before-message.ts";
 import type { Reason } from "../../../results/validate-report.ts";
 import { type Handler, isEvent } from "../lines/handlers.ts";
 import type { Taken } from "../search/stepper.ts";

@@ -1,8 +1,8 @@
 /** Finds out what a function of the model reads, by calling it again with watched arguments. */
 import { captureCallee } from "../../../base/host/host.ts";
 import { callModel } from "../../../model/apply.ts";
-import { isPlainObject } from "../../../model/schema/plain.ts";
 import { print } from "../../../model/schema/print.ts";
+import { isPlainObject } from "../../../model/schema/shape.ts";
 import { fieldPath } from "./differences.ts";
 import { optional } from "./optional.ts";
 

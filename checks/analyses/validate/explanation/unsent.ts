@@ -1,9 +1,9 @@
 /** Says why the message that a line receives cannot be delivered. */
 import type { Scenario } from "../../../../models/language/protocol.ts";
 import { counted } from "../../../base/text.ts";
-import { budgetsOf } from "../../../model/budgets.ts";
+import { budgetsOf } from "../../../model/faults/budgets.ts";
 import type { Instance } from "../../../model/instance.ts";
-import { kindOfNetwork } from "../../../model/network-kinds.ts";
+import { kindOfNetwork } from "../../../model/instance/network-kinds.ts";
 import type { NodeLog, Step } from "../lines/line.ts";
 import { matches } from "../lines/values.ts";
 import type { Parts } from "../search/moves.ts";

@@ -1,5 +1,7 @@
 /** Shows the steps that lead to a violated invariant, and the values that it observes. */
 import { locateProperty } from "../../../base/host/host.ts";
+import { declaredName, unmarked } from "../../../model/instance/for-each.ts";
+import { prepared, selectedProperties } from "../../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../../model/properties/evaluate.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { LogExcerpt } from "../../../results/log-excerpt.ts";
@@ -8,8 +10,6 @@ import { culpritsOf } from "../../../semantics/explanation/culprits.ts";
 import type { Observable } from "../search/invariants.ts";
 import type { Parts } from "../search/moves.ts";
 import type { Violation } from "../search/run.ts";
-import { prepared, selectedProperties } from "../../../model/properties/checked-property.ts";
-import { declaredName, unmarked } from "../../../model/for-each.ts";
 import { excerptOf } from "./excerpt.ts";
 import { entriesOf, pastOf, writerIn } from "./past.ts";
 import { fieldsRead, readsOf } from "./reads.ts";

@@ -1,10 +1,9 @@
 /** The events that a node's log may name, with rules that run without the bounds of the schemas. */
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
-import type { AnyRule } from "../../../model/apply.ts";
+import { type AnyRule, outcomesOf } from "../../../model/apply.ts";
+import { withDurable } from "../../../model/faults/restarts.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
-import { outcomesOf } from "../../../model/outcomes.ts";
-import { withDurable } from "../../../model/restarts.ts";
 import type { Shape } from "../../../model/schema/shape.ts";
 import type { Fields } from "./values.ts";
 

@@ -1,15 +1,15 @@
 /** What stays fixed while a log is validated: the model's instance, the mapping and the bounds. */
 import { equal, type Model } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
-import { refuseUnknown } from "../../../model/amounts.ts";
+import { callUser } from "../../../base/host/host.ts";
+import { refuseUnknownFields } from "../../../model/faults/restarts.ts";
 import { type Choice, type Instance, instanceOf, type Node } from "../../../model/instance.ts";
-import { refuseTimeAndBreaks } from "../../../model/unsupported.ts";
-import { refuseUnknownFields } from "../../../model/restarts.ts";
+import { refuseTimeAndBreaks } from "../../../model/validation/unsupported.ts";
+import { refuseUnknown } from "../../../model/validation/validators.ts";
 import type { LogMapping } from "../../../results/log.ts";
 import { REDUCTIONS } from "../../../results/trace.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
 import { type Handler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
-import { callUser } from "../../../base/host/host.ts";
 
 export interface Setup {
   readonly instance: Instance;

@@ -3,11 +3,10 @@ import { equal } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
 import { truncated } from "../../../base/text.ts";
+import { fieldNamesOf } from "../../../model/faults/restarts.ts";
 import type { Node } from "../../../model/instance.ts";
-import { fieldNamesOf } from "../../../model/restarts.ts";
-import { isPlainObject } from "../../../model/schema/plain.ts";
 import { described } from "../../../model/schema/print.ts";
-import type { StructShape } from "../../../model/schema/shape.ts";
+import { isPlainObject, type StructShape } from "../../../model/schema/shape.ts";
 import {
   LOGGER_FIELDS,
   type LogLine,

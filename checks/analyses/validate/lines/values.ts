@@ -2,9 +2,8 @@
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
 import { truncated } from "../../../base/text.ts";
-import { isPlainObject } from "../../../model/schema/plain.ts";
 import { described } from "../../../model/schema/print.ts";
-import type { Shape, StructShape } from "../../../model/schema/shape.ts";
+import { isPlainObject, type Shape, type StructShape } from "../../../model/schema/shape.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 

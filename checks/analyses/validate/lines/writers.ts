@@ -3,7 +3,7 @@ import { UsageError } from "../../../base/errors.ts";
 import { truncated } from "../../../base/text.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Node } from "../../../model/instance.ts";
-import { isPlainObject } from "../../../model/schema/plain.ts";
+import { isPlainObject } from "../../../model/schema/shape.ts";
 import type { ParsedLine } from "../../../results/log.ts";
 import { embeddedIn, objectsOf } from "../input/embedded.ts";
 import { addName, callMapping, type Setup } from "./setup.ts";

@@ -4,15 +4,15 @@ import { type DefectLocation, UsageError } from "../../../base/errors.ts";
 import { callModel } from "../../../model/apply.ts";
 import { initialOutcomes } from "../../../model/initial.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
-import { guardedContext } from "../../../model/misspelt-reads.ts";
-import { evaluateOnce, type ObserveFunction } from "../../../model/predicate.ts";
+import type { NamedProperty } from "../../../model/instance/for-each.ts";
+import { evaluateOnce, type ObserveFunction } from "../../../model/observed.ts";
 import {
   prepared,
   type PreparedProperty,
   selectedProperties,
 } from "../../../model/properties/checked-property.ts";
-import type { NamedProperty } from "../../../model/for-each.ts";
 import { recorderOf } from "../../../model/recorders.ts";
+import { guardedContext } from "../../../model/warnings.ts";
 import type { InvariantReport } from "../../../results/validate-report.ts";
 import type { Taken } from "./stepper.ts";
 

@@ -4,7 +4,7 @@
  */
 import { equal } from "../../../../models/language/protocol.ts";
 import { firstIndex } from "../../../base/sorted.ts";
-import { isInOrder } from "../../../model/network-kinds.ts";
+import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import type { Step } from "../lines/line.ts";
 import type { Setup } from "../lines/setup.ts";
 import { countOf, matches } from "../lines/values.ts";

@@ -4,7 +4,7 @@
  * unit (digitization: Henzinger, Manna and Pnueli, 1992).
  */
 import { gcd } from "../../../base/values.ts";
-import { MAX_SCALE } from "../../../model/time.ts";
+import { MAX_SCALE } from "../../../model/instance/time.ts";
 import { fractionsOf } from "../../../semantics/time/regions.ts";
 import { becomes, effectAt, timesOf, type Probe, type Retime } from "./probes.ts";
 

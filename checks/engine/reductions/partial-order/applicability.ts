@@ -2,12 +2,12 @@
  * Decides which partial-order reductions preserve the properties of a check, and for which
  * messages. `docs/LARGE-CHECKS.md` has the soundness argument that each condition serves.
  */
+import { isInterruptible } from "../../../model/faults/file-crashes.ts";
 import type { Instance, Message, Node } from "../../../model/instance.ts";
-import { isInOrder } from "../../../model/network-kinds.ts";
+import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
 import { PARTIAL_ORDER, type PartialOrder } from "../../../results/trace.ts";
-import { isInterruptible } from "../../../model/file-crashes.ts";
 
 export interface Applicability {
   /** For each reduction, the message types that it may handle. */

@@ -4,7 +4,7 @@
  * are the node's timers and requests, and all messages that any step has sent to it. Testing only
  * the events that are enabled now would be unsound.
  */
-import { isInOrder } from "../../../model/network-kinds.ts";
+import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { discardsDeclined } from "../../../semantics/network/inbox.ts";
 import { areSameSends } from "../../../semantics/network/same-sends.ts";

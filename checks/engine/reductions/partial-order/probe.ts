@@ -6,7 +6,7 @@
 import type { Observation } from "../../../../models/language/protocol.ts";
 import { attempt, InvalidModel, withoutStackTraces } from "../../../base/errors.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
-import type { ObserveFunction } from "../../../model/predicate.ts";
+import type { ObserveFunction } from "../../../model/observed.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 import { nodeProjection, type Projection } from "../../evaluation/projections.ts";
 import { tablesOf, type Tables } from "../../states/tables.ts";

@@ -4,15 +4,15 @@
  * to a `set` network. Stored states are expanded in full, so no cycle can postpone another action.
  */
 import { attempt, InvalidModel } from "../../../base/errors.ts";
+import { hasPartitions } from "../../../model/faults/partitions.ts";
 import type { Message, Node } from "../../../model/instance.ts";
-import { isInOrder } from "../../../model/network-kinds.ts";
-import { hasPartitions } from "../../../model/partitions.ts";
+import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { deliverable, discardsDeclined, earlierInQueue } from "../../../semantics/network/inbox.ts";
+import { StatePredicate } from "../../evaluation/state-predicate.ts";
 import type { Tables } from "../../states/tables.ts";
 import type { Claims } from "./claims.ts";
-import { StatePredicate } from "../../evaluation/state-predicate.ts";
 
 /** The most rounds of urgent steps after one transition. */
 const MAX_ROUNDS = 2 ** 9;

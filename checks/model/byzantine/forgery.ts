@@ -1,0 +1,151 @@
+/** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
+import type { NodeId, Outcome } from "../../../models/language/protocol.ts";
+import { InvalidModel, OutsideSchema, type DefectLocation } from "../../base/errors.ts";
+import { type AnyRule, checkedOutcome } from "../apply.ts";
+import { accepts } from "../schema/explain.ts";
+import { hasSignatures, type Shape } from "../schema/shape.ts";
+import type { Signatures, SignedValue } from "./signatures.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Handler {
+  readonly name: string;
+  readonly rule: AnyRule;
+}
+
+/** The fields of a node that the signature forgery check needs. */
+interface Signing {
+  readonly id: NodeId;
+  readonly shape: Shape;
+  readonly receives: readonly (Handler & { readonly shape: Shape })[];
+  readonly tagNumber: ReadonlyMap<string, number>;
+  readonly inputs: readonly Handler[];
+  readonly roundEnd: Handler | null;
+}
+
+interface Parts<Node extends Signing = Signing> {
+  readonly signatures: Signatures;
+  readonly nodes: readonly Node[];
+  readonly indexOf: ReadonlyMap<string, number>;
+}
+
+/** Wraps each node's rules to throw if they send or store a forged signature. */
+export const withForgeryChecks = <Node extends Signing>(parts: Parts<Node>): readonly Node[] => {
+  if (parts.signatures.isEmpty) return parts.nodes;
+  return parts.nodes.map((node) => {
+    const guarded = <T extends Handler>(handler: T, event: Shape | null): T => ({
+      ...handler,
+      rule: withForgeryCheck(parts, node, handler, event),
+    });
+    return {
+      ...node,
+      receives: node.receives.map((message) => guarded(message, message.shape)),
+      inputs: node.inputs.map((input) => guarded(input, null)),
+      roundEnd: node.roundEnd && guarded(node.roundEnd, null),
+    };
+  });
+};
+
+const withForgeryCheck = (
+  parts: Parts,
+  node: Signing,
+  { name, rule }: Handler,
+  eventShape: Shape | null,
+): AnyRule => {
+  const { signatures } = parts;
+  const place = { rule: name };
+  const checked: AnyRule = (state, event, context) => {
+    const outcome = checkedOutcome(rule(state, event, context), place);
+    if (outcome === null) return null;
+    const given = (): readonly SignedValue[] => [
+      ...signatures.within(node.shape, state),
+      ...(eventShape === null ? [] : signatures.within(eventShape, event)),
+    ];
+    assertNoForgery(parts, context.self, { state, given }, outcome, place);
+    return outcome;
+  };
+  const { written = rule } = rule as { readonly written?: AnyRule };
+  return Object.assign(checked, {
+    ...(rule.section && { section: rule.section }),
+    written,
+    unchecked: rule,
+  });
+};
+
+/** Unwraps a rule, removing the check for forged signatures. */
+export const uncheckedOf = (rule: AnyRule): AnyRule =>
+  (rule as { readonly unchecked?: AnyRule }).unchecked ?? rule;
+
+/**
+ * The keys of the signed values that a node has, and of those they pass for. In trace validation it
+ * may have values beyond the bounds of their schemas, which have no key and equal none that has.
+ */
+const keysOf = (signatures: Signatures, given: readonly SignedValue[]): ReadonlySet<string> => {
+  const keys = (values: readonly SignedValue[]) =>
+    new Set(signatures.withLookalikes(values).map(signatures.keyOf));
+  try {
+    return keys(given);
+  } catch (error) {
+    if (!(error instanceof OutsideSchema)) throw error;
+    return keys(given.filter(({ schema, value }) => accepts(signatures.shape(schema), value)));
+  }
+};
+
+/**
+ * Checks that a step forges no signature.
+ * @param before the node's previous state, and the signed values that it has received.
+ * @param signers the nodes that may sign in this step; several in an atomic multi-node step.
+ * @throws InvalidModel if the node sends or stores a signature that it neither made nor received.
+ */
+export const assertNoForgery = (
+  { signatures, nodes, indexOf }: Parts,
+  self: NodeId,
+  before: { readonly state?: object; readonly given: () => readonly SignedValue[] },
+  { state, sends }: Outcome<object>,
+  place: DefectLocation,
+  signers: readonly NodeId[] = [self],
+): void => {
+  if (signatures.isEmpty) return;
+  let given: readonly SignedValue[] | undefined;
+  let keys: ReadonlySet<string> | undefined;
+  const isOwn = (id: string): boolean => signers.some((signer) => signer === id);
+  const has = (key: string): boolean =>
+    (keys ??= keysOf(signatures, (given ??= before.given()))).has(key);
+  // Most signed values are passed on as the very objects that were given, which saves their keys.
+  const isPassedOn = ({ schema, value }: SignedValue): boolean =>
+    (given ??= before.given()).some((one) => one.value === value && one.schema === schema);
+  const forgedIn = (shape: Shape, value: unknown): SignedValue | undefined => {
+    try {
+      return signatures
+        .within(shape, value)
+        .find((signed) => !isPassedOn(signed) && !signatures.canMake(signed, isOwn, has));
+    } catch (error) {
+      if (accepts(shape, value)) throw error;
+      return undefined;
+    }
+  };
+  const expect = (field: string, shape: Shape | undefined, value: unknown): void => {
+    const forged = shape && forgedIn(shape, value);
+    // Skip values that violate their schema: the encoder reports those.
+    if (forged === undefined || !accepts(shape!, value)) return;
+    const message = `${self} forges a signature: it has no ${signatures.lacking(forged)}`;
+    throw new InvalidModel(`${message}, or only of another schema`, { ...place, field });
+  };
+  const { shape } = nodes[indexOf.get(self)!]!;
+  const [old, next] = [before.state, state] as readonly (Fields | undefined)[];
+  // Check only the changed fields: signatures in the others were already verified.
+  if (shape.kind === "struct" && !hasSignatures(shape)) {
+    for (const field of shape.fields)
+      if (next?.[field.name] !== old?.[field.name])
+        expect("state", field.shape, next?.[field.name]);
+  } else expect("state", shape, state);
+  for (const [at, { to, tag, payload }] of sends.entries()) {
+    const receiver = nodes[indexOf.get(to[0] ?? "") ?? -1];
+    const number = receiver?.tagNumber.get(tag);
+    expect(
+      `sends[${at}]`,
+      number === undefined ? undefined : receiver?.receives[number]?.shape,
+      payload,
+    );
+  }
+};

@@ -1,0 +1,362 @@
+/**
+ * Finds the signatures in a value, and which of them a node lacks to construct it. A certificate
+ * that lists its signers counts as one signed value per signer.
+ */
+import { codecOf, type Codec } from "../schema/codec.ts";
+import { products, subsetsOf } from "../schema/domain.ts";
+import { accepts } from "../schema/explain.ts";
+import { chooserOf } from "../schema/members.ts";
+import { print } from "../schema/print.ts";
+import {
+  hasSignatures,
+  isSameSigned,
+  partsOf,
+  type Shape,
+  type SignedShape,
+  type StructShape,
+} from "../schema/shape.ts";
+import type { Flaw } from "./signature-flaws.ts";
+
+/** A value signed by the node in its `by` field, or an anonymous (threshold) certificate. */
+export interface SignedValue {
+  /** The index of the signed value's schema. */
+  readonly schema: number;
+  readonly value: unknown;
+  /** Set if it was found as or in a certificate that a bug lets any node make. */
+  readonly isUnchecked?: true;
+}
+
+/** A registered schema of signed values, with its codec. */
+interface Schema {
+  readonly shape: Shape;
+  readonly codec: Codec;
+  /** Cache of canonical keys by signed value; most are looked up repeatedly. */
+  readonly keys: WeakMap<object, string>;
+  /**
+   * For a threshold certificate, which hides its signers: the votes that it proves. Otherwise null.
+   */
+  readonly proves: Pick<Certificate, "votes" | "needed"> | null;
+}
+
+/** An anonymous certificate: like a threshold signature, it does not identify its signers. */
+export interface Certificate {
+  readonly schema: number;
+  /**
+   * The index of the schema of the votes that form the quorum certificate; `needed` is the
+   * threshold.
+   */
+  readonly votes: number;
+  readonly needed: number;
+  readonly isMixed: boolean;
+}
+
+/** Whether the caller can sign as the given node. */
+type IsOwn = (id: string) => boolean;
+type Has = (key: string) => boolean;
+
+/** Appends the signed values within a value to a list, innermost first. */
+type Finder = (value: unknown, found: SignedValue[]) => void;
+
+const NOTHING: readonly SignedValue[] = [];
+
+export class Signatures {
+  /** The flaws of verification that the injected bug has. */
+  readonly flaws: readonly Flaw[];
+  readonly #ids: readonly string[];
+  readonly #schemas: Schema[] = [];
+  readonly #numbers = new Map<symbol | string, number>();
+  readonly #finders = new WeakMap<Shape, Finder | null>();
+
+  /** @param shapes the schemas of all messages and node states. */
+  constructor(shapes: readonly Shape[], ids: readonly string[], flaws: readonly Flaw[] = []) {
+    this.flaws = flaws;
+    this.#ids = ids;
+    for (const shape of shapes) this.#register(shape);
+  }
+
+  /** Whether the model uses no signatures. */
+  get isEmpty(): boolean {
+    return this.#schemas.length === 0;
+  }
+
+  /** The index of a schema among all schemas of cryptographically signed values. */
+  schemaOf = (shape: SignedShape): number => this.#numbers.get(this.#nameOf(shape))!;
+
+  /**
+   * The schemas from which a signed value can be built: its own and, for a quorum certificate, that
+   * of its votes.
+   */
+  schemasOf(shape: SignedShape): readonly number[] {
+    const schema = this.schemaOf(shape);
+    const { proves } = this.#schemas[schema]!;
+    return proves === null ? [schema] : [schema, proves.votes];
+  }
+
+  /**
+   * The schemas of all signed values that may be needed to construct a value of the given schema.
+   */
+  schemasWithin(shape: Shape): readonly number[] {
+    const own = hasSignatures(shape) ? this.schemasOf(shape) : [];
+    return [...own, ...partsOf(shape).flatMap((inner) => this.schemasWithin(inner))];
+  }
+
+  /** The schemas of all anonymous (threshold) certificates. */
+  get certificates(): readonly Certificate[] {
+    return this.#schemas.flatMap(({ proves, shape }, schema) =>
+      proves === null ? [] : [{ ...proves, schema, isMixed: shape.kind === "set" }],
+    );
+  }
+
+  shape = (schema: number): Shape => this.#schemas[schema]!.shape;
+  codec = (schema: number): Codec => this.#schemas[schema]!.codec;
+
+  keyOf = ({ schema, value }: SignedValue): string => {
+    const { keys, codec } = this.#schemas[schema]!;
+    const key = keys.get(value as object) ?? `${schema} ${codec.encode(value).join()}`;
+    keys.set(value as object, key);
+    return key;
+  };
+
+  /** All signed values within a value, including nested ones. */
+  within(shape: Shape, value: unknown): readonly SignedValue[] {
+    const found: SignedValue[] = [];
+    this.#finderOf(shape)?.(value, found);
+    return found;
+  }
+
+  /** Whether a signed value can be forwarded, or built from the available signatures. */
+  canMake(signed: SignedValue, isOwn: IsOwn, has: Has): boolean {
+    const { schema, value, isUnchecked } = signed;
+    const { proves } = this.#schemas[schema]!;
+    if (isUnchecked) return true;
+    if (proves === null) return isOwn((value as Vote).by) || has(this.keyOf(signed));
+    const contents = contentsIn(value);
+    const signers = contents.map((one) => this.#signersOf(proves.votes, one, isOwn, has));
+    const isProved =
+      contents.length <= proves.needed &&
+      new Set(signers.flat()).size >= proves.needed &&
+      hasDistinctRepresentatives(signers);
+    return isProved || has(this.keyOf(signed));
+  }
+
+  /**
+   * The certificates of other schemas that can be assembled from the signatures in a threshold
+   * certificate, whoever its undisclosed signers are.
+   */
+  partsOfCertificate({ schema, value }: SignedValue): readonly SignedValue[] {
+    const { proves } = this.#schemas[schema]!;
+    if (proves === null) return NOTHING;
+    return this.#provedBy(proves, contentsIn(value)).filter((other) => other.schema !== schema);
+  }
+
+  /** Whether a flaw lets one signature pass for a whole certificate of this schema. */
+  isUnchecked = (shape: SignedShape): boolean =>
+    this.flaws.some(({ to, relabel }) => relabel === null && isSameSigned(to, shape));
+
+  /** Adds to some signed values all those for which they pass because of flaws. */
+  withLookalikes(values: readonly SignedValue[]): readonly SignedValue[] {
+    if (this.flaws.length === 0) return values;
+    const all = values.flatMap(({ schema, value }) => [
+      { schema, value },
+      ...this.#lookalikesOf({ schema, value }),
+    ]);
+    return [...new Map(all.map((one) => [this.keyOf(one), one])).values()];
+  }
+
+  #lookalikesOf(signed: SignedValue): readonly SignedValue[] {
+    const { proves } = this.#schemas[signed.schema]!;
+    if (proves === null) return this.#relabelled(signed);
+    // The signers of a threshold certificate are unknown, so any node can stand for them.
+    const images = contentsIn(signed.value).map((one) =>
+      this.#relabelled({ schema: proves.votes, value: { ...one, by: this.#ids[0] } }),
+    );
+    return [...new Set(this.certificates.map(({ votes }) => votes))].flatMap((votes) => {
+      const choices = images.map((some) => some.filter(({ schema }) => schema === votes));
+      return products(choices, "").flatMap((chosen) => {
+        const distinct = new Map(chosen.map((one) => [this.keyOf(one), withoutSigner(one)]));
+        return this.#provedBy({ votes, needed: proves.needed }, [...distinct.values()]);
+      });
+    });
+  }
+
+  /** Returns a value signed by one node, and all for which it passes by any chain of flaws. */
+  #relabelled(signed: SignedValue): readonly SignedValue[] {
+    const { by } = signed.value as Vote;
+    const found = new Map([[this.keyOf(signed), signed]]);
+    for (const { schema, value } of found.values())
+      for (const { from, to, relabel } of this.flaws) {
+        if (relabel === null || this.schemaOf(from) !== schema) continue;
+        for (const contents of relabel(value as object)) {
+          const image = { schema: this.schemaOf(to), value: { ...contents, by } };
+          found.set(this.keyOf(image), image);
+        }
+      }
+    return [...found.values()];
+  }
+
+  /** The threshold certificates that follow if that many nodes have signed these contents. */
+  #provedBy(
+    proves: NonNullable<Schema["proves"]>,
+    contents: readonly object[],
+  ): readonly SignedValue[] {
+    return this.certificates.flatMap(({ votes, needed, isMixed, schema: other }) => {
+      if (votes !== proves.votes || needed > proves.needed) return [];
+      // If a certificate's signatures are spread over several values, a proper subset of those
+      // values is guaranteed only one signature each.
+      const fits = ({ length }: readonly object[]): boolean =>
+        length > 0 &&
+        (isMixed || length === 1) &&
+        (length === contents.length ? length <= needed : length === needed);
+      return subsetsOf(contents)
+        .filter(fits)
+        .map((some) => ({ schema: other, value: isMixed ? new Set(some) : some[0] }));
+    });
+  }
+
+  /** The nodes whose signatures on these contents are available. */
+  #signersOf(schema: number, contents: object, isOwn: IsOwn, has: Has): readonly string[] {
+    return this.#ids.filter(
+      (by) => isOwn(by) || has(this.keyOf({ schema, value: { ...contents, by } })),
+    );
+  }
+
+  /** The first signed value within a value that would have to be forged; null if there is none. */
+  missing(shape: Shape, value: unknown, isOwn: IsOwn, has: Has): SignedValue | null {
+    return this.within(shape, value).find((signed) => !this.canMake(signed, isOwn, has)) ?? null;
+  }
+
+  /** Describes the missing signatures of a forged value, for an error message. */
+  lacking({ schema, value }: SignedValue): string {
+    const { proves } = this.#schemas[schema]!;
+    return proves === null
+      ? `signature of ${(value as Vote).by} on ${print(value)}`
+      : `${proves.needed} signatures for the certificate ${print(value)}`;
+  }
+
+  #register(shape: Shape): void {
+    for (const inner of partsOf(shape)) this.#register(inner);
+    if (!hasSignatures(shape)) return;
+    const contents = (shape.kind === "set" ? shape.item : shape) as StructShape;
+    const fields = contents.fields.filter(({ name }) => name !== "by");
+    const by = { name: "by", shape: { kind: "node" }, optional: false } as const;
+    const votes = this.#add(shape.signed, { kind: "struct", fields: [...fields, by] }, null);
+    if (shape.needed === undefined) return;
+    const { signed: _, ...plain } = shape;
+    this.#add(this.#nameOf(shape), plain, { votes, needed: shape.needed });
+  }
+
+  /**
+   * The key that identifies a schema of signed values. Quorum certificates with the same vote type
+   * and threshold share one.
+   */
+  #nameOf({ kind, signed, needed }: SignedShape): symbol | string {
+    return needed === undefined ? signed : `${kind} of ${needed} ${this.#numbers.get(signed)}`;
+  }
+
+  #add(name: symbol | string, shape: Shape, proves: Schema["proves"]): number {
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    const schema = { shape, codec: codecOf(shape, this.#ids), keys: new WeakMap(), proves };
+    this.#numbers.set(name, this.#schemas.length);
+    return this.#schemas.push(schema) - 1;
+  }
+
+  #finderOf(shape: Shape): Finder | null {
+    const known = this.#finders.get(shape);
+    if (known !== undefined) return known;
+    const finder = this.#compiled(shape);
+    this.#finders.set(shape, finder);
+    return finder;
+  }
+
+  #compiled(shape: Shape): Finder | null {
+    if (!hasSignatures(shape) && partsOf(shape).every((inner) => this.#finderOf(inner) === null))
+      return null;
+    const find = (inner: Shape): Finder => this.#finderOf(inner) ?? (() => {});
+    switch (shape.kind) {
+      case "struct":
+        return this.#ofStruct(shape);
+      case "tuple": {
+        const items = shape.items.map(find);
+        return (value, found) =>
+          items.forEach((each, at) => each((value as readonly unknown[])[at], found));
+      }
+      case "list":
+      case "set": {
+        const each = find(shape.item);
+        const signed = this.#markerOf(shape);
+        return (value, found) => {
+          for (const item of value as Iterable<unknown>) each(item, found);
+          if (signed !== null) found.push(signed(value));
+        };
+      }
+      case "map": {
+        const [key, item] = [find(shape.key), find(shape.value)];
+        return (value, found) => {
+          for (const [name, one] of value instanceof Map
+            ? value
+            : Object.entries(value as object)) {
+            key(name, found);
+            item(one, found);
+          }
+        };
+      }
+      case "union": {
+        const members = shape.members.map(find);
+        const choose = chooserOf(shape.members, accepts);
+        return (value, found) => members[choose(value)]?.(value, found);
+      }
+      case "refined":
+        return find(shape.of);
+      case "literal":
+      case "node":
+      case "int":
+      case "string":
+        return null;
+    }
+  }
+
+  #ofStruct(shape: StructShape): Finder {
+    const fields = shape.fields.flatMap(({ name, shape: inner }) => {
+      const each = this.#finderOf(inner);
+      return each === null ? [] : [{ name, each }];
+    });
+    const signed = this.#markerOf(shape);
+    return (value, found) => {
+      const record = value as Readonly<Record<string, unknown>>;
+      for (const { name, each } of fields) each(record[name], found);
+      if (signed === null) return;
+      const by = record["by"] as string | ReadonlySet<string>;
+      if (shape.needed !== undefined || typeof by === "string") found.push(signed(value));
+      else for (const id of by) found.push(signed({ ...record, by: id }));
+    };
+  }
+
+  /** Returns the function that pairs a value with this schema; null if the schema is not signed. */
+  #markerOf(shape: Shape): ((value: unknown) => SignedValue) | null {
+    if (!hasSignatures(shape)) return null;
+    const schema = this.schemaOf(shape);
+    return this.isUnchecked(shape)
+      ? (value) => ({ schema, value, isUnchecked: true })
+      : (value) => ({ schema, value });
+  }
+}
+
+type Vote = { readonly by: string };
+
+/** The contents that the signers of a threshold certificate have signed. */
+const contentsIn = (certificate: unknown): readonly object[] =>
+  certificate instanceof Set ? [...(certificate as ReadonlySet<object>)] : [certificate as object];
+
+const withoutSigner = ({ value }: SignedValue): object => {
+  const { by: _, ...contents } = value as Vote;
+  return contents;
+};
+
+/** Whether the lists have a system of distinct representatives: a different member from each. */
+export const hasDistinctRepresentatives = (
+  [first, ...others]: readonly (readonly string[])[],
+  taken: readonly string[] = [],
+): boolean =>
+  first === undefined ||
+  first.some((id) => !taken.includes(id) && hasDistinctRepresentatives(others, [...taken, id]));

@@ -1,0 +1,73 @@
+/** Reads a model's `traitors`: how many nodes are Byzantine, and of which roles. */
+import type { Model } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { counted } from "../../base/text.ts";
+import { print } from "../schema/print.ts";
+
+type Parameters = Readonly<Record<string, unknown>>;
+
+export interface Traitors {
+  /** The number of traitors (Byzantine nodes), over all roles. */
+  readonly traitors: number;
+  /**
+   * The number of traitors in each role that can have any, in the declaration order of the roles.
+   * Null if any node can be a traitor.
+   */
+  readonly confinement: ReadonlyMap<string, number> | null;
+}
+
+/** The names of the parameters that count traitors. */
+export const traitorParametersOf = ({ traitors = {} }: Model): readonly string[] =>
+  typeof traitors === "string" ? [traitors] : Object.values(traitors);
+
+/** The roles to which traitors are confined, in declaration order; null if they are not. */
+export const traitorRolesOf = ({ traitors, vocabulary }: Model): readonly string[] | null =>
+  typeof traitors === "object"
+    ? Object.keys(vocabulary.roles).filter((role) => Object.hasOwn(traitors, role))
+    : null;
+
+/** @throws InvalidModel unless the parameters that `traitors` names are whole numbers. */
+export const traitorsOf = (model: Model, parameters: Parameters): Traitors => {
+  const { traitors: declared } = model;
+  if (declared === undefined && "traitors" in parameters)
+    throw new InvalidModel('it has a parameter traitors, but does not set traitors: "traitors"', {
+      rule: "traitors",
+    });
+  if (typeof declared !== "object")
+    return {
+      traitors: declared === undefined ? 0 : countIn(parameters, declared),
+      confinement: null,
+    };
+  const counts = traitorRolesOf(model)!.map(
+    (role) => [role, countIn(parameters, declared[role]!)] as const,
+  );
+  return {
+    traitors: counts.reduce((sum, [, count]) => sum + count, 0),
+    confinement: new Map(counts),
+  };
+};
+
+const countIn = (parameters: Parameters, name: string): number => {
+  const count = Object.hasOwn(parameters, name) ? parameters[name] : undefined;
+  if (typeof count === "number" && Number.isInteger(count) && count >= 0) return count;
+  const actual = count === undefined ? "no such parameter" : print(count);
+  throw new InvalidModel(
+    `expected a parameter that counts the traitors, actual ${actual}: ${name}`,
+    { rule: "traitors" },
+  );
+};
+
+/** Describes the first role that has more traitors than nodes; null if there is none. */
+export const surplusOf = (
+  { confinement }: Traitors,
+  nodesOf: (role: string) => number,
+): string | null => {
+  const [role, count = 0] = [...(confinement ?? [])].find(([one, n]) => n > nodesOf(one)) ?? [];
+  if (role === undefined) return null;
+  const nodes = counted(nodesOf(role), "node");
+  return `the role ${role} has ${nodes}, too few for ${counted(count, "traitor")}`;
+};
+
+/** Whether some coalition contains the nodes of this role. */
+export const mayBetray = ({ traitors, confinement }: Traitors, role: string): boolean =>
+  (confinement === null ? traitors : (confinement.get(role) ?? 0)) > 0;

@@ -1,0 +1,186 @@
+/** Fault budgets and input limits. The remaining amounts are part of the global state. */
+import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { kindOfNetwork } from "../instance/network-kinds.ts";
+import { amountOf, expectRecord, namesOf, refuseUnknown } from "../validation/validators.ts";
+
+type Fault = keyof Faults;
+
+/** All fault kinds, in the order in which their budgets are charged and reported. */
+export const FAULTS: readonly Fault[] = [
+  "drop",
+  "duplicate",
+  "crash",
+  "crashMidStep",
+  "powerLoss",
+  "restart",
+  "suspect",
+  "partition",
+  "oneWay",
+  "disconnect",
+  "drift",
+  "pause",
+];
+
+/** A counter that bounds how often a fault or an input may occur in a run. */
+interface Pool {
+  /** Display name, such as `the budget of crash for worker` or `the limit of Tick`. */
+  readonly name: string;
+  /** The name that a scenario lists in `unused` to accept that this fault or input never occurs. */
+  readonly unusedName: string;
+  readonly amount: number;
+  /** Set for the limit of a timer, request or multi-node step. */
+  readonly isLimit?: true;
+}
+
+export interface Budgets {
+  readonly pools: readonly Pool[];
+  /**
+   * The index of the counter that limits how often a timer, request or multi-node step may occur;
+   * -1 if unlimited.
+   */
+  readonly ofLimit: (name: string) => number;
+  /** The index of a fault's budget for a role, message or timer; -1 if the fault is disabled. */
+  readonly ofFault: (fault: Fault, name: string) => number;
+  /** The index of the counter that is 1 until the network becomes timely; -1 if it never changes. */
+  readonly ofStabilising: number;
+}
+
+export const isStabilising = ({ timely }: Scenario): boolean => timely === "eventually";
+const STABILISING = { key: "stabilise", name: "timely", unusedName: "timely", amount: 1 };
+
+interface Entry extends Pool {
+  readonly key: string;
+}
+
+/**
+ * @throws UsageError if a fault budget or action limit is not a non-negative integer, or names an
+ * unknown role or message.
+ */
+export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
+  const { faults = {}, limits = {} } = scenario;
+  expectRecord("limits", limits);
+  const known = faultTargets(model, scenario);
+  // Collect every name in the model, so errors can distinguish "not applicable" from "unknown".
+  const names = Object.values(faultTargets(model, { ...scenario, network: "bag" })).flat();
+  const amounts = faults as { readonly [F in Fault]?: Exclude<Faults[F], string> };
+  const pools = FAULTS.flatMap((fault) => {
+    const given = poolsOf(fault, amounts[fault], known[fault], names);
+    return fault === "drift" ? inUnits(given, scenario) : given;
+  });
+  refuseUnknown("limits", Object.keys(limits), limitableTags(model));
+  const limited = Object.entries(limits).map(([name, amount = 0]): Entry => {
+    const pool = { name: `the limit of ${name}`, unusedName: name, isLimit: true as const };
+    return { ...pool, key: `limit ${name}`, amount: amountOf(`limits.${name}`, amount) };
+  });
+  const all = [...pools, ...limited, ...(isStabilising(scenario) ? [STABILISING] : [])];
+  const find = (key: string): number => all.findIndex((pool) => pool.key === key);
+  return {
+    pools: all,
+    ofLimit: (name) => find(`limit ${name}`),
+    ofStabilising: find(STABILISING.key),
+    ofFault: (fault, name) => {
+      if (!known[fault].includes(name)) return -1;
+      const own = find(`${fault} ${name}`);
+      return own < 0 ? find(fault) : own;
+    },
+  };
+};
+
+/** Drift is a duration, and each step spends one unit of time. `check` verifies any remainder. */
+const inUnits = (pools: readonly Entry[], { resolution = 1 }: Scenario): readonly Entry[] =>
+  pools
+    .map((pool) => ({ ...pool, amount: Math.floor(pool.amount / resolution) }))
+    .filter(({ amount }) => amount > 0);
+
+/** Creates a fault's budget counters; none for a budget of 0, so no transitions are generated. */
+const poolsOf = (
+  fault: Fault,
+  budget: Exclude<Faults[Fault], string>,
+  known: readonly string[],
+  all: readonly string[],
+): readonly Entry[] => {
+  const of = { unusedName: fault, name: `the budget of ${fault}` };
+  const where = `faults.${fault}`;
+  if (budget === undefined) return [];
+  if (typeof budget !== "number") expectRecord(where, budget);
+
+  if (typeof budget === "number" || PARTITION_FAULTS.has(fault)) {
+    const amount =
+      typeof budget === "number"
+        ? amountOf(where, budget)
+        : amountOf(`${where}.times`, budget.times);
+    rejectInfinite(fault, amount);
+    if (amount > 0 && known.length === 0)
+      throw new UsageError(
+        `${where}: ${NOT_APPLICABLE[fault] ?? "the model has nothing that this fault applies to"}`,
+      );
+    return amount === 0 ? [] : [{ ...of, key: fault, amount }];
+  }
+  refuseUnknown(where, Object.keys(budget), known, all, NOT_APPLICABLE[fault]);
+  return Object.entries(budget).flatMap(([name, given]): readonly Entry[] => {
+    const amount = given === undefined ? 0 : amountOf(`${where}.${name}`, given);
+    rejectInfinite(fault, amount);
+    const entry = { ...of, name: `${of.name} for ${name}`, key: `${fault} ${name}`, amount };
+    return amount === 0 ? [] : [entry];
+  });
+};
+
+/**
+ * Rejects an infinite power-loss budget: only the remaining amount distinguishes a state after a
+ * power loss from one after a crash.
+ */
+const rejectInfinite = (fault: Fault, amount: number): void => {
+  if (fault === "powerLoss" && amount === Infinity)
+    throw new UsageError("faults.powerLoss: expected a whole number, actual Infinity");
+};
+
+/**
+ * The network partition faults, whose limits are given as `{ sides, times }`, not per role or
+ * message type.
+ */
+const PARTITION_FAULTS: ReadonlySet<Fault> = new Set(["partition", "oneWay"]);
+
+/** Error hints that explain why a fault does not apply to a given role, message or timer. */
+const NOT_APPLICABLE: Partial<Readonly<Record<Fault, string>>> = {
+  duplicate: "a set network already redelivers messages, and latest keeps one copy of each",
+  powerLoss: "only a role with unsynced fields can lose data",
+  restart: "only a role that declares its durable fields can restart (durable: [] if none)",
+  suspect: "only a timer listed in perfect or silence can raise a false suspicion",
+};
+
+/** The roles, messages or timers that each fault applies to in a scenario. */
+const faultTargets = (
+  model: Model,
+  scenario: Scenario,
+): Readonly<Record<Fault, readonly string[]>> => {
+  const { perfect = [], silence = [] } = scenario;
+  const entries = Object.entries(model.vocabulary.roles);
+  const roles = entries.map(([role]) => role);
+  const messages = namesOf(entries.map(([, { receives }]) => receives));
+  const copied = messages.filter((tag) =>
+    ["bag", "fifo", "queue"].includes(kindOfNetwork(scenario, tag)),
+  );
+  return {
+    drop: messages,
+    duplicate: copied,
+    crash: roles,
+    crashMidStep: roles,
+    powerLoss: entries
+      .filter(([, { unsynced = {} }]) => Object.keys(unsynced).length > 0)
+      .map(([role]) => role),
+    restart: entries.filter(([, { durable }]) => durable).map(([role]) => role),
+    suspect: [...perfect, ...silence],
+    partition: roles,
+    oneWay: roles,
+    disconnect: messages.length === 0 ? [] : roles,
+    drift: roles,
+    pause: roles,
+  };
+};
+
+/** The names that a scenario's `limits` accepts: timers, requests and atomic multi-node steps. */
+export const limitableTags = ({ vocabulary, joint = {} }: Model): readonly string[] => [
+  ...namesOf(Object.values(vocabulary.roles).flatMap(({ timers, requests }) => [timers, requests])),
+  ...Object.keys(joint),
+];

@@ -1,0 +1,126 @@
+/** Enumerates network partitions. */
+import type { Sides } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { expectNames, expectNodes } from "../validation/validators.ts";
+import type { Budgets } from "./budgets.ts";
+
+/** A cut of the network: a set of nodes, and the severed links between them and the rest. */
+export interface Cut {
+  /** The indices of the nodes on one side of the partition, ascending. */
+  readonly side: readonly number[];
+  /** The severed links, each encoded as `from * nodes + to`. */
+  readonly links: readonly number[];
+}
+
+export interface Partition extends Cut {
+  readonly kind: "partition" | "one-way";
+  readonly budget: number;
+}
+
+/** With more nodes than this, a scenario must list its partitions: trying all 2^n is too costly. */
+const MAX_NODES = 12;
+
+type PartitionBudget = number | Sides | undefined;
+
+/**
+ * All network partitions that a scenario allows, two-way ones first.
+ * @throws UsageError for an unknown node, or if there are too many nodes to enumerate partitions.
+ */
+export const partitionsOf = (
+  {
+    partition,
+    oneWay,
+  }: { readonly partition?: PartitionBudget; readonly oneWay?: PartitionBudget },
+  roles: readonly string[],
+  ids: readonly string[],
+  budgets: Budgets,
+): readonly Partition[] => {
+  const [role = ""] = roles;
+  const both = budgets.ofFault("partition", role);
+  const one = budgets.ofFault("oneWay", role);
+  return [
+    ...(both < 0 ? [] : sidesOf("partition", partition, ids, false)).map((side) => ({
+      kind: "partition" as const,
+      ...twoWayCut(side, ids.length),
+      budget: both,
+    })),
+    ...(one < 0 ? [] : sidesOf("oneWay", oneWay, ids, true)).map((side) => ({
+      kind: "one-way" as const,
+      side,
+      links: linksFrom(side, ids.length),
+      budget: one,
+    })),
+  ];
+};
+
+/**
+ * The partition sides that the scenario lists, or else every non-empty proper subset of nodes. For
+ * two-way partitions a side equals its complement, so only sides with the first node are listed.
+ */
+const sidesOf = (
+  fault: string,
+  budget: PartitionBudget,
+  ids: readonly string[],
+  areDirected: boolean,
+): readonly (readonly number[])[] => {
+  if (typeof budget === "object") {
+    if (!Array.isArray(budget.sides))
+      throw new UsageError(`faults.${fault}.sides: expected a list of sides, each a list of nodes`);
+    return budget.sides.map((side) => {
+      expectNames(`faults.${fault}.sides`, side);
+      return sideOf(`faults.${fault}.sides`, side, ids);
+    });
+  }
+  if (ids.length > MAX_NODES)
+    throw new UsageError(
+      `faults.${fault}: ${ids.length} nodes have too many partitions; list the sides`,
+    );
+  const all = 2 ** ids.length - 1;
+  const sets = Array.from({ length: Math.max(0, all - 1) }, (_, at) => at + 1);
+  return sets
+    .filter((set) => areDirected || (set & 1) === 1)
+    .map((set) => [...ids.keys()].filter((node) => (set & (1 << node)) !== 0));
+};
+
+/**
+ * Resolves the node names on one side of a partition to indices.
+ * @param hint appended to error messages, to explain why a node may be missing.
+ * @throws UsageError for an unknown node, or if either side is empty.
+ */
+export const sideOf = (
+  where: string,
+  side: readonly string[],
+  ids: readonly string[],
+  hint = "",
+): readonly number[] => {
+  expectNodes(where, side, ids, hint);
+  const nodes = [...ids.keys()].filter((node) => side.includes(ids[node]!));
+  if (nodes.length > 0 && nodes.length < ids.length) return nodes;
+  throw new UsageError(
+    `${where}: a side of ${nodes.length} of ${ids.length} nodes is not a partition${hint}`,
+  );
+};
+
+/** The two-way partition that separates `side` from all other nodes. */
+export const twoWayCut = (side: readonly number[], nodes: number): Cut => ({
+  side,
+  links: [...linksFrom(side, nodes), ...linksTo(side, nodes)],
+});
+
+/** Whether the scenario has any network partition, initially or as a fault. */
+export const hasPartitions = ({
+  partitions,
+  apart,
+}: {
+  readonly partitions: readonly Partition[];
+  readonly apart: Cut;
+}): boolean => partitions.length + apart.links.length > 0;
+
+const linksFrom = (side: readonly number[], nodes: number): readonly number[] =>
+  side.flatMap((from) => others(side, nodes).map((to) => from * nodes + to));
+
+const linksTo = (side: readonly number[], nodes: number): readonly number[] =>
+  others(side, nodes).flatMap((from) => side.map((to) => from * nodes + to));
+
+const others = (side: readonly number[], nodes: number): readonly number[] =>
+  Array.from({ length: nodes }, (_, node) => node).filter((node) => !side.includes(node));

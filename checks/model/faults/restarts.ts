@@ -1,0 +1,126 @@
+/** Crash recovery: which fields survive a crash or power loss, and the state a node restarts in. */
+import type { Context, Model } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import type { Interrupted } from "../../results/trace.ts";
+import { type AnyRule, insideSchema, outcomesOf } from "../apply.ts";
+import { deepFreeze } from "../freeze.ts";
+import type { Input } from "../instance/inputs.ts";
+import { codecOf, type Codec } from "../schema/codec.ts";
+import { shapeOfFields } from "../schema/read.ts";
+import type { Shape } from "../schema/shape.ts";
+import { expectNames, refuseUnknown } from "../validation/validators.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Role {
+  readonly role: string;
+  readonly state: Codec;
+  readonly durable: readonly string[];
+  readonly rule: AnyRule | undefined;
+  readonly ids: readonly string[];
+}
+
+/** One restart event for each distinct state in which the node may restart. */
+export const restartsOf = (model: Model, context: Context, role: Role): readonly Input[] => {
+  const fresh = new Map<string, Fields>();
+  for (const { state } of outcomesOf(model, role.role, context)) {
+    const start = insideSchema("state", { rule: `initial.${role.role}` }, () =>
+      canonical(role.state, state as Fields),
+    );
+    const first = fresh.values().next().value ?? start;
+    // Durable fields survive the crash, so merge initial states that differ only in them.
+    const key = role.state.encode(withDurable(start, first, role.durable)).join();
+    if (!fresh.has(key)) fresh.set(key, start);
+  }
+  const name = `${role.role}.Restart`;
+  const shape = shapeOfFields({}, {});
+  return [...fresh.values()].map((start) => ({
+    kind: "restart",
+    name,
+    tag: "Restart",
+    rule: restartRule(start, role),
+    written: role.rule ?? null,
+    payload: deepFreeze({}),
+    fields: codecOf(shape, role.ids),
+    shape,
+    budget: -1,
+    detects: null,
+  }));
+};
+
+/**
+ * The effect of a restart: volatile fields are reset to `start`, then the model's `Restart` rule
+ * runs, if there is one.
+ */
+const restartRule = (start: Fields, { durable, rule, state: codec }: Role): AnyRule => {
+  const restart: AnyRule = (state, event, context) => {
+    const base = canonical(codec, withDurable(start, state as Fields, durable));
+    return rule === undefined ? { state: base, sends: [] } : rule(base, event, context);
+  };
+  return rule?.section === undefined ? restart : Object.assign(restart, { section: rule.section });
+};
+
+const canonical = (codec: Codec, state: Fields): Fields =>
+  deepFreeze(codec.decode(codec.encode(state)) as Fields);
+
+/** Combines an initial state with the durable fields of a crashed node's state. */
+export const withDurable = (start: Fields, state: Fields, durable: readonly string[]): Fields => {
+  const fields: Record<string, unknown> = {};
+  for (const field in start) if (!durable.includes(field)) fields[field] = start[field];
+  for (const field in state) if (durable.includes(field)) fields[field] = state[field];
+  return fields;
+};
+
+/** The field names in a state's schema; null if it is not a struct or a union of structs. */
+export const fieldNamesOf = (shape: Shape): readonly string[] | null => {
+  if (shape.kind === "refined") return fieldNamesOf(shape.of);
+  if (shape.kind === "struct") return shape.fields.map(({ name }) => name);
+  if (shape.kind !== "union") return null;
+  const parts = shape.members.map(fieldNamesOf);
+  return parts.includes(null) ? null : [...new Set(parts.flatMap((part) => part ?? []))];
+};
+
+/** @throws UsageError if `durable` or `unsynced` names a field that the state does not have. */
+export const refuseUnknownFields = (
+  role: string,
+  shape: Shape,
+  durable: readonly string[],
+  unsynced: Readonly<Record<string, string>>,
+): void => {
+  expectNames(`role ${role}, durable`, durable);
+  const known = fieldNamesOf(shape);
+  if (known === null) return;
+  refuseUnknown(`role ${role}, durable`, durable, known);
+  const lasting = [...Object.keys(unsynced), ...Object.values(unsynced)];
+  refuseUnknown(`role ${role}, unsynced`, lasting, durable);
+};
+
+/** Returns the power-loss transition: unsynced fields revert to their on-disk copies. */
+export const powerLossOf =
+  (role: string, unsynced: Readonly<Record<string, string>> | undefined) =>
+  (state: object): object => {
+    const fields = state as Fields;
+    const lost = Object.entries(unsynced ?? {}).map(([field, image]) => {
+      if (image in fields) return [field, fields[image]];
+      const message = `unsynced: the state has no field ${image} to hold the on-disk value`;
+      throw new InvalidModel(message, { rule: role, field });
+    });
+    return { ...fields, ...Object.fromEntries(lost) };
+  };
+
+const CRASHES = ["crash", "crashMidStep", "powerLoss"] as const;
+
+interface Declared {
+  readonly timers?: object;
+  readonly unsynced?: object;
+}
+
+/** Whether `fileSystem` has given a role its disk. */
+export const hasFiles = ({ timers = {}, unsynced = {} }: Declared): boolean =>
+  "WriteBack" in timers && "dirty" in unsynced && unsynced.dirty === "clean";
+
+/** The faults that can fall between the file calls of a node; none if it has no files. */
+export const interruptingFaults = (
+  role: Declared,
+  isPossible: (fault: Interrupted["fault"]) => boolean,
+): readonly Interrupted["fault"][] => (hasFiles(role) ? CRASHES.filter(isPossible) : []);

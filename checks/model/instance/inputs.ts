@@ -1,0 +1,112 @@
+/** Local events, which need no message: timers, client requests and restarts. */
+import type { Scenario } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import type { AnyRule } from "../apply.ts";
+import type { Budgets } from "../faults/budgets.ts";
+import { deepFreeze } from "../freeze.ts";
+import { codecOf, type Codec } from "../schema/codec.ts";
+import { payloadsOf } from "../schema/domain.ts";
+import { shapeOfFields } from "../schema/read.ts";
+import { isSigned, type Shape } from "../schema/shape.ts";
+
+export interface Input {
+  readonly kind: "timer" | "request" | "restart";
+  /** The rule's name: its role and event, such as `server.Vote`. */
+  readonly name: string;
+  readonly tag: string;
+  readonly rule: AnyRule;
+  /**
+   * The event's handler as the model's author wrote it; null if the checker supplies the whole
+   * effect.
+   */
+  readonly written: AnyRule | null;
+  /** Set for a timer that time waits for: it has a deadline, and is not `unfair`. */
+  readonly left?: AnyRule["left"];
+  readonly payload: object;
+  readonly fields: Codec;
+  readonly shape: Shape;
+  /** The index of the counter that limits how often this event may occur; -1 if unlimited. */
+  readonly budget: number;
+  /** Set if the timer is a failure detector, which fires only when its peer is silent. */
+  readonly detects: Detection | null;
+}
+
+interface Detection {
+  /** The node that the failure detector monitors. */
+  readonly peer: string;
+  /** Whether the failure detector also suspects a peer that is behind a network partition. */
+  readonly detectsPartitions: boolean;
+  /**
+   * The index of the counter that limits the failure detector's false suspicions; -1 if none are
+   * allowed.
+   */
+  readonly suspect: number;
+}
+
+export interface Declared {
+  readonly role: string;
+  readonly timers?: object;
+  readonly requests?: object;
+  readonly rules: Readonly<Record<string, AnyRule>>;
+  readonly parameters: object;
+  readonly ids: readonly string[];
+  /** The other nodes with the same role as this node. */
+  readonly peers: readonly string[];
+  readonly budgets: Budgets;
+  readonly scenario: Scenario;
+}
+
+/** A node's timers, then its requests, each with every possible payload in canonical order. */
+export const inputsOf = (declared: Declared): readonly Input[] => [
+  ...inputsOfKind("timer", declared.timers, declared),
+  ...inputsOfKind("request", declared.requests, declared),
+];
+
+const inputsOfKind = (
+  kind: "timer" | "request",
+  tags: object = {},
+  { role, rules, parameters, ids, peers, budgets, scenario }: Declared,
+): readonly Input[] =>
+  Object.entries(tags).flatMap(([tag, declared]) => {
+    const shape = shapeOfFields(declared, parameters);
+    if (isSigned(shape))
+      throw new UsageError(`${role}.${tag} has a signed field, but a ${kind} cannot be signed`);
+    const detectsPartitions = scenario.silence?.includes(tag) === true;
+    const detects =
+      kind === "timer" && (detectsPartitions || scenario.perfect?.includes(tag) === true);
+    const peerField = detects
+      ? fieldOfPeer(detectsPartitions ? "silence" : "perfect", tag, shape)
+      : null;
+    const suspect = budgets.ofFault("suspect", tag);
+    const input = {
+      kind,
+      name: `${role}.${tag}`,
+      tag,
+      rule: rules[tag]!,
+      written: rules[tag]!,
+      left: scenario.unfair?.includes(tag) === true ? undefined : rules[tag]!.left,
+      fields: codecOf(shape, ids),
+      shape,
+      budget: budgets.ofLimit(tag),
+    };
+    const payloads = payloadsOf(input.name, shape, ids, peers) as readonly Record<
+      string,
+      unknown
+    >[];
+    return payloads.map((payload) => ({
+      ...input,
+      payload: deepFreeze(payload),
+      detects:
+        peerField === null
+          ? null
+          : { peer: String(payload[peerField]), detectsPartitions, suspect },
+    }));
+  });
+
+/** Finds the field of a failure detector's timer that names the monitored peer. */
+const fieldOfPeer = (part: string, tag: string, shape: Shape): string => {
+  const fields = shape.kind === "struct" ? shape.fields : [];
+  const found = fields.find((field) => field.shape.kind === "node" && !field.optional);
+  if (found !== undefined) return found.name;
+  throw new UsageError(`${part}: the timer ${tag} names no peer: it has no field of type NodeId`);
+};

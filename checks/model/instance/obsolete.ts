@@ -1,0 +1,51 @@
+/** A model's `obsolete` predicates, which declare that a message can never have an effect again. */
+import type { Bug, Model } from "../../../models/language/protocol.ts";
+import { described } from "../schema/print.ts";
+import { nameCheckerIn } from "../validation/validators.ts";
+import { warn } from "../warnings.ts";
+
+export type Obsolete = Extract<NonNullable<Model["obsolete"]>[string], (...of: never[]) => boolean>;
+
+/**
+ * The predicate that tells when a message of one type can never again affect a node of a role; null
+ * if there is none.
+ */
+export const obsoleteOf = (
+  { obsolete }: Model,
+  bug: Bug | null,
+  role: string,
+  tag: string,
+): Obsolete | null => {
+  const declared = { ...obsolete, ...bug?.obsolete }[role];
+  const isForAll = typeof declared === "function";
+  const predicate = isForAll ? declared : declared?.[tag];
+  if (predicate === undefined) return null;
+  return (state, message, context) => {
+    const result: unknown = predicate(state, message, context);
+    if (typeof result !== "boolean") {
+      const text = `returns ${described(result)}, which counts as ${Boolean(result)}`;
+      const name = `obsolete.${role}${isForAll ? "" : `.${tag}`}`;
+      warn(context.parameters, predicate, `${name} ${text}; return true or false`);
+    }
+    // Return non-booleans unchanged, so that the caller can detect and reject a Promise.
+    return result as boolean;
+  };
+};
+
+/** @throws UsageError if `obsolete` names an unknown role or message. */
+export const validateObsolete = (
+  { vocabulary: { roles } }: Model,
+  declarations: Model["obsolete"],
+  of: string,
+): void => {
+  for (const [role, declared] of Object.entries(declarations ?? {})) {
+    nameCheckerIn(of)("role in obsolete", role, Object.keys(roles));
+    if (typeof declared === "object")
+      for (const tag of Object.keys(declared))
+        nameCheckerIn(of)(
+          `message in obsolete.${role}`,
+          tag,
+          Object.keys(roles[role]!.receives ?? {}),
+        );
+  }
+};

@@ -1,0 +1,212 @@
+/** Resolves, validates and parses the parameters of a model. */
+import { Either, ParseResult, Schema as S, SchemaAST as AST } from "@effect/schema";
+import type { Model } from "../../../models/language/protocol.ts";
+import { OutsideSchema, UsageError, InvalidParameter } from "../../base/errors.ts";
+import type { Json } from "../../results/report.ts";
+import { callModel } from "../apply.ts";
+import { ANY, type Bounds, declaredBounds } from "../schema/bounds.ts";
+import { schemaErrorOf } from "../schema/explain.ts";
+import { fromJson } from "../schema/json.ts";
+import { print } from "../schema/print.ts";
+import { shapeOf, typeOfField } from "../schema/read.ts";
+import type { Literal, Shape } from "../schema/shape.ts";
+import { actualOf, expectedOf } from "../schema/wording.ts";
+import { unknownPart } from "../validation/named.ts";
+import { guardedParameters } from "../warnings.ts";
+
+type Values = Readonly<Record<string, unknown>>;
+
+/**
+ * Merges parameters: `replaced` (command line) overrides `given` (scenario), which overrides the
+ * model's defaults.
+ * @throws UsageError that names the invalid parameter.
+ * @throws InvalidModel if computing a default throws.
+ */
+export const parametersOf = (model: Model, given: object, replaced: object): Values => {
+  const known = fieldsOf(model);
+  const chosen: Record<string, unknown> = { ...given, ...replaced };
+  for (const name of Object.keys(chosen))
+    if (!known.has(name)) throw unknownPart("parameter", name, [...known.keys()], model);
+  // Validate the explicit parameters first, since defaults may be computed from them.
+  const required = [...known].filter(([name]) => !needsDefault(model, chosen, name));
+  for (const [name, field] of required) assertParameter(name, field, chosen);
+  const guarded = guardedParameters(chosen, [...known.keys()]);
+  const all = withDefaults(model, guarded);
+  for (const [name, field] of known) assertParameter(name, field, all);
+  return withPrototypeOf(guarded, { ...consistent(model, { ...all }) });
+};
+
+const needsDefault = ({ defaults = {} }: Model, chosen: Values, name: string): boolean =>
+  defaults[name] !== undefined && chosen[name] === undefined;
+
+/** Fills in default parameter values. @throws InvalidModel if computing a default throws. */
+export const withDefaults = (model: Model, chosen: Values): Values => {
+  const open = Object.entries(model.defaults ?? {}).filter(([name]) =>
+    needsDefault(model, chosen, name),
+  );
+  return open.reduce<Values>((known, [name, value], at) => {
+    const later = open.slice(at).map(([other]) => other);
+    const given = callModel(() => value(withoutLater(known, later)), { rule: `defaults.${name}` });
+    return withPrototypeOf(chosen, { ...known, [name]: given });
+  }, chosen);
+};
+
+const withPrototypeOf = (one: object, values: Values): Values =>
+  Object.setPrototypeOf(values, Object.getPrototypeOf(one) as object) as Values;
+
+/**
+ * The parameters passed to a function that computes a default value. Reading a parameter whose
+ * default is declared later throws.
+ */
+const withoutLater = (known: Values, later: readonly string[]): Values => {
+  const given = withPrototypeOf(known, { ...known });
+  for (const name of later)
+    Object.defineProperty(given, name, {
+      get: () => {
+        throw new TypeError(`the default of ${name} comes later`);
+      },
+    });
+  return Object.freeze(given);
+};
+
+/** Decodes parameters from a JSON report, where sets and maps are arrays. @throws UsageError */
+export const parametersFromJson = (model: Model, json: Readonly<Record<string, Json>>): Values => {
+  const known = fieldsOf(model);
+  const read = Object.entries(json).map(([name, value]) => {
+    const field = known.get(name);
+    if (field === undefined) return [name, value];
+    const fault = (error: OutsideSchema): string => `parameter ${name}: ${error.message}`;
+    return [name, orUsageError(() => fromJson(outlineOf(field), [], value), fault)];
+  });
+  return Object.fromEntries(read);
+};
+
+const orUsageError = <T>(read: () => T, message: (error: OutsideSchema) => string): T => {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof OutsideSchema ? new UsageError(message(error)) : error;
+  }
+};
+
+/** The name and range of each parameter, for listings: `1..5`, `attack | retreat`. */
+export const rangesOf = (
+  model: Model,
+): readonly { readonly name: string; readonly range: string; readonly default: boolean }[] =>
+  [...fieldsOf(model)].map(([name, field]) => ({
+    name,
+    range: rangeText(field),
+    default: model.defaults !== undefined && name in model.defaults,
+  }));
+
+/** The allowed values of an enumerated parameter; null for any other kind of parameter. */
+export const choicesOf = (model: Model, name: string): readonly Literal[] | null => {
+  const field = fieldsOf(model).get(name);
+  const shape = field === undefined ? null : outlineOf(field);
+  return shape?.kind === "literal" ? shape.values : null;
+};
+
+/** Parses a parameter from the command line. @throws UsageError that lists the valid values. */
+export const textToParameter = (model: Model, name: string, text: string): unknown => {
+  const fields = fieldsOf(model);
+  const field = fields.get(name);
+  if (field === undefined) throw unknownPart("parameter", name, [...fields.keys()], model);
+  const shape = outlineOf(field);
+  const value = readings(text).find((reading) => schemaErrorOf(shape, [], reading) === null);
+  if (value !== undefined) return value;
+  const [best] = readings(text);
+  throw new InvalidParameter(
+    name,
+    `: expected ${expectedOf(shape, null)}, actual ${actualOf(best)}`,
+  );
+};
+
+interface Parameter {
+  readonly ast: AST.AST;
+  readonly optional: boolean;
+}
+
+const fieldsOf = (model: Model): ReadonlyMap<string, Parameter> => {
+  let ast = AST.typeAST(model.vocabulary.parameters.ast);
+  while (ast._tag === "Refinement") ast = ast.from;
+  if (ast._tag !== "TypeLiteral" || ast.indexSignatures.length > 0)
+    throw new UsageError(`the parameters of ${model.name} are not a struct`);
+  return new Map(
+    ast.propertySignatures.map((field) => [
+      String(field.name),
+      { ast: typeOfField(field), optional: field.isOptional },
+    ]),
+  );
+};
+
+const assertParameter = (name: string, field: Parameter, values: Values): void => {
+  const value = values[name];
+  if (value === undefined && field.optional) return;
+  const shape = shapeOf(S.make(field.ast), values);
+  if (value === undefined)
+    throw new InvalidParameter(name, ` is missing: expected ${expectedOf(shape, null)}`);
+  const fault = schemaErrorOf(shape, [], value);
+  if (fault === null) return;
+  // Append the error's path to the parameter's name, as in `weights[1]`.
+  const joint = fault.path === "" ? ": " : ".";
+  throw new InvalidParameter(name, `${fault.path.startsWith("[") ? "" : joint}${fault.message}`);
+};
+
+/** Checks constraints between parameters (filters on the whole struct). @throws UsageError */
+const consistent = (model: Model, values: Values): Values => {
+  const decode = S.decodeUnknownEither(S.typeSchema(model.vocabulary.parameters), {
+    onExcessProperty: "error",
+  });
+  const decoded = decode(values);
+  if (Either.isRight(decoded)) return values;
+  const [issue] = ParseResult.ArrayFormatter.formatErrorSync(decoded.left);
+  const [name] = issue?.path ?? [];
+  const fault = `: ${sentence(issue?.message ?? "")}`;
+  throw name === undefined
+    ? new UsageError(`${together(values)}${fault}`)
+    : new InvalidParameter(String(name), fault);
+};
+
+const together = (values: Values): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name} ${print(value)}`)
+    .join(", ");
+
+/** Replaces a schema filter's default error message, which only prints the whole type. */
+const sentence = (message: string): string =>
+  message === "" || message.startsWith("Expected {")
+    ? "these values are incompatible"
+    : message.replaceAll(/\s+/g, " ");
+
+// ── Parameter ranges, whose bounds may refer to other parameters ────────────────────────────────
+
+const namedBounds = (ast: AST.AST): Bounds | null => {
+  const bounds = declaredBounds(ast);
+  return typeof bounds?.min === "string" || typeof bounds?.max === "string" ? bounds : null;
+};
+
+/** A parameter's schema, with any bound that refers to another parameter treated as unbounded. */
+const outlineOf = ({ ast }: Parameter): Shape => {
+  const bounds = namedBounds(ast);
+  if (bounds === null) return shapeOf(S.make(ast), {});
+  const min = typeof bounds.min === "number" ? bounds.min : ANY.min;
+  const max = typeof bounds.max === "number" ? bounds.max : ANY.max;
+  return { kind: "int", min, max };
+};
+
+const rangeText = (field: Parameter): string => {
+  const bounds = namedBounds(field.ast);
+  if (bounds !== null) return `${bounds.min}..${bounds.max}`;
+  const shape = outlineOf(field);
+  if (shape.kind === "literal") return shape.values.map(String).join(" | ");
+  if (shape.kind !== "int") return expectedOf(shape, null);
+  const { min, max } = shape;
+  return `${min > ANY.min ? min : ""}..${max < ANY.max ? max : ""}`;
+};
+
+/** The possible interpretations of a command-line string, most likely first. */
+const readings = (text: string): readonly unknown[] => {
+  if (/^-?\d+$/.test(text)) return [Number(text) + 0, text];
+  if (text === "true" || text === "false") return [text === "true", text];
+  return text === "null" ? [null, text] : [text];
+};

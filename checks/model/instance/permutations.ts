@@ -1,0 +1,88 @@
+/** The symmetry group of a scenario: permutations of interchangeable nodes. */
+import { UsageError } from "../../base/errors.ts";
+import type { Instance, Node } from "../instance.ts";
+
+/** A permutation of nodes: maps each node's index to the index of its image. */
+export type Permutation = readonly number[];
+
+type Permutable = Pick<
+  Instance,
+  "model" | "nodes" | "partitions" | "scenarioName" | "scenario" | "parameters"
+>;
+
+/**
+ * @throws UsageError if the symmetry group is trivial with the scenario's own parameters, or does
+ * not preserve the scenario's partitions.
+ */
+export const expectSymmetric = (instance: Permutable): void => {
+  const { partitions, scenarioName, scenario, parameters } = instance;
+  const refuse = (why: string): never => {
+    throw new UsageError(`scenario ${scenarioName}: symmetric: ${why}`);
+  };
+  const generators = generatorsOf(instance);
+  const isAsWritten = Object.entries(scenario.parameters).every(
+    ([name, value]) => parameters[name] === value,
+  );
+  if (generators.length === 0 && isAsWritten) refuse("no two nodes are interchangeable");
+  const cuts = new Set(partitions.map(({ kind, links }) => textOfCut(kind, links)));
+  const areNamed = generators.some((permutation) =>
+    partitions.some(({ kind, links }) => {
+      const moved = links.map((link) => permutedLink(link, permutation));
+      return !cuts.has(textOfCut(kind, moved));
+    }),
+  );
+  if (areNamed) refuse("its partitions name their sides");
+};
+
+/** The classes of interchangeable nodes: one per role that is not `ordered`. */
+export const symmetryClasses = ({
+  model,
+  nodes,
+}: Pick<Instance, "model" | "nodes">): readonly (readonly Node[])[] =>
+  Object.entries(model.vocabulary.roles).flatMap(([role, { ordered }]) =>
+    ordered === undefined ? [nodes.filter((node) => node.role === role)] : [],
+  );
+
+/** Generators of the symmetry group: at most one transposition and one rotation per role. */
+export const generatorsOf = (instance: Pick<Instance, "model" | "nodes">): readonly Permutation[] =>
+  symmetryClasses(instance).flatMap((group) =>
+    [...new Set([2, group.length])]
+      .filter((size) => size >= 2 && size <= group.length)
+      .map((size) =>
+        instance.nodes.map((node) => {
+          const at = group.indexOf(node);
+          return at >= 0 && at < size ? group[(at + 1) % size]!.index : node.index;
+        }),
+      ),
+  );
+
+/** The order of the symmetry group: the product of the factorials of the class sizes. */
+export const countPermutations = (groups: readonly (readonly unknown[])[]): number =>
+  groups.reduce((product, { length }) => product * factorial(length), 1);
+
+/** For each node, the index of the first node that it is interchangeable with, or else its own. */
+export const colouringOf = (instance: Pick<Instance, "model" | "nodes">): readonly number[] => {
+  const classes = symmetryClasses(instance);
+  return instance.nodes.map(
+    (node) => (classes.find((one) => one.includes(node))?.[0] ?? node).index,
+  );
+};
+
+const textOfCut = (kind: string, links: readonly number[]): string =>
+  [kind, ...links.toSorted((a, b) => a - b)].join(" ");
+
+/** Applies a node permutation to both ends of a link encoded as `from * nodes + to`. */
+export const permutedLink = (link: number, permutation: Permutation): number => {
+  const { length } = permutation;
+  return permutation[Math.floor(link / length)]! * length + permutation[link % length]!;
+};
+
+const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
+
+/** All permutations of a list, starting with the given order. */
+export const orders = <T>(items: readonly T[]): readonly (readonly T[])[] =>
+  items.length === 0
+    ? [[]]
+    : items.flatMap((first) =>
+        orders(items.filter((item) => item !== first)).map((rest) => [first, ...rest]),
+      );

@@ -1,0 +1,113 @@
+/**
+ * Builds the cluster for given parameters: the nodes of each role, the quorum predicate, and which
+ * nodes start as crashed or partitioned.
+ */
+import type { Bug, Model, NodeId, Scenario, Setting } from "../../../models/language/protocol.ts";
+import { InvalidModel, WrongCall } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import { callModel } from "../apply.ts";
+import { twoWayCut, sideOf, type Cut } from "../faults/partitions.ts";
+import { deepFreeze } from "../freeze.ts";
+import { described, print } from "../schema/print.ts";
+import { expectNodes } from "../validation/validators.ts";
+import { guardedContext, guardedNodes, warn } from "../warnings.ts";
+
+export const settingOf = (model: Model, parameters: object, bug: Bug | null): Setting => {
+  const counts = callModel(() => model.population(parameters), { rule: "population" });
+  const nodes = Object.fromEntries(
+    Object.keys(model.vocabulary.roles).map((role) => [role, nodeIdsOf(role, counts?.[role])]),
+  );
+  for (const name of Object.keys(counts).filter((one) => !Object.hasOwn(nodes, one))) {
+    const unknown = unknownName("role", name, Object.keys(nodes));
+    warn(parameters, model.population, `population: ${unknown}; it has no effect`);
+  }
+  const duplicate = firstDuplicate(Object.values(nodes).flat());
+  if (duplicate !== null)
+    throw new InvalidModel(`two nodes are called ${duplicate}: rename one of the roles`, {
+      rule: "population",
+    });
+  const setting: Setting = {
+    nodes: guardedNodes(nodes, parameters),
+    everyone: Object.values(nodes).flat(),
+    quorum: quorumOf(bug?.quorum ?? model.quorum, parameters),
+    parameters,
+  };
+  return deepFreeze(guardedContext(setting));
+};
+
+const firstDuplicate = (names: readonly string[]): string | null =>
+  names.find((name, at) => names.indexOf(name) !== at) ?? null;
+
+const nodeIdsOf = (role: string, count: number | undefined): readonly NodeId[] => {
+  if (count === undefined || !Number.isInteger(count) || count < 0)
+    throw new InvalidModel(`expected a whole number of nodes, actual ${String(count)}`, {
+      rule: "population",
+      field: role,
+    });
+  const names = Array.from(
+    { length: count },
+    (_, index) => `${role}${count === 1 ? "" : index + 1}`,
+  );
+  return names as NodeId[];
+};
+
+type Decides = NonNullable<Model["quorum"]>;
+
+const majority: Decides = (members, of) => 2 * members.size > of.length;
+
+/**
+ * Wraps the model's quorum predicate, by default a majority. The wrapper accepts any iterable of
+ * nodes, and ignores members that are not voters.
+ */
+const quorumOf =
+  (decides: Decides = majority, parameters: unknown): Setting["quorum"] =>
+  (members, of) => {
+    const electorate = nodesIn(of);
+    const voters = new Set(electorate);
+    const some = nodesIn(members).filter((node) => voters.has(node));
+    const result: unknown = decides(new Set(some), electorate, parameters);
+    if (typeof result === "boolean") return result;
+    throw new WrongCall(`quorum: expected true or false, actual ${described(result)}`);
+  };
+
+const nodesIn = (nodes: unknown): readonly NodeId[] => {
+  const isCollection = typeof nodes === "object" && nodes !== null && Symbol.iterator in nodes;
+  const list = isCollection ? [...(nodes as Iterable<unknown>)] : [];
+  if (isCollection && list.every((node) => typeof node === "string")) return list as NodeId[];
+  throw new WrongCall(`quorum: expected a set or a list of nodes, actual ${print(nodes)}`);
+};
+
+/**
+ * The nodes that are down in the initial state.
+ * @throws UsageError for an unknown node.
+ */
+export const initiallyDown = (scenario: Scenario, setting: Setting): ReadonlySet<string> => {
+  const { down } = scenario;
+  if (down === undefined) return new Set();
+  expectNodes("down", down, setting.everyone, changedIn(scenario, setting));
+  return new Set(down);
+};
+
+/**
+ * The network partition in the initial state; empty if the scenario has none.
+ * @throws UsageError for an unknown node, or if one side of the partition is empty.
+ */
+export const initialPartition = (scenario: Scenario, setting: Setting): Cut => {
+  const { apart } = scenario;
+  if (apart === undefined) return { side: [], links: [] };
+  const { everyone } = setting;
+  const side = sideOf("apart", apart, everyone, changedIn(scenario, setting));
+  return twoWayCut(side, everyone.length);
+};
+
+/**
+ * Lists the parameters that override the scenario's, as a hint in unknown-node errors: `--nodes 2`
+ * may have removed the node.
+ */
+const changedIn = ({ parameters: usual }: Scenario, { parameters }: Setting): string => {
+  const now = new Map(Object.entries(parameters as object));
+  return Object.entries(usual ?? {})
+    .filter(([name, value]) => print(now.get(name)) !== print(value))
+    .map(([name, value]) => `; ${name} is ${print(now.get(name))}, and not ${print(value)}`)
+    .join("");
+};

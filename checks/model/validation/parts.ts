@@ -1,0 +1,371 @@
+/**
+ * Runtime validators for every part of a model. `record<T>` ties them to the public types, so a
+ * missing or extra field does not compile.
+ */
+import { Schema as S } from "@effect/schema";
+import type {
+  Bug,
+  Joint,
+  Model,
+  Property,
+  Recursion,
+  Refinement,
+  Response,
+  Role,
+  Scenario,
+  Scenes,
+  SignatureFlaw,
+  StateProperty,
+  StepProperty,
+  Vocabulary,
+  Within,
+} from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { locateRules } from "../../base/host/host.ts";
+import { isRecord } from "../../base/values.ts";
+import { noticeTags } from "../faults/connections.ts";
+import { precedingTags } from "../instance/before-message.ts";
+import { type Kind, KINDS } from "../kinds.ts";
+import { print } from "../schema/print.ts";
+import {
+  all,
+  anything,
+  callable,
+  count,
+  each,
+  listOf,
+  nameCheckerIn,
+  names,
+  oneOf,
+  optional,
+  orUndefined,
+  record,
+  schema,
+  table,
+  text,
+  textOrTable,
+  type Validator,
+} from "./validators.ts";
+
+// Validators that reject common errors in a model and suggest what to write instead.
+
+const isProperty = (value: unknown): value is Property =>
+  isRecord(value) && Object.hasOwn(KINDS, String(value["kind"]));
+
+/** Suggested replacements for nested temporal operators, keyed by `outer inner`. */
+const INSTEAD: Readonly<Record<string, string>> = {
+  "always always": "write always(observation, predicate)",
+  "always eventually": "write infinitelyOften(observation, predicate)",
+  "always infinitelyOften": "write infinitelyOften(observation, predicate)",
+  "always sometimes": "write alwaysPossible(observation, predicate)",
+  "always leadsTo": "write leadsTo(observation, due, goal), which already applies to every state",
+  "leadsTo eventually": "write leadsTo(observation, due, goal), with a predicate as the goal",
+  "eventually always": "write eventuallyAlways(observation, predicate)",
+};
+
+/** Rejects nested properties, such as `always(eventually(...))`. */
+const notNested: Validator = (value, of, part) => {
+  const inner = isProperty(value) ? Object.values(value).find(isProperty) : undefined;
+  if (inner === undefined) return;
+  const { kind } = value as Property;
+  const [place = null] = locateRules(Object.values(inner).filter((it) => typeof it === "function"));
+  const instead =
+    INSTEAD[`${kind} ${inner.kind}`] ?? `write one of ${Object.keys(KINDS).join(", ")}`;
+  throw new UsageError(
+    `${place ?? of}: ${part}: ${kind}(${inner.kind}(...)): properties cannot be nested; ${instead}`,
+  );
+};
+
+/** Rejects an unknown scenario option that requests fairness, and names the ways to get it. */
+const notFair: Validator = (value, of, part) => {
+  const names = isRecord(value) ? Object.keys(value) : [];
+  const name = names.find(
+    (one) => /fair|strong/i.test(one) && !/^(unfair|stronglyFair$)/.test(one),
+  );
+  if (name === undefined) return;
+  throw new UsageError(
+    `${of}: ${part}: unknown part "${name}"; all messages, timers and requests are weakly fair ` +
+      "by default, and stronglyFair lists those that are strongly fair",
+  );
+};
+
+/** Rejects a schema given where the fields of a message, timer or request are expected. */
+const notASchema: Validator = (value, of, part) => {
+  if (!S.isSchema(value)) return;
+  throw new UsageError(
+    `${of}: ${part}: expected fields, actual a schema; write { value: Value }, without S.Struct`,
+  );
+};
+
+type History = NonNullable<Model["history"]>;
+type Expected = NonNullable<Scenario["expect"]>;
+type Named<Verdict> = Extract<Expected, { readonly verdict: Verdict }>;
+
+const tags = each(all(notASchema, each(schema)));
+const role = record<Role>({
+  state: schema,
+  durable: optional(anything),
+  unsynced: optional(each(text)),
+  receives: optional(tags),
+  timers: optional(tags),
+  requests: optional(tags),
+  ordered: optional(text),
+});
+const vocabulary = record<Vocabulary>({
+  parameters: schema,
+  roles: each(role, "role"),
+  history: optional(schema),
+  synchronous: optional(oneOf(true)),
+});
+
+const observation = each(callable);
+const within: Validator = record<Within>(
+  { observation, holds: callable },
+  "within(observation, predicate)",
+);
+const predicate = { observation, holds: callable, forEach: optional(names) };
+const condition = record<StateProperty | StepProperty>(
+  { kind: oneOf(...Object.keys(KINDS)), ...predicate },
+  "always(observation, predicate) or another kind",
+);
+const notForEach: Validator = (_, of) => {
+  throw new UsageError(`${of}: a refinement maps all nodes at once, so it takes no forEach`);
+};
+const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
+  Object.entries({
+    always: condition,
+    alwaysStep: condition,
+    refines: record<Refinement>(
+      {
+        kind: oneOf("refines"),
+        specification: table,
+        observation,
+        forEach: optional(notForEach),
+        mapping: callable,
+        parameters: optional(callable),
+        holds: callable,
+      },
+      "refines(specification, observation, mapping)",
+    ),
+    sometimes: condition,
+    atQuiescence: condition,
+    noDeadlock: condition,
+    alwaysPossible: record<Response>(
+      { kind: oneOf("alwaysPossible"), due: optional(callable), ...predicate },
+      "alwaysPossible(observation, predicate)",
+    ),
+    eventually: condition,
+    infinitelyOften: condition,
+    eventuallyAlways: condition,
+    leadsTo: record<Response>(
+      { kind: oneOf("leadsTo"), due: callable, ...predicate },
+      "leadsTo(observation, due, predicate)",
+    ),
+  } satisfies Record<Kind, Validator>),
+);
+/** Validates a property, whose fields depend on its kind. */
+const property: Validator = (value, of, part) => {
+  const { kind } = (value ?? {}) as Partial<Property>;
+  (PROPERTIES.get(kind) ?? condition)(value, of, part);
+};
+
+const joint = record<Joint>({
+  role: text,
+  with: text,
+  partners: optional(anything),
+  fields: optional(table),
+  when: optional(callable),
+  rule: callable,
+});
+/** Validates a table that has, per role, one function or one function per event type. */
+const functions = each(
+  orUndefined((value, of, part) => {
+    if (typeof value !== "function") each(orUndefined(callable))(value, of, part);
+  }),
+);
+const history = record<History>({ initial: table, record: functions });
+const scenes = record<Scenes>({
+  order: observation,
+  views: observation,
+  viewsAreSummaries: optional(oneOf(true)),
+  vote: optional(record<Required<Scenes>["vote"]>({ counts: observation, decides: observation })),
+});
+const recursion = record<Recursion>({
+  commander: text,
+  lieutenants: text,
+  orders: names,
+  relays: callable,
+  vote: callable,
+  tells: callable,
+  shows: each(orUndefined(callable)),
+});
+const changedRecursion = record<Partial<Recursion>>({
+  commander: optional(text),
+  lieutenants: optional(text),
+  orders: optional(names),
+  relays: optional(callable),
+  vote: optional(callable),
+  tells: optional(callable),
+  shows: optional(each(orUndefined(callable))),
+});
+
+const changedJoint = record<Partial<Joint>>({
+  role: optional(text),
+  with: optional(text),
+  partners: optional(anything),
+  fields: optional(table),
+  when: optional(callable),
+  rule: optional(callable),
+});
+
+const flaw = record<SignatureFlaw>(
+  { from: schema, to: schema, uncovered: names },
+  "passesFor(Vote, Commit)",
+);
+
+const bug = record<Bug>({
+  breaks: text,
+  in: optional(text),
+  length: optional(count),
+  nightly: optional(oneOf(true)),
+  rules: optional(each(orUndefined(each(orUndefined(callable))))),
+  parameters: optional(table),
+  joint: optional(each(changedJoint)),
+  durable: optional(each(orUndefined(names))),
+  quorum: optional(callable),
+  signatures: optional(listOf(flaw, "[passesFor(Vote, Commit)]")),
+  obsolete: optional(functions),
+  recursion: optional(changedRecursion),
+});
+
+const EXPECTED: Readonly<Record<Expected["verdict"], Validator>> = {
+  "holds-within-bounds": record<Named<"holds-within-bounds">>({
+    verdict: text,
+    states: optional(count),
+    generated: optional(count),
+    depth: optional(count),
+  }),
+  violated: record<Named<"violated">>({
+    verdict: text,
+    property: text,
+    length: optional(count),
+  }),
+};
+/** Validates a scenario's `expect`, whose fields depend on the verdict. */
+const expected: Validator = (value, of, part) => {
+  table(value, of, part);
+  const { verdict } = value as Expected;
+  nameCheckerIn(of)("verdict", print(verdict), Object.keys(EXPECTED));
+  EXPECTED[verdict](value, of, part);
+};
+
+/**
+ * Checks only the types of a scenario's fields; `validateScenario` checks them against the model.
+ */
+const scenario = record<Scenario>({
+  parameters: optional(table),
+  network: optional(textOrTable),
+  lossy: optional(oneOf(true)),
+  delay: optional((value, of, part) => {
+    if (typeof value !== "string") count(value, of, part);
+  }),
+  timely: optional(oneOf("eventually")),
+  resolution: optional(count),
+  discrete: optional(oneOf(true)),
+  limits: optional(table),
+  faults: optional(table),
+  down: optional(names),
+  apart: optional(names),
+  resetsLinks: optional(oneOf(true)),
+  connections: optional(
+    record<NonNullable<Scenario["connections"]>>({
+      of: optional(names),
+      closesFirst: optional(names),
+      halfOpen: optional(names),
+      readsAfterClose: optional(names),
+      reroutesReplies: optional(oneOf(true, false)),
+    }),
+  ),
+  perfect: optional(names),
+  silence: optional(names),
+  unfair: optional(names),
+  stronglyFair: optional(names),
+  caps: optional(table),
+  within: optional(within),
+  symmetric: optional(oneOf(true)),
+  countsVotes: optional(oneOf(true)),
+  reduce: optional(oneOf(true)),
+  outOfReach: optional(names),
+  unused: optional(names),
+  nightly: optional(oneOf(true)),
+  expect: optional(expected),
+});
+
+/** Validates the name of the parameter that counts the traitors, or one such name per role. */
+const traitors: Validator = (value, of, part) => {
+  if (!isRecord(value)) return text(value, of, part);
+  if (Object.keys(value).length === 0) throw new UsageError(`${of}: ${part}: it names no role`);
+  each(text)(value, of, part);
+};
+
+const model = record<Omit<Model, "~state" | "~types">>({
+  name: text,
+  source: optional(text),
+  vocabulary,
+  population: callable,
+  defaults: optional(each(callable)),
+  traitors: optional(traitors),
+  predicts: optional(callable),
+  figures: optional(each(callable)),
+  grid: optional(each(text)),
+  initial: each(callable),
+  initially: optional(within),
+  rules: each(each(callable)),
+  joint: optional(each(joint)),
+  obsolete: optional(functions),
+  votes: optional(each(table)),
+  quorum: optional(callable),
+  history: optional(history),
+  properties: each(all(notNested, property), "property"),
+  recursion: optional(recursion),
+  scenes: optional(scenes),
+  view: optional(each(callable)),
+  scenarios: each(all(notFair, scenario), "scenario"),
+  bugs: each(bug, "bug"),
+});
+
+/**
+ * @throws UsageError for the first part of a model that is unknown, missing or of the wrong type.
+ */
+export const validateParts = (given: Model): void => {
+  model(given, "", typeof given.name === "string" ? given.name : "the model");
+  validateRules(given);
+  for (const name of typeof given.traitors === "object" ? Object.keys(given.traitors) : [])
+    nameCheckerIn(`${given.name}: traitors`)("role", name, Object.keys(given.vocabulary.roles));
+  for (const name of Object.keys(given.view ?? {}))
+    nameCheckerIn(`${given.name}: view`)("role", name, Object.keys(given.vocabulary.roles));
+};
+
+/** Rejects rules that no declared event triggers, since they would silently never fire. */
+const validateRules = ({ name, vocabulary, initial, rules, bugs }: Model): void => {
+  const refuse = nameCheckerIn(name);
+  const roles = Object.keys(vocabulary.roles);
+  for (const role of Object.keys({ ...initial, ...rules })) refuse("role", role, roles);
+  for (const [role, table] of Object.entries(rules)) {
+    const declared = vocabulary.roles[role]!;
+    const { receives, timers, requests, durable } = declared;
+    const isDurable = [durable, ...Object.values(bugs).map((bug) => bug.durable?.[role])];
+    const tags = [
+      ...Object.keys({ ...receives, ...timers, ...requests }),
+      ...precedingTags(declared),
+      ...(vocabulary.synchronous ? [] : noticeTags(declared)),
+      ...(vocabulary.synchronous ? ["Round"] : []),
+      ...(isDurable.some((fields) => fields !== undefined) ? ["Restart"] : []),
+    ];
+    if ("Restart" in table && !tags.includes("Restart"))
+      throw new UsageError(
+        `${name}: rule Restart of ${role}: needs durable fields, or durable: []`,
+      );
+    for (const tag of Object.keys(table)) refuse(`rule of ${role}`, tag, tags);
+  }
+};

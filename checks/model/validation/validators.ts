@@ -1,0 +1,228 @@
+/**
+ * Validator combinators for user input. An invalid, missing or unknown field is rejected with its
+ * path; otherwise it would be ignored, or fail far from its cause.
+ */
+import { Schema as S, type SchemaAST as AST } from "@effect/schema";
+import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import { isRecord } from "../../base/values.ts";
+import { described, print } from "../schema/print.ts";
+
+/**
+ * Validates one value.
+ * @param of the enclosing context for error messages, such as `lock: scenario two`; may be empty.
+ * @param part the value's name in that context.
+ * @throws UsageError
+ */
+export type Validator = (value: unknown, of: string, part: string) => void;
+
+/** Wraps the validator of a field that may be absent. */
+interface Optional {
+  readonly optional: Validator;
+}
+export const optional = (form: Validator): Optional => ({ optional: form });
+
+/** One validator per field of `T`. Fields that are optional in `T` must be optional here. */
+export type Parts<T> = {
+  readonly [K in keyof T]-?: Record<never, never> extends Pick<T, K>
+    ? Optional
+    : Validator | Optional;
+};
+
+const placeOf = (of: string, part: string): string => (of === "" ? part : `${of}: ${part}`);
+
+/** @throws UsageError with the expected and the actual value. */
+const refuse = (value: unknown, place: string, expected: string): never => {
+  throw new UsageError(`${place}: expected ${expected}, actual ${described(value)}`);
+};
+
+/** Returns a checker that throws a `UsageError`, prefixed with `where`, for an unknown name. */
+export const nameCheckerIn =
+  (where: string) =>
+  (what: string, part: string, known: readonly string[]): void => {
+    if (!known.includes(part)) throw new UsageError(`${where}: ${unknownName(what, part, known)}`);
+  };
+
+const form =
+  (isValid: (value: unknown) => boolean, expected: string): Validator =>
+  (value, of, part) => {
+    if (!isValid(value)) refuse(value, placeOf(of, part), expected);
+  };
+
+/** Accepts any value. For fields that are validated later, against the rest of the model. */
+export const anything: Validator = () => undefined;
+export const text: Validator = form((value) => typeof value === "string", "a text");
+export const count: Validator = form(
+  (value) => Number.isInteger(value) && Number(value) >= 0,
+  "a whole number",
+);
+export const callable: Validator = form((value) => typeof value === "function", "a function");
+export const schema: Validator = (value, of, part) => assertSchema(placeOf(of, part), value);
+export const table: Validator = form(isRecord, "a record such as { name: ... }");
+/** Accepts a string or a record. */
+export const textOrTable: Validator = (value, of, part) => {
+  if (typeof value !== "string") table(value, of, part);
+};
+export const names: Validator = form(
+  (value) => Array.isArray(value) && value.every((name) => typeof name === "string"),
+  "a list of names",
+);
+
+export const oneOf =
+  (...known: readonly unknown[]): Validator =>
+  (value, of, part) =>
+    form((one) => known.includes(one), known.join(" or "))(value, of, part);
+
+/**
+ * Validates a record that has exactly the given fields.
+ * @param made the function call that builds such a record, to suggest in error messages.
+ */
+export const record =
+  <T>(parts: Parts<T>, made?: string): Validator =>
+  (value, of, part) => {
+    const entries = Object.entries<Validator | Optional>(parts);
+    const known = entries.map(([name]) => name);
+    const place = placeOf(of, part);
+    if (!isRecord(value)) return refuse(value, place, made ?? `{ ${known.join(", ")} }`);
+    for (const name of Object.keys(value)) nameCheckerIn(place)("part", name, known);
+    for (const [name, needed] of entries) {
+      const given = value[name];
+      if (given !== undefined)
+        (typeof needed === "function" ? needed : needed.optional)(given, place, name);
+      else if (typeof needed === "function")
+        throw new UsageError(`${place}: it has no ${name}${made ? `; write ${made}` : ""}`);
+    }
+  };
+
+/**
+ * Validates every value of a record with arbitrary keys.
+ * @param what the noun for an entry, such as `scenario`. Default: errors show a path,
+ * `limits.Tick`.
+ */
+export const each =
+  (one: Validator, what?: string): Validator =>
+  (value, of, part) => {
+    table(value, of, part);
+    for (const [name, given] of Object.entries(value as object))
+      one(given, of, what === undefined ? `${part}.${name}` : `${what} ${name}`);
+  };
+
+/** Validates every item of a list. `example` is such a list, for error messages. */
+export const listOf =
+  (one: Validator, example: string): Validator =>
+  (value, of, part) => {
+    if (!Array.isArray(value)) return refuse(value, placeOf(of, part), `a list such as ${example}`);
+    for (const [at, item] of value.entries()) one(item, of, `${part}[${at}]`);
+  };
+
+/** Applies several validators in order. */
+export const all =
+  (...forms: readonly Validator[]): Validator =>
+  (value, of, part) => {
+    for (const one of forms) one(value, of, part);
+  };
+
+/** Wraps a validator so that it also accepts undefined. */
+export const orUndefined =
+  (one: Validator): Validator =>
+  (value, of, part) => {
+    if (value !== undefined) one(value, of, part);
+  };
+
+/** @throws UsageError if the value is not a schema, or is from another library or version. */
+const assertSchema = (where: string, schema: unknown): void => {
+  if (S.isSchema(schema) && isReadable(schema.ast)) return;
+  // Detect a schema from a related library, which also keeps its syntax tree under `ast`.
+  const isForeign = (typeof schema === "function" || isObject(schema)) && "ast" in schema;
+  throw new UsageError(
+    isForeign
+      ? `${where}: a schema of another library, or of another version; ${SCHEMA_IMPORT}`
+      : `${where}: expected a schema, actual ${described(schema)}`,
+  );
+};
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+/** Whether a schema's whole AST is from this library version; others' nodes lack `toJSON`. */
+const isReadable = (ast: AST.AST | undefined): boolean =>
+  typeof ast?.toJSON === "function" && partsOf(ast).every(isReadable);
+
+const partsOf = (ast: AST.AST): readonly AST.AST[] => {
+  if (ast._tag === "TypeLiteral")
+    return [
+      ...ast.propertySignatures.map(({ type }) => type),
+      ...ast.indexSignatures.flatMap(({ parameter, type }) => [parameter, type]),
+    ];
+  if (ast._tag === "TupleType") return [...ast.elements, ...ast.rest].map(({ type }) => type);
+  if (ast._tag === "Union") return ast.types;
+  if (ast._tag === "Declaration") return ast.typeParameters;
+  return ast._tag === "Refinement" ? [ast.from] : [];
+};
+
+// Validates the numbers and names in a scenario. Errors give the path of the invalid value.
+
+/** Fault and request budgets are stored as unsigned 32-bit integers. */
+const MAX_AMOUNT = 2 ** 32 - 1;
+
+/** Validates a budget: an unsigned 32-bit integer, or Infinity. @throws UsageError */
+export const amountOf = (where: string, amount: unknown): number => {
+  if (amount === Infinity) return amount;
+  if (typeof amount === "number" && Number.isInteger(amount) && amount >= 0 && amount <= MAX_AMOUNT)
+    return amount;
+  const expected = `expected a whole number from 0 to ${MAX_AMOUNT}, or Infinity`;
+  throw new UsageError(`${where}: ${expected}, actual ${print(amount)}`);
+};
+
+/**
+ * Rejects the first user-supplied name that is not in `known`.
+ * @param all every name in the model, of which only `known` are allowed here.
+ * @param why the reason why the other names are not allowed.
+ * @throws UsageError
+ */
+export const refuseUnknown = (
+  where: string,
+  given: readonly string[],
+  known: readonly string[],
+  all: readonly string[] = known,
+  why?: string,
+): void => {
+  const unknown = given.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  if (all.includes(unknown) && why !== undefined)
+    throw new UsageError(`${where}.${unknown}: ${why}`);
+  const reason = why === undefined ? "" : `; ${why}`;
+  throw new UsageError(`${where}: ${unknownName("name", unknown, known)}${reason}`);
+};
+
+/** @throws UsageError unless the value is a record such as `{ name: 1 }`. */
+export const expectRecord = (where: string, value: unknown): void => {
+  if (typeof value === "object" && value !== null && !Array.isArray(value)) return;
+  throw new UsageError(`${where}: expected a record such as { name: 1 }, actual ${print(value)}`);
+};
+
+/** @throws UsageError unless the value is a list of strings. */
+export const expectNames = (where: string, value: unknown): void => {
+  if (Array.isArray(value) && value.every((name) => typeof name === "string")) return;
+  throw new UsageError(`${where}: expected a list of names, actual ${print(value)}`);
+};
+
+/**
+ * Rejects the first name that is not the name of a node.
+ * @param hint appended to the message, to explain why a node may be missing.
+ * @throws UsageError
+ */
+export const expectNodes = (
+  where: string,
+  given: readonly string[],
+  nodes: readonly string[],
+  hint = "",
+): void => {
+  const unknown = given.find((name) => !nodes.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(`${where}: ${unknownName("node", unknown, nodes)}${hint}`);
+};
+
+/** The union of the keys of several records. */
+export const namesOf = (tables: readonly (object | undefined)[]): readonly string[] => [
+  ...new Set(tables.flatMap((table) => Object.keys(table ?? {}))),
+];
