@@ -14,6 +14,7 @@ import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
 import { withThreads } from "../../jobs/workers.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
@@ -34,7 +35,6 @@ import {
   type LimitOptions,
 } from "../../results/report.ts";
 import { statusOf, type ExitStatus } from "../exit-status.ts";
-import type { CheckpointFlags } from "../options/checkpoint-flags.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { parametersOf } from "../options/parameters.ts";
 import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";

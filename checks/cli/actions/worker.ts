@@ -2,11 +2,10 @@
 import { counted } from "../../base/text.ts";
 import { stopSignal } from "../../harness/cluster/stop-signal.ts";
 import { Checkout } from "../../jobs/queue/checkout.ts";
-import { connect } from "../../jobs/queue/connection.ts";
+import { connect, type QueueAddress } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
 import { jobsOf } from "../../jobs/start-worker.ts";
 import type { ExitStatus } from "../exit-status.ts";
-import type { QueueAddress } from "../options/queue-option.ts";
 
 /** The flags of `worker`, as parsed by `commander`. */
 export interface WorkerFlags {

@@ -1,13 +1,8 @@
 /** The options of `check` for checkpoints. */
 import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
+import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
 import { asTyped, once, seconds } from "./values.ts";
-
-export interface CheckpointFlags {
-  readonly checkpoint?: string;
-  readonly checkpointEvery?: number;
-  readonly resume?: true;
-}
 
 export const CHECKPOINT_FLAGS = ["checkpoint", "checkpointEvery", "resume"] as const;
 

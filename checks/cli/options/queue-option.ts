@@ -2,20 +2,8 @@
 import { Option } from "commander";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import type { QueueAddress } from "../../jobs/queue/connection.ts";
 import { once, whole } from "./values.ts";
-
-export interface QueueAddress {
-  /** Without the settings below. It holds no secret, and may be printed. */
-  readonly url: string;
-  /** The seconds without a sign of life after which a worker's job goes to another. */
-  readonly lease: number;
-  /** The seconds for which the server keeps the jobs and results of an abandoned run. */
-  readonly expiry: number;
-  /** The most bytes that the jobs and results of a run may take on the server; -1 for any number. */
-  readonly size: number;
-  /** Whether the user gave any of them. */
-  readonly hasSettings: boolean;
-}
 
 export interface QueueFlags {
   readonly queue?: QueueAddress;

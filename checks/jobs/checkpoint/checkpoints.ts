@@ -7,7 +7,6 @@ import { UsageError } from "../../base/errors.ts";
 import { digestOf } from "../../base/host/host.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
-import type { CheckpointFlags } from "../../cli/options/checkpoint-flags.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { wasSavedSinceStart } from "../../io/modules/module-files.ts";
 import { keyPath } from "../../io/modules/reads.ts";
@@ -24,6 +23,12 @@ import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
 import { formatOf } from "./file.ts";
 import { CheckpointFolder, EXTENSION, type FolderSettings } from "./folder.ts";
 import { format1Of, mayHaveUnsaved } from "./format-1.ts";
+
+export interface CheckpointFlags {
+  readonly checkpoint?: string;
+  readonly checkpointEvery?: number;
+  readonly resume?: true;
+}
 
 /** Adds checkpoints to the options of a single check. @throws UsageError */
 export const withFolder = (

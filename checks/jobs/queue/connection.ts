@@ -3,10 +3,22 @@ import { isIP } from "node:net";
 import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
 import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
 import { UsageError } from "../../base/errors.ts";
-import type { QueueAddress } from "../../cli/options/queue-option.ts";
 import { readText } from "../../io/files/text-file.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { progressLine } from "../../reports/render/progress.ts";
+
+export interface QueueAddress {
+  /** Without the settings below. It holds no secret, and may be printed. */
+  readonly url: string;
+  /** The seconds without a sign of life after which a worker's job goes to another. */
+  readonly lease: number;
+  /** The seconds for which the server keeps the jobs and results of an abandoned run. */
+  readonly expiry: number;
+  /** The most bytes that the jobs and results of a run may take on the server; -1 for any number. */
+  readonly size: number;
+  /** Whether the user gave any of them. */
+  readonly hasSettings: boolean;
+}
 
 export interface Connection {
   readonly nats: NatsConnection;

@@ -5,7 +5,6 @@
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { commandLine, counted, grouped } from "../../base/text.ts";
-import type { QueueAddress } from "../../cli/options/queue-option.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { readsSoFar, type Reads } from "../../io/modules/reads.ts";
 import { readSources } from "../../io/modules/source-digest.ts";
@@ -13,7 +12,7 @@ import { progressLine } from "../../reports/render/progress.ts";
 import type { UnboundedChannel } from "../../results/report.ts";
 import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
 import { manifestOf, titleOf } from "./checkout.ts";
-import { connect, TOO_SMALL, warn, type Connection } from "./connection.ts";
+import { connect, TOO_SMALL, warn, type Connection, type QueueAddress } from "./connection.ts";
 import { decode, encode, type Job, type Manifest, type News, type Result } from "./format.ts";
 import { hashOf, listRuns, RunStream } from "./run-stream.ts";
 

@@ -5,8 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import type { ConsumerInfo, JsMsg, StreamInfo } from "@nats-io/jetstream";
-import type { QueueAddress } from "../../cli/options/queue-option.ts";
-import type { Connection } from "./connection.ts";
+import type { Connection, QueueAddress } from "./connection.ts";
 import { decode, encode, type Job, type Manifest, type News, type Result } from "./format.ts";
 
 const PREFIX = "strategos-";

@@ -14,7 +14,6 @@ import {
 } from "../../analyses/suite/runner.ts";
 import { host } from "../../base/host/host.ts";
 import { packageRoot, shownFiles } from "../../base/host/paths.ts";
-import type { QueueAddress } from "../../cli/options/queue-option.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import type { LoadedWorld } from "../../io/loaders/load-world.ts";
 import { adoptReads, describeRead, firstChanged } from "../../io/modules/reads.ts";
@@ -24,7 +23,7 @@ import { emptyTally, type Tally } from "../../sim/search/tally.ts";
 import { nameOfCheck } from "../pool.ts";
 import { fingerprintOf } from "../world-fingerprint.ts";
 import { nameOfModule } from "./checkout.ts";
-import { warn } from "./connection.ts";
+import { warn, type QueueAddress } from "./connection.ts";
 import { resultsOf, type Batch } from "./coordinator.ts";
 import type { Job } from "./format.ts";
 

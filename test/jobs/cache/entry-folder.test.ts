@@ -10,7 +10,7 @@ import {
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { EntryFolder } from "../../../checks/jobs/cache/entry-folder.ts";
-import { temporaryFolder, write } from "../strategos.ts";
+import { temporaryFolder, write } from "../../cli/strategos.ts";
 
 /** Writes an entry as another process would, last used at a time in seconds. Returns its file. */
 const entry = (folder: string, key: string, time = 1): string => {

@@ -1,7 +1,7 @@
 /** Writes small projects into temporary folders. */
 import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { temporaryFolder } from "../strategos.ts";
+import { temporaryFolder } from "../../cli/strategos.ts";
 
 /** The text of each file, by its path. */
 export type Files = Readonly<Record<string, string>>;

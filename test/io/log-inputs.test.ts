@@ -17,7 +17,7 @@ import { GrowingLog } from "../../checks/io/logs/growing-log.ts";
 import { logFilesOf } from "../../checks/io/logs/log-files.ts";
 import { logSourceOf } from "../../checks/io/logs/log-source.ts";
 import type { LogSource } from "../../checks/results/log.ts";
-import { temporaryFolder } from "./strategos.ts";
+import { temporaryFolder } from "../cli/strategos.ts";
 
 const lineOf = (seq: number): string => `{"node":"né€","seq":${seq}}\n`;
 const valueOf = (seq: number): object => ({ node: "né€", seq });

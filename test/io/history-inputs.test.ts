@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
+import { call, folderOfHistories, reads, writes } from "../cli/histories.ts";
+import { strategosHere, write } from "../cli/strategos.ts";
 import { edn, jsonLines } from "../histories/formats/read.ts";
-import { call, folderOfHistories, reads, writes } from "./histories.ts";
-import { strategosHere, write } from "./strategos.ts";
 
 const { folder, run } = folderOfHistories();
 const stale = readFileSync(join(folder, "stale.jsonl"));

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SEARCH_SIZE } from "../../checks/analyses/simulate/guided/searcher.ts";
-import { strategos, temporaryFolder, write } from "./strategos.ts";
+import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 /**
  * Two numbers, on one of whose many initial values the predicate runs `atNeedle`. A worker that evaluates it

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { fits, modelsMeant, TOPICS } from "../../checks/io/loaders/topics.ts";
 import { catalogue, groups } from "../../models/index.ts";
+import { strategosHere } from "../cli/strategos.ts";
 import { IS_QUICK } from "../support/tiers.ts";
-import { strategosHere } from "./strategos.ts";
 
 const names = catalogue.map(({ name }) => name);
 

@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { counter } from "./counter.ts";
-import { root, strategos, temporaryFolder, write } from "./strategos.ts";
+import { counter } from "../cli/counter.ts";
+import { root, strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 it("lets a module import everything that the package exports", async () => {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));

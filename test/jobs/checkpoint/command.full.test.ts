@@ -2,11 +2,11 @@
 import { appendFileSync, readdirSync, watch } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { counter } from "../../cli/counter.ts";
+import { main, root, strategos, temporaryFolder, write } from "../../cli/strategos.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import { ended, start } from "../../support/processes.ts";
 import { sized } from "../../support/tiers.ts";
-import { counter } from "../counter.ts";
-import { main, root, strategos, temporaryFolder, write } from "../strategos.ts";
 
 const TWO_PHASE = ["check", join(root, "test/reference/two-phase.ts"), "--json"];
 const LARGE = [...TWO_PHASE, "--scenario", sized("rms-7", "rms-9")];

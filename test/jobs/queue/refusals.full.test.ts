@@ -2,7 +2,7 @@
 import { appendFileSync, cpSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, inject } from "vitest";
-import { root, temporaryFolder, write } from "../strategos.ts";
+import { root, temporaryFolder, write } from "../../cli/strategos.ts";
 import { CHECK_ALL, COMPLETE, type Farm, gated, it, nightly, reportOf } from "./farm.ts";
 
 const checkout = (): string => {

@@ -2,10 +2,10 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, it as plainIt } from "vitest";
+import { machineOf, main, write } from "../../cli/strategos.ts";
+import { texts } from "../../cli/texts.ts";
+import { counterFolder } from "../../cli/worlds.ts";
 import { sized } from "../../support/tiers.ts";
-import { machineOf, main, write } from "../strategos.ts";
-import { texts } from "../texts.ts";
-import { counterFolder } from "../worlds.ts";
 import { CHECK_ALL, Farm, gated, it, nightly, reportOf } from "./farm.ts";
 
 /** One state of its trace is 1.2 MB large. Its bug throws an error. */

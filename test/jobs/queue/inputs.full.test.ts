@@ -1,8 +1,8 @@
 /** Tests the size of a run, and that its results are tied to what the model has read. */
 import { describe } from "vitest";
+import { write } from "../../cli/strategos.ts";
 import { sized } from "../../support/tiers.ts";
 import { buffer, COMPUTED, DESTRUCTURED } from "../checkpoint/buffer.ts";
-import { write } from "../strategos.ts";
 import { it, nightly } from "./farm.ts";
 
 const CHECK = ["check", "--all", "a.ts", "--json"];

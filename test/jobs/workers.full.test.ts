@@ -1,7 +1,7 @@
 /** `--workers` in the built program. The engine's tests must run without it, for the mutants. */
 import { describe, expect, it } from "vitest";
+import { main, root, strategos, temporaryFolder, write } from "../cli/strategos.ts";
 import { ended, start } from "../support/processes.ts";
-import { main, root, strategos, temporaryFolder, write } from "./strategos.ts";
 
 describe("the built program", () => {
   const model = `${root}test/reference/two-phase.ts`;

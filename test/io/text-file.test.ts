@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { counter } from "./counter.ts";
-import { strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
+import { counter } from "../cli/counter.ts";
+import { strategosHere as strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 const folder = temporaryFolder();
 const MARK = "\u{feff}";

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { strategos, temporaryFolder, write } from "./strategos.ts";
-import { timeless } from "./reporter-fixtures.ts";
-import { texts } from "./texts.ts";
+import { timeless } from "../cli/reporter-fixtures.ts";
+import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
+import { texts } from "../cli/texts.ts";
 
 /**
  * A model with three checks. The first blocks until the file `told` exists, which forces a worker

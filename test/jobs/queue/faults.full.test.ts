@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { describe } from "vitest";
 import { resultsOf } from "../../../checks/jobs/queue/coordinator.ts";
 import { encode, type Job } from "../../../checks/jobs/queue/format.ts";
-import { counter } from "../counter.ts";
-import { write } from "../strategos.ts";
+import { counter } from "../../cli/counter.ts";
+import { write } from "../../cli/strategos.ts";
 import { CHECK_ALL, COMPLETE, type Farm, gated, it, nightly, reportOf, until } from "./farm.ts";
 
 /** Starts a run, and returns once its only worker is held in the second check. */

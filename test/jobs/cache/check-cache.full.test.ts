@@ -3,9 +3,9 @@ import { appendFileSync, cpSync, readdirSync, readFileSync, symlinkSync } from "
 import { join } from "node:path";
 import { describe, expect, inject, it } from "vitest";
 import type { CheckAllReport } from "../../../checks/results/check-all-report.ts";
+import { counter } from "../../cli/counter.ts";
+import { main, strategos, strategosHere } from "../../cli/strategos.ts";
 import { ended, start } from "../../support/processes.ts";
-import { counter } from "../counter.ts";
-import { main, strategos, strategosHere } from "../strategos.ts";
 import { type Files, project } from "./project.ts";
 
 const COMMAND = ["check", "--all", "counter.ts", "--cache", "cache"];

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { minifySync } from "rolldown/utils";
 import { describe, expect, it } from "vitest";
 import { withoutComments } from "../../../checks/io/modules/bare-code.ts";
+import { root, strategos, temporaryFolder } from "../../cli/strategos.ts";
 import { ended, start } from "../../support/processes.ts";
 import { sized } from "../../support/tiers.ts";
 import { project } from "../cache/project.ts";
-import { root, strategos, temporaryFolder } from "../strategos.ts";
 import { COMPUTED, DESTRUCTURED, NAMED } from "./buffer.ts";
 
 const RESUME = ["--checkpoint", "saved", "--resume"];

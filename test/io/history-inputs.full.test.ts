@@ -1,7 +1,7 @@
 /** Tests the inputs of `linearize` that need a process of their own: pipes and modules. */
 import { expect, it } from "vitest";
+import { call, reads, writes } from "../cli/histories.ts";
 import { Project } from "../docs/project.ts";
-import { call, reads, writes } from "./histories.ts";
 
 it("linearize reads standard input and other pipes, also with gzip", async () => {
   const project = new Project();

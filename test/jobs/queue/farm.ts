@@ -5,9 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { jetstreamManager, type JetStreamManager } from "@nats-io/jetstream";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { test } from "vitest";
+import { main, temporaryFolder, write } from "../../cli/strategos.ts";
 import { ended, start, TEST_TIMEOUT_MS, type Ended } from "../../support/processes.ts";
 import { sized } from "../../support/tiers.ts";
-import { main, temporaryFolder, write } from "../strategos.ts";
 
 export const until = async (holds: () => unknown): Promise<void> => {
   for (const end = Date.now() + TEST_TIMEOUT_MS; !(await holds()); await sleep(150))

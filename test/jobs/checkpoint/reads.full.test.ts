@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { inspectCheckpoint } from "../../../checks/jobs/checkpoint/file.ts";
+import { strategos } from "../../cli/strategos.ts";
 import { sized } from "../../support/tiers.ts";
 import { project } from "../cache/project.ts";
-import { strategos } from "../strategos.ts";
 import { buffer, COMPUTED, DESTRUCTURED } from "./buffer.ts";
 
 /** Each of these tests starts several processes. */

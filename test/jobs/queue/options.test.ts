@@ -1,7 +1,7 @@
 /** Tests the options of a queue and its messages, which need no server. */
 import { expect, it } from "vitest";
 import { decode, encode } from "../../../checks/jobs/queue/format.ts";
-import { strategosHere } from "../strategos.ts";
+import { strategosHere } from "../../cli/strategos.ts";
 
 const URL = "nats://127.0.0.1:0";
 

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { nkeys } from "@nats-io/transport-node";
 import { describe } from "vitest";
-import { write } from "../strategos.ts";
+import { write } from "../../cli/strategos.ts";
 import { CHECK_ALL, COMPLETE, gated, it, reportOf } from "./farm.ts";
 
 interface KeyPair {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { withThreads } from "../../checks/jobs/workers.ts";
+import { root } from "../cli/strategos.ts";
 import { runNode } from "../support/processes.ts";
-import { root } from "./strategos.ts";
 
 it.each([
   { cores: 8, searches: 1, workers: 8 },

@@ -8,7 +8,7 @@ import { tokensOf } from "../../checks/io/pins/tokens.ts";
 import { sourceOf } from "../../checks/io/pins/update.ts";
 import { type ChangedCount } from "../../checks/results/check-all-report.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
-import { root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
+import { root, strategosHere as strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 const folder = temporaryFolder();
 const right = readFileSync(join(root, "models/commit/two-phase-commit.ts"), "utf8").replace(

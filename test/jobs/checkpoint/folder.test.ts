@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { check, type CheckOptions } from "../../../checks/index.ts";
 import type { FolderSettings } from "../../../checks/jobs/checkpoint/folder.ts";
+import { temporaryFolder } from "../../cli/strategos.ts";
 import { QuietFolder, timeless, withScenario } from "../../engine/checkpoint/resumed.ts";
 import keeper from "../../reference/keeper-snapshot-marker.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import lease from "../../reports/lease.ts";
-import { temporaryFolder } from "../strategos.ts";
 
 const model = withScenario(twoPhase, { symmetric: true });
 const [FIRST, SECOND] = ["search.000001.checkpoint", "search.000002.checkpoint"];

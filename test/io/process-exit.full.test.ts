@@ -1,7 +1,7 @@
 /** Tests that a process that ends before it has a result fails with a one-line error. */
 import { describe, expect, it } from "vitest";
-import { counter } from "./counter.ts";
-import { strategos, temporaryFolder, write } from "./strategos.ts";
+import { counter } from "../cli/counter.ts";
+import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
 
 const folder = temporaryFolder();
 write(folder, "counter.ts", ...counter());
@@ -25,7 +25,13 @@ describe("a check fails with a one-line error if the user's module", () => {
       "odd.ts:2: TypeError: late (unhandled)",
     ],
   ])("%s", async (_, line, message) => {
-    write(folder, "odd.ts", 'import model from "./counter.ts";', line, "export default model;");
+    write(
+      folder,
+      "odd.ts",
+      'import model from "../cli/counter.ts";',
+      line,
+      "export default model;",
+    );
     const { status, out, err } = await strategos(["check", "odd.ts"], { cwd: folder });
     expect({ status, out, err }).toEqual({ status: 2, out: "", err: `strategos: ${message}\n` });
   });
