@@ -122,7 +122,7 @@ const isSend = (send: unknown): send is Send =>
 const MISSING = /^\(0\s?,\s?_\w+\.(\w+)\) is not a function$/;
 
 /** An error's message; for a missing export, one that names it and suggests a correction. */
-const explainedMessage = ({ message }: Error): string => {
+export const explainedMessage = ({ message }: Error): string => {
   const [, name] = MISSING.exec(message) ?? [];
   if (name === undefined) return message;
   const known = Object.keys(language);
