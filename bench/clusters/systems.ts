@@ -4,7 +4,7 @@ import { Agent, request } from "node:http";
 import { connect } from "node:http2";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { Ready } from "../../checks/harness/cluster/events.ts";
+import type { Ready } from "../../checks/reports/harness/cluster-text.ts";
 import { freePorts, sandbox } from "../../examples/servers/local.ts";
 import type { NodeStatus } from "../../impl/runtime.ts";
 

@@ -1,13 +1,21 @@
 /** `strategos cluster`: runs a local cluster, prepares one for several machines, or tests one. */
 import { UsageError } from "../../base/errors.ts";
-import type { ChaosFlags } from "../../harness/cluster/chaos/chaos.ts";
-import { loadService } from "../../harness/cluster/load-service.ts";
-import type { LocalFlags } from "../../harness/cluster/local-cluster.ts";
+import { counted } from "../../base/text.ts";
+import { parseAddresses, urlOf } from "../../harness/cluster/addresses.ts";
+import { createFolders, nodeFolder } from "../../harness/cluster/folders.ts";
+import { loadService, serveCommand } from "../../harness/cluster/load-service.ts";
+import { type LocalOptions, runLocalCluster } from "../../harness/cluster/local-cluster.ts";
+import { clusterSize } from "../../harness/cluster/service.ts";
+import { stopSignal } from "../../io/process/interrupt.ts";
+import { eventText, writtenNodesText } from "../../reports/harness/cluster-text.ts";
+import { jsonText, sanitize } from "../../reports/render/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { flagOf } from "../options/run-options.ts";
+import type { ChaosFlags } from "./cluster-chaos.ts";
 
 /** The flags of `cluster`, as parsed by `commander`. */
-export interface ClusterFlags extends LocalFlags, ChaosFlags {
+export interface ClusterFlags
+  extends Pick<LocalOptions, "data" | "port" | "trace" | "replace">, ChaosFlags {
   readonly init?: string;
   readonly chaos?: number;
 }
@@ -24,19 +32,17 @@ export const runCluster = async (protocol: string, flags: ClusterFlags): Promise
       (name) => ["data", "port", "init", "trace", "replace"].includes(name),
       "with --chaos",
     );
-    const { runChaos } = await import("../../harness/cluster/chaos/chaos.ts");
+    const { runChaos } = await import("./cluster-chaos.ts");
     return runChaos(protocol, await loadService(protocol), chaos, flags);
   }
   if (init === undefined) {
     refuse(flags, (name) => !OF_LOCAL.has(name), "without --chaos");
     if (flags.replace !== undefined && flags.data === undefined)
       throw new UsageError("--replace needs the cluster's folder, as in --data data");
-    const { runLocalCluster } = await import("../../harness/cluster/local-cluster.ts");
-    await runLocalCluster(protocol, await loadService(protocol), flags);
+    await runLocal(protocol, flags);
   } else {
     refuse(flags, (name) => !OF_INIT.has(name), "with --init");
-    const { initCluster } = await import("../../harness/cluster/init-cluster.ts");
-    await initCluster(protocol, await loadService(protocol), init, flags);
+    await writeFolders(protocol, init, flags);
   }
   return 0;
 };
@@ -44,4 +50,43 @@ export const runCluster = async (protocol: string, flags: ClusterFlags): Promise
 const refuse = (flags: ClusterFlags, isIdle: (name: string) => boolean, when: string): void => {
   const idle = Object.keys(flags).find(isIdle);
   if (idle !== undefined) throw new UsageError(`${flagOf(idle)} has no effect ${when}`);
+};
+
+const runLocal = async (argument: string, flags: ClusterFlags): Promise<void> => {
+  const service = await loadService(argument);
+  await runLocalCluster({
+    ...flags,
+    argument,
+    service,
+    signal: stopSignal().signal,
+    onEvent: (event) =>
+      process.stdout.write(flags.json ? jsonText(event) : `${eventText(event, service.kind)}\n`),
+    onLog:
+      flags.logStderr && ((node, line) => process.stderr.write(`${node}: ${sanitize(line)}\n`)),
+  });
+};
+
+/** `--init`: writes the folders of a cluster whose nodes are started singly. */
+const writeFolders = async (
+  argument: string,
+  typed: string,
+  flags: ClusterFlags,
+): Promise<void> => {
+  const service = await loadService(argument);
+  const { data, json, spares = 0 } = flags;
+  if (data === undefined) throw new UsageError("--init needs a folder to write, as in --data data");
+  const addresses = parseAddresses(typed);
+  const wanted = flags.nodes ?? Math.max(1, addresses.length - spares);
+  if (wanted + spares !== addresses.length)
+    throw new UsageError(
+      `--init: expected an address for each of ${counted(wanted + spares, "node")}, spares included, actual ${addresses.length}`,
+    );
+  const { founders } = clusterSize(service, { nodes: wanted, spares });
+  const { cluster } = await createFolders(data, service.name, addresses, founders);
+  const nodes = addresses.map((address, node) => {
+    const folder = nodeFolder(data, node);
+    const command = serveCommand(folder, argument);
+    return { node, spare: node >= founders, ...address, url: urlOf(address), folder, command };
+  });
+  process.stdout.write(json ? jsonText({ version: 1, cluster, nodes }) : writtenNodesText(nodes));
 };

@@ -1,9 +1,9 @@
 /** `strategos serve`: runs one node of a cluster from its folder. */
 import { isIP } from "node:net";
 import { UsageError } from "../../base/errors.ts";
-import { nameOf } from "../../harness/cluster/folders.ts";
-import { isLoss, NEVER_RESTORE } from "../../harness/cluster/remedies.ts";
+import { isLoss, NEVER_RESTORE } from "../../harness/cluster/replacements.ts";
 import { serveNode, type ServeOptions } from "../../harness/cluster/serve-node.ts";
+import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { ExitStatus } from "../exit-status.ts";
@@ -22,7 +22,7 @@ export const runServe = async (folder: string, flags: ServeFlags): Promise<ExitS
       `HTTP has no authentication: whoever can reach this node on ${listen} can read and change everything`,
     );
   await serveNode({ folder, ...flags }, (node, url) =>
-    process.stdout.write(`${nameOf(node)} serves ${url}\n`),
+    process.stdout.write(`${nodeName(node)} serves ${url}\n`),
   ).catch((error: unknown) => {
     if (!(error instanceof Error) || !isLoss(error.message)) throw error;
     const remedy =

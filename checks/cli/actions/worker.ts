@@ -1,6 +1,6 @@
 /** `strategos worker`: runs jobs from a queue until it is stopped. */
 import { counted } from "../../base/text.ts";
-import { stopSignal } from "../../harness/cluster/stop-signal.ts";
+import { stopSignal } from "../../io/process/interrupt.ts";
 import { Checkout } from "../../jobs/queue/checkout.ts";
 import { connect, type QueueAddress } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";

@@ -1,8 +1,8 @@
 /** The command-line options of `cluster`. */
 import type { Command } from "commander";
-import { CHAOS_FAULTS, CHAOS_LOAD } from "../../harness/cluster/chaos/names.ts";
+import { faultNames } from "../../results/faults.ts";
 import type { ClusterFlags } from "../actions/cluster.ts";
-import { listed, RUN, text } from "../options/run-options.ts";
+import { CHAOS_LOAD, listed, RUN, text } from "../options/run-options.ts";
 import { exampleText, wholeOnce } from "../options/shared.ts";
 
 const note = `
@@ -63,7 +63,7 @@ export const addCluster = (program: Command, done: (status: number) => void): vo
     )
     .option(
       "--nemesis <FAULTS>",
-      `any of ${CHAOS_FAULTS.join(", ")}, separated by commas (default: all that apply)`,
+      `any of ${faultNames("cluster").join(", ")}, separated by commas (default: all that apply)`,
       listed,
     )
     .option(...RUN.nemesisInterval)

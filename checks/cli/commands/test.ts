@@ -1,7 +1,7 @@
 /** The command-line options of `test`. Those that `maelstrom test` has too mean the same. */
 import type { Command } from "commander";
-import { FAULT_NAMES, LATENCY_DISTS } from "../../harness/maelstrom/fault-names.ts";
-import { TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
+import { faultNames } from "../../results/faults.ts";
+import { LATENCY_DISTS, TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
 import type { TestFlags } from "../actions/test.ts";
 import { choice, listed, RUN, text } from "../options/run-options.ts";
 import { exampleText, paramOption, scenarioOption, wholeOnce } from "../options/shared.ts";
@@ -57,7 +57,11 @@ export const addTest = (program: Command, done: (status: number) => void): void 
       `${LATENCY_DISTS.join(", ")} (default: constant)`,
       choice("--latency-dist", LATENCY_DISTS),
     )
-    .option("--nemesis <FAULTS>", `any of ${FAULT_NAMES.join(", ")}, separated by commas`, listed)
+    .option(
+      "--nemesis <FAULTS>",
+      `any of ${faultNames("harness").join(", ")}, separated by commas`,
+      listed,
+    )
     .option(...RUN.nemesisInterval)
     .option("--seed <N>", "repeats the faults of a run (default: random)", wholeOnce("--seed", 0))
     .option(...RUN.recovery)

@@ -1,12 +1,8 @@
 /** Turns the flags of `test` into the options of a run. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import {
-  FAULT_NAMES,
-  type FaultName,
-  type LatencyDist,
-} from "../../harness/maelstrom/fault-names.ts";
-import type { TopologyName, WorkloadName } from "../../harness/maelstrom/names.ts";
+import { faultNames, type FaultOf, findFault } from "../../results/faults.ts";
+import type { LatencyDist, TopologyName, WorkloadName } from "../../harness/maelstrom/names.ts";
 import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
@@ -41,7 +37,7 @@ export interface ProgramFlags extends RunFlags {
   readonly consistencyModels?: readonly string[];
 }
 
-const FAULTS: readonly FaultName[] = [...FAULT_NAMES, "kill"];
+const FAULTS = [...faultNames("harness"), "kill"];
 
 /** Larger values are mistakes that would exhaust the machine's processes or memory. */
 const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 86_400 };
@@ -71,7 +67,7 @@ export const programOptions = (
     maxTxnLength: atMost("--max-txn-length", flags.maxTxnLength, MAX.steps),
     latency: atMost("--latency", flags.latency, MAX.seconds * 1000),
     latencyDist: flags.latencyDist,
-    faults: flags.nemesis?.map(faultNamed),
+    faults: flags.nemesis?.map((name) => faultNamed(name, "harness")),
     seed,
     levels: flags.consistencyModels?.map(levelNamed),
   };
@@ -157,9 +153,13 @@ const concurrencyOf = (typed: string, nodes: number): number => {
   return atMost("--concurrency", Number(count) * (perNode === "" ? 1 : nodes), MAX.clients);
 };
 
-const faultNamed = (name: string): FaultName => {
-  const fault = FAULTS.find((known) => known === name);
+/** @throws UsageError */
+export const faultNamed = <I extends "harness" | "cluster">(
+  name: string,
+  injector: I,
+): FaultOf<I> => {
+  const fault = findFault(name, injector);
   if (fault === undefined)
-    throw new UsageError(`--nemesis: ${unknownName("fault", name, FAULT_NAMES)}`);
+    throw new UsageError(`--nemesis: ${unknownName("fault", name, faultNames(injector))}`);
   return fault;
 };

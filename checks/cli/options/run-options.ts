@@ -79,3 +79,9 @@ export const RUN = {
 /** The flag that `commander` stores under a name: `--time-limit` for `timeLimit`. */
 export const flagOf = (name: string): string =>
   `--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`;
+
+/**
+ * The defaults of `cluster --chaos`, which exceed those of `test`: clients that wait must not leave
+ * the cluster idle, and a key must still be in use when a delayed write arrives.
+ */
+export const CHAOS_LOAD = { rate: 200, concurrency: "5n", maxWritesPerKey: 100 } as const;

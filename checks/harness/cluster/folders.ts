@@ -2,7 +2,16 @@
  * The folders of a cluster: `n0`, `n1`, ... Each has all that its node needs, so that it can be moved
  * to another machine: a copy of the configuration, and the runtime's data folder.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import {
   type ClusterConfig,
@@ -10,24 +19,26 @@ import {
   createDataFolder,
   nodeDisk,
   parseConfig,
+  readDataFolder,
 } from "../../../impl/runtime.ts";
+import { NodeError } from "../../../impl/runtime/node-error.ts";
 import { UsageError } from "../../base/errors.ts";
+import { orNull } from "../../base/values.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { destinationIn } from "../../io/files/destination.ts";
 import { readJson } from "../../io/files/json-file.ts";
+import { nodeName } from "../maelstrom/names.ts";
 import type { NodeAddress } from "./addresses.ts";
 
-export const nameOf = (node: number): string => `n${node}`;
-
-export const nodeFolder = (root: string, node: number): string => join(root, nameOf(node));
+export const nodeFolder = (root: string, node: number): string => join(root, nodeName(node));
 
 export const dataFolder = (folder: string): string => join(folder, "data");
 
 /** Creates the folder of a cluster's traces if need be, and returns the path of a node's. */
 export const traceFile = (folder: string, node: number): string =>
-  join(destinationIn(folder, [], false, "--trace").folder, `${nameOf(node)}.jsonl`);
+  join(destinationIn(folder, [], false, "--trace").folder, `${nodeName(node)}.jsonl`);
 
-export const configFile = (folder: string): string => join(folder, "cluster.json");
+const configFile = (folder: string): string => join(folder, "cluster.json");
 
 export const isNodeFolder = (folder: string): boolean => existsSync(configFile(folder));
 
@@ -68,7 +79,7 @@ export const appendNode = async (
   address: NodeAddress,
 ): Promise<ClusterConfig> => {
   const self = before.nodes.length;
-  const [folder, draft] = [nodeFolder(root, self), join(root, `.${nameOf(self)}.new`)];
+  const [folder, draft] = [nodeFolder(root, self), join(root, `.${nodeName(self)}.new`)];
   if (existsSync(folder))
     throw new UsageError(`--data: ${folder} is no node of the cluster: move it away`);
   const own = createCluster({ protocol: before.protocol, nodes: [address] });
@@ -90,3 +101,85 @@ export const writeJson = async (file: string, json: object): Promise<void> => {
   });
   await nodeDisk.syncFolder(dirname(file));
 };
+
+/** A node's copy, or why it cannot be read. */
+const copyOf = (folder: string): ClusterConfig | Error => {
+  try {
+    return readConfig(folder);
+  } catch (error) {
+    if (error instanceof UsageError || error instanceof NodeError) return error;
+    throw error;
+  }
+};
+
+const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
+
+/** The folders in `root` that have a configuration, by the number of their node. */
+export const nodeFoldersIn = (root: string): readonly string[] => {
+  let names: readonly string[] = [];
+  if (isFolder(root)) attempt("--data", () => (names = readdirSync(root)));
+  return names
+    .filter((name) => /^n\d+$/.test(name))
+    .map((name) => Number(name.slice(1)))
+    .toSorted((one, other) => one - other)
+    .map((node) => nodeFolder(root, node))
+    .filter(isNodeFolder);
+};
+
+const identityOf = ({ cluster, protocol, founders }: ClusterConfig): string =>
+  JSON.stringify([cluster, protocol, founders]);
+
+/**
+ * Recovers the configuration from the nodes' copies, of which some may be lost; null if `root` holds
+ * no cluster. Nodes are only ever appended, so of the copies of the cluster that most folders belong
+ * to, the longest is the newest.
+ * @throws UsageError or NodeError if no copy can be read
+ */
+export const storedConfig = (root: string): ClusterConfig | null => {
+  const copies = nodeFoldersIn(root).map(copyOf);
+  const valid = copies.filter((copy): copy is ClusterConfig => !(copy instanceof Error));
+  if (valid.length === 0 && copies[0] instanceof Error) throw copies[0];
+  const count = (config: ClusterConfig, key: (one: ClusterConfig) => string): number =>
+    valid.filter((other) => key(other) === key(config)).length;
+  const [best] = valid.toSorted(
+    (a, b) =>
+      count(b, identityOf) - count(a, identityOf) ||
+      b.nodes.length - a.nodes.length ||
+      count(b, JSON.stringify) - count(a, JSON.stringify),
+  );
+  return best ?? null;
+};
+
+/**
+ * Brings every copy up to date. That is safe for a lost one too, since it holds no votes.
+ * Returns, by node, why a folder cannot be used.
+ */
+export const spreadConfig = async (
+  root: string,
+  config: ClusterConfig,
+): Promise<ReadonlyMap<number, string>> => {
+  const problems = new Map<number, string>();
+  for (const node of config.nodes.keys()) {
+    const folder = nodeFolder(root, node);
+    const copy = copyOf(folder);
+    const owner = ownerOf(folder) ?? node;
+    if (!isFolder(folder)) problems.set(node, `its folder ${folder} is missing`);
+    // It would run as that node, from a copy that may have forgotten votes.
+    else if (owner !== node) problems.set(node, `${folder} was created for ${nodeName(owner)}`);
+    else if (copy instanceof Error && isOfNewerRelease(folder)) throw copy;
+    else if (!(copy instanceof Error) && copy.cluster !== config.cluster)
+      problems.set(node, `${configFile(folder)} was created for another cluster`);
+    else if (JSON.stringify(copy) !== JSON.stringify(config))
+      await writeJson(configFile(folder), config).catch((error: Error) =>
+        problems.set(node, error.message),
+      );
+  }
+  return problems;
+};
+
+/** Null if its data cannot be read, which the node reports itself. */
+const ownerOf = (folder: string): number | null =>
+  orNull(() => readDataFolder(dataFolder(folder)).node);
+
+const isOfNewerRelease = (folder: string): boolean =>
+  orNull(() => JSON.parse(readFileSync(configFile(folder), "utf8")).version > 1) === true;

@@ -6,72 +6,73 @@ import { UsageError } from "../../base/errors.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { destinationIn } from "../../io/files/destination.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { jsonText, sanitize } from "../../reports/render/terminal.ts";
+import type { ClusterEvent, Ready } from "../../reports/harness/cluster-text.ts";
 import { Lines } from "../maelstrom/lines.ts";
+import { nodeName } from "../maelstrom/names.ts";
 import { sleep } from "../run/sleep.ts";
 import { urlOf } from "./addresses.ts";
-import { replaceMember } from "./change-members.ts";
-import { type ClusterEvent, eventText, type Ready } from "./events.ts";
-import { nameOf, nodeFolder } from "./folders.ts";
-import { isBundled, serveCommand } from "./load-service.ts";
-import { type FolderFlags, type LocalFolder, openLocalFolder } from "./local-folder.ts";
-import { endingText, type NodeProcess, startProcess } from "./node-process.ts";
-import { canReplace, isLoss, neededOf, NEVER_RESTORE, replaceCommand } from "./remedies.ts";
-import { saveReplacement } from "./replacements.ts";
-import type { Service } from "./service.ts";
+import { nodeFolder } from "./folders.ts";
 import {
   leaderOf,
   membersOf,
   type MembersView,
   type Statuses,
-  statusesOf,
+  fetchStatuses,
   takesRequests,
-} from "./statuses.ts";
-import { stopSignal } from "./stop-signal.ts";
+} from "./http-client.ts";
+import { isBundled, serveCommand } from "./load-service.ts";
+import { type FolderOptions, type LocalFolder, openLocalFolder } from "./local-folder.ts";
+import { endingText, type NodeProcess, startProcess } from "./node-process.ts";
+import {
+  canReplace,
+  isLoss,
+  neededOf,
+  NEVER_RESTORE,
+  replaceCommand,
+  replaceMember,
+  saveReplacement,
+} from "./replacements.ts";
+import type { Service } from "./service.ts";
 
-export interface LocalFlags extends FolderFlags {
+export interface LocalOptions extends FolderOptions {
+  /** The protocol, as the command line names it. */
+  readonly argument: string;
+  readonly service: Service;
+  /** The folder of the nodes' folders. Default: a temporary one. */
   readonly data?: string;
+  /** The folder in which the nodes write their traces. */
   readonly trace?: string;
-  readonly json?: true;
-  readonly logStderr?: true;
+  /** Stops the cluster. */
+  readonly signal: AbortSignal;
+  readonly onEvent: (event: ClusterEvent) => void;
+  /** Gets each line of a node's standard error. */
+  readonly onLog?: ((node: string, line: string) => void) | undefined;
 }
 
 const POLL_MS = 200;
 /** After this time, a cluster that does not serve yet is worth a remark. */
 const SLOW_START_MS = 15_000;
 
-export const runLocalCluster = async (
-  argument: string,
-  service: Service,
-  flags: LocalFlags,
-): Promise<void> => {
-  const { signal } = stopSignal();
-  let root = flags.data ?? "";
-  let isKept = flags.data !== undefined;
+export const runLocalCluster = async (options: LocalOptions): Promise<void> => {
+  const { service, data, trace, onEvent } = options;
+  let root = data ?? "";
+  let isKept = data !== undefined;
   if (!isKept)
     attempt("without --data", () => (root = mkdtempSync(join(tmpdir(), "strategos-cluster-"))));
   try {
     // The nodes would race to create the folder.
-    if (flags.trace !== undefined) destinationIn(flags.trace, [], false, "--trace");
-    const folder = await openLocalFolder(root, service, flags);
-    const cluster = new LocalCluster({ argument, service, flags, root, ...folder, signal });
-    await cluster.run();
-    const running = (await statusesOf(folder.config)).flatMap((status) => status?.node ?? []);
+    if (trace !== undefined) destinationIn(trace, [], false, "--trace");
+    const folder = await openLocalFolder(root, service, options);
+    await new LocalCluster({ ...options, ...folder, root }).run();
+    const running = (await fetchStatuses(folder.config)).flatMap((status) => status?.node ?? []);
     isKept ||= running.length > 0;
-    cluster.report({ event: "stopped", folder: isKept ? root : null, running });
+    onEvent({ event: "stopped", folder: isKept ? root : null, running });
   } finally {
     if (!isKept) rmSync(root, { recursive: true, force: true });
   }
 };
 
-interface Setting extends LocalFolder {
-  /** The protocol, as the command line names it. */
-  readonly argument: string;
-  readonly service: Service;
-  readonly flags: LocalFlags;
-  readonly root: string;
-  readonly signal: AbortSignal;
-}
+type Setting = LocalOptions & LocalFolder & { readonly root: string };
 
 class LocalCluster {
   readonly #setting: Setting;
@@ -86,14 +87,9 @@ class LocalCluster {
     this.#setting = setting;
   }
 
-  report(event: ClusterEvent): void {
-    const { flags, service } = this.#setting;
-    process.stdout.write(flags.json ? jsonText(event) : `${eventText(event, service.kind)}\n`);
-  }
-
   /** Resolves after the signal, once all processes have ended. */
   async run(): Promise<void> {
-    const { config, signal, problems, replacements } = this.#setting;
+    const { config, signal, problems, replacements, onEvent } = this.#setting;
     try {
       for (const node of config.nodes.keys()) {
         if (replacements.some((one) => one.node === node)) continue;
@@ -111,7 +107,7 @@ class LocalCluster {
       if (signal.aborted) return;
       for (const [node, reason] of this.#absent) printError(this.#advice(node, reason));
       this.#isReady = true;
-      for (const event of [this.#ready(statuses), ...replaced]) this.report(event);
+      for (const event of [this.#ready(statuses), ...replaced]) onEvent(event);
       await this.#watch(statuses);
     } finally {
       await Promise.all([...this.#processes.values()].map(({ stop }) => stop()));
@@ -125,7 +121,7 @@ class LocalCluster {
     for (const one of replacements.filter(({ stage }) => stage !== "done")) {
       const { node, by } = one;
       await saveReplacement(root, { node, by, stage: "begun" });
-      const late = `${nameOf(by)} has not replaced ${nameOf(node)} yet; the next start goes on with it`;
+      const late = `${nodeName(by)} has not replaced ${nodeName(node)} yet; the next start goes on with it`;
       const timer = setTimeout(() => printError(late), SLOW_START_MS).unref();
       // A successor that is lost too is replaced in turn, and its own successor takes the place.
       const last = this.#successorOf(node);
@@ -148,7 +144,7 @@ class LocalCluster {
 
   #advice(node: number, reason: string): string {
     const { argument, service, root } = this.#setting;
-    const start = `${nameOf(node)} cannot start: ${reason}. The cluster runs without it`;
+    const start = `${nodeName(node)} cannot start: ${reason}. The cluster runs without it`;
     if (!isLoss(reason)) return `${start}. To start it later: ${this.#commandOf(node)}`;
     return canReplace(service)
       ? `${start}. To replace it, stop the cluster and run: ${replaceCommand(argument, root, node)}`
@@ -157,7 +153,7 @@ class LocalCluster {
 
   /** @throws UsageError if the nodes that run are too few by the members that any of them knows */
   #assertQuorum(statuses: Statuses): void {
-    const { config, service, isNew, flags } = this.#setting;
+    const { config, service, isNew, replace } = this.#setting;
     const views = statuses.flatMap((status): MembersView[] => (status ? [status.view] : []));
     const isEnough = (members: readonly number[] = []): boolean =>
       members.length === 0 ||
@@ -171,11 +167,10 @@ class LocalCluster {
     );
     if (hasQuorum && !(isNew && this.#absent.size > 0)) return;
     const absent = [...this.#absent].toSorted(([one], [other]) => one - other);
-    const failures = absent.map(([node, reason]) => `${nameOf(node)} cannot start: ${reason}`);
+    const failures = absent.map(([node, reason]) => `${nodeName(node)} cannot start: ${reason}`);
     const hasLoss = !isNew && absent.some(([, reason]) => isLoss(reason));
-    if (flags.replace === undefined && absent.length > 0 && !hasLoss)
-      throw new UsageError(failures[0]);
-    const few = flags.replace === undefined ? "" : ` without ${flags.replace}`;
+    if (replace === undefined && absent.length > 0 && !hasLoss) throw new UsageError(failures[0]);
+    const few = replace === undefined ? "" : ` without ${replace}`;
     const outcome =
       `Too few nodes are left${few} to serve or to replace one, and acknowledged writes may be on ` +
       "the others alone. Bring back the latest folder of one of those; an older copy has forgotten votes";
@@ -183,18 +178,17 @@ class LocalCluster {
   }
 
   #start(node: number): Promise<NodeProcess> {
-    const { argument, root, flags } = this.#setting;
+    const { argument, root, trace, onLog } = this.#setting;
     const folder = nodeFolder(root, node);
-    const show = (line: string) => process.stderr.write(`${nameOf(node)}: ${sanitize(line)}\n`);
-    const lines = flags.logStderr && new Lines(2 ** 16, show);
+    const lines = onLog && new Lines(2 ** 16, (line) => onLog(nodeName(node), line));
     let hasFailed = false;
     const module = isBundled(argument) ? undefined : argument;
-    return startProcess({ folder, module, trace: flags.trace }, (chunk) => {
+    return startProcess({ folder, module, trace }, (chunk) => {
       lines?.push(chunk);
       try {
         appendFileSync(join(folder, "node.log"), chunk);
       } catch (error) {
-        if (!hasFailed) printError(`${nameOf(node)}'s log lacks lines: ${String(error)}`);
+        if (!hasFailed) printError(`${nodeName(node)}'s log lacks lines: ${String(error)}`);
         hasFailed = true;
       }
     });
@@ -206,7 +200,7 @@ class LocalCluster {
     const late = `the cluster does not serve yet; see ${join(nodeFolder(root, first), "node.log")}`;
     const timer = setTimeout(() => printError(late), SLOW_START_MS).unref();
     for (; !signal.aborted; await sleep(POLL_MS / 4, signal)) {
-      const statuses = await statusesOf(config);
+      const statuses = await fetchStatuses(config);
       const silent = [...statuses.keys()].filter((node) => statuses[node] === null);
       if (silent.some((node) => this.#processes.has(node) && !this.#absent.has(node))) continue;
       if (silent.length > 0) this.#assertQuorum(statuses);
@@ -218,17 +212,17 @@ class LocalCluster {
   }
 
   async #watch(first: Statuses): Promise<void> {
-    const { config, signal } = this.#setting;
+    const { config, signal, onEvent } = this.#setting;
     for (const node of this.#absent.keys()) this.#ended.set(node, undefined);
     for (const [node, { ended }] of this.#processes)
       void ended.then((ending) => {
         if (signal.aborted || this.#absent.has(node)) return;
         this.#ended.set(node, undefined);
         const reason = endingText(ending);
-        this.report({ event: "exited", node, reason, command: this.#commandOf(node) });
+        onEvent({ event: "exited", node, reason, command: this.#commandOf(node) });
       });
     for (let known = leaderOf(first); ;) {
-      const statuses = await statusesOf(config);
+      const statuses = await fetchStatuses(config);
       // Waiting here lets the report of an exit precede that of its consequences.
       await sleep(POLL_MS, signal);
       if (signal.aborted) return;
@@ -237,25 +231,25 @@ class LocalCluster {
         if (pid === before || pid === this.#processes.get(node)?.pid) continue;
         this.#ended.set(node, pid);
         const command = this.#commandOf(node);
-        this.report(pid ? { event: "up", node, pid } : { event: "down", node, command });
+        onEvent(pid ? { event: "up", node, pid } : { event: "down", node, command });
       }
       const leader = leaderOf(statuses);
       if (leader?.node !== known?.node || leader?.term !== known?.term)
-        this.report(leader === null ? { event: "no-leader" } : { event: "leader", ...leader });
+        onEvent(leader === null ? { event: "no-leader" } : { event: "leader", ...leader });
       known = leader;
     }
   }
 
   /** With absolute paths, since it will be pasted into another terminal. */
   #commandOf(node: number): string {
-    const { argument, root, flags } = this.#setting;
+    const { argument, root, trace } = this.#setting;
     const folder = resolve(nodeFolder(root, node));
-    const trace = flags.trace && resolve(flags.trace);
-    return serveCommand(folder, isBundled(argument) ? argument : resolve(argument), trace);
+    const module = isBundled(argument) ? argument : resolve(argument);
+    return serveCommand(folder, module, trace && resolve(trace));
   }
 
   #ready(statuses: Statuses): Ready {
-    const { argument, config, root, flags } = this.#setting;
+    const { argument, config, root, data } = this.#setting;
     const leader = leaderOf(statuses);
     const nodes = statuses.flatMap((status, node) => {
       if (status === null) return [];
@@ -267,7 +261,7 @@ class LocalCluster {
     const members = membersOf(config, statuses).filter((node) => statuses[node] !== null);
     const entry = members.find((node) => node !== (leader?.node ?? 0)) ?? members[0]!;
     const url = urlOf(config.nodes[entry]!);
-    const temporary = flags.data === undefined;
+    const temporary = data === undefined;
     const folder = resolve(root);
     return {
       event: "ready",

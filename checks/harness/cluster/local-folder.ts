@@ -5,6 +5,7 @@ import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
+import { nodeName } from "../maelstrom/names.ts";
 import {
   busyPort,
   DEFAULT_PORT,
@@ -12,16 +13,19 @@ import {
   localAddresses,
   type NodeAddress,
 } from "./addresses.ts";
-import { appendNode, createFolders, nameOf } from "./folders.ts";
+import { appendNode, createFolders, spreadConfig, storedConfig } from "./folders.ts";
+import { fetchStatuses } from "./http-client.ts";
 import { argumentOf } from "./load-service.ts";
-import { canReplace, NEVER_RESTORE } from "./remedies.ts";
-import { readReplacements, type Replacement, saveReplacement } from "./replacements.ts";
-import type { Service } from "./service.ts";
-import { type SizeFlags, sizeOf } from "./size.ts";
-import { statusesOf } from "./statuses.ts";
-import { spreadConfig, storedConfig } from "./stored-config.ts";
+import {
+  canReplace,
+  NEVER_RESTORE,
+  readReplacements,
+  type Replacement,
+  saveReplacement,
+} from "./replacements.ts";
+import { clusterSize, type Service, type SizeOptions } from "./service.ts";
 
-export interface FolderFlags extends SizeFlags {
+export interface FolderOptions extends SizeOptions {
   readonly port?: number;
   /** The name of a node. */
   readonly replace?: string;
@@ -39,14 +43,14 @@ export interface LocalFolder {
 export const openLocalFolder = async (
   root: string,
   service: Service,
-  flags: FolderFlags,
+  options: FolderOptions,
 ): Promise<LocalFolder> => {
   const stored = storedConfig(root);
-  if (stored !== null) return reopen(root, stored, service, flags);
-  if (flags.replace !== undefined) throw new UsageError(`--replace: ${root} holds no cluster`);
-  const { founders, all } = sizeOf(service, flags);
-  const usual = flags.port === 0 ? await freeAddresses(all) : localAddresses(all, DEFAULT_PORT);
-  const addresses = await chooseAddresses(usual, flags);
+  if (stored !== null) return reopen(root, stored, service, options);
+  if (options.replace !== undefined) throw new UsageError(`--replace: ${root} holds no cluster`);
+  const { founders, all } = clusterSize(service, options);
+  const usual = options.port === 0 ? await freeAddresses(all) : localAddresses(all, DEFAULT_PORT);
+  const addresses = await chooseAddresses(usual, options);
   const config = await createFolders(root, service.name, addresses, founders);
   return { config, isNew: true, problems: new Map(), replacements: [] };
 };
@@ -55,24 +59,25 @@ const reopen = async (
   root: string,
   stored: ClusterConfig,
   service: Service,
-  flags: FolderFlags,
+  options: FolderOptions,
 ): Promise<LocalFolder> => {
   const earlier = readReplacements(root);
   // Successors are no spares. An interruption may have come before the last one was created.
   const size = Math.max(stored.nodes.length, ...earlier.map(({ by }) => by + 1));
   const spares = size - stored.founders.length - earlier.length;
-  refuseOther(root, stored, service, flags, spares);
-  const node = flags.replace === undefined ? null : nodeToReplace(flags.replace, stored, service);
+  refuseOther(root, stored, service, options, spares);
+  const node =
+    options.replace === undefined ? null : nodeToReplace(options.replace, stored, service);
   const isFirstTry = node !== null && !earlier.some((one) => one.node === node);
-  const all = size + Number(isFirstTry) + (flags.spares ?? spares) - spares;
+  const all = size + Number(isFirstTry) + (options.spares ?? spares) - spares;
   const founders = stored.founders.length;
-  if (all > stored.nodes.length) sizeOf(service, { nodes: founders, spares: all - founders });
-  const running = (await statusesOf(stored)).find((status) => status !== null);
+  if (all > stored.nodes.length) clusterSize(service, { nodes: founders, spares: all - founders });
+  const running = (await fetchStatuses(stored)).find((status) => status !== null);
   if (running !== undefined)
     throw new UsageError(
-      `--data: ${root} is in use: ${nameOf(running.node)} runs with pid ${running.pid}`,
+      `--data: ${root} is in use: ${nodeName(running.node)} runs with pid ${running.pid}`,
     );
-  const addresses = await chooseAddresses(await extended(stored.nodes, all), flags);
+  const addresses = await chooseAddresses(await extended(stored.nodes, all), options);
   if (isFirstTry) await saveReplacement(root, { node, by: size, stage: "planned" });
   let config: ClusterConfig = {
     ...stored,
@@ -91,10 +96,10 @@ const nodeToReplace = (name: string, { nodes }: ClusterConfig, service: Service)
     throw new UsageError(
       `--replace: ${argumentOf(service.name)} has a fixed membership, so no node can take the place of another. ${NEVER_RESTORE}`,
     );
-  const node = nodes.findIndex((_, at) => name === nameOf(at) || name === String(at));
+  const node = nodes.findIndex((_, at) => name === nodeName(at) || name === String(at));
   if (node !== -1) return node;
   throw new UsageError(
-    `--replace: expected a node from n0 to ${nameOf(nodes.length - 1)}, actual ${quote(name)}`,
+    `--replace: expected a node from n0 to ${nodeName(nodes.length - 1)}, actual ${quote(name)}`,
   );
 };
 
@@ -102,15 +107,17 @@ const refuseOther = (
   root: string,
   { protocol, founders, nodes }: ClusterConfig,
   { name }: Service,
-  flags: SizeFlags,
+  options: SizeOptions,
   spares: number,
 ): void => {
   const count = founders.length;
   const remote = nodes.find(({ host }) => host !== LOOPBACK);
   const difference = [
     protocol !== name && `of ${argumentOf(protocol)}, not of ${argumentOf(name)}`,
-    count !== (flags.nodes ?? count) && `founded by ${counted(count, "node")}, not ${flags.nodes}`,
-    spares > (flags.spares ?? spares) && `with ${counted(spares, "spare")}, not ${flags.spares}`,
+    count !== (options.nodes ?? count) &&
+      `founded by ${counted(count, "node")}, not ${options.nodes}`,
+    spares > (options.spares ?? spares) &&
+      `with ${counted(spares, "spare")}, not ${options.spares}`,
     remote !== undefined && `with a node on ${remote.host}: start each with strategos serve`,
   ].find(Boolean);
   if (difference) throw new UsageError(`--data: ${root} holds a cluster ${difference}`);
@@ -134,7 +141,7 @@ const extended = async (
 /** Those of `--port`; without it the `usual` ones, or others if one of those is in use. */
 const chooseAddresses = async (
   usual: readonly NodeAddress[],
-  { port }: FolderFlags,
+  { port }: FolderOptions,
 ): Promise<readonly NodeAddress[]> => {
   const wanted = port ? localAddresses(usual.length, port) : usual;
   const busy = await busyPort(wanted);

@@ -1,20 +1,26 @@
 /** Runs one node from its folder, with its HTTP interface, until a signal or a failure stops it. */
 import { existsSync } from "node:fs";
+import type { Types } from "../../../impl/core.ts";
 import {
   jsonLogger,
   type NodeOptions,
   readDataFolder,
+  type Route,
+  type RunningNode,
   serveHttp,
   startNode,
 } from "../../../impl/runtime.ts";
+import { type Api, failure } from "../../../impl/services/api.ts";
+import type { ServiceRequest } from "../../../impl/services/state-machine.ts";
 import { UsageError } from "../../base/errors.ts";
+import { stopSignal } from "../../io/process/interrupt.ts";
 import { quote } from "../../model/schema/print.ts";
-import { dataFolder, isNodeFolder, readConfig, traceFile } from "./folders.ts";
-import { withKnownMembers } from "./known-members.ts";
+import { htmlOf } from "../../reports/render/html.ts";
+import type { ClusterState } from "../../reports/render/page-document.ts";
+import { urlOf } from "./addresses.ts";
+import { dataFolder, isNodeFolder, nodeFoldersIn, readConfig, traceFile } from "./folders.ts";
+import { leaderOf, fetchStatus } from "./http-client.ts";
 import { argumentOf, isBundled, loadService } from "./load-service.ts";
-import { clusterRoute, statusPage } from "./status-page.ts";
-import { stopSignal } from "./stop-signal.ts";
-import { nodeFoldersIn } from "./stored-config.ts";
 
 export interface ServeOptions {
   readonly folder: string;
@@ -90,4 +96,57 @@ const notANode = (folder: string): string => {
   return existsSync(dataFolder(folder))
     ? `${folder} has lost its cluster.json: copy that file, and no other, from another node`
     : `${folder} is not a node's folder: ${existsSync(folder) ? "its cluster.json" : "it"} is missing`;
+};
+
+/**
+ * Guards a change of membership, since a core cannot know which nodes the configuration has. A
+ * mistyped voter would count as a node that is down for ever.
+ */
+const withKnownMembers =
+  (api: Api<Types>, nodeCount: number): Api<Types> =>
+  (http) => {
+    const reply = api(http);
+    if (reply === null || !("request" in reply)) return reply;
+    const request = reply.request as ServiceRequest;
+    if (request.kind !== "change-members") return reply;
+    const unknown = [...request.voters, ...request.learners].find((node) => node >= nodeCount);
+    if (unknown === undefined) return reply;
+    const message = `there is no node ${unknown}: the cluster has 0 to ${nodeCount - 1}, spares included`;
+    return failure(400, "invalid-members", message);
+  };
+
+/** The page at `/`, which refreshes itself from `/cluster`. */
+const statusPage = ({ config, self }: RunningNode): string =>
+  htmlOf({ kind: "cluster", title: `${config.protocol} cluster`, bounds: [], self });
+
+/** Concurrent requests share one state, since each state takes a connection to every other node. */
+const clusterRoute = (node: RunningNode): Route => {
+  let state: Promise<ClusterState> | null = null;
+  return ({ method, path }) => {
+    if (method !== "GET" || path.join("/") !== "cluster") return null;
+    state ??= stateOf(node).finally(() => (state = null));
+    return state.then((body) => ({ status: 200, body }));
+  };
+};
+
+const stateOf = async (running: RunningNode): Promise<ClusterState> => {
+  const { config, self } = running;
+  const statuses = await Promise.all(
+    config.nodes.map(async (_, node) =>
+      node === self ? running.status() : fetchStatus(config, node),
+    ),
+  );
+  const linked = statuses.map((status) =>
+    (status?.links ?? []).filter(({ up }) => up).map(({ peer }) => peer),
+  );
+  return {
+    leader: leaderOf(statuses),
+    nodes: statuses.map((status, node) => ({
+      node,
+      url: urlOf(config.nodes[node]!),
+      state: status !== null ? "up" : linked[self]!.includes(node) ? "no-status" : "down",
+      view: { ...status?.view },
+      links: linked[node]!,
+    })),
+  };
 };

@@ -5,11 +5,13 @@ import type { Api } from "../../../impl/services/api.ts";
 import { keyValueApi } from "../../../impl/services/key-value-api.ts";
 import { keyValueStore } from "../../../impl/services/key-value.ts";
 import { replicated } from "../../../impl/services/replicated.ts";
+import { UsageError } from "../../base/errors.ts";
+import type { ServiceKind } from "../../reports/harness/cluster-text.ts";
 
 export interface Service {
   /** The protocol's name in the cluster's configuration. */
   readonly name: string;
-  readonly kind: "store" | "bank" | "own-api" | "requests";
+  readonly kind: ServiceKind;
   /** The number of nodes: the default, and the range that the protocol takes. */
   readonly nodes: { readonly usual: number; readonly min: number; readonly max: number };
   /** Whether it may take requests to change its members and its leader. */
@@ -48,3 +50,29 @@ export const storeOn = (log: ReplicatedLog, withShortTail = log): Service => ({
       ? replicated(withShortTail, keyValueStore, { snapshotAfter: SHORT_LOG })
       : replicated(log, keyValueStore),
 });
+
+export interface ClusterSize {
+  readonly founders: number;
+  /** With the spares. */
+  readonly all: number;
+}
+
+export interface SizeOptions {
+  readonly nodes?: number;
+  readonly spares?: number;
+}
+
+/** @throws UsageError if the protocol does not run with so many nodes */
+export const clusterSize = (service: Service, options: SizeOptions): ClusterSize => {
+  const { usual, min, max } = service.nodes;
+  const { nodes = usual, spares = 0 } = options;
+  if (nodes < min || nodes + spares > max) {
+    const range = min === max ? `exactly ${min}` : `${min} to ${max}`;
+    throw new UsageError(
+      `${service.name} runs on ${range} nodes, not on ${nodes < min ? nodes : nodes + spares}`,
+    );
+  }
+  if (spares > 0 && !service.changesMembers)
+    throw new UsageError(`--spares: ${service.name} has a fixed membership`);
+  return { founders: nodes, all: nodes + spares };
+};

@@ -4,7 +4,7 @@ import type { Random } from "../../base/random.ts";
 import { grouped } from "../../base/text.ts";
 import { Failed } from "../run/recorder.ts";
 import { commandOf, whyCannotStart } from "./command.ts";
-import type { LatencyDist } from "./fault-names.ts";
+import type { LatencyDist } from "./names.ts";
 import { Journal, type Envelope } from "./journal.ts";
 import { MAX_BACKLOG, MAX_DEPTH, MAX_STORM, MAX_STRAYS, megabytes } from "./limits.ts";
 import {

@@ -1,7 +1,7 @@
 /** The faults of a cluster. Each makes all its choices with the `random` that it is given. */
 import type { Fault } from "../run/nemesis.ts";
 import type { Cluster } from "./cluster.ts";
-import type { FaultName } from "./fault-names.ts";
+import type { FaultOf } from "../../results/faults.ts";
 import type { LinkFault } from "./network.ts";
 import type { ProgramNode } from "./node.ts";
 
@@ -83,12 +83,16 @@ export const LINK_FAULTS = {
   },
 } satisfies Record<string, (names: readonly string[], random: Random) => Disturbance>;
 
-export const isLinkFault = (name: FaultName): name is keyof typeof LINK_FAULTS =>
+export const isLinkFault = (name: FaultOf<"harness">): name is keyof typeof LINK_FAULTS =>
   name in LINK_FAULTS;
 
 const namesOf = (nodes: readonly ProgramNode[]): readonly string[] => nodes.map(({ name }) => name);
 
-const inject = async (cluster: Cluster, name: FaultName, random: Random): Promise<Injected> => {
+const inject = async (
+  cluster: Cluster,
+  name: FaultOf<"harness">,
+  random: Random,
+): Promise<Injected> => {
   const nodes = shuffled(cluster.nodes, random);
   if (isLinkFault(name)) {
     const fault = LINK_FAULTS[name](namesOf(nodes), random);
@@ -108,7 +112,7 @@ const inject = async (cluster: Cluster, name: FaultName, random: Random): Promis
 };
 
 export const faultOf =
-  (cluster: Cluster, name: FaultName): Fault =>
+  (cluster: Cluster, name: FaultOf<"harness">): Fault =>
   async (random) => {
     cluster.setFaulty(true);
     const { description, heal } = await inject(cluster, name, random);

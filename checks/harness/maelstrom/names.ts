@@ -1,4 +1,4 @@
-/** The names of Maelstrom's workloads and topologies. Imports nothing, so that `--help` is fast. */
+/** The names that the options of `test` take. Imports nothing, so that `--help` is fast. */
 
 export const WORKLOAD_NAMES = [
   "echo",
@@ -16,3 +16,8 @@ export type WorkloadName = (typeof WORKLOAD_NAMES)[number];
 
 export const TOPOLOGY_NAMES = ["grid", "line", "total", "tree", "tree2", "tree3", "tree4"] as const;
 export type TopologyName = (typeof TOPOLOGY_NAMES)[number];
+
+export const LATENCY_DISTS = ["constant", "uniform", "exponential"] as const;
+export type LatencyDist = (typeof LATENCY_DISTS)[number];
+
+export const nodeName = (node: number): string => `n${node}`;

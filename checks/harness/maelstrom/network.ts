@@ -1,7 +1,7 @@
 /** The network between nodes, services and clients: latency, faults, queues and counts. */
 import type { Random } from "../../base/random.ts";
 import { groupedBy } from "../../base/values.ts";
-import type { LatencyDist } from "./fault-names.ts";
+import type { LatencyDist } from "./names.ts";
 import type { Envelope, Journal } from "./journal.ts";
 import { MAX_BACKLOG, sizeOf } from "./limits.ts";
 import type { Message } from "./message.ts";

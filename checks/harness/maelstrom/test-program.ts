@@ -15,7 +15,7 @@ import { withValidation, worsened } from "../run/validation.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { suspicionsOf } from "./command.ts";
 import { messagesBehind } from "./evidence.ts";
-import { FAULT_NAMES, type FaultName } from "./fault-names.ts";
+import { faultNames, type FaultOf } from "../../results/faults.ts";
 import { faultOf, isLinkFault } from "./faults.ts";
 import { MAX_VALIDATED_LOG } from "./limits.ts";
 import type { WorkloadName } from "./names.ts";
@@ -31,7 +31,7 @@ export interface ProgramOptions
   readonly nodeCount: number;
   /** One name for each node. Default: `n0`, `n1`, ... */
   readonly names?: readonly string[];
-  readonly faults?: readonly FaultName[] | undefined;
+  readonly faults?: readonly FaultOf<"harness">[] | undefined;
   /** Validates the logs of the stopped nodes against a model. @throws UsageError */
   readonly validate?: (() => Promise<ValidateReport>) | undefined;
 }
@@ -43,7 +43,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   const { program, folder, nodeCount, seed = randomSeed() } = options;
   const { names = Array.from({ length: nodeCount }, (_, index) => `n${index}`) } = options;
   const wire = MAELSTROM_WORKLOADS[options.workload]({ ...options, nodes: names });
-  const wanted = [...new Set(options.faults?.map((name) => (name === "kill" ? "crash" : name)))];
+  const wanted = [...new Set(options.faults)];
   const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));
 
   const [recorder, ending] = [new Recorder(), new AbortController()];
@@ -122,7 +122,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 
 /** Faults of links matter only to nodes that talk to each other. */
 const assumptionsOf = (run: RunReport, hasUsedLinks: boolean): readonly string[] => {
-  const known = FAULT_NAMES.filter((name) => hasUsedLinks || !isLinkFault(name));
+  const known = faultNames("harness").filter((name) => hasUsedLinks || !isLinkFault(name));
   const hasCrashed = run.faults.some(({ name }) => name === "crash");
   return [
     ...assumptionsOfRun(run, [...known, "clock skew"]),

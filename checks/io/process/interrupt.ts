@@ -1,4 +1,5 @@
 /** Turns Ctrl-C into an abort signal. */
+import { once } from "node:events";
 import { exitWith, INTERRUPTED } from "./process-exit.ts";
 import { DUPLICATE_MS } from "./watchdog.ts";
 
@@ -27,4 +28,12 @@ export const onInterrupt = (): Interrupt => {
   const stopListening = (): void => void process.off("SIGINT", listener);
   stopLast = stopListening;
   return { signal: controller.signal, stopListening };
+};
+
+/** The signals that stop a long-running command gracefully. */
+export const stopSignal = (): { signal: AbortSignal; received: Promise<unknown> } => {
+  const terminated = new AbortController();
+  for (const name of ["SIGTERM", "SIGHUP"]) process.on(name, () => terminated.abort());
+  onInterrupt().signal.addEventListener("abort", () => terminated.abort());
+  return { signal: terminated.signal, received: once(terminated.signal, "abort") };
 };

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { CHAOS_FAULTS } from "../../../checks/harness/cluster/chaos/names.ts";
+import { faultNames } from "../../../checks/results/faults.ts";
 import type { ProgramReport } from "../../../checks/harness/maelstrom/report.ts";
 import type { ValidateReport } from "../../../checks/results/validate-report.ts";
 import { main, root, strategos, temporaryFolder, write } from "../../cli/strategos.ts";
@@ -37,7 +37,9 @@ describe("cluster --chaos", () => {
     const flags = `--rate ${sized(50, 200)}`;
     const { status, text, report, out } = await conclusive(protocol, sized(10, 120), flags);
     expect(status, text).toBe(0);
-    expect(report.bounds.faults).toEqual(CHAOS_FAULTS.slice(0, protocol === "raft" ? 9 : 7));
+    expect(report.bounds.faults).toEqual(
+      faultNames("cluster").slice(0, protocol === "raft" ? 9 : 7),
+    );
     expect(report.finalReads.ok).toBeGreaterThanOrEqual(report.bounds.nodes.length);
     expect(readdirSync(out)).toContain("test.html");
     expect((await strategos(["linearize", out])).status).toBe(0);

@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { Ready } from "../../../checks/harness/cluster/events.ts";
+import type { Ready } from "../../../checks/reports/harness/cluster-text.ts";
 import { ended, type Ended, start } from "../../support/processes.ts";
 
 const main = fileURLToPath(new URL("../../../dist/checks/cli/main.js", import.meta.url));

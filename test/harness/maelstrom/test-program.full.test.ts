@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FAULT_NAMES } from "../../../checks/harness/maelstrom/fault-names.ts";
+import { faultNames } from "../../../checks/results/faults.ts";
 import type { ProgramOptions } from "../../../checks/harness/maelstrom/test-program.ts";
 import { linesOf, nodeThat, run } from "./programs.ts";
 
@@ -68,7 +68,7 @@ it("injects every fault without a problem, and the same ones for a seed", async 
       nodeThat('if (body.echo) send("n0", {}), reply({ echo: body.echo })'),
       {
         nodeCount: 3,
-        faults: [...FAULT_NAMES, "kill"],
+        faults: [...faultNames("harness"), "crash"],
         interval: 0.35,
         signal: stop.signal,
         onProgress: ({ fault }) => void (fault && seen.add(fault).size === 6 && stop.abort()),
@@ -78,7 +78,7 @@ it("injects every fault without a problem, and the same ones for a seed", async 
     return report.faults.slice(0, 6).map(({ name, description }) => [name, description]);
   };
   const [one, other] = await Promise.all([faultsOf(), faultsOf()]);
-  expect(new Set(one.map(([name]) => name))).toEqual(new Set(FAULT_NAMES));
+  expect(new Set(one.map(([name]) => name))).toEqual(new Set(faultNames("harness")));
   expect(one).toEqual(other);
 });
 

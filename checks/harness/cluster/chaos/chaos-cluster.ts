@@ -4,7 +4,8 @@ import { join } from "node:path";
 import type { ClusterConfig } from "../../../../impl/runtime.ts";
 import { NodeLog } from "../../maelstrom/node-log.ts";
 import type { ProgramProblem } from "../../maelstrom/report.ts";
-import { nameOf, nodeFolder } from "../folders.ts";
+import { nodeFolder } from "../folders.ts";
+import { nodeName } from "../../maelstrom/names.ts";
 import { endingText, type NodeProcess, startProcess } from "../node-process.ts";
 import type { DiskOrder } from "./node-hooks.ts";
 import { Proxies } from "./proxies.ts";
@@ -46,13 +47,13 @@ export class ChaosCluster {
     [this.#options, this.config, this.signal] = [options, config, ending.signal];
     this.nodes = [...config.nodes.keys()];
     for (const name of ["node-logs", "traces"]) mkdirSync(join(folder, name), { recursive: true });
-    this.logs = this.nodes.map((node) => new NodeLog(nameOf(node), { folder, onLog }));
+    this.logs = this.nodes.map((node) => new NodeLog(nodeName(node), { folder, onLog }));
   }
 
   get problem(): ProgramProblem | null {
     if (this.#problem === null) return null;
     const { node } = this.#problem;
-    return { ...this.#problem, node: nameOf(node), stderr: this.logs[node]!.lastLines };
+    return { ...this.#problem, node: nodeName(node), stderr: this.logs[node]!.lastLines };
   }
 
   /** Resolves once the nodes take requests, or the run has ended. */

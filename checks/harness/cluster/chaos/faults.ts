@@ -1,19 +1,17 @@
 /** The faults of a cluster of real processes. Each makes its choices with the `random` it is given. */
+import type { FaultOf } from "../../../results/faults.ts";
 import { LINK_FAULTS, listOf, pick, shuffled } from "../../maelstrom/faults.ts";
+import { nodeName } from "../../maelstrom/names.ts";
 import type { Fault } from "../../run/nemesis.ts";
 import { sleep } from "../../run/sleep.ts";
-import { urlOf } from "../addresses.ts";
-import { nameOf } from "../folders.ts";
-import { requestJson } from "../http-client.ts";
-import { leaderOf, statusesOf } from "../statuses.ts";
+import { leaderOf, requestNode, fetchStatuses } from "../http-client.ts";
 import type { ChaosCluster } from "./chaos-cluster.ts";
-import type { ChaosFault } from "./names.ts";
 
 type Random = Parameters<Fault>[0];
 type Injected = { readonly description: string; readonly heal: () => unknown };
 type Inject = (cluster: ChaosCluster, random: Random) => Injected | Promise<Injected>;
 
-const namesOf = (nodes: readonly number[]): string => listOf(nodes.map(nameOf));
+const namesOf = (nodes: readonly number[]): string => listOf(nodes.map(nodeName));
 
 /** One founder, a minority of them, or all nodes; each choice has the chance of its share. */
 const victimsOf = (
@@ -43,10 +41,10 @@ export const losePower = async (
 const cut =
   (kind: "partition" | "one-way"): Inject =>
   ({ config: { founders }, proxies }, random) => {
-    const order = shuffled(founders, random).map(nameOf);
+    const order = shuffled(founders, random).map(nodeName);
     const { description, drops } = LINK_FAULTS[kind](order, random);
     // Cutting off a spare alone would have no effect, so it shares the side of a founder.
-    const sideOf = (node: number) => (node in founders ? nameOf(node) : order.at(-1)!);
+    const sideOf = (node: number) => (node in founders ? nodeName(node) : order.at(-1)!);
     const mode = kind === "one-way" ? "silent" : pick(["reset", "silent"] as const, random);
     proxies.partition({ mode, drops: (from, to) => drops!(sideOf(from), sideOf(to)) });
     return { description: `${description} (${mode})`, heal: () => proxies.partition(null) };
@@ -64,12 +62,10 @@ const administer = async (
 ): Promise<string | null> => {
   let error = "no node leads";
   for (const end = performance.now() + patience; performance.now() < end && !signal.aborted;) {
-    const leader = leaderOf(await statusesOf(config))?.node;
+    const leader = leaderOf(await fetchStatuses(config))?.node;
     if (leader !== undefined) {
-      const [url, body] = [urlOf(config.nodes[leader]!) + path, JSON.stringify(bodyFor(leader))];
-      const response = await requestJson("PUT", url, AbortSignal.timeout(TRY_MS), body).catch(
-        () => null,
-      );
+      const timeout = AbortSignal.timeout(TRY_MS);
+      const response = await requestNode(config, leader, path, timeout, bodyFor(leader));
       if (response?.status === 200) return null;
       error = response === null ? "no response" : String(response.body["error"]);
       if (error === "unsupported") break;
@@ -106,17 +102,21 @@ const transfer: Inject = async (cluster, random) => {
   const bodyFor = (leader: number) => ({ leader: (target = order.find((n) => n !== leader)!) });
   const error = await administer(cluster, "/leader", bodyFor, TRY_MS);
   return {
-    description: `to ${nameOf(target)}${noted(cluster, "transfer", error)}`,
+    description: `to ${nodeName(target)}${noted(cluster, "transfer", error)}`,
     heal: () => {},
   };
 };
 
-const noted = ({ refusals }: ChaosCluster, name: ChaosFault, error: string | null): string => {
+const noted = (
+  { refusals }: ChaosCluster,
+  name: FaultOf<"cluster">,
+  error: string | null,
+): string => {
   if (error !== null) refusals.push({ name, error });
   return error === null ? "" : ` (${error})`;
 };
 
-export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
+export const FAULTS: Readonly<Record<FaultOf<"cluster">, Inject>> = {
   crash: async (cluster, random) => {
     const victims = victimsOf(cluster, random, ["one", "minority", "all"]);
     await crash(cluster, victims);
@@ -139,16 +139,16 @@ export const FAULTS: Readonly<Record<ChaosFault, Inject>> = {
   "one-way": cut("one-way"),
   // A follower then repeats the writes that it has forwarded, while the others go on at full speed.
   "slow-network": async ({ config, proxies, signal }, random) => {
-    let leader = leaderOf(await statusesOf(config));
+    let leader = leaderOf(await fetchStatuses(config));
     for (let tries = 0; tries < 15 && leader === null; tries++) {
       await sleep(100, signal);
-      leader = leaderOf(await statusesOf(config));
+      leader = leaderOf(await fetchStatuses(config));
     }
     const victim = shuffled(config.founders, random).find((node) => node !== leader?.node)!;
     const latency = 550 + random.below(200);
     proxies.latencies.set(victim, latency);
     return {
-      description: `from ${nameOf(victim)}, ${latency} ms`,
+      description: `from ${nodeName(victim)}, ${latency} ms`,
       heal: () => proxies.latencies.clear(),
     };
   },

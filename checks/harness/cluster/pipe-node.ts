@@ -1,21 +1,21 @@
 /** A node whose messages are Maelstrom's: a `Host` on the runtime's durable log and timers. */
 import { createHash } from "node:crypto";
-import type { Answer, Protocol } from "../../../../impl/core.ts";
-import { createCluster } from "../../../../impl/runtime/config.ts";
-import { Host } from "../../../../impl/runtime/host.ts";
-import { jsonLogger } from "../../../../impl/runtime/logger.ts";
-import { inFolder } from "../../../../impl/runtime/node-error.ts";
+import type { Answer, Protocol } from "../../../impl/core.ts";
+import { createCluster } from "../../../impl/runtime/config.ts";
+import { Host } from "../../../impl/runtime/host.ts";
+import { jsonLogger } from "../../../impl/runtime/logger.ts";
+import { inFolder } from "../../../impl/runtime/node-error.ts";
 import {
   createDataFolder,
   isDataFolder,
   readDataFolder,
-} from "../../../../impl/runtime/storage/data-folder.ts";
-import { nodeDisk as disk } from "../../../../impl/runtime/storage/disk.ts";
-import { lockFolder } from "../../../../impl/runtime/storage/lock.ts";
-import { Log } from "../../../../impl/runtime/storage/log.ts";
-import { Timers } from "../../../../impl/runtime/timers.ts";
-import type { ServiceRequest, ServiceTypes } from "../../../../impl/services/state-machine.ts";
-import { UsageError } from "../../../base/errors.ts";
+} from "../../../impl/runtime/storage/data-folder.ts";
+import { nodeDisk as disk } from "../../../impl/runtime/storage/disk.ts";
+import { lockFolder } from "../../../impl/runtime/storage/lock.ts";
+import { Log } from "../../../impl/runtime/storage/log.ts";
+import { Timers } from "../../../impl/runtime/timers.ts";
+import type { ServiceRequest, ServiceTypes } from "../../../impl/services/state-machine.ts";
+import { UsageError } from "../../base/errors.ts";
 import type { Body } from "./lin-kv.ts";
 
 export interface PipeNode {

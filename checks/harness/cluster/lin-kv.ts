@@ -1,8 +1,8 @@
 /** Translates Maelstrom's workload `lin-kv` to requests of the store, and their answers to replies. */
-import type { Answer } from "../../../../impl/core.ts";
-import { compareAndSet, get, put, valueOf } from "../../../../impl/services/key-value.ts";
-import type { ServiceRequest } from "../../../../impl/services/state-machine.ts";
-import type { Message } from "../../maelstrom/message.ts";
+import type { Answer } from "../../../impl/core.ts";
+import { compareAndSet, get, put, valueOf } from "../../../impl/services/key-value.ts";
+import type { ServiceRequest } from "../../../impl/services/state-machine.ts";
+import type { Message } from "../maelstrom/message.ts";
 
 export type Body = Message["body"];
 

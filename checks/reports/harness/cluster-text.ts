@@ -1,9 +1,16 @@
-/** What `strategos cluster` reports while it runs: as text, or with `--json` as one line each. */
+/** What `strategos cluster` reports: events while it runs, and the folders that `--init` wrote. */
 import { counted, listed } from "../../base/text.ts";
-import { aligned, paint, sanitize } from "../../reports/render/terminal.ts";
-import { nameOf } from "./folders.ts";
-import type { Service } from "./service.ts";
-import type { Leader } from "./statuses.ts";
+import { nodeName } from "../../harness/maelstrom/names.ts";
+import { aligned, paint, sanitize } from "../render/terminal.ts";
+
+/** What clients can do with a cluster: use a store or banks, call its own API, or send raw requests. */
+export type ServiceKind = "store" | "bank" | "own-api" | "requests";
+
+export interface Leader {
+  readonly node: number;
+  /** Null if the protocol has no terms. */
+  readonly term: number | null;
+}
 
 export interface Ready {
   readonly event: "ready";
@@ -31,7 +38,7 @@ export type ClusterEvent =
   /** `running` are the nodes that other commands run. `folder` is null if it was removed. */
   | { readonly event: "stopped"; folder: string | null; running: readonly number[] };
 
-export const eventText = (event: ClusterEvent, kind: Service["kind"]): string =>
+export const eventText = (event: ClusterEvent, kind: ServiceKind): string =>
   event.event === "ready"
     ? readyLines(event, kind).join("\n")
     : `${new Date().toTimeString().slice(0, 8)}  ${sanitize(changeText(event))}`;
@@ -39,26 +46,26 @@ export const eventText = (event: ClusterEvent, kind: Service["kind"]): string =>
 const changeText = (event: Exclude<ClusterEvent, Ready>): string => {
   switch (event.event) {
     case "leader":
-      return `${nameOf(event.node)} leads${event.term === null ? "" : ` in term ${event.term}`}`;
+      return `${nodeName(event.node)} leads${event.term === null ? "" : ` in term ${event.term}`}`;
     case "no-leader":
       return "no node leads";
     case "exited":
-      return `${nameOf(event.node)} ${event.reason}; start it again: ${event.command}`;
+      return `${nodeName(event.node)} ${event.reason}; start it again: ${event.command}`;
     case "replaced":
-      return `${nameOf(event.by)} has replaced ${nameOf(event.node)}, whose folder is no longer used`;
+      return `${nodeName(event.by)} has replaced ${nodeName(event.node)}, whose folder is no longer used`;
     case "up":
-      return `${nameOf(event.node)} is up, with pid ${event.pid}`;
+      return `${nodeName(event.node)} is up, with pid ${event.pid}`;
     case "down":
-      return `${nameOf(event.node)} does not answer; if it has ended: ${event.command}`;
+      return `${nodeName(event.node)} does not answer; if it has ended: ${event.command}`;
     case "stopped": {
-      const others = event.running.map((node) => `; ${nameOf(node)} runs on, in its own command`);
+      const others = event.running.map((node) => `; ${nodeName(node)} runs on, in its own command`);
       const data = event.folder === null ? "is removed" : `stays in ${event.folder}`;
       return `stopped${others.join("")}; the data ${data}`;
     }
   }
 };
 
-const EXAMPLES: Readonly<Record<Service["kind"], (url: string) => readonly string[]>> = {
+const EXAMPLES: Readonly<Record<ServiceKind, (url: string) => readonly string[]>> = {
   store: (url) => [
     `curl ${url}/kv/greeting -X PUT -d hello`,
     `curl ${url}/kv/greeting`,
@@ -72,12 +79,12 @@ const EXAMPLES: Readonly<Record<Service["kind"], (url: string) => readonly strin
   requests: (url) => [`curl ${url}/status`, `curl ${url}/requests -d "$REQUEST_AS_JSON"`],
 };
 
-const readyLines = (ready: Ready, kind: Service["kind"]): readonly string[] => {
+const readyLines = (ready: Ready, kind: ServiceKind): readonly string[] => {
   const { protocol, folder, temporary, leader, url, nodes, absent } = ready;
-  const rows = nodes.map((one) => [`  ${nameOf(one.node)}`, `pid ${one.pid}`, one.url, one.role]);
+  const rows = nodes.map((one) => [`  ${nodeName(one.node)}`, `pid ${one.pid}`, one.url, one.role]);
   const victim = nodes.find(({ node }) => node === (kind === "bank" ? 0 : leader?.node));
   const without =
-    absent.length === 0 ? "" : `, without ${listed(absent.map(({ node }) => nameOf(node)))}`;
+    absent.length === 0 ? "" : `, without ${listed(absent.map(({ node }) => nodeName(node)))}`;
   return [
     paint("strong", `${sanitize(protocol)} runs on ${counted(nodes.length, "node")}${without}`),
     ...aligned(rows.map((row) => row.map(sanitize))),
@@ -98,4 +105,29 @@ const readyLines = (ready: Ready, kind: Service["kind"]): readonly string[] => {
     "Ctrl-C stops the cluster.",
     "",
   ];
+};
+
+export interface WrittenNode {
+  readonly node: number;
+  readonly spare: boolean;
+  readonly host: string;
+  readonly httpPort: number;
+  readonly peerPort: number;
+  readonly url: string;
+  readonly folder: string;
+  /** The command line that runs it. */
+  readonly command: string;
+}
+
+export const writtenNodesText = (nodes: readonly WrittenNode[]): string => {
+  const rows = nodes.map(({ node, spare, host, httpPort, peerPort, command }) => [
+    `  ${nodeName(node)}${spare ? " (spare)" : ""}`,
+    host,
+    `HTTP ${httpPort}`,
+    `peers ${peerPort}`,
+    sanitize(command),
+  ]);
+  const advice =
+    "Move each folder, which holds its node's private key, to its machine, and run it:";
+  return `${[advice, "", ...aligned(rows)].join("\n")}\n`;
 };
