@@ -49,14 +49,13 @@ const LAYERS = `
   analyses/check analyses/scenes analyses/conform analyses/simulate analyses/play
   analyses/suite analyses/bounds
   analyses/compare analyses/validate harness/run harness/workloads harness/maelstrom
-  reports replay.ts io jobs index.ts sim.ts harness.ts vitest vitest.ts cli
+  reports replay.ts io jobs harness/cluster index.ts sim.ts harness.ts vitest vitest.ts cli
 `
   .trim()
   .split(/\s+/);
 
 /** Returns a file's import layer: its subfolder of `checks` if listed, else its folder or name. */
 const layerOf = (path: string): string => {
-  if (path.startsWith("checks/harness/cluster/")) return "cli";
   const [, folder = "", subfolder] = path.split("/");
   return LAYERS.includes(`${folder}/${subfolder}`) ? `${folder}/${subfolder}` : folder;
 };
