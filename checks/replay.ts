@@ -2,7 +2,7 @@
 import type { Model } from "../models/language/protocol.ts";
 import { CannotHappen } from "./base/errors.ts";
 import { sanitize } from "./reports/render/terminal.ts";
-import { storyOf } from "./reports/trace/story.ts";
+import { storyOf } from "./reports/trace/counterexample-text.ts";
 import type { Trace } from "./semantics/traces/recorded.ts";
 import { replayTrace } from "./semantics/traces/replay.ts";
 

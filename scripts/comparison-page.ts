@@ -13,9 +13,9 @@ import {
   COLUMNS,
   evidenceOf,
   HEADS,
+  sideBySideText,
 } from "../checks/reports/compare/compare-text.ts";
-import { sideBySideText } from "../checks/reports/compare/side-by-side-text.ts";
-import { block, tableOf } from "../checks/reports/render/markdown.ts";
+import { block, markdownTable } from "../checks/reports/render/markdown.ts";
 import { agreements, capAndBase, leftOut } from "../models/compare.ts";
 import { catalogue, groups } from "../models/index.ts";
 import { GENERATED } from "./protocol-page/page.ts";
@@ -33,7 +33,7 @@ export const comparisonPage = async (): Promise<string> => {
   const paragraphs = [
     "# Agreement protocols compared",
     INTRODUCTION,
-    tableOf(HEADS, protocols.map(rowOf)).join("\n"),
+    markdownTable(HEADS, protocols.map(rowOf)).join("\n"),
     COLUMNS.map(([head, meaning]) => `- **${head}**: ${meaning}`).join("\n"),
     ...protocols.flatMap(assumedOf),
     SUMMARY,
@@ -72,7 +72,7 @@ const OWN = [
   decided: observe({ server: (node) => (node.value === null ? [] : [node.value]) }),
 };`,
   ).join("\n"),
-  tableOf(
+  markdownTable(
     ["field", "meaning", "default"],
     [
       [
@@ -105,7 +105,7 @@ const RUNS =
   "for each prefix of that run: ● if the servers of that row can still reach a decision after " +
   "all others crash there, · if they cannot.";
 
-const CHOICE = tableOf(
+const CHOICE = markdownTable(
   ["to agree on", "with crash faults", "with Byzantine faults"],
   [
     [

@@ -3,7 +3,7 @@
  * across a leader change. Its entries come from check results and witness traces.
  */
 import type { check, CheckReport, Counterexample, Json, PropertyReport } from "../checks/index.ts";
-import { code, tableOf } from "../checks/reports/render/markdown.ts";
+import { code, markdownTable } from "../checks/reports/render/markdown.ts";
 import { messageText } from "../checks/reports/trace/message-text.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { propertyLink } from "./protocol-page/links.ts";
@@ -87,7 +87,9 @@ export const statusOf = (
 export const leaderChangesText = (protocols: readonly Protocol[]): readonly string[] => [
   "## When the leader changes",
   INTRODUCTION,
-  tableOf(HEADS, protocols.filter(({ witnesses }) => witnesses.length > 0).map(rowOf)).join("\n"),
+  markdownTable(HEADS, protocols.filter(({ witnesses }) => witnesses.length > 0).map(rowOf)).join(
+    "\n",
+  ),
 ];
 
 const INTRODUCTION =

@@ -9,8 +9,8 @@ import {
   type PartitionedElection,
 } from "../checks/analyses/compare/split-brain.ts";
 import { check, type CheckReport } from "../checks/index.ts";
-import { leadersText, runText } from "../checks/reports/compare/split-brain-text.ts";
-import { block, prose, tableOf } from "../checks/reports/render/markdown.ts";
+import { leadersText, partitionRunText } from "../checks/reports/compare/split-brain-text.ts";
+import { block, prose, markdownTable } from "../checks/reports/render/markdown.ts";
 import { commentAbove, headerCommentOf } from "../checks/reports/trace/source-comments.ts";
 import bullyWithEpochs from "../models/elections/bully-with-epochs.ts";
 import bullyWithPoll from "../models/elections/bully-with-poll.ts";
@@ -110,7 +110,7 @@ const resultsTable = (results: readonly PartitionedElection[]): string => {
     ...divisions.map(leadersText).map((text) => (text === "two" ? "**two**" : text)),
     because,
   ]);
-  return tableOf(["election", ...heads, "reason"], rows).join("\n");
+  return markdownTable(["election", ...heads, "reason"], rows).join("\n");
 };
 
 const sourceOf = ({ name }: Model): string =>
@@ -138,7 +138,7 @@ const remediesTable = async (runCheck: typeof check): Promise<string> => {
     properties.find(({ name }) => name === "standby-writes")!.status === "met" ? "yes" : "no",
   ]);
   const heads = ["scenario", "remedy", "two servers write concurrently", "a standby can take over"];
-  return tableOf(heads, rows).join("\n");
+  return markdownTable(heads, rows).join("\n");
 };
 
 const variantSection = async (model: Model, runCheck: typeof check): Promise<string[]> => {
@@ -148,11 +148,11 @@ const variantSection = async (model: Model, runCheck: typeof check): Promise<str
   return [
     `### ${model.name}`,
     prose(headerCommentOf(sourceOf(model)).summary),
-    tableOf(["scenario", "what happens", "verdict"], rows).join("\n"),
+    markdownTable(["scenario", "what happens", "verdict"], rows).join("\n"),
   ];
 };
 
 const runsOf = ({ because, divisions }: PartitionedElection): readonly string[] => [
   because,
-  ...divisions.map((division) => block("text", runText(division).join("\n")).join("\n")),
+  ...divisions.map((division) => block("text", partitionRunText(division).join("\n")).join("\n")),
 ];

@@ -7,13 +7,13 @@ import { unknownName } from "../base/names.ts";
 import { discardingOnError } from "../io/files/destination.ts";
 import { exportsAt, isPath, loadModel, modelIn } from "../io/loaders/load-model.ts";
 import { modelsMeant } from "../io/loaders/topics.ts";
+import { onInterrupt } from "../io/process/interrupt.ts";
 import { uncheckedText } from "../reports/check/caveats.ts";
-import { assumedBy, assumptionsIn, checkedBounds } from "../reports/check/checked-text.ts";
+import { assumedBy, assumptionsIn, checkedBounds } from "../reports/compare/compare-text.ts";
 import type { ComparisonPage } from "../reports/render/page-document.ts";
 import { jsonText, sanitize, wrapped } from "../reports/render/terminal.ts";
 import { destinationOf, type OutFlags, writePage } from "./output/page-files.ts";
 import { writtenText } from "./output/trace-folder.ts";
-import { onInterrupt } from "../io/process/interrupt.ts";
 import { explore } from "./search-model.ts";
 
 /** The flags of both commands, as parsed by `commander`. */

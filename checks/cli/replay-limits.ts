@@ -3,9 +3,9 @@ import type { Followed } from "../analyses/simulate/follow.ts";
 import { withDeadline } from "../base/deadline.ts";
 import { host } from "../base/host/host.ts";
 import { shared } from "../base/host/watchdog.ts";
-import { stopText } from "../reports/check/limits.ts";
-import { TOO_MANY_FOLLOW } from "../semantics/traces/lasso-check.ts";
 import { onInterrupt } from "../io/process/interrupt.ts";
+import { stopText } from "../reports/check/stop-text.ts";
+import { TOO_MANY_FOLLOW } from "../semantics/traces/lasso-check.ts";
 
 export interface ReplayLimits {
   readonly timeout?: number;

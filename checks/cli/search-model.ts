@@ -1,6 +1,6 @@
 /** Runs one check with a progress line, and lets Ctrl-C stop it. */
 import type { Model } from "../../models/language/protocol.ts";
-import { warnOfUnboundedChannel } from "../reports/check/unbounded-channel-text.ts";
+import { warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import type { CheckOptions, CheckReport, UnboundedChannel, Progress } from "../results/report.ts";
 

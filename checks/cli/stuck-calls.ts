@@ -33,7 +33,7 @@ export const watchingCalls = async (
 
 const report = async (call: StuckCall): Promise<number> => {
   const { Stuck } = await import("../model/stuck.ts");
-  const { problemLine } = await import("../reports/check/problem-text.ts");
+  const { problemLine } = await import("../reports/check/stop-text.ts");
   printError(problemLine(new Stuck(call)));
   return call.stopped === "interrupt" ? INTERRUPTED : 3;
 };

@@ -1,6 +1,6 @@
 /** `strategos test --model`: validates what the nodes of a run print to standard error. */
 import { UsageError } from "../base/errors.ts";
-import { problemLine } from "../reports/check/problem-text.ts";
+import { problemLine } from "../reports/check/stop-text.ts";
 import type { ValidateReport } from "../results/validate-report.ts";
 import type { ValidateFlags } from "./actions/validate.ts";
 import type { RunSetting } from "./test-runs.ts";

@@ -4,11 +4,10 @@ import { UsageError } from "../base/errors.ts";
 import type { ProgramRun } from "../harness/maelstrom/report.ts";
 import type { RunProgress } from "../harness/run/run-workload.ts";
 import { destinationIn } from "../io/files/destination.ts";
+import { onInterrupt } from "../io/process/interrupt.ts";
 import { printError } from "../io/process/print-error.ts";
-import { progressText } from "../reports/harness/progress-text.ts";
-import { runJunit } from "../reports/harness/run-junit.ts";
 import { pageOfRun } from "../reports/harness/run-page.ts";
-import { runText } from "../reports/harness/run-text.ts";
+import { runJunit, runProgressText, runText } from "../reports/harness/run-text.ts";
 import { assignmentWords } from "../reports/render/command-lines.ts";
 import { htmlOf } from "../reports/render/html.ts";
 import { progressLine } from "../reports/render/progress.ts";
@@ -19,7 +18,6 @@ import { flagOf } from "./options/run-options.ts";
 import type { OutFlags } from "./output/page-files.ts";
 import { published } from "./output/published.ts";
 import { clearRun, REPORT_FILES, runFolder } from "./output/run-folder.ts";
-import { onInterrupt } from "../io/process/interrupt.ts";
 
 export interface ReportFlags extends OutFlags {
   readonly testCount?: number;
@@ -115,10 +113,10 @@ const withProgress = async (
   };
   let nextLog = LOG_PERIOD;
   const onProgress = (progress: RunProgress): void => {
-    if (line.showText) return line.showText(progressText(progress), progress.seconds);
+    if (line.showText) return line.showText(runProgressText(progress), progress.seconds);
     if (progress.seconds < nextLog) return;
     nextLog = progress.seconds + LOG_PERIOD;
-    log(`${what}: ${progressText(progress)}`);
+    log(`${what}: ${runProgressText(progress)}`);
   };
   const onLog = logStderr && ((node: string, text: string) => log(`${node}: ${text}`));
   try {

@@ -6,9 +6,8 @@ import type { LogsOptions, LogsOrPaths } from "../io/logs/validate-any.ts";
 import { isModel } from "../model/validation/validate.ts";
 import type { CheckOptions } from "../results/report.ts";
 import { isWorld } from "../sim/world/world.ts";
-import { failureText } from "./failure-text.ts";
+import { checkHolds, checkReaches, checkViolates, failureText } from "./model-matchers.ts";
 import type { MatcherOutcome, Matching, Result } from "./outcome.ts";
-import { checkHolds, checkReaches, checkViolates } from "./run-matcher.ts";
 
 /** Options that a matcher passes on to `check`. The matcher sets `seek` itself. */
 export type Asked = Omit<CheckOptions, "seek" | "from">;

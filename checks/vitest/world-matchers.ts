@@ -4,9 +4,9 @@ import { onTestFailed } from "vitest";
 import { UsageError } from "../base/errors.ts";
 import { counted, grouped } from "../base/text.ts";
 import { assumingText, warnOfWorld } from "../reports/check/caveats.ts";
+import { replayOptions } from "../reports/render/command-lines.ts";
 import { secondsText } from "../reports/render/numbers.ts";
 import { sanitize } from "../reports/render/terminal.ts";
-import { replayOptions } from "../reports/simulate/replay-options.ts";
 import { inline } from "../reports/trace/literal.ts";
 import {
   circumstancesLines,

@@ -1,12 +1,12 @@
 /** An HTML table of verdicts or metrics by the values of model parameters. */
 import type { ComponentChildren } from "preact";
-import type { Layout } from "../../checks/reports/bounds/layout.ts";
+import type { GridLayout } from "../../checks/reports/bounds/layout.ts";
 
 interface Props<C> {
   readonly name: string;
   readonly caption: string;
   readonly style?: Readonly<Record<string, number>>;
-  readonly layout: Layout<C>;
+  readonly layout: GridLayout<C>;
   readonly cellOf: (cell: C, column: number) => ComponentChildren;
 }
 

@@ -1,5 +1,9 @@
 /** One finding of a row of a comparison: its run, its bounds, and links to the row's others. */
-import type { ComparedRow, Excerpts, Finding } from "../../checks/reports/render/page-document.ts";
+import type {
+  ComparedRow,
+  Excerpts,
+  FindingView,
+} from "../../checks/reports/render/page-document.ts";
 import { useOpeningFocus } from "../parts/focus.ts";
 import { Player } from "../trace/player.tsx";
 import { Story } from "../trace/story.tsx";
@@ -46,7 +50,7 @@ export const FindingPage = ({ row: { name, notes, findings }, at, finding, excer
   );
 };
 
-const Survivors = ({ rows }: { readonly rows: NonNullable<Finding["survivors"]> }) => (
+const Survivors = ({ rows }: { readonly rows: NonNullable<FindingView["survivors"]> }) => (
   <>
     <h3 id="survivors">
       Can these servers still decide, if all others crash after this many steps?

@@ -1,6 +1,6 @@
 /** Follows the server of `explore`, which builds the page again when the model's file is saved. */
 import { useEffect, useState } from "preact/hooks";
-import { BUILD_META, CHANGES, type Build } from "../../checks/reports/explore/builds.ts";
+import { BUILD_META, CHANGES, type Build } from "../../checks/reports/explore/document.ts";
 
 /** Reloads the page after a new build. Returns why the last one failed, or null. */
 export const useWatch = (): string | null => {

@@ -1,6 +1,5 @@
 /** Draws calls as bars from invocation to response, one row per client, and lists them below. */
-import { tableOf } from "../../checks/reports/histories/call-table.ts";
-import type { TimeAxis as Axis } from "../../checks/reports/histories/time-axis.ts";
+import { callTable, type TimeAxis as Axis } from "../../checks/reports/histories/time-axis.ts";
 
 interface Props {
   readonly axis: Axis;
@@ -30,7 +29,7 @@ export const TimeAxis = ({ axis: { clients, calls, moments }, name }: Props) => 
 );
 
 export const Calls = ({ axis, name }: Props) => {
-  const [heading, ...rows] = tableOf(axis);
+  const [heading, ...rows] = callTable(axis);
   return (
     <table class="calls">
       <caption class="unseen">{`calls of ${name}`}</caption>

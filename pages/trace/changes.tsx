@@ -1,5 +1,5 @@
 /** Shows the diff of node states that a step causes. */
-import { differencesOf, type ValueDifference } from "../../checks/reports/trace/differences.ts";
+import { valueDifferences, type ValueDifference } from "../../checks/reports/trace/differences.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { Counterexample } from "../../checks/results/trace.ts";
 import type { Situation } from "./situations.ts";
@@ -12,7 +12,7 @@ interface Props {
 
 export const Changes = ({ now, before, arrays }: Props) => {
   const changes = [...now.changed].flatMap((node) =>
-    differencesOf(before[node] ?? null, now.states[node] ?? null, arrays?.[node]).map(
+    valueDifferences(before[node] ?? null, now.states[node] ?? null, arrays?.[node]).map(
       (difference) => ({ node, difference }),
     ),
   );

@@ -3,7 +3,7 @@
  * the node receives.
  */
 import type { ComponentChildren } from "preact";
-import type { StepView, TraceView } from "../../checks/reports/render/page-document.ts";
+import type { TraceStepView, TraceView } from "../../checks/reports/render/page-document.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
 
 export const IDLE = "a turn in which nothing happens";
@@ -18,7 +18,7 @@ interface Props {
 export const StepPanel = ({ view, step, children }: Props) => {
   const { trace, steps } = view;
   const taken = trace.steps[step - 1];
-  const { sentence, details, time }: Omit<StepView, "places"> = steps[step - 1] ?? {
+  const { sentence, details, time }: Omit<TraceStepView, "places"> = steps[step - 1] ?? {
     sentence: "Nothing has happened yet.",
     details: [],
   };

@@ -3,7 +3,7 @@
  */
 import { memo } from "preact/compat";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { StepView, TraceView } from "../../checks/reports/render/page-document.ts";
+import type { TraceStepView, TraceView } from "../../checks/reports/render/page-document.ts";
 import { ArrowLabel, ArrowMark } from "./diagram/arrow-mark.tsx";
 import { DiagramPicture } from "./diagram/diagram.tsx";
 import type { Diagram } from "./diagram/geometry.ts";
@@ -118,7 +118,7 @@ interface SentenceProps extends Pick<Props, "go"> {
   readonly height: number;
   readonly isPast: boolean;
   readonly isNow: boolean;
-  readonly step: StepView;
+  readonly step: TraceStepView;
 }
 
 /**

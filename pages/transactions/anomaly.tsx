@@ -1,7 +1,7 @@
 /** Draws an anomaly: transactions as boxes, and a cycle's dependencies as labelled arrows. */
 import type {
   AnomalyView,
-  Link,
+  CycleLink,
   TransactionView,
 } from "../../checks/reports/transactions/anomaly-view.ts";
 import "./anomaly.css";
@@ -53,7 +53,7 @@ const MEANINGS = {
   "real-time": "real-time order",
 };
 
-const Edge = ({ edge: { kind, why } }: Pick<Link, "edge">) => (
+const Edge = ({ edge: { kind, why } }: Pick<CycleLink, "edge">) => (
   <div class="dependency" data-kind={kind}>
     <abbr title={MEANINGS[kind]}>{kind}</abbr>
     <span>{why}</span>

@@ -1,7 +1,7 @@
 /** Renders a model's seeded bugs, each with the property that it violates and a counterexample. */
 import { locateRules } from "../../checks/base/host/locate.ts";
 import { listed } from "../../checks/base/text.ts";
-import { block, escaped, named, prose } from "../../checks/reports/render/markdown.ts";
+import { block, escaped, nameCode, prose } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { excerptsOf } from "../../checks/reports/trace/excerpts.ts";
 import { commentAbove } from "../../checks/reports/trace/source-comments.ts";
@@ -48,7 +48,7 @@ const expectedOf = (bug: Bug, model: Model): readonly string[] => {
   // An unreachable `sometimes` property has no counterexample, so its length is 0.
   const after = length === 0 ? "" : `, after ${amountText(length, inRounds)}`;
   return [
-    `Violates ${propertyLink(model, breaks)} in scenario ${named(scenario)}${after}.`,
+    `Violates ${propertyLink(model, breaks)} in scenario ${nameCode(scenario)}${after}.`,
     "This is the expected result. The search is slow, so only `check --all --nightly` runs it.",
   ];
 };
@@ -57,7 +57,7 @@ const outcomeOf = (report: CheckReport, model: Model): readonly string[] => {
   const { counterexample, property, scenario, verdict } = report;
   if (verdict !== "violated" || property === null)
     return [`Its verdict is ${[verdict, ...report.vacuity].join(": ")}.`];
-  const where = `Violates ${propertyLink(model, property)} in scenario ${named(scenario)}`;
+  const where = `Violates ${propertyLink(model, property)} in scenario ${nameCode(scenario)}`;
   return counterexample === null
     ? [`${where}.`]
     : [`${where}, ${lengthText(counterexample, model.vocabulary.synchronous === true)}.`];
@@ -67,16 +67,16 @@ const outcomeOf = (report: CheckReport, model: Model): readonly string[] => {
 const changesOf = ({ rules = {}, joint = {}, durable = {}, quorum }: Bug): readonly string[] => {
   const replaced = Object.entries(rules).flatMap(([role, table]) =>
     Object.entries(table).flatMap(([tag, rule]) =>
-      rule === undefined ? [] : [linked(named(`${role}.${tag}`), rule)],
+      rule === undefined ? [] : [linked(nameCode(`${role}.${tag}`), rule)],
     ),
   );
   const steps = Object.entries(joint).flatMap(([tag, { rule }]) =>
-    rule === undefined ? [] : [linked(named(tag), rule)],
+    rule === undefined ? [] : [linked(nameCode(tag), rule)],
   );
   const durableClauses = Object.entries(durable).map(([role, fields]) => {
     const verb = fields.length > 1 ? "are" : "is";
-    const some = fields.length === 0 ? "nothing" : `only ${listed(fields.map(named))}`;
-    return `${some} of ${named(role)} ${verb} durable`;
+    const some = fields.length === 0 ? "nothing" : `only ${listed(fields.map(nameCode))}`;
+    return `${some} of ${nameCode(role)} ${verb} durable`;
   });
   return [
     ...(replaced.length + steps.length === 0
@@ -94,5 +94,5 @@ const quorumText = (quorum: object): string => {
   const [, returned] = /=>\s*([^{\s].*?),?$/.exec(text) ?? [];
   return returned === undefined
     ? `The bug uses ${linked("another quorum", quorum)}.`
-    : `With this bug, a set of nodes is a quorum if ${linked(named(returned), quorum)}.`;
+    : `With this bug, a set of nodes is a quorum if ${linked(nameCode(returned), quorum)}.`;
 };

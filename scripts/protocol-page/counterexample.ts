@@ -1,9 +1,8 @@
 /** Renders a counterexample for a protocol page, with the commands that reproduce it. */
 import { counted } from "../../checks/base/text.ts";
-import { block, folded, named } from "../../checks/reports/render/markdown.ts";
+import { block, collapsed, nameCode } from "../../checks/reports/render/markdown.ts";
 import { liesText } from "../../checks/reports/render/numbers.ts";
-import type { TraceCaptions } from "../../checks/reports/trace/counterexample-text.ts";
-import { storyOf } from "../../checks/reports/trace/story.ts";
+import { storyOf, type TraceCaptions } from "../../checks/reports/trace/counterexample-text.ts";
 import type { CheckReport, Counterexample } from "../../checks/results/report.ts";
 import { withoutLines } from "../without-lines.ts";
 import type { Protocol } from "./protocol.ts";
@@ -28,7 +27,7 @@ export const counterexampleText = (
   const { lies, length } = counterexample;
   const cost = `${lies === 0 ? "" : `${liesText(lies)}, `}${amountText(length, inRounds)}`;
   const summary = `Counterexample: ${cost}`;
-  return [folded(summary, story).join("\n"), block("sh", lines.join("\n")).join("\n")];
+  return [collapsed(summary, story).join("\n"), block("sh", lines.join("\n")).join("\n")];
 };
 
 /** Renders a trace as `check` prints it, but without line numbers, in a code block. */
@@ -43,7 +42,7 @@ export const violationText = (
   { property, counterexample }: CheckReport,
   inRounds: boolean,
 ): string => {
-  const violates = `violates ${named(property ?? "nothing")}`;
+  const violates = `violates ${nameCode(property ?? "nothing")}`;
   return counterexample === null ? violates : `${violates} ${lengthText(counterexample, inRounds)}`;
 };
 

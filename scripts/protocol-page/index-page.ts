@@ -1,6 +1,6 @@
 /** Renders the index of all protocol pages. */
 import { pluralOf } from "../../checks/base/text.ts";
-import { escaped, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import { escaped, prose, markdownTable } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { firstSentenceOf, headerCommentOf } from "../../checks/reports/trace/source-comments.ts";
 import type { Verdict } from "../../checks/results/report.ts";
@@ -35,7 +35,7 @@ const sectionOf = ({ title, protocols }: Group): readonly string[] => {
   return [
     `## ${title}`,
     summaries.join("\n"),
-    tableOf(["protocol", "source", "nodes", "scenarios", "bugs"], rows, 1).join("\n"),
+    markdownTable(["protocol", "source", "nodes", "scenarios", "bugs"], rows, 1).join("\n"),
   ];
 };
 

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { locateRules } from "../../checks/base/host/locate.ts";
 import { locateProperty } from "../../checks/base/host/property.ts";
-import { escaped, named } from "../../checks/reports/render/markdown.ts";
+import { escaped, nameCode } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { fileOf } from "../without-lines.ts";
@@ -24,7 +24,7 @@ export const linked = (text: string, of: object): string => linkTo(text, locateR
 
 /** Links the name of a property to the file that defines it. */
 export const propertyLink = (model: Model, name: string): string =>
-  linkTo(named(name), locateProperty(model, name));
+  linkTo(nameCode(name), locateProperty(model, name));
 
 /** @param location a path from the repository root, with or without a line; null if unknown. */
 const linkTo = (text: string, location: string | null = null): string =>

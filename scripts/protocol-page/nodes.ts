@@ -3,7 +3,7 @@
  */
 import { shapeOf, shapeOfFields } from "../../checks/model/schema/read.ts";
 import type { Shape } from "../../checks/model/schema/shape.ts";
-import { code, escaped, named, tableOf } from "../../checks/reports/render/markdown.ts";
+import { code, escaped, nameCode, markdownTable } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { parametersOfScenarios, symbolic } from "./protocol.ts";
@@ -32,7 +32,7 @@ const roleText = (model: Model, name: string, role: Role): readonly string[] => 
   return [
     `### ${escaped(sanitize(name))}`,
     `${countText(model, name)}${survivalText(model, role)}${orderText(role)}`,
-    fields.length === 0 ? "This role is stateless." : tableOf(header, fields).join("\n"),
+    fields.length === 0 ? "This role is stateless." : markdownTable(header, fields).join("\n"),
     lines.join("\n"),
   ].filter((paragraph) => paragraph !== "");
 };
@@ -70,13 +70,13 @@ const fieldsOf = (
   shape: Shape,
   { durable, unsynced = {} }: Role,
   names: Names,
-): Parameters<typeof tableOf> => {
+): Parameters<typeof markdownTable> => {
   const hasDurable = durable !== undefined && durable.length > 0;
   const rows = partsOf(shape, names).map(([field, words]) => {
     const synced = unsynced[field];
     const survives = durable?.includes(field) === true ? "yes" : "no";
-    const word = synced === undefined ? survives : `synced up to ${named(synced)}`;
-    return [named(field), words, ...(hasDurable ? [word] : [])];
+    const word = synced === undefined ? survives : `synced up to ${nameCode(synced)}`;
+    return [nameCode(field), words, ...(hasDurable ? [word] : [])];
   });
   return [["field", "type", ...(hasDurable ? ["durable"] : [])], rows];
 };
@@ -96,8 +96,8 @@ const partsOf = (shape: Shape, names: Names): readonly (readonly [string, string
 const tagsText = (tags: Tags = {}, values: object, names: Names): string => {
   const entries = Object.entries(tags).map(([tag, fields]) => {
     const parts = partsOf(shapeOfFields(fields, values), names);
-    const inside = parts.map(([field, words]) => `${named(field)}: ${words}`);
-    return `${named(tag)}${inside.length === 0 ? "" : ` (${inside.join("; ")})`}`;
+    const inside = parts.map(([field, words]) => `${nameCode(field)}: ${words}`);
+    return `${nameCode(tag)}${inside.length === 0 ? "" : ` (${inside.join("; ")})`}`;
   });
   return entries.join(", ");
 };
@@ -107,12 +107,12 @@ const historyText = (model: Model): readonly string[] => {
   if (history === undefined) return [];
   const { values, names } = symbolic(model);
   const rows = partsOf(shapeOf(history, values), names).map(([field, words]) => [
-    named(field),
+    nameCode(field),
     words,
   ]);
   return [
     "### History variables",
     "Ghost state that records the run so far. Properties may read it; rules cannot.",
-    tableOf(["field", "type"], rows).join("\n"),
+    markdownTable(["field", "type"], rows).join("\n"),
   ];
 };

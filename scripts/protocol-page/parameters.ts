@@ -2,7 +2,13 @@
 import { suggestedAxes } from "../../checks/analyses/bounds/suggested-axes.ts";
 import { rangesOf, withDefaults } from "../../checks/model/instance/parameters.ts";
 import { print } from "../../checks/model/schema/print.ts";
-import { block, escaped, named, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import {
+  block,
+  escaped,
+  nameCode,
+  prose,
+  markdownTable,
+} from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { commentOfParameter } from "../../checks/reports/trace/source-comments.ts";
 import type { Model } from "../../models/language/protocol.ts";
@@ -16,13 +22,13 @@ export const parametersText = (protocol: Protocol): readonly string[] => {
   const meanings = parameters.map(({ name }) => commentOfParameter(source, name));
   const hasMeanings = meanings.some((meaning) => meaning !== null);
   const rows = parameters.map((parameter, at) => [
-    named(parameter.name),
+    nameCode(parameter.name),
     escaped(sanitize(parameter.range)),
     parameter.default ? defaultText(model, parameter.name) : "none: set by each scenario",
     ...(hasMeanings ? [prose(meanings[at] ?? "")] : []),
   ]);
   const heads = ["parameter", "range", "default", ...(hasMeanings ? ["meaning"] : [])];
-  return ["### Parameters", tableOf(heads, rows).join("\n"), ...boundsText(protocol)];
+  return ["### Parameters", markdownTable(heads, rows).join("\n"), ...boundsText(protocol)];
 };
 
 /**
@@ -45,7 +51,7 @@ const boundsText = ({ model, grid, commands }: Protocol): readonly string[] => {
  */
 const defaultText = (model: Model, name: string): string => {
   const value = model.defaults?.[name];
-  if (value?.length === 0) return named(print(value({})));
+  if (value?.length === 0) return nameCode(print(value({})));
   const given = Object.values(model.scenarios).map(({ parameters }) => {
     const { [name]: _, ...open } = parameters as Readonly<Record<string, unknown>>;
     return withDefaults(model, open);
@@ -58,6 +64,6 @@ const defaultText = (model: Model, name: string): string => {
   );
   const [only] = found;
   return only !== undefined && found.length === 1
-    ? `the value of ${named(only.name)}`
+    ? `the value of ${nameCode(only.name)}`
     : "derived from other parameters";
 };

@@ -1,6 +1,6 @@
 /** Renders the properties of a protocol, with their status in each scenario. */
 import { groupedBy } from "../../checks/base/values.ts";
-import { named, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import { nameCode, prose, markdownTable } from "../../checks/reports/render/markdown.ts";
 import { commentAbove } from "../../checks/reports/trace/source-comments.ts";
 import type { PropertyReport } from "../../checks/results/report.ts";
 import type { Property } from "../../models/language/protocol.ts";
@@ -21,11 +21,11 @@ export const propertiesText = (protocol: Protocol): readonly string[] => {
   ]);
   return [
     "## Properties",
-    used.map((kind) => `- ${named(kind)} – ${KINDS[kind as Kind]}`).join("\n"),
+    used.map((kind) => `- ${nameCode(kind)} – ${KINDS[kind as Kind]}`).join("\n"),
     ...(hasNightlyScenario(model)
       ? [`The last column gives the status in each scenario${nightlyCaveat(model)}.`]
       : []),
-    tableOf(["property", "kind", "description", "result"], rows).join("\n"),
+    markdownTable(["property", "kind", "description", "result"], rows).join("\n"),
   ];
 };
 

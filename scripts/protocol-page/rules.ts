@@ -1,8 +1,8 @@
 /** Renders every rule with its section of the paper, its file, and the scenarios that fire it. */
 import { listed } from "../../checks/base/text.ts";
-import { noticeTags } from "../../checks/model/faults/connections.ts";
-import { isPreceding } from "../../checks/model/instance/before-message.ts";
-import { escaped, named, tableOf } from "../../checks/reports/render/markdown.ts";
+import { isPreceding } from "../../checks/model/before-message.ts";
+import { noticeTags } from "../../checks/model/connections.ts";
+import { escaped, nameCode, markdownTable } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { definitionLink } from "./links.ts";
@@ -46,10 +46,10 @@ interface RuleRow {
 }
 
 const tableText = (protocol: Protocol, role: string, written: readonly RuleRow[]): string =>
-  tableOf(
+  markdownTable(
     ["event", "kind", "cites", "file", "fires"],
     written.map(({ tag, what, rule }) => [
-      named(tag),
+      nameCode(tag),
       what,
       rule.section === undefined ? "" : escaped(sanitize(rule.section)),
       definitionLink(rule, protocol.file),
@@ -87,8 +87,8 @@ export const inScenarios = (some: readonly string[], all: readonly string[]): st
   const others = all.filter((name) => !some.includes(name));
   if (some.length === 0) return "in no scenario";
   if (others.length === 0)
-    return all.length === 1 ? `in ${named(all[0] ?? "")}` : "in all scenarios";
+    return all.length === 1 ? `in ${nameCode(all[0] ?? "")}` : "in all scenarios";
   return others.length < some.length
-    ? `in all scenarios but ${listed(others.map(named))}`
-    : `in ${listed(some.map(named))}`;
+    ? `in all scenarios but ${listed(others.map(nameCode))}`
+    : `in ${listed(some.map(nameCode))}`;
 };

@@ -9,9 +9,9 @@ import {
   block,
   code,
   escaped,
-  named,
+  nameCode,
   prose,
-  tableOf,
+  markdownTable,
 } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { commentAbove } from "../../checks/reports/trace/source-comments.ts";
@@ -31,7 +31,7 @@ export const scenariosText = (protocol: Protocol): readonly string[] => {
       report === undefined
         ? expectedOf(scenario, inRounds)
         : [verdictText(report, inRounds), ...countsOf(report)];
-    return [named(name), boundsText(protocol, name), ...resultCells];
+    return [nameCode(name), boundsText(protocol, name), ...resultCells];
   });
   const lines = Object.keys(model.scenarios).map((scenario) =>
     commands.of("check", model.name, "--scenario", scenario),
@@ -45,7 +45,7 @@ export const scenariosText = (protocol: Protocol): readonly string[] => {
       ...(hasNightlyScenario(model) ? [NIGHTLY] : []),
       WORDS,
     ].join(" "),
-    tableOf(heads, rows, 3).join("\n"),
+    markdownTable(heads, rows, 3).join("\n"),
     block("sh", lines.join("\n")).join("\n"),
     ...reports.flatMap((report) => violatedText(protocol, report)),
   ];
@@ -90,7 +90,7 @@ const expectedOf = ({ expect }: Scenario, inRounds: boolean): readonly string[] 
   if (expect?.verdict === "violated") {
     const { property, length } = expect;
     const after = length === undefined ? "" : ` after ${amountText(length, inRounds)}`;
-    return [`violates ${named(property)}${after}${nightlyNote}`, "", "", ""];
+    return [`violates ${nameCode(property)}${after}${nightlyNote}`, "", "", ""];
   }
   const { states, generated, depth } = expect ?? {};
   const counts = [states, generated, depth].map((it) => (it === undefined ? "" : grouped(it)));

@@ -4,7 +4,7 @@ import { listed } from "../../checks/base/text.ts";
 import { ANY } from "../../checks/model/schema/bounds.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { Field, Literal, Shape } from "../../checks/model/schema/shape.ts";
-import { escaped, named } from "../../checks/reports/render/markdown.ts";
+import { escaped, nameCode } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 
 /** Maps the placeholder numbers that stand for parameters in a schema back to their names. */
@@ -53,7 +53,7 @@ const severalOf = (shape: Shape, names: Names): string =>
 const fieldsText = (fields: readonly Field[], names: Names): string => {
   const parts = fields.map(({ name, shape, optional }) => {
     const words = wordsOf(shape, names);
-    return `${named(name)} (${words}${optional ? ", or absent" : ""})`;
+    return `${nameCode(name)} (${words}${optional ? ", or absent" : ""})`;
   });
   return parts.length === 0 ? "without fields" : `with ${listed(parts)}`;
 };
@@ -76,7 +76,7 @@ const literalsText = (values: readonly Literal[]): string =>
     ? `always ${values.map(literalCode).join("")}`
     : listed(values.map(literalCode), "or");
 
-const literalCode = (value: Literal): string => named(print(value));
+const literalCode = (value: Literal): string => nameCode(print(value));
 
 const fromTo = ({ min, max }: { readonly min: number; readonly max: number }, names: Names) => {
   const [above, below] = [min > ANY.min, max < ANY.max];
@@ -95,7 +95,7 @@ const lengthText = ({ min, max }: { readonly min: number; readonly max: number }
 const boundText = (bound: number, names: Names): string => {
   const placeholder = [...names.keys()].find((value) => Math.abs(bound - value) < 10 ** 5);
   if (placeholder === undefined) return String(bound);
-  const name = named(names.get(placeholder)!);
+  const name = nameCode(names.get(placeholder)!);
   const more = bound - placeholder;
   return more === 0 ? name : `${name} ${more < 0 ? "-" : "+"} ${Math.abs(more)}`;
 };

@@ -1,7 +1,7 @@
 /**
  * Draws a successful run of a protocol as a sequence diagram: message names only, no node state.
  */
-import { block, named } from "../../checks/reports/render/markdown.ts";
+import { block, nameCode } from "../../checks/reports/render/markdown.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
 import type { Counterexample, Json, Step } from "../../checks/results/report.ts";
 import { propertyLink } from "./links.ts";
@@ -13,7 +13,7 @@ export const successText = ({ model, success }: Protocol): readonly string[] => 
   const { witness, scenario, trace } = success;
   return [
     block("mermaid", outlineText(trace, witness.replaceAll("-", " "))).join("\n"),
-    `A shortest run that reaches ${propertyLink(model, witness)}, in scenario ${named(scenario)}.`,
+    `A shortest run that reaches ${propertyLink(model, witness)}, in scenario ${nameCode(scenario)}.`,
   ];
 };
 

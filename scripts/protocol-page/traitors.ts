@@ -5,7 +5,7 @@
 import { capitalised, listed } from "../../checks/base/text.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import { gridBody } from "../../checks/reports/bounds/grid-markdown.ts";
-import { block, escaped, folded } from "../../checks/reports/render/markdown.ts";
+import { block, escaped, collapsed } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import { scenesResultText } from "../../checks/reports/scenes/scenes-text.ts";
 import type { Protocol } from "./protocol.ts";
@@ -39,7 +39,7 @@ const scenesText = ({ model, scenes, commands }: Protocol): readonly string[] =>
   return [
     "### Whether another decision rule would work",
     `An indistinguishability argument for the smallest instance that fails, ${escaped(sanitize(given))}:`,
-    folded(
+    collapsed(
       "Runs (scenes) that a node cannot distinguish",
       block("text", scenesResultText(scenes)),
     ).join("\n"),

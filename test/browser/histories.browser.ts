@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
-import { nameText, valueText } from "../../checks/reports/histories/shortened.ts";
+import { shortName, valueText } from "../../checks/reports/histories/shortened.ts";
 import { write } from "../cli/strategos.ts";
 import { violationsIn } from "./axe.ts";
 import { DESKTOP, PHONE, usePages } from "./browser.ts";
@@ -144,11 +144,11 @@ it("hostile names of files, clients and values are plain text", async () => {
   expect(await page.locator("main code").allTextContents()).toEqual(
     LONG.map((_, at) => join(folder, `<b>${at}<svg onload=alert(1)>.jsonl`)),
   );
-  expect(await page.locator(".axis b").allTextContents()).toEqual(LONG.map(nameText));
+  expect(await page.locator(".axis b").allTextContents()).toEqual(LONG.map(shortName));
   expect(await rowsOf(page)).toEqual(
     LONG.flatMap((name) => [
-      ["1", nameText(name), `write ${valueText(name)}`],
-      ["3", nameText(name), "read: null"],
+      ["1", shortName(name), `write ${valueText(name)}`],
+      ["3", shortName(name), "read: null"],
     ]),
   );
 });

@@ -1,7 +1,7 @@
 /** Tests the printed form of the counterexamples that the protocol pages show, with line numbers. */
 import { describe, expect, it } from "vitest";
 import type { CheckOptions } from "../../checks/index.ts";
-import { storyOf } from "../../checks/reports/trace/story.ts";
+import { storyOf } from "../../checks/reports/trace/counterexample-text.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { strategosHere as strategos } from "../cli/strategos.ts";

@@ -1,7 +1,7 @@
 /** A metamorphic law of calls that fail or are given up. */
 import { strict as assert } from "node:assert";
 import type { Counterexample } from "../../checks/index.ts";
-import { callsOf } from "../../checks/reports/trace/client-calls.ts";
+import { tracedCalls } from "../../checks/reports/trace/client-text.ts";
 import { register, type RegisterCall } from "../../models/language/protocol.ts";
 import { isLinearizable } from "../models/language/brute-force.ts";
 import { clientModelOf, ENDINGS, randomClients } from "./client-models.ts";
@@ -12,7 +12,7 @@ import { checked, expectSame, varied } from "./outcome.ts";
 const isExplained = (steps: Counterexample["steps"]): boolean =>
   isLinearizable(
     register(0),
-    callsOf(steps)
+    tracedCalls(steps)
       .filter(({ last }) => last.event !== "fail")
       .map(({ start, end, last }) => ({
         call: last.call as RegisterCall<number>,

@@ -1,14 +1,14 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
-import { differencesOf } from "../../checks/reports/trace/differences.ts";
-import { changesText } from "../../checks/reports/trace/phrases.ts";
-import type { Json } from "../../checks/results/report.ts";
-import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
-import { storyOf } from "../../checks/reports/trace/story.ts";
-import { Counterexample } from "../../checks/reports/documents/trace-document.ts";
 import { arrayKindsOf } from "../../checks/model/schema/arrays.ts";
 import { shapeOf } from "../../checks/model/schema/read.ts";
+import { Counterexample } from "../../checks/reports/documents/trace-document.ts";
+import { storyOf } from "../../checks/reports/trace/counterexample-text.ts";
+import { valueDifferences } from "../../checks/reports/trace/differences.ts";
+import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
+import { changesText } from "../../checks/reports/trace/phrases.ts";
+import type { Json } from "../../checks/results/report.ts";
 import { always, become, int, vocabulary } from "../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({
@@ -30,13 +30,13 @@ const holdsList = model({
 
 describe("a diff of two states", () => {
   it("is empty for equal states", () => {
-    expect(differencesOf({ a: [1, { b: 2 }] }, { a: [1, { b: 2 }] })).toEqual([]);
+    expect(valueDifferences({ a: [1, { b: 2 }] }, { a: [1, { b: 2 }] })).toEqual([]);
     expect(changesText({ a: 1 }, { a: 1 })).toBeNull();
   });
 
   it("gives the path of each change, with the value before and after", () => {
     expect(
-      differencesOf(
+      valueDifferences(
         { phase: "working", at: { x: 1, y: 2 } },
         { phase: "prepared", at: { x: 1, y: 3 } },
       ),
@@ -47,7 +47,7 @@ describe("a diff of two states", () => {
   });
 
   it("lists the members that were added and removed", () => {
-    expect(differencesOf({ yes: ["p1", "p3"] }, { yes: ["p2", "p3"] })).toEqual([
+    expect(valueDifferences({ yes: ["p1", "p3"] }, { yes: ["p2", "p3"] })).toEqual([
       { path: "yes", before: ["p1", "p3"], after: ["p2", "p3"], added: ["p2"], removed: ["p1"] },
     ]);
   });

@@ -1,8 +1,8 @@
 /** Messages in flight, as shown at the start and at the end of a trace. */
 import { describe, expect, it } from "vitest";
 import { breakable } from "../../checks/reports/render/terminal.ts";
+import { storyOf } from "../../checks/reports/trace/counterexample-text.ts";
 import { inFlightTexts } from "../../checks/reports/trace/in-flight-text.ts";
-import { storyOf } from "../../checks/reports/trace/story.ts";
 import type { Message } from "../../checks/results/report.ts";
 import { trace } from "./steps.ts";
 

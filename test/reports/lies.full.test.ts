@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, follow, simulate, type Counterexample } from "../../checks/index.ts";
-import { storyOf } from "../../checks/reports/trace/story.ts";
+import { storyOf } from "../../checks/reports/trace/counterexample-text.ts";
 import {
   always,
   alwaysPossible,

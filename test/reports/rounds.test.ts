@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { printShort } from "../../checks/model/schema/truncate.ts";
-import { strategiesText } from "../../checks/reports/check/adversary-text.ts";
+import { strategiesText } from "../../checks/reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../checks/reports/check/check-text.ts";
 import type { CheckReport } from "../../checks/results/report.ts";
 import { report, threeGenerals, readFrom, turn, withTurns } from "./three-generals.ts";

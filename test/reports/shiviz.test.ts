@@ -4,8 +4,8 @@ import { check, type Counterexample } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
 import { ACTION_KINDS, type Step } from "../../checks/results/trace.ts";
-import oralMessages from "../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
+import oralMessages from "../../models/traitors/oral-messages.ts";
 import { parsed, readLog, type LogEvent } from "./shiviz-log.ts";
 import { received, step, trace, word } from "./steps.ts";
 

@@ -3,12 +3,12 @@ import { describe, expect, it } from "vitest";
 import { check, replay, type Trace } from "../../checks/index.ts";
 import { entryOf } from "../../checks/io/loaders/model-entry.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
+import { unboundedChannelText } from "../../checks/reports/check/advice-text.ts";
 import { boundsOf } from "../../checks/reports/check/bounds-text.ts";
-import { unboundedChannelText } from "../../checks/reports/check/unbounded-channel-text.ts";
 import { dotText } from "../../checks/reports/trace/dot.ts";
 import { itfText } from "../../checks/reports/trace/itf/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
-import { traceView } from "../../checks/reports/trace/trace-view.ts";
+import { traceView } from "../../checks/reports/trace/trace-page.ts";
 import { recordedOf, type RecordedStep } from "../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import {

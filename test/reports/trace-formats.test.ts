@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import type { Counterexample } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { changedBy } from "../../checks/semantics/explanation/step-effects.ts";
+import { toJson } from "../../checks/model/schema/to-json.ts";
 import { itfText } from "../../checks/reports/trace/itf/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
-import { toJson } from "../../checks/model/schema/to-json.ts";
+import { changedBy } from "../../checks/semantics/explanation/step-effects.ts";
 import { violations, found } from "../semantics/explanation/violations.ts";
 import { faultsOf, valueOf } from "./itf-grammar.ts";
 import { DEFAULT_PARSER, parsed, readLog } from "./shiviz-log.ts";

@@ -2,7 +2,13 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { commandLine, listed } from "../../checks/base/text.ts";
 import { check } from "../../checks/index.ts";
-import { block, code, escaped, prose, tableOf } from "../../checks/reports/render/markdown.ts";
+import {
+  block,
+  code,
+  escaped,
+  prose,
+  markdownTable,
+} from "../../checks/reports/render/markdown.ts";
 import { commentAbove, headerCommentOf } from "../../checks/reports/trace/source-comments.ts";
 import {
   always,
@@ -44,7 +50,7 @@ describe("Markdown", () => {
   });
 
   it("escapes bars in table cells", () => {
-    expect(tableOf(["a", "b"], [[code("x|y"), escaped("x|y")]], 1)).toEqual([
+    expect(markdownTable(["a", "b"], [[code("x|y"), escaped("x|y")]], 1)).toEqual([
       "| a | b |",
       "| --- | ---: |",
       "| `x\\|y` | x\\|y |",

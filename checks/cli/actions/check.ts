@@ -15,10 +15,11 @@ import { discardingOnError } from "../../io/files/destination.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
 import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { withThreads } from "../../jobs/workers.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
-import { problemLine } from "../../reports/check/problem-text.ts";
+import { problemLine } from "../../reports/check/stop-text.ts";
 import {
   choiceWords,
   pathLines,
@@ -40,7 +41,6 @@ import { parametersOf } from "../options/parameters.ts";
 import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";
 import { drawingIn } from "../output/drawing.ts";
 import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 import { explore } from "../search-model.ts";
 
 /** The flags of `check`, as parsed by `commander`. */

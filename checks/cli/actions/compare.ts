@@ -5,10 +5,13 @@ import { compareOwn } from "../../analyses/compare/own-agreement.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
-import { checkedBounds } from "../../reports/check/checked-text.ts";
-import { comparedText, comparisonText } from "../../reports/compare/compare-text.ts";
+import {
+  checkedBounds,
+  comparedText,
+  comparisonText,
+  sideBySideText,
+} from "../../reports/compare/compare-text.ts";
 import { pageOfComparison, pageOfSideBySide } from "../../reports/compare/comparison-page.ts";
-import { sideBySideText } from "../../reports/compare/side-by-side-text.ts";
 import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";
 import type { ExitStatus } from "../exit-status.ts";
 import { assertForceHasOut } from "../output/page-files.ts";

@@ -7,10 +7,9 @@ import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapte
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
-import { confinementText } from "../../reports/check/adversary-text.ts";
-import { boundsText, networkOf } from "../../reports/check/bounds-text.ts";
-import { problemLine } from "../../reports/check/problem-text.ts";
+import { traitorRolesOf } from "../../model/traitors.ts";
+import { boundsText, confinementText, networkOf } from "../../reports/check/bounds-text.ts";
+import { problemLine } from "../../reports/check/stop-text.ts";
 import {
   conformEnd,
   conformHead,

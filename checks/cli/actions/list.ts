@@ -6,7 +6,7 @@ import { commandLine } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { allEntries, describe } from "../../io/loaders/entries.ts";
 import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";
-import { listText, modelText, type ModelEntry } from "../../reports/catalogue/list-text.ts";
+import { catalogueText, modelText, type ModelEntry } from "../../reports/catalogue/list-text.ts";
 import { jsonText } from "../../reports/render/terminal.ts";
 import type { ExitStatus } from "../exit-status.ts";
 
@@ -25,14 +25,14 @@ interface Listing {
 }
 
 const listingOf = async (word: string | undefined): Promise<Listing> => {
-  if (word === undefined) return { models: await allEntries(), text: listText };
+  if (word === undefined) return { models: await allEntries(), text: catalogueText };
   const matches = await entriesMatching(word);
   if (matches.length > 0) return { models: matches, text: matchesText };
   return { models: [await describe(await loadModel(word))], text: ([one]) => modelText(one!) };
 };
 
 const matchesText = (models: readonly ModelEntry[]): string =>
-  `${listText(models)}\n${commandLine("list", "NAME")} shows the scenarios and bugs of a model\n`;
+  `${catalogueText(models)}\n${commandLine("list", "NAME")} shows the scenarios and bugs of a model\n`;
 
 /** Empty for the name of a model, and for what is or may be meant as the user's own file. */
 const entriesMatching = async (word: string): Promise<readonly ModelEntry[]> => {

@@ -5,7 +5,7 @@ import type { Analysed } from "../../analyses/compare/run-check.ts";
 import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { commandLine } from "../../base/text.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
-import { partitionBounds } from "../../reports/check/checked-text.ts";
+import { partitionBounds } from "../../reports/compare/compare-text.ts";
 import { pageOfSplitBrain } from "../../reports/compare/comparison-page.ts";
 import { dividedElectionText, splitBrainText } from "../../reports/compare/split-brain-text.ts";
 import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";

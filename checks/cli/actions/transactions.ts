@@ -9,12 +9,12 @@ import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/limited-
 import { discardingOnError } from "../../io/files/destination.ts";
 import { inFile, readAll, readTransactionFile } from "../../io/histories/history-file.ts";
 import { runReportOf } from "../../io/histories/run-folder.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { jsonText } from "../../reports/render/terminal.ts";
 import { pageOfTransactions } from "../../reports/transactions/transactions-page.ts";
-import type { FileReport } from "../../reports/transactions/transactions-summary.ts";
-import { transactionsText } from "../../reports/transactions/transactions-text.ts";
+import { type FileReport, transactionsText } from "../../reports/transactions/transactions-text.ts";
 import type { Json } from "../../results/trace.ts";
 import { type ExitStatus, worstOf } from "../exit-status.ts";
 import { initialOf } from "../options/initial-value.ts";
@@ -25,7 +25,6 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `transactions`, as parsed by `commander`. */
 export interface TransactionsFlags extends OutFlags {

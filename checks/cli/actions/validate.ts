@@ -10,9 +10,9 @@ import { logFilesOf } from "../../io/logs/log-files.ts";
 import { type ChosenMapping, loadMapping, recognisedIn } from "../../io/logs/log-mapping.ts";
 import { namesFor, nodesOfRun, sizeFor } from "../../io/logs/log-nodes.ts";
 import { logSourceOf } from "../../io/logs/log-source.ts";
+import { type Interrupt, onInterrupt } from "../../io/process/interrupt.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { limitWords } from "../../reports/check/limits.ts";
-import { problemLine } from "../../reports/check/problem-text.ts";
+import { limitWords, problemLine } from "../../reports/check/stop-text.ts";
 import { assignmentsOf, type Choices, choiceWords } from "../../reports/render/command-lines.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
@@ -31,7 +31,6 @@ import {
   writePage,
 } from "../output/page-files.ts";
 import { writtenText } from "../output/trace-folder.ts";
-import { type Interrupt, onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `validate`, as parsed by `commander`. */
 export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traitors"> {

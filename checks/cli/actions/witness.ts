@@ -6,9 +6,10 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
-import { problemLine } from "../../reports/check/problem-text.ts";
+import { problemLine } from "../../reports/check/stop-text.ts";
 import { witnessText } from "../../reports/check/witness-text.ts";
 import { choiceWords, pathLines, type ParameterFlags } from "../../reports/render/command-lines.ts";
 import { jsonText } from "../../reports/render/terminal.ts";
@@ -26,7 +27,6 @@ import { parametersOf } from "../options/parameters.ts";
 import { checkErrorText } from "../output/check-errors.ts";
 import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
 import { witnessFolder, writeWitness } from "../output/trace-files.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 import { explore } from "../search-model.ts";
 
 /** The flags of `witness`, as parsed by `commander`. */

@@ -6,13 +6,11 @@ import { match } from "ts-pattern";
 import { UsageError } from "../../base/errors.ts";
 import { destinationIn, type Destination } from "../../io/files/destination.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import { dotReporter } from "../../reports/suite/dot.ts";
 import { githubReporter } from "../../reports/suite/github.ts";
-import { jsonReporter } from "../../reports/suite/json.ts";
 import { junitReporter } from "../../reports/suite/junit.ts";
 import { markdownReporter } from "../../reports/suite/markdown.ts";
-import type { RerunCommand, Reporter } from "../../reports/suite/reporter.ts";
-import { textReporter } from "../../reports/suite/text.ts";
+import { jsonReporter, type Reporter, type RerunCommand } from "../../reports/suite/reporter.ts";
+import { dotReporter, textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
 import {
   isDocument,

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { UsageError } from "../../base/errors.ts";
-import { BUILD_META, CHANGES, type Build } from "../../reports/explore/builds.ts";
+import { BUILD_META, CHANGES, type Build } from "../../reports/explore/document.ts";
 import { mayFetch } from "../../reports/render/html.ts";
 
 export interface PageServer {

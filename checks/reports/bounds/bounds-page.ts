@@ -4,11 +4,10 @@
  */
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
-import { strategiesText } from "../check/adversary-text.ts";
+import { strategiesText } from "../check/bounds-text.ts";
 import { secondsText, statesText } from "../render/numbers.ts";
 import type { BoundsPage, CellView, ScenesPage, TraceView } from "../render/page-document.ts";
-import { excerptsIn } from "../trace/trace-page.ts";
-import { traceView } from "../trace/trace-view.ts";
+import { excerptsIn, traceView } from "../trace/trace-page.ts";
 import { gridTexts, type Grid } from "./grid.ts";
 
 /**

@@ -2,7 +2,7 @@
 import { capitalised } from "../../base/text.ts";
 import { code, escaped } from "../render/markdown.ts";
 import { gridTexts, type Grid } from "./grid.ts";
-import type { Layout } from "./layout.ts";
+import type { GridLayout } from "./layout.ts";
 
 type GridTexts = ReturnType<typeof gridTexts>;
 
@@ -40,7 +40,7 @@ const partsOf = (grid: GridTexts, sentence: string): readonly string[] => {
 };
 
 const tableOf = <C>(
-  { rowAxes, columnAxis, columns, rows }: Layout<C>,
+  { rowAxes, columnAxis, columns, rows }: GridLayout<C>,
   textOf: (cell: C) => string,
 ): readonly string[] => {
   const row = (cells: readonly string[]): string => `| ${cells.map(escaped).join(" | ")} |`;

@@ -2,7 +2,7 @@
 import type { Cell } from "../../results/bounds-report.ts";
 import { aligned, paint, wrapped, type Style } from "../render/terminal.ts";
 import { gridTexts, type Grid } from "./grid.ts";
-import type { Layout } from "./layout.ts";
+import type { GridLayout } from "./layout.ts";
 
 type GridTexts = ReturnType<typeof gridTexts>;
 
@@ -28,7 +28,7 @@ export const gridText = (drawn: Grid): string => {
 };
 
 const tableOf = <C>(
-  { rowAxes, columnAxis, columns, rows }: Layout<C>,
+  { rowAxes, columnAxis, columns, rows }: GridLayout<C>,
   textOf: (cell: C) => string,
 ): readonly string[] => {
   const body = rows.map(({ values, cells }) => [...values.map(String), ...cells.map(textOf)]);

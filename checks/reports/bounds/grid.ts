@@ -3,17 +3,15 @@ import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
 import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
-import { counted, grouped, listed } from "../../base/text.ts";
+import { commandLine, counted, grouped, listed } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { boundsOf } from "../check/bounds-text.ts";
+import { type Assignment, assignmentWords } from "../render/command-lines.ts";
 import { liesText, secondsText } from "../render/numbers.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize } from "../render/terminal.ts";
-import { type Layout, layoutOf, valueOn } from "./layout.ts";
-import { type MetricTable, metricTables } from "./metric-tables.ts";
-import { resilienceText } from "./resilience.ts";
+import { sanitize, sanitizeReport } from "../render/terminal.ts";
+import { type GridLayout, layoutOf, type MetricTable, metricTables, valueOn } from "./layout.ts";
 
 export interface Grid {
   readonly model: string;
@@ -75,7 +73,7 @@ const constantIn = (cells: readonly Cell[]): object =>
  * Layout and legend of a table of verdicts by parameter values, and its comparison with the
  * predicted verdicts. The verdicts come from `bounds`, or from the scenarios of `check --all`.
  */
-interface TableTexts<C extends Cell> extends Layout<C> {
+interface TableTexts<C extends Cell> extends GridLayout<C> {
   /** Legend of the words and marks in the table of verdicts. */
   readonly legend: readonly string[];
   /** One sentence on whether the verdicts match those that theory predicts. */
@@ -158,7 +156,7 @@ export const gridTexts = (drawn: Grid): GridTexts => {
 const cellTexts = (grid: Grid, cell: Cell): CellTexts => ({
   ...cell,
   place: grid.axes.map((name) => `${name} ${valueOn(name, cell)}`).join(", "),
-  word: wordOf(cell),
+  word: verdictWord(cell),
   failure: cell.verdict === "violated" ? failureText(grid, cell) : null,
   difference: differs(cell) ? `expected ${cell.expected}, actual ${cell.verdict}` : null,
   command: sanitize(grid.commandOf(cell)),
@@ -177,7 +175,7 @@ const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly Fai
  * Formats a verdict for a table: `holds`, `violated: 1 lie`. A trailing `*` marks a result of
  * compositional verification, and `†` a verdict with unverified assumptions.
  */
-export const wordOf = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
+export const verdictWord = ({ verdict, lies, method, interrupted, assumptions }: Cell): string => {
   if (interrupted) return verdict === "violated" ? "violated, interrupted" : "interrupted";
   const word = match(verdict)
     .with("holds-within-bounds", () => "holds")
@@ -297,3 +295,58 @@ const failureText = ({ unit }: Grid, { property, lies, length }: Cell): string =
     ...(lies === null ? [] : [liesText(lies)]),
     ...(length === null ? [] : [counted(length, unit)]),
   ].join(", ");
+
+// Infers a resilience bound such as n > 3m from the verdicts of a grid of nodes by traitors.
+
+/**
+ * States the bound n > km, for n nodes and m traitors, if exactly one integer k separates the
+ * configurations that hold from those with a violation; otherwise null. Those without a verdict are
+ * ignored.
+ */
+const resilienceText = (cells: readonly Cell[], axes: readonly string[]): string | null => {
+  if (!axes.includes("nodes") || !axes.includes("traitors")) return null;
+  // A vacuous verdict is neither a pass nor a violation, so it lies on neither side of a resilience
+  // bound such as n > 3m.
+  if (cells.some(({ verdict }) => verdict === "vacuous")) return null;
+  // With n nodes and m traitors, n > km exactly if k < ceil(n / m), which is infinite for m = 0.
+  const ratios = (verdict: Cell["verdict"]): readonly number[] =>
+    cells
+      .filter((cell) => cell.verdict === verdict)
+      .map(({ nodes, traitors }) => Math.ceil(nodes / traitors));
+  const min = Math.max(...ratios("violated"));
+  const max = Math.min(...ratios("holds-within-bounds")) - 1;
+  if (min !== max || !Number.isFinite(min)) return null;
+  return `n > ${min}m: the checked cells hold exactly where nodes > ${min} × traitors`;
+};
+
+// Builds the command line that repeats the check of one combination in a parameter sweep.
+
+interface Choices {
+  /** Parameters given on the command line, with their values in this check of a parameter sweep. */
+  readonly given?: readonly Assignment[];
+  readonly bug?: string | undefined;
+}
+
+/**
+ * Returns the command line that checks one combination of a parameter sweep.
+ * @param words the command and the model, as in `check paxos`.
+ * @param axes the parameters that the sweep varies. Default: nodes and traitors.
+ */
+export const cellCommand = (
+  words: readonly string[],
+  axes: readonly string[] = ["nodes", "traitors"],
+  { parameters, nodes, traitors }: Cell,
+  { given = [], bug }: Choices = {},
+): string => {
+  const typed = new Set(given.map(([parameter]) => parameter));
+  const open = axes.filter((axis) => !typed.has(axis));
+  const others = open.filter((axis) => axis !== "nodes" && axis !== "traitors");
+  const assigned = others.map((axis): Assignment => [axis, print(parameters[axis])]);
+  return commandLine(
+    ...words,
+    ...(open.includes("nodes") ? ["--nodes", String(nodes)] : []),
+    ...(open.includes("traitors") ? ["--traitors", String(traitors)] : []),
+    ...assignmentWords([...assigned, ...given]),
+    ...(bug === undefined ? [] : ["--bug", bug]),
+  );
+};

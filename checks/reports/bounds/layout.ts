@@ -1,12 +1,14 @@
-/** Lays out the results of a parameter sweep as rows and columns, by parameter values. */
+/** Lays out the verdicts and the metrics of a parameter sweep as tables, by parameter values. */
+import { listed } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { Cell } from "../../results/bounds-report.ts";
+import { metricText } from "../render/numbers.ts";
 
 /** One value of a swept parameter: a number, or the name of an enumerated value. */
 type AxisValue = number | string;
 
 /** The results of a parameter sweep, laid out as a table of rows and columns. */
-export interface Layout<C> {
+export interface GridLayout<C> {
   /** The model parameters that vary from row to row of the results table, usually `nodes`. */
   readonly rowAxes: readonly string[];
   /**
@@ -24,7 +26,7 @@ export const valueOn = (axis: string, { nodes, traitors, parameters }: Cell): Ax
 };
 
 /** Groups the results of a parameter sweep that agree on the given parameters. */
-export const groupedOn = <C extends Cell>(
+const groupedOn = <C extends Cell>(
   axes: readonly string[],
   cells: readonly C[],
 ): readonly (readonly C[])[] => [
@@ -38,7 +40,7 @@ export const groupedOn = <C extends Cell>(
 export const layoutOf = <C extends Cell>(
   cells: readonly C[],
   axes: readonly string[],
-): Layout<C> => {
+): GridLayout<C> => {
   const [rowAxes, columnAxis] = [axes.slice(0, -1), axes.at(-1)!];
   return {
     rowAxes,
@@ -49,4 +51,73 @@ export const layoutOf = <C extends Cell>(
       cells: some,
     })),
   };
+};
+
+// Tables of the metrics that a model computes from its parameters, shown below the verdict grid.
+
+export interface MetricTable extends GridLayout<string> {
+  /** Table title: `chance to catch up, by confirmations and share`, `metrics by confirmations`. */
+  readonly title: string;
+}
+
+/**
+ * Returns one table for each of a model's metrics that depends on several swept parameters. Metrics
+ * that depend on the same single parameter share a table. Empty for a model without metrics.
+ */
+export const metricTables = (
+  cells: readonly Cell[],
+  axes: readonly string[],
+): readonly MetricTable[] => {
+  const names = new Set(cells.flatMap(({ figures = {} }) => Object.keys(figures)));
+  const figures = [...names].map((name) => ({ name, ...layoutOfMetric(name, cells, axes) }));
+  const isLine = ({ rowAxes }: GridLayout<string>): boolean => rowAxes.length === 0;
+  const groups = groupedBy(figures, (one) =>
+    isLine(one) ? `by ${one.columnAxis}` : `of ${one.name}`,
+  );
+  return [...groups.values()].map((group) => {
+    const { name, ...layout } = group[0]!;
+    const { rowAxes, columnAxis } = layout;
+    if (!isLine(layout))
+      return { title: `${name}, by ${listed([...rowAxes, columnAxis])}`, ...layout };
+    const rows = group.map((one) => ({ values: [one.name], cells: one.rows[0]!.cells }));
+    return { ...layout, title: `metrics by ${columnAxis}`, rowAxes: ["metric"], rows };
+  });
+};
+
+const layoutOfMetric = (
+  name: string,
+  cells: readonly Cell[],
+  axes: readonly string[],
+): GridLayout<string> => {
+  const valueIn = ({ figures }: Cell): number | undefined => figures?.[name];
+  const varying = axesOf(valueIn, cells, axes);
+  const representatives = groupedOn(varying, cells).map(
+    (group) => group.find((cell) => valueIn(cell) !== undefined) ?? group[0]!,
+  );
+  const { rows, ...layout } = layoutOf(representatives, varying);
+  const textOf = (cell: Cell): string => {
+    const value = valueIn(cell);
+    return value === undefined ? "n/a" : metricText(value);
+  };
+  return {
+    ...layout,
+    rows: rows.map(({ values, cells: some }) => ({ values, cells: some.map(textOf) })),
+  };
+};
+
+/** Drops the swept parameters on which a metric does not depend, but keeps at least one. */
+const axesOf = (
+  valueIn: (cell: Cell) => number | undefined,
+  cells: readonly Cell[],
+  axes: readonly string[],
+): readonly string[] => {
+  const isDeterminedBy = (some: readonly string[]): boolean =>
+    groupedOn(some, cells).every((group) => {
+      const values = group.map(valueIn).filter((value) => value !== undefined);
+      return new Set(values).size < 2;
+    });
+  return axes.reduce((kept, axis) => {
+    const others = kept.filter((other) => other !== axis);
+    return others.length > 0 && isDeterminedBy(others) ? others : kept;
+  }, axes);
 };

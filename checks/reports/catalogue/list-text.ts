@@ -2,7 +2,7 @@
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
-import { boundsText, parametersText, type Network } from "../check/bounds-text.ts";
+import { boundsText, parametersText, type ScenarioNetwork } from "../check/bounds-text.ts";
 import { aligned, lengthOf, sanitizeDeep, paint, widthMax, wrapped } from "../render/terminal.ts";
 
 export interface ModelEntry {
@@ -29,7 +29,7 @@ export interface ModelEntry {
   readonly scenarios: readonly {
     readonly name: string;
     readonly parameters: object;
-    readonly network: Network;
+    readonly network: ScenarioNetwork;
     readonly lossy?: true;
     readonly delay?: number | string;
     readonly timely?: "eventually";
@@ -67,7 +67,7 @@ export interface ModelEntry {
   }[];
 }
 
-export const listText = (entries: readonly ModelEntry[]): string => {
+export const catalogueText = (entries: readonly ModelEntry[]): string => {
   const listed = sanitizeDeep(entries);
   const starts = startsOf(
     listed.map(({ name, scenarios, bugs }) => [
@@ -175,5 +175,5 @@ const nightlyText = ({ nightly }: { readonly nightly?: true }): string =>
   nightly ? "; nightly" : "";
 
 /** Unit of trace lengths: actions, or for synchronous rounds the messages read by loyal nodes. */
-const unitOf = (network: Network | undefined): string =>
+const unitOf = (network: ScenarioNetwork | undefined): string =>
   network === "rounds" ? "message" : "action";

@@ -1,10 +1,9 @@
-/** Renders what would most likely help a check that ran out of budget, most specific first. */
+/** Names the causes of a state explosion, such as an unbounded channel, and their remedies. */
 import type { Advice } from "../../analyses/check/advice.ts";
 import { grouped } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
-import type { CheckReport, Coverage } from "../../results/report.ts";
-import { wrapped } from "../render/terminal.ts";
-import { unboundedChannelText } from "./unbounded-channel-text.ts";
+import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
+import { sanitize, wrapped } from "../render/terminal.ts";
 
 /** The reductions that apply, and the command lines that run the same check in other ways. */
 export interface Remedies extends Advice {
@@ -21,7 +20,7 @@ const WIDE = 10;
 
 export const adviceText = (report: CheckReport, remedies?: Remedies): readonly string[] => {
   if (report.verdict !== "budget-exceeded") return [];
-  const causes = report.coverage === null ? [] : causesOf(report.coverage);
+  const causes = report.coverage === null ? [] : explosionCauses(report.coverage);
   const items = [
     ...causes.map((cause) => item(cause)),
     ...(remedies ? remediesOf(report, remedies) : []),
@@ -34,7 +33,7 @@ const item = (text: string, command?: string): string =>
   wrapped("  - ", text) + (command === undefined ? "" : `:\n      ${command}`);
 
 /** The messages and events that cause a state explosion, each with its remedy. */
-export const causesOf = ({ actions, fields, pile, widest }: Coverage): readonly string[] => {
+export const explosionCauses = ({ actions, fields, pile, widest }: Coverage): readonly string[] => {
   const isWide = widest !== undefined && widest.values > WIDE * (fields[0]?.values ?? 1);
   const lies = timesOf(actions.filter(({ action }) => action === "lie")) / timesOf(actions);
   return [
@@ -77,3 +76,20 @@ const SIMULATE = "a random search can find a deep violation, but cannot show tha
 const symmetryText = (roles: Advice["interchangeable"]): string =>
   `${roles.map(({ role, nodes }) => `the ${nodes} ${role} nodes`).join(" and ")} are ` +
   "interchangeable: with symmetric: true in the scenario, their permutations count as one state";
+
+// Describes an unbounded channel (messages accumulate in flight), and how to bound it.
+
+/** Warns of an unbounded channel during the search, since the search may never finish. */
+export const warnOfUnboundedChannel = (model: string, pile: UnboundedChannel): void => {
+  process.stderr.write(`${sanitize(`${model}: ${unboundedChannelText(pile)}`)}\n`);
+};
+
+export const unboundedChannelText = (channel: UnboundedChannel): string => {
+  const { tag, most, rule, limits, needsDelay } = channel;
+  const sent = rule === null ? "" : `, sent by ${rule}${limits === null ? "" : " without limit"}`;
+  const own = needsDelay ? "a delay, " : limits === null ? "" : `limits: { ${limits}: 3 }, `;
+  return (
+    `up to ${grouped(most)} ${tag} messages are in flight${sent}; a scenario bounds them with ` +
+    `${own}caps: { inFlight: 6 } or network: "latest"`
+  );
+};

@@ -1,12 +1,20 @@
-/** Describes the bounds of a scenario in a few words. */
-import type { Connections, Faults, Model, Scenario } from "../../../models/language/protocol.ts";
-import { counted, grouped } from "../../base/text.ts";
-import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
-import { durationOf, passingText, withDurations } from "../../model/instance/time.ts";
+/** Describes what a check covers: its scenario, its bounds and its Byzantine adversary. */
+import {
+  type Connections,
+  equal,
+  type Faults,
+  type Model,
+  type Scenario,
+} from "../../../models/language/protocol.ts";
+import { counted, grouped, listed } from "../../base/text.ts";
+import type { Instance } from "../../model/instance.ts";
+import { parametersOf } from "../../model/parameters.ts";
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
-import type { Fallback } from "../../results/report.ts";
+import { durationOf, passingText, withDurations } from "../../model/time.ts";
+import { traitorRolesOf } from "../../model/traitors.ts";
+import type { Adversary, CheckReport, Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
 import {
   DURATION,
@@ -14,13 +22,14 @@ import {
   type WorldFault,
   type WorldReport,
 } from "../../results/world-report.ts";
-import { rangesOf } from "../trace/swimlane/lanes.ts";
-import { confinementText } from "./adversary-text.ts";
+import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
+import { wrapped } from "../render/terminal.ts";
+import { nodeRanges } from "../trace/swimlane/lanes.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
-export type Network = NonNullable<Scenario["network"]> | "rounds";
+export type ScenarioNetwork = NonNullable<Scenario["network"]> | "rounds";
 
-export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario): Network =>
+export const networkOf = ({ vocabulary }: Model, { network = "bag" }: Scenario): ScenarioNetwork =>
   vocabulary.synchronous ? "rounds" : network;
 
 interface Checked {
@@ -82,7 +91,7 @@ const isEmpty = (tags: object): boolean => Object.keys(tags).length === 0;
 
 type Bounds = Omit<Scenario, "network"> & {
   /** The network semantics; null if the model has no messages. */
-  readonly network: Network | null;
+  readonly network: ScenarioNetwork | null;
   /** Whether a finer unit of time has replaced `resolution`. */
   readonly isRefined?: boolean;
 };
@@ -174,7 +183,7 @@ const timeText = ({
   ];
 };
 
-const networkText = (network: Network): string => {
+const networkText = (network: ScenarioNetwork): string => {
   if (network === "rounds") return "synchronous rounds";
   if (typeof network === "string") return `network ${network}`;
   const { "*": others = "bag", ...named } = network;
@@ -189,7 +198,7 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
   const isLive = properties.some(({ kind }) => kind === "eventually");
   const times = (values: readonly number[]): string => `${values.map(grouped).join(", ")} ms`;
   return [
-    hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${rangesOf(hosts)}`,
+    hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${nodeRanges(hosts)}`,
     ...faultsText(faults),
     `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
     ...(isLive ? [`${times([settle])} to settle`] : []),
@@ -251,4 +260,90 @@ const amountsOf = (budget: Budget): readonly (readonly [number | string, string 
   return Object.entries(budget).flatMap(([of, most = 0]) =>
     most === 0 ? [] : [[most ?? Infinity, of] as const],
   );
+};
+
+// Describes the Byzantine adversary of a check: the traitors, which sets of nodes they can be,
+// their strategies, and the checking method.
+
+/** Returns the "adversary" and "method" lines of a report; none for a search without traitors. */
+export const adversaryText = (report: CheckReport): readonly string[] => {
+  const { adversary, method } = report;
+  if (adversary === null && method === "search") return [];
+  const how =
+    method === "search"
+      ? "search"
+      : "composition of sub-instances; its states are outcome vectors, not global states";
+  return [
+    ...(adversary === null ? [] : [wrapped("adversary  ", traitorsText(report, adversary))]),
+    wrapped("method     ", how),
+  ];
+};
+
+const traitorsText = (report: CheckReport, adversary: Adversary): string => {
+  const { traitors, roles, coalitions, flaws, menu, strategies } = adversary;
+  const { method } = report;
+  const among = (some: number, nodes: number): string =>
+    `${counted(some, "traitor")} among ${counted(nodes, "node")}`;
+  const who =
+    roles
+      ?.map((one) => `${among(one.traitors, one.nodes)} of the role ${one.role}`)
+      .join(" and ") ?? among(traitors, nodesOf(adversary));
+  const all = `${who}, in ${counted(coalitions, "coalition")}`;
+  const but = flaws === undefined ? "" : `, but ${listed(flaws)}`;
+  if (menu === null) return `${all}; they cannot forge the signatures of loyal nodes${but}`;
+  const covered = report.verdict === "holds-within-bounds" ? ", all covered" : "";
+  return [
+    all,
+    method === "search"
+      ? `at most ${counted(menu, "message")} to choose from for each receiver, or silence`
+      : `at most ${counted(menu, "order")} to choose from in each message, or silence`,
+    `${strategiesText(strategies)}${covered}`,
+  ].join("; ");
+};
+
+const EXACT = 1e6;
+
+export const strategiesText = (strategies: number | null): string => {
+  if (strategies === null)
+    return "unboundedly many strategies: runs may have any length or any delivery order";
+  if (strategies < EXACT)
+    return strategies === 1 ? "1 strategy" : `${grouped(strategies)} strategies`;
+  if (!Number.isFinite(strategies)) return "more than 2^1000 strategies";
+  return `about 2^${Math.round(Math.log2(strategies))} strategies`;
+};
+
+/** The clause of the bounds that names the roles to which traitors are confined, if they are. */
+export const confinementText = (roles: readonly string[] | null): readonly string[] =>
+  roles === null
+    ? []
+    : [`traitors only in the role${roles.length > 1 ? "s" : ""} ${listed(roles)}`];
+
+/** Whether fewer than two loyal nodes remain, which makes agreement properties vacuous. */
+export const isVacuousForLoyalty = ({ vacuity }: CheckReport): boolean =>
+  vacuity.includes(TOO_FEW_LOYAL);
+
+/**
+ * Recovers the number of nodes n from the number of coalitions, C(n, traitors). The parameter
+ * `nodes` cannot be used, since it may count only one role.
+ */
+const nodesOf = ({ traitors, coalitions }: Adversary): number => {
+  let nodes = traitors;
+  for (let ways = 1; ways < coalitions; ways = (ways * nodes) / (nodes - traitors)) nodes++;
+  return nodes;
+};
+
+// Names the model, scenario and bug of a trace.
+
+/** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
+export const titleOf = ({
+  model,
+  scenario,
+  scenarioName,
+  bugName,
+  parameters,
+}: Instance): string => {
+  const own = parametersOf(model, scenario.parameters, {});
+  const other = equal({ ...parameters }, { ...own }) ? "" : " with other parameters";
+  const variant = bugName === null ? "" : `, bug ${bugName}`;
+  return `${model.name}, scenario ${scenarioName}${other}${variant}`;
 };

@@ -1,20 +1,31 @@
 /** Renders the report of `check` for a terminal. */
 import { match } from "ts-pattern";
-import { counted } from "../../base/text.ts";
+import { counted, grouped } from "../../base/text.ts";
+import { estimateSize } from "../../engine/search/estimate.ts";
+import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
-import type { LimitOptions, CheckReport, PropertyReport } from "../../results/report.ts";
-import { liesText, statesText } from "../render/numbers.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { aligned, sanitizeDeep, paint, wrapped, type Style } from "../render/terminal.ts";
+import type {
+  CheckReport,
+  Coverage,
+  LimitOptions,
+  PropertyReport,
+  RuleReport,
+} from "../../results/report.ts";
+import { estimateText, liesText, rateText, secondsText, statesText } from "../render/numbers.ts";
+import {
+  aligned,
+  paint,
+  sanitizeDeep,
+  sanitizeReport,
+  type Style,
+  wrapped,
+} from "../render/terminal.ts";
 import { tracesText } from "../trace/counterexample-text.ts";
 import { specificationText } from "../trace/refinement-view.ts";
-import { adversaryText, hasTooFewLoyal } from "./adversary-text.ts";
-import { adviceText, type Remedies } from "./advice-text.ts";
-import { parametersText } from "./bounds-text.ts";
+import { adviceText, explosionCauses, type Remedies } from "./advice-text.ts";
+import { adversaryText, isVacuousForLoyalty, parametersText } from "./bounds-text.ts";
 import { caveatNotes, qualifiersOf } from "./caveats.ts";
-import { coverageText } from "./coverage-text.ts";
-import { stopText } from "./limits.ts";
-import { missingTracesText, type RequestedTraces } from "./missing-traces.ts";
+import { stopText } from "./stop-text.ts";
 
 /** Rendering options, and context that the check report does not contain. */
 export interface CheckTextOptions {
@@ -130,7 +141,7 @@ const verdictOf = (report: CheckReport, options: CheckTextOptions): readonly str
       say("doubtful", "budget exceeded", stopOf(report, options.limits)),
     )
     .with("vacuous", () =>
-      hasTooFewLoyal(report)
+      isVacuousForLoyalty(report)
         ? say("doubtful", "vacuous", tooFewLoyal)
         : [...say("doubtful", "vacuous", idle), ...report.vacuity.map(reasonText)],
     )
@@ -304,3 +315,133 @@ const endOf = (report: CheckReport, options: CheckTextOptions): readonly string[
     return [paint("doubtful", NOT_PINNED), ...reproduction];
   return [headline, ...reasons, ...reproduction];
 };
+
+// Explains why a report shows fewer traces than were requested.
+
+export interface RequestedTraces {
+  readonly counterexamples: number;
+  readonly samples: boolean;
+}
+
+const missingTracesText = (report: CheckReport, wanted: RequestedTraces): readonly string[] => {
+  const { counterexample, others, samples } = report;
+  const missing = counterexample === null ? 0 : wanted.counterexamples - 1 - others.length;
+  return [
+    ...(missing <= 0 ? [] : [wrapped("", fewerText(report, wanted.counterexamples))]),
+    ...(!wanted.samples || samples.length > 0 ? [] : [NO_SAMPLES]),
+  ];
+};
+
+const NO_SAMPLES = "no sample traces: they are taken only if all properties hold";
+
+const fewerText = (
+  { counterexample, others, method, generated, notLeast, reduced }: CheckReport,
+  requested: number,
+): string => {
+  const found = `${grouped(1 + others.length)} of ${counted(requested, "counterexample")}`;
+  if (method === "composition") return `${found}: a compositional check finds only one`;
+  if ((counterexample?.loop ?? counterexample?.trap) !== undefined)
+    return `${found}: a liveness check finds only one`;
+  if (reduced !== undefined && counterexample?.minimal === false)
+    return `${found}: a search with partial-order reduction finds only one`;
+  if (generated > MAX_COMPARED)
+    return `${found}: the state space is too large to search for others`;
+  if (notLeast === "limit") return `${found}: there was no time to look for others`;
+  return `${found}: all other shortest paths to a violation have the same causal structure`;
+};
+
+// Renders the coverage of a check and, if there are too many states, how they grow.
+
+/** Maximum numbers of BFS levels and of state fields to list in the hint on state explosion. */
+const MAX_LEVELS = 8;
+const MAX_FIELDS = 3;
+
+const coverageText = (
+  report: CheckReport,
+  {
+    hasAllCoverage,
+    pinnedStates,
+  }: { readonly hasAllCoverage: boolean; readonly pinnedStates?: number },
+): readonly string[] => {
+  const { states, generated, cut, depth, seconds, rules, method } = report;
+  if (isVacuousForLoyalty(report) && states === 0) return ["explored  nothing"];
+  const composed = wrapped("computed  ", `${statesText(states, method)}, ${secondsText(seconds)}`);
+  if (method === "composition") return [composed];
+  const rate = rateText(states, seconds);
+  const counts = [
+    statesText(states, method),
+    counted(generated, "generated transition"),
+    ...(cut > 0 ? [`${grouped(cut)} pruned`] : []),
+    `depth ${depth}`,
+    secondsText(seconds) + (rate === "" ? "" : ` (${rate})`),
+  ];
+  return [
+    wrapped("explored  ", counts.join(", ")),
+    wrapped("rules     ", rulesText(rules)),
+    ...(report.coverage === null || report.verdict !== "budget-exceeded"
+      ? []
+      : [wrapped("growth    ", growthText(report.coverage, states, pinnedStates))]),
+    ...(hasAllCoverage && report.coverage !== null ? allText(rules, report.coverage) : []),
+  ];
+};
+
+const rulesText = (rules: readonly RuleReport[]): string => {
+  const silent = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
+  const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
+  const rarest = rules.filter(({ times }) => times > 0).toSorted((a, b) => a.times - b.times)[0];
+  const rarestText =
+    rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
+  return `${rules.length - silent.length} of ${rules.length} fired${rarestText}${never}`;
+};
+
+const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(times)} times`);
+
+/** Describes a state space that is too large: how fast it grows, and how large it may be. */
+const growthText = (coverage: Coverage, states: number, pinned = 0): string => {
+  const { levels, fields } = coverage;
+  const estimate =
+    pinned > states
+      ? ({ states: pinned, precision: "pinned" } as const)
+      : estimateSize(levels.slice(0, -1), states - (levels.at(-1) ?? 0), states);
+  const most = fields.slice(0, MAX_FIELDS).map(({ role, field, values }) => {
+    return `${role}.${field} (${grouped(values)})`;
+  });
+  return [
+    `the last BFS levels have ${levels.slice(-MAX_LEVELS).map(grouped).join(", ")} states`,
+    ...(estimate === null ? [] : [`${estimateText(estimate)} are expected in all`]),
+    ...(explosionCauses(coverage).length > 0
+      ? []
+      : [`fields with most values: ${most.join(", ")}`]),
+  ].join("; ");
+};
+
+const allText = (
+  rules: readonly RuleReport[],
+  { actions, levels, fields }: Coverage,
+): readonly string[] => [
+  "",
+  ...table(
+    ["rule", "fired", "first after", "declined"],
+    rules.map(({ rule, times, depth, declined }) => [
+      rule,
+      grouped(times),
+      depth === null ? "never" : counted(depth - 1, "action"),
+      declined === 0 ? "" : `${grouped(declined)} states and events`,
+    ]),
+  ),
+  "",
+  ...table(
+    ["role", "action", "times"],
+    actions.map(({ role, action, times }) => [role ?? "(network)", action, grouped(times)]),
+  ),
+  "",
+  ...table(
+    ["field", "values, among the first 2,000 states of a node"],
+    fields.map(({ role, field, values }) => [`${role}.${field}`, grouped(values)]),
+  ),
+  "",
+  wrapped("states per BFS level  ", levels.map(grouped).join(", ")),
+];
+
+const table = (heads: readonly string[], rows: readonly (readonly string[])[]): readonly string[] =>
+  aligned([heads.map((head) => paint("faint", head)), ...rows]);

@@ -1,15 +1,15 @@
-/** Renders the report of `witness` for a terminal. */
+/** Renders the reports that consist of one trace: of `witness`, and of `replay --path`. */
 import { match } from "ts-pattern";
+import type { Followed } from "../../analyses/simulate/follow.ts";
 import { counted, grouped } from "../../base/text.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { WitnessReport } from "../../results/witness-report.ts";
 import { secondsText } from "../render/numbers.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize, sanitizeDeep, paint, wrapped } from "../render/terminal.ts";
+import { paint, sanitize, sanitizeDeep, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { parametersText } from "./bounds-text.ts";
 import { assumingText, caveatNotes } from "./caveats.ts";
-import { stopText } from "./limits.ts";
+import { stopText } from "./stop-text.ts";
 
 /** Rendering options, and context that the witness report does not contain. */
 interface WitnessTextOptions {
@@ -76,4 +76,38 @@ const resultOf = (
       wrapped("  ", `Stopped by ${stopText(found, limits)} before a witness was found.`),
     ])
     .exhaustive();
+};
+
+// Renders the trace of `replay --path` for a terminal.
+
+interface PathTextOptions {
+  readonly inRounds: boolean;
+  /** Network, faults and limits of the scenario. */
+  readonly bounds: readonly string[];
+  /** Why a search gave up. */
+  readonly gaveUp?: string;
+}
+
+export const pathText = (
+  { model, scenario, bug, parameters, outcome, property, trace, notChecked = [] }: Followed,
+  { inRounds, bounds, gaveUp }: PathTextOptions,
+): string => {
+  const given = parametersText(parameters);
+  const variant = bug === null ? "" : `, with the bug ${bug}`;
+  const name = property ?? "";
+  const words = {
+    violates: { title: "counterexample", end: paint("bad", `violates ${sanitize(name)}`) },
+    meets: { title: "witness", end: paint("good", `meets ${sanitize(name)}`) },
+    holds: { title: "trace", end: `violates nothing${gaveUp ? " that was checked" : ""}` },
+  }[outcome];
+  const unchecked = notChecked.join(", ") + (gaveUp ? `: ${gaveUp}` : "");
+  const parts = [
+    [
+      `${paint("strong", sanitize(model))}, scenario ${sanitize(scenario + variant)}`,
+      wrapped("bounds  ", sanitize([...given, ...bounds].join("; "))),
+    ],
+    traceText(sanitizeReport(trace), words, inRounds),
+    ...(notChecked.length > 0 ? [[wrapped("not checked  ", sanitize(unchecked))]] : []),
+  ];
+  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };

@@ -1,9 +1,15 @@
-/** Renders the comparison of protocols: message cost of a decision, and fault tolerance. */
+/**
+ * Renders the reports of `compare`: protocols by cost and fault tolerance, or the scenarios of one
+ * model side by side.
+ */
 import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
+import type { Checked } from "../../analyses/compare/run-check.ts";
+import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
+import { type PartitionResult, scenarioNameOf } from "../../analyses/compare/split-brain.ts";
 import { commandLine, counted } from "../../base/text.ts";
+import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { aligned, paint, sanitize, wrapped } from "../render/terminal.ts";
+import { aligned, paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 /** Header and legend entry of each column of the comparison table, after the protocol name. */
@@ -101,7 +107,7 @@ export const comparedText = (protocol: ComparedProtocol, bounds: readonly string
   const parts = [
     [
       paint("strong", name),
-      ...notesOf(protocol).map((text) => wrapped("", text)),
+      ...protocolNotes(protocol).map((text) => wrapped("", text)),
       wrapped("bounds  ", bounds.join("; ")),
     ],
     aligned([HEADS.slice(1), cells]),
@@ -110,7 +116,7 @@ export const comparedText = (protocol: ComparedProtocol, bounds: readonly string
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-export const notesOf = (protocol: ComparedProtocol): readonly string[] =>
+const protocolNotes = (protocol: ComparedProtocol): readonly string[] =>
   [sanitize(protocol.because), ...assumedOf(protocol)].filter((text) => text !== "");
 
 export const FAULTLESS = "a decision without faults";
@@ -167,4 +173,46 @@ const remainingText = (remaining: readonly Remaining[]): readonly string[] => {
       ]),
     ]),
   ];
+};
+
+// Describes the checks behind a result of `compare` or `split-brain`.
+
+export const checkedBounds = ({ model, report }: Checked): readonly string[] =>
+  [...parametersText(report.parameters), ...boundsOf(model, report)].map(sanitize);
+
+export const partitionBounds = (checks: readonly Checked[], { sides }: PartitionResult) =>
+  checkedBounds(checks.find(({ report }) => report.scenario === scenarioNameOf(sides))!);
+
+export const assumedBy = (checks: readonly Checked[]): readonly string[] => [
+  ...new Set(checks.flatMap(({ report }) => report.assumptions ?? [])),
+];
+
+/** A sentence for each assumption that any of the checks could not verify. */
+export const assumptionsIn = (checks: readonly Checked[]): readonly string[] =>
+  assumedBy(checks).map((assumption) => sanitize(`Some checks assume that ${assumption}.`));
+
+// Renders scenarios of one model side by side: each property's status, and the counterexamples.
+
+export const sideBySideText = ({ model, about, properties, sides }: SideBySide): string => {
+  const rows = properties.map((property, at) => [
+    property,
+    ...sides.map(({ statuses }) => statuses[at]!),
+  ]);
+  const runs = sides.flatMap(({ title, violated, run }) =>
+    run === null
+      ? []
+      : [briefText(sanitizeReport(run), { title, end: `violates ${violated}` }, false)],
+  );
+  const parts = [
+    [paint("strong", model), wrapped("", about)],
+    aligned([["", ...sides.map(({ title }) => title)], ...rows]),
+    ...runs,
+    [
+      "the properties hold only within the bounds that these commands print:",
+      ...sides.map(
+        ({ scenario }) => `  ${commandLine("check", model, "--scenario", scenario, "--continue")}`,
+      ),
+    ],
+  ];
+  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };

@@ -6,11 +6,10 @@ import type { PartitionedElection } from "../../analyses/compare/split-brain.ts"
 import { capitalised, commandLine } from "../../base/text.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/trace.ts";
-import { assumptionsIn, checkedBounds, partitionBounds } from "../check/checked-text.ts";
-import type { ComparedRow, ComparisonPage, Finding } from "../render/page-document.ts";
+import type { ComparedRow, ComparisonPage, FindingView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
-import { excerptsIn } from "../trace/trace-page.ts";
-import { traceView } from "../trace/trace-view.ts";
+import { excerptsIn, traceView } from "../trace/trace-page.ts";
+import { assumptionsIn, checkedBounds, partitionBounds } from "./compare-text.ts";
 import * as compare from "./compare-text.ts";
 import * as split from "./split-brain-text.ts";
 
@@ -40,7 +39,7 @@ const protocolRow = ({ result, checks }: Analysed<ComparedProtocol>): ComparedRo
   }));
   return {
     name,
-    notes: [...compare.notesOf(result), ...(result.assumptions ? [] : assumptionsIn(checks))],
+    notes: [...compare.protocolNotes(result), ...(result.assumptions ? [] : assumptionsIn(checks))],
     cells: texts.map((text, column) => {
       const at = disagreements.findIndex(({ head }) => head === compare.HEADS[column + 1]);
       const tone = text === "unknown" ? "doubtful" : text === "agreement" ? "bad" : null;
@@ -101,7 +100,7 @@ export const pageOfSplitBrain = (
   pageOf(elections.map(electionRow), {
     kind: "split-brain",
     title: "Split brain",
-    about: `${capitalised(split.SUBJECT)}, by the number of nodes on each side. ${BOUNDED}`,
+    about: `${capitalised(split.SPLIT_BRAIN_SUBJECT)}, by the number of nodes on each side. ${BOUNDED}`,
     heads: ["election", ...elections[0]!.result.divisions.map(split.sidesText)],
     legend: [
       ["two", "two nodes lead at once: a split brain."],
@@ -114,9 +113,9 @@ export const pageOfSplitBrain = (
 const electionRow = ({ result, checks }: Analysed<PartitionedElection>): ComparedRow => {
   const { model, setting, because, divisions } = result;
   const commands = [commandLine("split-brain", model)];
-  const [first, ...others] = divisions.map((division): Finding => {
+  const [first, ...others] = divisions.map((division): FindingView => {
     const title = `${split.sidesText(division)}: ${split.leadersText(division)}`;
-    const [end, isBad] = [split.outcomeText(division), division.leaders === 2];
+    const [end, isBad] = [split.leadersOutcome(division), division.leaders === 2];
     return division.run === null
       ? { title, run: end, bounds: partitionBounds(checks, division) }
       : findingOf(division.run, checks, { title, end, isBad, commands });
@@ -137,7 +136,7 @@ const findingOf = (
   run: Counterexample,
   checks: readonly Checked[],
   words: Parameters<typeof traceView>[2],
-): Finding => {
+): FindingView => {
   // The analyses annotate copies of a counterexample, which share its initial states.
   const found = checks.find(({ report }) => report.counterexample?.initial === run.initial)!;
   const instance = instanceOf(found.model, {

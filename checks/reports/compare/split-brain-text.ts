@@ -2,8 +2,7 @@
 import type { PartitionResult, PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { commandLine, counted } from "../../base/text.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { aligned, paint, sanitize, wrapped } from "../render/terminal.ts";
+import { aligned, paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 export const leadersText = ({ leaders }: PartitionResult): string =>
@@ -12,7 +11,8 @@ export const leadersText = ({ leaders }: PartitionResult): string =>
 export const toneOf = ({ leaders }: PartitionResult) =>
   leaders === null ? "doubtful" : leaders === 2 ? "bad" : "good";
 
-export const SUBJECT = "simultaneous leaders if the network is partitioned before the election";
+export const SPLIT_BRAIN_SUBJECT =
+  "simultaneous leaders if the network is partitioned before the election";
 
 /** Formats the sizes of the two sides of a partition, such as `3 | 1`. */
 export const sidesText = ({ sides }: PartitionResult): string => sides.join(" | ");
@@ -25,7 +25,7 @@ export const splitBrainText = (elections: readonly PartitionedElection[]): strin
     ...divisions.map((division) => paint(toneOf(division), leadersText(division))),
   ]);
   return `${[
-    `${SUBJECT}:`,
+    `${SPLIT_BRAIN_SUBJECT}:`,
     "",
     ...aligned([["nodes on each side", ...first!.divisions.map(sidesText)], ...rows]),
     "",
@@ -46,12 +46,12 @@ export const dividedElectionText = (
 ): string => {
   const parts = [
     [paint("strong", sanitize(model)), ...(because === "" ? [] : [wrapped("", sanitize(because))])],
-    ...divisions.map((division) => runText(division, boundsIn?.(division))),
+    ...divisions.map((division) => partitionRunText(division, boundsIn?.(division))),
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-export const runText = (
+export const partitionRunText = (
   division: PartitionResult,
   clauses = [
     ...parametersText(division.parameters),
@@ -61,12 +61,12 @@ export const runText = (
   const { run } = division;
   const bounds = wrapped("bounds  ", clauses.join("; "));
   const title = `${sidesText(division)}, simultaneous leaders: ${leadersText(division)}`;
-  if (run === null) return [paint("strong", title), outcomeText(division), bounds];
-  const end = paint(toneOf(division), outcomeText(division));
+  if (run === null) return [paint("strong", title), leadersOutcome(division), bounds];
+  const end = paint(toneOf(division), leadersOutcome(division));
   return [...briefText(sanitizeReport(run), { title, end }, false), bounds];
 };
 
-export const outcomeText = ({ leaders, states }: PartitionResult): string => {
+export const leadersOutcome = ({ leaders, states }: PartitionResult): string => {
   if (leaders === null) return "the search did not finish";
   if (leaders === 0) return `no leader in any of ${counted(states, "state")}`;
   return leaders === 2 ? "two leaders" : "one leader, and never two";

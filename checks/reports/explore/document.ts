@@ -1,4 +1,4 @@
-/** The data of the page of `explore`, and what the checker in its worker tells it. */
+/** The data of the page of `explore`, and the messages from its worker and its server. */
 import type { Move } from "../../analyses/play/moves.ts";
 import type { Outlook } from "../../analyses/play/outlook.ts";
 import type { TraceView } from "../render/page-document.ts";
@@ -66,4 +66,19 @@ export interface OutlookView {
   readonly moves: readonly string[] | null;
   /** Whether a longer search may decide it. */
   readonly isCut: boolean;
+}
+
+// How the server of `explore` tells its page that the model has changed.
+
+/** The name of the `meta` element with the id of a served page. A page in a file has none. */
+export const BUILD_META = "build";
+
+/** The path of a stream of server-sent events, each of which is a `Build`. */
+export const CHANGES = "/changes";
+
+export interface Build {
+  /** Identifies the page that is served now. */
+  readonly id: string;
+  /** Why that page is out of date: the model is loading, or has failed to; null if it is current. */
+  readonly failure: string | null;
 }

@@ -1,15 +1,20 @@
 /** Answers the questions of the page of `explore`. It runs in a worker, and so needs no Node. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { Game } from "../../analyses/play/game.ts";
+import { Game, type Position } from "../../analyses/play/game.ts";
 import { fragmentOf, type Link } from "../../analyses/play/link.ts";
-import { outlookOf, type Outlook } from "../../analyses/play/outlook.ts";
+import type { Move } from "../../analyses/play/moves.ts";
+import { type Outlook, outlookOf } from "../../analyses/play/outlook.ts";
 import { scenes } from "../../analyses/scenes/scenes.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, counted, listed } from "../../base/text.ts";
+import { print } from "../../model/schema/print.ts";
+import { boundsOf, parametersText, titleOf } from "../check/bounds-text.ts";
+import { assumingText, type Caveats } from "../check/caveats.ts";
 import { assignmentWords } from "../render/command-lines.ts";
 import type { ScenesPage } from "../render/page-document.ts";
+import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { pageOfScenes } from "../scenes/scenes-page.ts";
-import type { OutlookView, PositionView } from "./document.ts";
-import { outlookView, positionView } from "./views.ts";
+import { traceView } from "../trace/trace-page.ts";
+import type { MoveView, OutlookView, PositionView } from "./document.ts";
 
 /** The states of the search after each move. A long search has ten times the states and the time. */
 const MAX_STATES = 300_000;
@@ -92,3 +97,89 @@ export class Session {
     return this.#current;
   }
 }
+
+// Words a position of a play, and its outlook.
+
+const positionView = (
+  { instance, goals, seeks, notChecked }: Game,
+  { moves, run, end, isFinal, refusal }: Position,
+): PositionView => {
+  const { model, parameters, scenarioName: scenario, bug } = instance;
+  const view = traceView(end?.trace ?? run.trace, instance, {
+    title: "run",
+    end: end === null ? "" : `${seeks ? "meets" : "violates"} ${end.property.name}`,
+    isBad: end !== null && !seeks,
+    commands: [],
+  });
+  const bounds = [...parametersText(parameters), ...boundsOf(model, { scenario, parameters })];
+  const typed = (value: unknown): string => (typeof value === "string" ? value : print(value));
+  return {
+    title: sanitize(titleOf(instance)),
+    scenario,
+    parameters: Object.fromEntries(Object.entries(parameters).map(([one, it]) => [one, typed(it)])),
+    bounds: bounds.map(sanitize),
+    goals: goals.map(({ name }) => sanitize(name)),
+    seeks,
+    notChecked: notChecked.map(sanitize),
+    hasScenes: model.scenes !== undefined && instance.inRounds && bug === null,
+    played: moves,
+    refusal: refusal && sanitize(refusal),
+    view: { ...view, heading: "run" },
+    isOver: end !== null,
+    moves: isFinal ? [] : run.moves.map(moveView).toSorted(repeatsLast),
+  };
+};
+
+const repeatsLast = (a: Move, b: Move): number => Number(a.isRepeat ?? 0) - Number(b.isRepeat ?? 0);
+
+/** Completes the names that would be unclear on a button. */
+const ENDINGS: Partial<Record<Move["kind"], string>> = {
+  partition: " from the others",
+  "one-way": ": block their messages to the others",
+  elapse: " (let time pass)",
+};
+
+const moveView = ({ head, choices, ...move }: Move): MoveView => ({
+  ...sanitizeReport(move),
+  head,
+  label: `${sanitize(head)}${move.isRepeat ? " again" : (ENDINGS[move.kind] ?? "")}`,
+  choices: choices.map(({ label, options }) => ({
+    label: sanitize(label),
+    options: options.map((option) => ({ ...option, label: sanitize(option.label) })),
+  })),
+});
+
+const outlookView = (game: Game, outlook: Outlook): OutlookView => ({
+  verdict: outlook.verdict,
+  sentence: sanitize(sentenceOf(game, outlook)),
+  details: outlook.verdict === "unreachable" ? sanitize(checkedText(game, outlook)) : "",
+  property: outlook.verdict === "reachable" ? sanitize(outlook.property) : null,
+  moves: outlook.verdict === "reachable" ? outlook.moves : null,
+  isCut: outlook.verdict === "unknown" && outlook.isCut === true,
+});
+
+const sentenceOf = ({ goals, seeks }: Game, outlook: Outlook): string => {
+  const verb = seeks ? "met" : "violated";
+  switch (outlook.verdict) {
+    case "reachable": {
+      const { property, moves } = outlook;
+      if (moves === null)
+        return `${property} can be ${verb}, by steps that the scenario's reductions hide.`;
+      return moves.length === 0
+        ? `${property} is violated: from here, no run without further faults reaches its goal.`
+        : `${property} can be ${verb} in ${counted(moves.length, "step")}.`;
+    }
+    case "unreachable":
+      return goals.length === 1
+        ? `${goals[0]!.name} cannot be ${verb} from here, within the bounds.`
+        : "No violation is reachable from here, within the bounds.";
+    case "unknown":
+      return `Unknown: ${outlook.reason}.`;
+  }
+};
+
+const checkedText = ({ goals, notChecked }: Game, caveats: Caveats): string => {
+  if (goals.length === 1 && caveats.assumptions === undefined) return "";
+  const checked = `Checked: ${listed(goals.map(({ name }) => name))}${assumingText(caveats)}.`;
+  return notChecked.length === 0 ? checked : `${checked} Not checked: ${listed(notChecked)}.`;
+};

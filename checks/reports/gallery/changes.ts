@@ -1,4 +1,7 @@
-/** Extracts the model code that a published bug affects, in its faulty and its fixed version. */
+/**
+ * Extracts the model code that a published bug affects, in its faulty and its fixed version, and
+ * finds the lines that differ.
+ */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/locate.ts";
 import { print } from "../../model/schema/print.ts";
@@ -9,14 +12,14 @@ import { excerptsOf } from "../trace/excerpts.ts";
 export type FamousBug = typeof Schema.Type;
 
 /** One part of a model, with the bug and without it. */
-export interface Change {
+export interface ModelChange {
   /** Name of the changed part of the model: `acceptor.Accept`, `quorum`, `scenario`. */
   readonly part: string;
-  readonly faulty: Passage;
-  readonly mended: Passage;
+  readonly faulty: CodePassage;
+  readonly mended: CodePassage;
 }
 
-export interface Passage {
+export interface CodePassage {
   /** Source location such as `models/consensus/paxos.ts:88`; null if the text is generated. */
   readonly source: string | null;
   readonly text: string;
@@ -31,7 +34,7 @@ export const changesOf = (
   model: Model,
   shown: FamousBug["shown"],
   sound: Model = model,
-): readonly Change[] =>
+): readonly ModelChange[] =>
   "bug" in shown
     ? changesOfBug(model, model.bugs[shown.bug]!)
     : [
@@ -43,15 +46,15 @@ export const changesOf = (
       ];
 
 /** Returns the headings for the faulty and the fixed version of a model part. */
-export const titlesOf = (
-  { part }: Change,
+export const changeTitles = (
+  { part }: ModelChange,
   { model, shown }: FamousBug,
 ): readonly [faulty: string, mended: string] =>
   "bug" in shown
     ? [`${part} with the bug`, `${part} without it`]
     : [`${model} fails in this scenario`, `${shown.of ?? model} holds in this one`];
 
-const changesOfBug = (model: Model, bug: Bug): readonly Change[] => {
+const changesOfBug = (model: Model, bug: Bug): readonly ModelChange[] => {
   const [faulty, mended] = [functionsOf(bug), functionsOf(model)];
   const replaced = Object.keys(faulty).map((part) => ({
     part,
@@ -78,7 +81,7 @@ const functionsOf = ({ rules = {}, joint = {}, quorum }: Bug | Model): Functions
   ...(quorum && { quorum }),
 });
 
-const passageOf = (written: object = {}): Passage => {
+const passageOf = (written: object = {}): CodePassage => {
   const [source = null] = locateRules([written]);
   const excerpt = source === null ? undefined : excerptsOf([source])[source];
   return { source, text: uncited(excerpt?.text ?? "") };
@@ -93,14 +96,14 @@ const uncited = (text: string): string => {
   return cited.test(text) ? text.replace(cited, "").replace(/,?\s*\)(,?)$/, "$1") : text;
 };
 
-const plain = (text: string): Passage => ({ source: null, text });
+const plain = (text: string): CodePassage => ({ source: null, text });
 
 /** Lists the bounds of a scenario, and the parameters in which it differs from another scenario. */
 const scenarioText = (
   model: Model,
   name: string,
   [other, otherName]: readonly [Model, string],
-): Passage => {
+): CodePassage => {
   const others = parametersIn(other, otherName);
   const own = [...parametersIn(model, name)].filter(
     ([parameter, value]) => others.has(parameter) && print(others.get(parameter)) !== print(value),
@@ -114,3 +117,53 @@ const scenarioText = (
 
 const parametersIn = ({ scenarios }: Model, name: string): ReadonlyMap<string, unknown> =>
   new Map(Object.entries(scenarios[name]?.parameters ?? {}));
+
+// Finds the lines in which two versions of a rule differ. It compares tokens, so that a comment or
+// another line break is no change.
+
+interface Token {
+  readonly text: string;
+  readonly line: number;
+}
+
+/**
+ * For each text, the indexes of the lines that have a token outside a longest common subsequence,
+ * or that correspond to such a line of the other text.
+ */
+export const changedLines = (
+  one: string,
+  other: string,
+): readonly [readonly number[], readonly number[]] => {
+  const [a, b] = [tokensOf(one), tokensOf(other)];
+  // `common[i][j]` is the length of such a subsequence of the tokens from i and from j on.
+  const common = Array.from({ length: a.length + 1 }, () => new Uint32Array(b.length + 1));
+  const isSame = (i: number, j: number): boolean => a[i]?.text === b[j]?.text;
+  for (let i = a.length - 1; i >= 0; i--)
+    for (let j = b.length - 1; j >= 0; j--)
+      common[i]![j] = isSame(i, j)
+        ? common[i + 1]![j + 1]! + 1
+        : Math.max(common[i + 1]![j]!, common[i]![j + 1]!);
+  const [left, right] = [new Set<number>(), new Set<number>()];
+  const pairs: (readonly [number, number])[] = [];
+  for (let [i, j] = [0, 0]; i < a.length || j < b.length;) {
+    if (isSame(i, j)) pairs.push([a[i++]!.line, b[j++]!.line]);
+    else if (i < a.length && common[i + 1]![j] === common[i]![j]) left.add(a[i++]!.line);
+    else right.add(b[j++]!.line);
+  }
+  for (const [i, j] of pairs.filter(([x, y]) => left.has(x) || right.has(y))) {
+    left.add(i);
+    right.add(j);
+  }
+  return [[...left], [...right]];
+};
+
+const COMMENT = /^\s*(?:\/\/|\/?\*).*|\s\/\/ .*/;
+/** Brackets, commas and semicolons are left out: a formatter adds them where it breaks a line. */
+const TOKEN = /[\w$]+|[^\s\w$()[\]{},;]+/g;
+
+const tokensOf = (source: string): readonly Token[] =>
+  source
+    .split("\n")
+    .flatMap((code, line) =>
+      (code.replace(COMMENT, "").match(TOKEN) ?? []).map((text) => ({ text, line })),
+    );

@@ -5,7 +5,7 @@ import { instanceOf, type Instance } from "../../model/instance.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { choiceWords } from "../render/command-lines.ts";
 import { propertyComment } from "../trace/excerpts.ts";
-import { type Change, changesOf, type FamousBug } from "./changes.ts";
+import { type ModelChange, changesOf, type FamousBug } from "./changes.ts";
 
 export interface FoundBug {
   readonly famous: FamousBug;
@@ -13,7 +13,7 @@ export interface FoundBug {
   readonly property: string;
   /** The comment above the property in its model; null if it has none. */
   readonly propertyDoc: string | null;
-  readonly changes: readonly Change[];
+  readonly changes: readonly ModelChange[];
   readonly counterexample: Counterexample;
   /** The command line that repeats the check. */
   readonly command: string;

@@ -1,11 +1,11 @@
 /** Builds the page of `gallery`: famous bugs, each with its counterexample. */
-import type { FamousBugView, GalleryPage } from "../render/page-document.ts";
-import { excerptsIn } from "../trace/trace-page.ts";
-import { traceView } from "../trace/trace-view.ts";
-import { changedLines } from "./changed-lines.ts";
-import { titlesOf } from "./changes.ts";
+import { KINDS } from "../../model/kinds.ts";
+import type { Step } from "../../results/trace.ts";
+import { FAULTS } from "../../semantics/actions.ts";
+import type { BugKinds, FamousBugView, GalleryPage } from "../render/page-document.ts";
+import { excerptsIn, traceView } from "../trace/trace-page.ts";
+import { changedLines, changeTitles } from "./changes.ts";
 import type { FoundBug } from "./found-bug.ts";
-import { kindsOf } from "./kinds.ts";
 
 export const pageOfGallery = (found: readonly FoundBug[]): GalleryPage => {
   const bugs = found.map(viewOf);
@@ -30,7 +30,7 @@ const viewOf = (found: FoundBug): FamousBugView => {
     kinds: kindsOf(found),
     because: "bug" in shown ? null : shown.because,
     changes: changes.map((change) => {
-      const [faulty, fixed] = titlesOf(change, famous);
+      const [faulty, fixed] = changeTitles(change, famous);
       const [removed, added] = changedLines(change.faulty.text, change.mended.text);
       return [
         { title: faulty, ...change.faulty, changed: removed },
@@ -44,4 +44,21 @@ const viewOf = (found: FoundBug): FamousBugView => {
       commands: [command],
     }),
   };
+};
+
+// Classifies a published bug by its counterexample, for the filters of the gallery.
+
+const kindsOf = ({ famous, instance, property, counterexample }: FoundBug): BugKinds => {
+  // A property of final states, such as that nobody is blocked, says what must happen in the end.
+  const { scope } = KINDS[instance.model.properties[property]!.kind];
+  return {
+    property: [scope === "state" || scope === "step" ? "safety" : "liveness"],
+    fault: [...new Set(counterexample.steps.flatMap(faultsIn))],
+    origin: famous.origin === undefined ? [] : [famous.origin],
+  };
+};
+
+const faultsIn = ({ action, unsent }: Step): readonly string[] => {
+  if (unsent !== null) return ["crash"];
+  return FAULTS.has(action) ? [action.replace("-", " ")] : [];
 };

@@ -1,8 +1,7 @@
 /** Renders the gallery of published bugs as a table, or one bug with its counterexample. */
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { aligned, folded, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { aligned, folded, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
-import { type Change, type FamousBug, titlesOf } from "./changes.ts";
+import { type ModelChange, type FamousBug, changeTitles } from "./changes.ts";
 import type { FoundBug } from "./found-bug.ts";
 
 export const galleryText = (bugs: readonly FamousBug[]): string => {
@@ -30,7 +29,7 @@ export const famousBugText = ({
     ],
     briefText(sanitizeReport(counterexample), words, instance.inRounds),
     ...("bug" in shown ? [] : [[wrapped("", shown.because)]]),
-    ...changes.map((change) => changeText(change, titlesOf(change, famous))),
+    ...changes.map((change) => changeText(change, changeTitles(change, famous))),
     ["to see it again, with the final states:", `  ${command}`],
   ];
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
@@ -38,7 +37,7 @@ export const famousBugText = ({
 
 /** Renders the faulty code on the left, and the fixed code on the right. */
 const changeText = (
-  { faulty, mended }: Change,
+  { faulty, mended }: ModelChange,
   [bad, good]: readonly [string, string],
 ): readonly string[] => {
   const left = [paint("bad", bad), ...passageText(faulty)];
@@ -50,7 +49,7 @@ const changeText = (
   return aligned(rows, " │ ");
 };
 
-const passageText = ({ source, text }: Change["faulty"]): readonly string[] => [
+const passageText = ({ source, text }: ModelChange["faulty"]): readonly string[] => [
   ...(source === null ? [] : [paint("faint", source)]),
   ...text.split("\n").flatMap(columnOf),
 ];

@@ -4,7 +4,7 @@ import { groupedBy } from "../../base/values.ts";
 import type { RankedMessage } from "../../harness/maelstrom/report.ts";
 import type { FaultPeriod } from "../../harness/run/nemesis.ts";
 import { print } from "../../model/schema/print.ts";
-import { rangesOf } from "../trace/swimlane/lanes.ts";
+import { nodeRanges } from "../trace/swimlane/lanes.ts";
 import { clockText, faultText, type NamedCall } from "./run-conflict.ts";
 import { excerpt, type AnyRun } from "./run-summary.ts";
 
@@ -85,7 +85,7 @@ export const diagramOf = (
       `${counted(shown.length, "message")} behind the conflict` +
         (total > shown.length ? `, of ${grouped(total)} in messages.jsonl for that time` : ""),
       ...(shown.some(({ receivedAt }) => receivedAt === null) ? ["× marks a lost one"] : []),
-      ...(others.length > 0 ? [`the lane ${OTHERS} is ${excerpt(rangesOf(others), 200)}`] : []),
+      ...(others.length > 0 ? [`the lane ${OTHERS} is ${excerpt(nodeRanges(others), 200)}`] : []),
     ].join("; "),
     lanes: [
       ...own.map((name) => excerpt(name, MAX_NAME_LENGTH)),
@@ -158,7 +158,7 @@ const lanesOf = (
 /** Such as `n5 → n21, n22 × n23`, for a row whose arrows do not tell. */
 const routeText = (burst: Burst): string => {
   const ends = groupedBy(burst, ({ receivedAt }) => (receivedAt === null ? "×" : "→"));
-  const parts = [...ends].map(([mark, some]) => `${mark} ${rangesOf(some.map(({ to }) => to))}`);
+  const parts = [...ends].map(([mark, some]) => `${mark} ${nodeRanges(some.map(({ to }) => to))}`);
   return [burst[0]!.from, ...parts].join(" ");
 };
 

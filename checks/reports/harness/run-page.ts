@@ -1,14 +1,14 @@
-/** Builds the HTML page data for `test`: one run against a real system. */
-import { counted } from "../../base/text.ts";
+/** Builds the page of a run against a real system, with its plot of latency over time. */
+import { counted, grouped } from "../../base/text.ts";
 import type { ProgramRun } from "../../harness/maelstrom/report.ts";
+import type { Completion, RecordedCall } from "../../harness/run/recorder.ts";
 import type { LogView, RunPage } from "../render/page-document.ts";
 import { plain, sanitize } from "../render/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { validateText } from "../validate/validate-text.ts";
-import { plotOf } from "./latency-plot.ts";
 import { diagramOf, type DiagramLimits } from "./message-diagram.ts";
-import { conflictOf } from "./run-conflict.ts";
-import { lineText, summaryOf, type AnyRun } from "./run-summary.ts";
+import { conflictOf, faultText, type NamedCall, periodText } from "./run-conflict.ts";
+import { type AnyRun, excerpt, lineText, runSummary } from "./run-summary.ts";
 
 const LIMITS: DiagramLimits = { lanes: 32, rows: 100, text: 400, isCompact: false };
 /** Characters of one log, and of all logs together. */
@@ -21,7 +21,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
   const calls = conflict?.calls ?? [];
   return {
     kind: "test",
-    ...summaryOf(report),
+    ...runSummary(report),
     conflict: conflict && {
       reason: "axis" in conflict.reason ? conflict.reason : anomalyViewOf(conflict.reason),
       table: conflict.table,
@@ -49,4 +49,95 @@ const logViewOf = (
     extent: `${part}${counted(lines.length, "line")} of ${sanitize(file)}`,
     text: lines.map((line) => lineText(line, most)).join("\n"),
   };
+};
+
+// The data of a plot of latency over time, thinned so that its size is bounded.
+
+/** Both in ms. */
+export type PlotPoint = readonly [invokedAt: number, latency: number];
+
+export interface LatencyPlot {
+  readonly caption: string;
+  /** The end of the time axis, in ms. */
+  readonly end: number;
+  /** The range of the logarithmic latency axis, as powers of ten of ms. */
+  readonly powers: readonly [low: number, high: number];
+  readonly points: Readonly<Record<Completion["outcome"], readonly PlotPoint[]>>;
+  readonly conflict: readonly { readonly name: string; readonly point: PlotPoint }[];
+  readonly faults: readonly {
+    readonly name: string;
+    readonly text: string;
+    readonly from: number;
+    readonly to: number;
+  }[];
+}
+
+/** Up to this many calls of an outcome are all drawn. Of more, each cell of a grid keeps one. */
+const MAX_UNTHINNED = 2000;
+const [COLUMNS, ROWS] = [240, 50];
+const MAX_FAULTS = 1000;
+/** A logarithmic axis has no zero. */
+const MIN_LATENCY = 0.01;
+
+/** Null if no call has completed. */
+const plotOf = (run: AnyRun, conflict: readonly NamedCall[]): LatencyPlot | null => {
+  const calls = run.calls.filter(({ completion }) => completion !== null);
+  if (calls.length === 0) return null;
+  const { faults } = run.report;
+  let [end, least, most] = [Math.max(1, faults.at(-1)?.to ?? 0), Infinity, 0];
+  for (const [time, latency] of calls.map(pointOf))
+    [end, least, most] = [Math.max(end, time), Math.min(least, latency), Math.max(most, latency)];
+  const [low, high] = [Math.floor(Math.log10(least)), Math.floor(Math.log10(most)) + 1];
+  const cellOf = ([time, latency]: PlotPoint): number =>
+    Math.floor((time / end) * COLUMNS) * ROWS +
+    Math.floor(((Math.log10(latency) - low) / (high - low)) * ROWS);
+  const pointsOf = (outcome: Completion["outcome"]): readonly PlotPoint[] =>
+    thinned(calls.filter(({ completion }) => completion!.outcome === outcome).map(pointOf), cellOf);
+  const points = { ok: pointsOf("ok"), failed: pointsOf("failed"), unknown: pointsOf("unknown") };
+  const drawn = Object.values(points).flat().length;
+  return {
+    caption: [
+      `The latency of ${counted(calls.length, "call")}, by the time of invocation.`,
+      ...(drawn < calls.length
+        ? [`Of marks that would overlap, one is drawn: ${grouped(drawn)} in all.`]
+        : []),
+      ...(faults.length > MAX_FAULTS
+        ? [`Only the first ${grouped(MAX_FAULTS)} faults are shown.`]
+        : []),
+    ].join(" "),
+    end,
+    powers: [low, high],
+    points,
+    conflict: conflict.flatMap((call) =>
+      call.completion === null ? [] : [{ name: call.name, point: pointOf(call) }],
+    ),
+    faults: faults.slice(0, MAX_FAULTS).map((fault) => {
+      const { name, from, to } = fault;
+      return {
+        name: excerpt(name, 40),
+        text: `${periodText(from, to)}: ${faultText(fault)}`,
+        from,
+        to,
+      };
+    }),
+  };
+};
+
+const pointOf = ({ invokedAt, completedAt }: RecordedCall): PlotPoint => [
+  Math.round(invokedAt),
+  Math.max(MIN_LATENCY, Math.round((completedAt! - invokedAt) * 100) / 100),
+];
+
+/** Keeps the slowest point of each cell. An outlier has a cell of its own, and so always stays. */
+const thinned = (
+  points: readonly PlotPoint[],
+  cellOf: (point: PlotPoint) => number,
+): readonly PlotPoint[] => {
+  if (points.length <= MAX_UNTHINNED) return points;
+  const cells = new Map<number, PlotPoint>();
+  for (const point of points) {
+    const cell = cellOf(point);
+    if (point[1] > (cells.get(cell)?.[1] ?? 0)) cells.set(cell, point);
+  }
+  return [...cells.values()];
 };

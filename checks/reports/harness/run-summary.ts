@@ -8,7 +8,7 @@ import type { CallCounts, Latencies, RunReport } from "../../harness/run/report.
 import {
   caveatText,
   furtherAnomaliesOf,
-  notesOf,
+  historyNotes,
   unwrittenOf,
   verdictText,
   type HistoryReport,
@@ -42,7 +42,7 @@ export interface RunSummary {
 const MAX_ERRORS = 3;
 const MAX_REASONS = 5;
 
-export const summaryOf = (report: AnyReport): RunSummary => {
+export const runSummary = (report: AnyReport): RunSummary => {
   const { workload, program = [], problem } = report;
   const [tone, headline, ...sentences] = verdictOf(report);
   const more = report.reasons.length - MAX_REASONS;
@@ -206,7 +206,7 @@ const figuresOf = (
 const remarksOf = ({ warnings, history }: RunReport): readonly Row[] => [
   ...(history === null ? [] : furtherAnomaliesOf(history)).map((text) => ["also", text] as const),
   ...warnings.map((warning) => ["warning", excerpt(warning, 400)] as const),
-  ...(history === null ? [] : [...unwrittenOf(history, typeAdvice), ...notesOf(history)]).map(
+  ...(history === null ? [] : [...unwrittenOf(history, typeAdvice), ...historyNotes(history)]).map(
     (note) => ["note", note] as const,
   ),
 ];

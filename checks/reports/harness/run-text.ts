@@ -1,20 +1,23 @@
-/** Renders a run against a real system for a terminal. */
+/** Renders a run against a real system as text: its report, its progress, and JUnit's XML. */
+import type { RunProgress } from "../../harness/run/run-workload.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
-import { aligned, folded, paint, widthMax } from "../render/terminal.ts";
+import { aligned, folded, paint, plain, widthMax } from "../render/terminal.ts";
+import { attributes, escaped, XML_DECLARATION } from "../suite/junit.ts";
+import { columnOf, lanesWidth, type Lanes } from "../trace/swimlane/lanes.ts";
+import { drawCut, drawSends } from "../trace/swimlane/marks.ts";
 import { anomalyText } from "../transactions/transactions-text.ts";
 import { validateText } from "../validate/validate-text.ts";
 import { paragraphs } from "../world/world-text.ts";
-import { diagramLines, TERMINAL_LIMITS } from "./message-diagram-text.ts";
-import { diagramOf } from "./message-diagram.ts";
-import { conflictOf, type RunConflict } from "./run-conflict.ts";
-import { summaryOf, type AnyRun, type Row } from "./run-summary.ts";
+import { type DiagramLimits, diagramOf, type MessageDiagram } from "./message-diagram.ts";
+import { clockText, conflictOf, type RunConflict } from "./run-conflict.ts";
+import { type AnyRun, countsText, excerpt, type Row, runSummary } from "./run-summary.ts";
 
 const INDENT = "  ";
 const LABEL_WIDTH = 10;
 
 /** The bounds, the figures and the verdict of a run; after a violation also the conflict. */
 export const runText = (run: AnyRun): string => {
-  const { title, bounds, tone, headline, sentences, stderr, figures, remarks } = summaryOf(
+  const { title, bounds, tone, headline, sentences, stderr, figures, remarks } = runSummary(
     run.report,
   );
   const { validation } = run.report;
@@ -67,4 +70,92 @@ const conflictParts = ({ reason, table, faults }: RunConflict): readonly (readon
     table.flatMap((row, at) => hanging(INDENT + starts[at]!.slice(0, -1), row.at(-1)!)),
     faults.flatMap((text, at) => hanging(INDENT + (at === 0 ? "faults  " : "        "), text)),
   ];
+};
+
+// Draws the messages behind a conflict as a swimlane diagram.
+
+const USUAL_GAP = 4;
+/** Lanes take at most this share of the width. */
+const LANES_WIDTH = Math.floor(widthMax * 0.42);
+
+const TERMINAL_LIMITS: DiagramLimits = {
+  lanes: Math.floor((LANES_WIDTH - 2) / USUAL_GAP),
+  rows: 24,
+  text: widthMax,
+  isCompact: true,
+};
+
+const diagramLines = ({ lanes: nodes, rows }: MessageDiagram): readonly string[] => {
+  const start = 2 + clockText(rows.at(-1)!.time).length + 3;
+  const roomy = Math.max(USUAL_GAP, ...nodes.slice(0, -1).map(({ length }) => length + 1));
+  const gap = lanesWidth(nodes, roomy) <= LANES_WIDTH ? roomy : USUAL_GAP;
+  const textWidth = widthMax - start - lanesWidth(nodes, gap);
+  const lanes: Lanes = { nodes, gap, start, textWidth, isBelow: false };
+  const lines = rows.map((row) => {
+    const time = `${clockText(row.time)} s `.padStart(start);
+    if ("fault" in row)
+      return time + paint("doubtful", drawCut(lanes) + excerpt(row.fault, textWidth - 1));
+    const { from, arrows, call, text } = row;
+    const sends = arrows.map(({ to, receivedAt }) => ({ to, isLost: receivedAt === null }));
+    const label = excerpt(call === null ? text : `[${call}] ${text}`, textWidth - 1);
+    return time + drawSends(lanes, from, sends) + (call === null ? label : paint("strong", label));
+  });
+  return [...headingOf(lanes), ...lines];
+};
+
+/** Puts each name above its lane, in the lowest line that has room for it. */
+const headingOf = ({ nodes, gap, start }: Lanes): readonly string[] => {
+  const lines: string[] = [];
+  for (const [at, name] of nodes.entries()) {
+    const column = start + columnOf(at, gap);
+    const line = [...lines, ""].findIndex(({ length }) => length < column);
+    lines[line] = (lines[line] ?? "").padEnd(column) + name;
+  }
+  return lines.toReversed();
+};
+
+// The progress line of a run.
+
+const PHASES = {
+  calls: null,
+  recovery: "waiting for the nodes to converge",
+  "final reads": "final reads",
+  check: "checking the history",
+} as const;
+
+/** Such as `12 s, 1,170 ok, 23 unknown; fault: partition`. */
+export const runProgressText = (progress: RunProgress): string => {
+  const { phase, seconds, fault } = progress;
+  const now = fault === null ? PHASES[phase] : `fault: ${excerpt(fault, 40)}`;
+  return `${Math.floor(seconds)} s, ${countsText(progress)}${now === null ? "" : `; ${now}`}`;
+};
+
+// Renders a run as JUnit's XML: one test case, which passes only if nothing was found.
+
+const SUITE = "strategos test";
+
+export const runJunit = (run: AnyRun): string => {
+  const { report } = run;
+  const { verdict, workload, bounds } = report;
+  const { title, headline, sentences } = runSummary(report);
+  // As for models, a run without a verdict is an error and not a failure.
+  const isError = verdict === "budget-exceeded" || verdict === "invalid-model";
+  const isPass = verdict === "nothing-found";
+  const time = bounds.seconds.toFixed(3);
+  const counts = { tests: 1, failures: Number(!isPass && !isError), errors: Number(isError), time };
+  const element = isPass ? "system-out" : isError ? "error" : "failure";
+  const about = isPass
+    ? ""
+    : attributes({ message: [headline, ...sentences].join("; "), type: verdict });
+  const name = excerpt(workload, 200);
+  return `${[
+    XML_DECLARATION,
+    `<testsuites${attributes({ name: SUITE, ...counts })}>`,
+    `  <testsuite${attributes({ name, ...counts, skipped: 0 })}>`,
+    `    <testcase${attributes({ classname: name, name: title, time })}>`,
+    `      <${element}${about}>${escaped(plain(runText(run)))}</${element}>`,
+    "    </testcase>",
+    "  </testsuite>",
+    "</testsuites>",
+  ].join("\n")}\n`;
 };

@@ -9,7 +9,6 @@ import {
   wrapped,
   type Style,
 } from "../render/terminal.ts";
-import { tableOf } from "./call-table.ts";
 import {
   caveatText,
   drawingText,
@@ -20,7 +19,7 @@ import {
 } from "./history-report.ts";
 import { sentenceText } from "./shortened.ts";
 import { timeAxisText } from "./time-axis-text.ts";
-import { timeAxisOf } from "./time-axis.ts";
+import { callTable, timeAxisOf } from "./time-axis.ts";
 
 const STYLES = {
   yes: "good",
@@ -52,7 +51,7 @@ const linesOf = (report: HistoryReport): readonly string[] => {
   const remarks = [...apart, ...remarksOf(report)].map((remark) => wrapped(INDENT, remark));
   if (conflict === null) return [heading, ...remarks];
   const axis = timeAxisOf(conflict);
-  const table = tableOf(axis);
+  const table = callTable(axis);
   const rows = axis.calls.every(({ index }) => index !== undefined)
     ? table
     : table.map((row, at) => [at === 0 ? "" : String(at), ...row]);

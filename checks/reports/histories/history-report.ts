@@ -101,7 +101,7 @@ export const subjectText = ({ object, calls, clients, skipped }: HistoryReport):
 export const remarksOf = (report: HistoryReport): readonly string[] => [
   ...ignoredOf(report),
   ...furtherAnomaliesOf(report),
-  ...notesOf(report),
+  ...historyNotes(report),
   ...hintsOf(report),
 ];
 
@@ -114,7 +114,7 @@ const ignoredOf = ({ ignored }: HistoryReport): readonly string[] => {
 export const furtherAnomaliesOf = ({ anomalies = [] }: CheckHistoryResult): readonly string[] =>
   anomalies.slice(1).map(anomalyText);
 
-export const notesOf = ({ notes = [] }: CheckHistoryResult): readonly string[] => {
+export const historyNotes = ({ notes = [] }: CheckHistoryResult): readonly string[] => {
   const more = notes.length - MAX_NOTES;
   return [
     ...notes.slice(0, MAX_NOTES).map(sentenceText),

@@ -27,6 +27,6 @@ export const valueText = (value: Json): string => {
   return `${shortened(text, (MAX_VALUE_LENGTH * 2) / 3)} (${size})`;
 };
 
-export const nameText = (name: string): string => shortened(name, 48);
+export const shortName = (name: string): string => shortened(name, 48);
 
 export const sentenceText = (sentence: string): string => shortened(sentence, 300);

@@ -2,7 +2,7 @@
  * Renders the calls that make a history inconsistent as Vitest tests, which fail if the verdict on
  * those calls changes.
  */
-import { comment, literal, quoted } from "../trace/literal.ts";
+import { comment, literal, stringLiteral } from "../trace/literal.ts";
 import { conflictText, verdictText, type HistoryReport } from "./history-report.ts";
 
 /**
@@ -19,7 +19,7 @@ export const historiesTestText = (
     ...comment("Each test fails if the verdict on its calls changes."),
     'import { judge, type Operation } from "strategos";',
     'import { expect, it } from "vitest";',
-    ...(objectPath === undefined ? [] : [`import object from ${quoted(objectPath)};`]),
+    ...(objectPath === undefined ? [] : [`import object from ${stringLiteral(objectPath)};`]),
     "",
     ...reports.map(testText),
   ].join("\n");
@@ -37,7 +37,7 @@ const testText = (report: HistoryReport): string => {
   const optionsText = literal(options, 2, 44).replace("{", object === "own" ? "{ object," : "{");
   return [
     ...comment(`In ${file}, ${conflictText(report)}.`),
-    `it(${quoted(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
+    `it(${stringLiteral(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
     "  const operations: readonly Operation[] = [",
     ...operations.map((operation) => `    ${literal(operation, 4)},`),
     "  ];",

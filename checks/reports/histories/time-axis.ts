@@ -1,6 +1,6 @@
 /** Places calls on a time axis, for the terminal and for pages. */
 import type { Call, Operation } from "../../histories/linearizability/history.ts";
-import { nameText, valueText } from "./shortened.ts";
+import { shortName, valueText } from "./shortened.ts";
 
 export interface TimeAxis {
   /** Client names, in the order of their first calls. */
@@ -48,11 +48,11 @@ export const timeAxisOf = (conflict: readonly Operation[], most = MAX_DRAWN_CALL
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
     return {
-      client: nameText(client),
+      client: shortName(client),
       text: (hasKeys && key !== null ? `[${valueText(key)}] ` : "") + callText(operation),
       line,
       ...(index !== undefined && { index }),
-      ...(node !== undefined && { node: nameText(node) }),
+      ...(node !== undefined && { node: shortName(node) }),
       ...(remark !== null && { remark }),
       from: moments.indexOf(start),
       to: until === undefined ? moments.length : moments.indexOf(until),
@@ -82,7 +82,7 @@ const remarkOn = ({ end, isFailed, isFinal }: Operation): string | null => {
 
 /** Formats a call with its response. A bare acknowledgement, as for a write, is omitted. */
 const callText = ({ call, answer }: Operation): string => {
-  const name = nameText(call.do);
+  const name = shortName(call.do);
   // The response to a transaction repeats its steps.
   if (call.do === "txn") return `${name} ${valueText(answer ?? call["value"] ?? null)}`;
   const invocation = `${name} ${argumentsText(call)}`.trimEnd();
@@ -108,3 +108,24 @@ const READ_OPERATIONS: ReadonlySet<string> = new Set([
   "echo",
   "generate",
 ]);
+
+// The table below a time axis, for the terminal and for pages.
+
+const COLUMNS: Readonly<Record<string, (call: PlacedCall) => string | number | undefined>> = {
+  index: ({ index }) => index,
+  line: ({ line }) => line,
+  client: ({ client }) => client,
+  node: ({ node }) => node,
+  call: ({ text, remark }) => (remark === undefined ? text : `${text} (${remark})`),
+};
+
+/** The first row is the heading. A column that no call fills is left out. */
+export const callTable = ({ calls }: TimeAxis): readonly (readonly string[])[] => {
+  const columns = Object.entries(COLUMNS).filter(([, cellOf]) =>
+    calls.some((call) => cellOf(call) !== undefined),
+  );
+  return [
+    columns.map(([title]) => title),
+    ...calls.map((call) => columns.map(([, cellOf]) => String(cellOf(call) ?? ""))),
+  ];
+};

@@ -1,6 +1,7 @@
 /** Builds command lines that repeat a check. */
 import { commandLine } from "../../base/text.ts";
 import type { Counterexample } from "../../results/report.ts";
+import type { WorldOptions } from "../../results/world-report.ts";
 
 /** Returns the command that runs one check of a suite: a model's bug, or else its scenario. */
 export const checkCommand = (
@@ -60,3 +61,15 @@ export const choiceWords = (flags: Choices, more: readonly string[] = []): reado
   ...(flags.property ?? []).flatMap((property) => ["--property", property]),
   ...assignmentWords(assignmentsOf(flags)),
 ];
+
+// The options that repeat one run of a world.
+
+/** The options that only a search has. All others determine the run, so a replay keeps them. */
+const OF_SEARCH = new Set(["seed", "runs", "deviations", "replay", "timeout", "signal", "onRuns"]);
+
+export const replayOptions = (options: WorldOptions, token: string): WorldOptions => ({
+  replay: token,
+  ...Object.fromEntries(
+    Object.entries(options).filter(([name, value]) => !OF_SEARCH.has(name) && value !== undefined),
+  ),
+});

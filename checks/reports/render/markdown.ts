@@ -19,7 +19,7 @@ export const code = (text: string): string => {
 export const cellCode = (text: string): string => code(text).replaceAll("|", "\\|");
 
 /** Makes a code span of a name from a model, with control characters escaped. */
-export const named = (name: string): string => code(sanitize(name));
+export const nameCode = (name: string): string => code(sanitize(name));
 
 /** Escapes Markdown in prose, but keeps its code spans in backticks. */
 export const prose = (text: string): string =>
@@ -32,7 +32,7 @@ export const prose = (text: string): string =>
  * Builds a table of cells in Markdown. Bars are escaped, since they end a cell even within code.
  * @param numeric number of columns, counted from the last, that hold numbers.
  */
-export const tableOf = (
+export const markdownTable = (
   heads: readonly string[],
   rows: readonly (readonly string[])[],
   numeric = 0,
@@ -54,7 +54,7 @@ export const block = (language: string, text: string): readonly string[] => {
 };
 
 /** Makes a collapsed section. */
-export const folded = (summary: string, lines: readonly string[]): readonly string[] => [
+export const collapsed = (summary: string, lines: readonly string[]): readonly string[] => [
   "<details>",
   `<summary>${summary}</summary>`,
   "",

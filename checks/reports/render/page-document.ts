@@ -6,11 +6,10 @@ import type { Cell } from "../../results/bounds-report.ts";
 import type { Scene } from "../../results/scenes-report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Flight } from "../../semantics/explanation/flight.ts";
-import type { Layout } from "../bounds/layout.ts";
-import type { MetricTable } from "../bounds/metric-tables.ts";
-import type { LatencyPlot } from "../harness/latency-plot.ts";
+import type { GridLayout, MetricTable } from "../bounds/layout.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
+import type { LatencyPlot } from "../harness/run-page.ts";
 import type { RunSummary } from "../harness/run-summary.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 import type { Description } from "../trace/stage/description.ts";
@@ -49,7 +48,7 @@ export interface TracePage extends Page {
 }
 
 /** Data of the HTML report of `bounds`: verdicts over a grid of parameter values. */
-export interface BoundsPage extends Page, Layout<CellView> {
+export interface BoundsPage extends Page, GridLayout<CellView> {
   readonly kind: "bounds";
   /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
   readonly resilience: string | null;
@@ -98,7 +97,7 @@ export interface ScenesPage extends Page, ScenesResult {
   readonly chain: readonly SceneView[];
   /** A remark that the number of traitors' lies is not proved minimal; null if it is. */
   readonly doubt: string | null;
-  readonly duties: readonly Condition[];
+  readonly duties: readonly DecisionCondition[];
   readonly argument: readonly ArgumentStep[];
   readonly conclusion: string | null;
   /**
@@ -170,7 +169,7 @@ export interface ReadingView {
 }
 
 /** An interactive consistency condition (IC1 or IC2) that every decision rule must meet. */
-export interface Condition {
+export interface DecisionCondition {
   readonly name: "IC1" | "IC2";
   readonly text: string;
 }
@@ -239,11 +238,11 @@ export interface ComparedRow {
     /** The index of the finding behind it; null if there is none. */
     readonly finding: number | null;
   }[];
-  readonly findings: readonly [Finding, ...Finding[]];
+  readonly findings: readonly [FindingView, ...FindingView[]];
 }
 
 /** The result of one search, with its run if it found one. */
-export interface Finding {
+export interface FindingView {
   readonly title: string;
   /** A `TraceView`, or a sentence on why there is no run. */
   readonly run: TraceView | string;
@@ -367,7 +366,7 @@ export interface TraceView {
   readonly trace: Counterexample;
   /** Lifetime of every message, from the step that sends it to its delivery or loss. */
   readonly flights: readonly Flight[];
-  readonly steps: readonly StepView[];
+  readonly steps: readonly TraceStepView[];
   /** One sentence on why the trace ends as it does; null if the trace has no explanation. */
   readonly why: string | null;
   /** The comment above the property in its model; null if it has none. */
@@ -409,7 +408,7 @@ export interface RefinementView {
   readonly instead: readonly string[];
 }
 
-export interface StepView {
+export interface TraceStepView {
   /** The time: `t=3`, or in a world `12 ms`. In an excerpt of logs, the file and line. */
   readonly time?: string;
   /** Description of the step; null if the node does nothing in this synchronous round. */

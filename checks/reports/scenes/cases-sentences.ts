@@ -5,7 +5,7 @@ import { counted } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { Case, ScenesReport } from "../../results/scenes-report.ts";
 import type { CaseView, CasesView } from "../render/page-document.ts";
-import { titlesOf, valueText } from "./scenes-sentences.ts";
+import { sceneTitles, bareValueText } from "./scenes-sentences.ts";
 
 /**
  * Groups the enumerated traitor behaviours into tables, one for each set of traitors and
@@ -18,7 +18,7 @@ export const casesViews = (report: ScenesReport, cases: readonly Case[]): readon
     const [{ order, traitors }] = group as readonly [Case, ...Case[]];
     const senders = sendersIn(report, group);
     return {
-      title: titlesOf(report, { order, traitors }).join("; "),
+      title: sceneTitles(report, { order, traitors }).join("; "),
       why: order === null ? whyAgreed(group) : whyObeyed(group, order),
       senders,
       cases: group.map((one) => caseView(one, numbers.get(one)!, senders)),
@@ -40,8 +40,8 @@ const caseView = ({ runs, votes }: Case, number: number, senders: readonly strin
   title: `case ${number}: ${counted(runs, "run")}`,
   rows: Object.entries(votes).map(([node, { counts, decides }]) => ({
     node,
-    votes: senders.map((sender) => (sender in counts ? valueText(counts[sender]!) : null)),
-    decides: valueText(decides),
+    votes: senders.map((sender) => (sender in counts ? bareValueText(counts[sender]!) : null)),
+    decides: bareValueText(decides),
   })),
 });
 
@@ -52,8 +52,8 @@ const caseView = ({ runs, votes }: Case, number: number, senders: readonly strin
 const talliesIn = (cases: readonly Case[]) =>
   cases.map(({ votes }) =>
     Object.values(votes).map(({ counts, decides }) => ({
-      votes: Object.values(counts).map(valueText),
-      decides: valueText(decides),
+      votes: Object.values(counts).map(bareValueText),
+      decides: bareValueText(decides),
     })),
   );
 

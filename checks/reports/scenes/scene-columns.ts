@@ -4,7 +4,7 @@
  */
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { paint, widthMax, wrapped } from "../render/terminal.ts";
-import { titlesOf, twinOf, viewTexts } from "./scenes-sentences.ts";
+import { sceneTitles, twinOf, viewTexts } from "./scenes-sentences.ts";
 
 /** A text, and the indentation of its continuation lines once it is wrapped. */
 interface Line {
@@ -21,7 +21,7 @@ const MAX_LINES = 2;
 const BETWEEN = " | ";
 
 export const scenesShown = (report: ScenesReport, chain: readonly Scene[]): readonly string[] => {
-  const titles = chain.map((scene) => titlesOf(report, scene));
+  const titles = chain.map((scene) => sceneTitles(report, scene));
   const readings = report.readers.map((node) => chain.map((_, at) => readingOf(chain, at, node)));
   return sideBySide(titles, readings) ?? stacked(titles, readings);
 };

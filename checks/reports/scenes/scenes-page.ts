@@ -8,18 +8,18 @@ import { liesText } from "../render/numbers.ts";
 import type { ReadingView, ScenesPage, SceneView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
 import { casesViews } from "./cases-sentences.ts";
-import { sanitizeScenes } from "./sanitize-scenes.ts";
 import {
-  resultOf,
-  argumentOf,
-  boundsOf,
-  conclusionOf,
-  NOT_MINIMAL,
   conditionsOf,
-  searchStatistics,
-  subjectOf,
-  titlesOf,
+  impossibilityText,
   lieText,
+  NOT_MINIMAL,
+  proofSteps,
+  resultOf,
+  sanitizeScenes,
+  scenesBounds,
+  scenesSubject,
+  sceneTitles,
+  searchStatistics,
   twinOf,
   viewTexts,
 } from "./scenes-sentences.ts";
@@ -34,8 +34,8 @@ export const pageOfScenes = (
   const { model, chain, cases } = report;
   return {
     kind: "scenes",
-    title: `${model}: ${subjectOf(report)}`,
-    bounds: boundsOf(report),
+    title: `${model}: ${scenesSubject(report)}`,
+    bounds: scenesBounds(report),
     ...resultOf(report, limits),
     looked: searchStatistics(report),
     ...(chain === null ? NO_CHAIN : chainOf(report, chain)),
@@ -52,8 +52,8 @@ const chainOf = (report: ScenesReport, chain: readonly Scene[]): Chain => ({
   chain: chain.map((_, at) => sceneView(report, chain, at)),
   doubt: report.minimal ? null : NOT_MINIMAL,
   duties: conditionsOf(report),
-  argument: argumentOf(report, chain),
-  conclusion: conclusionOf(report),
+  argument: proofSteps(report, chain),
+  conclusion: impossibilityText(report),
 });
 
 const sceneView = (report: ScenesReport, chain: readonly Scene[], at: number): SceneView => {
@@ -61,7 +61,7 @@ const sceneView = (report: ScenesReport, chain: readonly Scene[], at: number): S
   const { traitors, lies, told } = scene;
   return {
     traitors,
-    titles: titlesOf(report, scene),
+    titles: sceneTitles(report, scene),
     givers: report.givers,
     readings: report.readers.map((node) => readingView(chain, at, node)),
     lieCount: liesText(lies),

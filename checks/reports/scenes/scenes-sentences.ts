@@ -7,21 +7,27 @@ import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
-import type { LimitOptions, Json } from "../../results/report.ts";
-import type { Case, Scene, ScenesReport, ReportedLie } from "../../results/scenes-report.ts";
-import { confinementText, strategiesText } from "../check/adversary-text.ts";
-import { parametersText } from "../check/bounds-text.ts";
-import { stopText } from "../check/limits.ts";
+import type { Json, LimitOptions } from "../../results/report.ts";
+import type {
+  Case,
+  ReportedLie,
+  Scene,
+  ScenesReport,
+  VoteTally,
+} from "../../results/scenes-report.ts";
+import { confinementText, parametersText, strategiesText } from "../check/bounds-text.ts";
+import { stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";
-import type { ArgumentStep, Condition, ScenesResult } from "../render/page-document.ts";
+import type { ArgumentStep, DecisionCondition, ScenesResult } from "../render/page-document.ts";
+import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { messageText, truthText } from "../trace/message-text.ts";
 
-export const subjectOf = ({ cases }: ScenesReport): string =>
+export const scenesSubject = ({ cases }: ScenesReport): string =>
   cases === null ? "runs (scenes) that nodes cannot distinguish" : "all traitor behaviours";
 
 export const NOT_MINIMAL = "the number of lies may not be minimal";
 
-export const boundsOf = ({ parameters, adversary }: ScenesReport): readonly string[] => [
+export const scenesBounds = ({ parameters, adversary }: ScenesReport): readonly string[] => [
   ...parametersText(parameters),
   "synchronous rounds",
   ...confinementText(adversary?.roles?.map(({ role }) => role) ?? null),
@@ -117,7 +123,7 @@ const stopOf = (report: ScenesReport, limits: LimitOptions): string => {
  * Returns the heading lines of a Byzantine agreement run: `loyal commander, order attack`, `traitor
  * lieutenant2`.
  */
-export const titlesOf = (
+export const sceneTitles = (
   { givers }: ScenesReport,
   { traitors, order }: Pick<Scene, "traitors" | "order">,
 ): readonly string[] => {
@@ -142,16 +148,16 @@ export const twinOf = (chain: readonly Scene[], at: number, node: string): numbe
 
 /** Renders a node's view (the messages that it has read), line by line. */
 export const viewTexts = (view: Json): readonly string[] => {
-  if (Array.isArray(view)) return view.length === 0 ? ["nothing"] : view.map(valueText);
-  if (!isRecord(view)) return [valueText(view)];
-  return Object.entries(view).map(([name, value]) => `${name}: ${valueText(value)}`);
+  if (Array.isArray(view)) return view.length === 0 ? ["nothing"] : view.map(bareValueText);
+  if (!isRecord(view)) return [bareValueText(view)];
+  return Object.entries(view).map(([name, value]) => `${name}: ${bareValueText(value)}`);
 };
 
 /**
  * Renders a value without quotes around strings, since a string may be the model's own rendering of
  * what a node has received.
  */
-export const valueText = (value: Json): string =>
+export const bareValueText = (value: Json): string =>
   typeof value === "string" ? value : print(value);
 
 export const lieText = ({ from, to, message, truth }: ReportedLie): string => {
@@ -159,7 +165,7 @@ export const lieText = ({ from, to, message, truth }: ReportedLie): string => {
   return `${from} tells ${to} ${said}; a loyal node would say ${truthText(truth, message)}`;
 };
 
-export const conditionsOf = ({ givers, readers }: ScenesReport): readonly Condition[] => {
+export const conditionsOf = ({ givers, readers }: ScenesReport): readonly DecisionCondition[] => {
   const what = `${givers.join(" and ")} ${ordersOf(givers)}`;
   return [
     { name: "IC1", text: `the loyal nodes among ${readers.join(", ")} agree` },
@@ -176,7 +182,7 @@ const isOrAre = (nodes: readonly string[], what: string): string =>
  * Returns the sentences that prove Byzantine agreement impossible by a chain of indistinguishable
  * runs, from the commander's order in the first run to the contradiction in the last.
  */
-export const argumentOf = (
+export const proofSteps = (
   { givers }: ScenesReport,
   chain: readonly Scene[],
 ): readonly ArgumentStep[] => {
@@ -225,6 +231,47 @@ export const argumentOf = (
   return [...steps, contradiction];
 };
 
-export const conclusionOf = ({ model }: ScenesReport): string =>
+export const impossibilityText = ({ model }: ScenesReport): string =>
   `No decision rule at all works with these messages: not that of ${model}, nor any other. ` +
   "The proof does not cover other messages, such as signed ones.";
+
+// Escapes control characters in the names of an indistinguishability report. Model values are left
+// to the pretty-printer, except for strings that are displayed without it.
+
+export const sanitizeScenes = (report: ScenesReport): ScenesReport => ({
+  ...sanitizeReport({ ...report, chain: null, cases: null }),
+  chain: report.chain?.map(sanitizeScene) ?? null,
+  cases: report.cases?.map(sanitizeCase) ?? null,
+});
+
+const sanitizeCase = (one: Case): Case => ({
+  ...sanitizeReport({ ...one, votes: {} }),
+  votes: Object.fromEntries(
+    Object.entries(one.votes).map(([node, { counts, decides }]) => [
+      sanitize(node),
+      { counts: sanitizeView(counts) as VoteTally["counts"], decides: shallow(decides) },
+    ]),
+  ),
+});
+
+const sanitizeScene = (scene: Scene): Scene => ({
+  ...sanitizeReport({ ...scene, views: {} }),
+  views: Object.fromEntries(
+    Object.entries(scene.views).map(([node, view]) => [sanitize(node), sanitizeView(view)]),
+  ),
+});
+
+/**
+ * Escapes control characters in what a node has received, where strings bypass the pretty-printer:
+ * the value itself, its items and its field names.
+ */
+const sanitizeView = (view: Json): Json => {
+  if (typeof view === "string") return sanitize(view);
+  if (Array.isArray(view)) return view.map(shallow);
+  if (typeof view !== "object" || view === null) return view;
+  return Object.fromEntries(
+    Object.entries(view).map(([name, value]) => [sanitize(name), shallow(value)]),
+  );
+};
+
+const shallow = (value: Json): Json => (typeof value === "string" ? sanitize(value) : value);

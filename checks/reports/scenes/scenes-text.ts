@@ -3,29 +3,30 @@
  * decision rule, and the proof that no rule meets them.
  */
 import { type LimitOptions } from "../../results/report.ts";
-import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
+import type { Case, Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { liesText } from "../render/numbers.ts";
-import { paint, wrapped } from "../render/terminal.ts";
-import { casesShown } from "./cases-text.ts";
-import { sanitizeScenes } from "./sanitize-scenes.ts";
+import type { CasesView } from "../render/page-document.ts";
+import { aligned, lengthOf, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { casesViews } from "./cases-sentences.ts";
 import { scenesShown } from "./scene-columns.ts";
 import {
-  resultOf,
-  argumentOf,
-  boundsOf,
-  conclusionOf,
-  NOT_MINIMAL,
   conditionsOf,
-  searchStatistics,
-  subjectOf,
+  impossibilityText,
   lieText,
+  NOT_MINIMAL,
+  proofSteps,
+  resultOf,
+  sanitizeScenes,
+  scenesBounds,
+  scenesSubject,
+  searchStatistics,
 } from "./scenes-sentences.ts";
 
 export const scenesText = (reported: ScenesReport, limits: LimitOptions): string => {
   const report = sanitizeScenes(reported);
   const head = [
-    `${paint("strong", report.model)}: ${subjectOf(report)}`,
-    wrapped("bounds     ", boundsOf(report).join("; ")),
+    `${paint("strong", report.model)}: ${scenesSubject(report)}`,
+    wrapped("bounds     ", scenesBounds(report).join("; ")),
     ...searchStatistics(report).map((line, at) => wrapped(at === 0 ? EXPLORED : BELOW, line)),
   ];
   return `${head.join("\n")}\n\n${resultText(report, limits)}\n`;
@@ -47,7 +48,7 @@ const resultText = (report: ScenesReport, limits: LimitOptions): string => {
           liesOf(report, chain),
           conditionLines(report),
           reasonOf(report, chain),
-          [wrapped("", conclusionOf(report))],
+          [wrapped("", impossibilityText(report))],
         ]),
     ...(cases === null ? [] : casesShown(report, cases)),
   ];
@@ -75,7 +76,59 @@ const conditionLines = (report: ScenesReport): readonly string[] => [
 
 const reasonOf = (report: ScenesReport, chain: readonly Scene[]): readonly string[] => [
   paint("strong", "why no rule meets them"),
-  ...argumentOf(report, chain).map(({ sentence }, at) =>
+  ...proofSteps(report, chain).map(({ sentence }, at) =>
     wrapped(`  ${String(at + 1).padStart(2)}  `, sentence),
   ),
 ];
+
+// Renders the case analysis of all traitor behaviours for a terminal, as tables of votes.
+
+/**
+ * Returns one paragraph (a list of lines) for each group of runs with the same traitors and
+ * commander's order.
+ */
+const casesShown = (report: ScenesReport, cases: readonly Case[]): readonly (readonly string[])[] =>
+  casesViews(report, cases).map((view) => [
+    wrapped("", paint("strong", view.title), 2),
+    ...(view.why === null ? [] : [wrapped("  ", view.why)]),
+    ...(tableOf(view) ?? listOf(view)),
+  ]);
+
+const NONE = "-";
+
+/**
+ * Renders the loyal nodes' votes in a group of runs as a table; null if it is wider than the
+ * terminal.
+ */
+const tableOf = ({ senders, cases }: CasesView): readonly string[] | null => {
+  const rows = [
+    ["  votes from", ...senders, "decides"],
+    ...cases.flatMap(({ rows: tallies }) =>
+      tallies.map(({ node, votes, decides }) => [
+        `    ${node}`,
+        ...votes.map((vote) =>
+          vote === null || vote === decides ? (vote ?? NONE) : paint("strong", vote),
+        ),
+        decides,
+      ]),
+    ),
+  ];
+  const [head = "", ...lines] = aligned(rows);
+  if ([head, ...lines].some((line) => lengthOf(line) > widthMax)) return null;
+  return [
+    paint("faint", head),
+    ...cases.flatMap(({ title, rows: tallies }) => [
+      `  ${title}`,
+      ...lines.splice(0, tallies.length),
+    ]),
+  ];
+};
+
+const listOf = ({ senders, cases }: CasesView): readonly string[] =>
+  cases.flatMap(({ title, rows }) => [
+    `  ${title}`,
+    ...rows.map(({ node, votes, decides }) => {
+      const counted = votes.flatMap((vote, at) => (vote === null ? [] : `${senders[at]}: ${vote}`));
+      return wrapped("    ", `${node} counts ${counted.join(", ")}, and decides ${decides}`, 6);
+    }),
+  ]);

@@ -11,10 +11,9 @@ import {
 } from "../../results/simulate-report.ts";
 import { parametersText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
-import { stopText } from "../check/limits.ts";
+import { stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize, sanitizeDeep, paint, wrapped } from "../render/terminal.ts";
+import { paint, sanitize, sanitizeDeep, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 
 /** Rendering options, and context that the simulation report does not contain. */

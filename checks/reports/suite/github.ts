@@ -5,15 +5,14 @@
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize, plain } from "../render/terminal.ts";
+import { plain, sanitize, sanitizeReport } from "../render/terminal.ts";
 import type { RerunCommand, Reporter } from "./reporter.ts";
 import { textReporter } from "./text.ts";
 import {
   failureReasonsOf,
-  INTERRUPTED,
+  RUN_INTERRUPTED,
   placeFrom,
-  sourceOf,
+  failureSource,
   RUN_NAME,
   type SourceLine,
 } from "./wording.ts";
@@ -30,7 +29,7 @@ export const githubReporter = (again: RerunCommand, folder: string): Reporter =>
       rules.map((rule) => unfiredRuleCommand(sanitize(model), rule, folder)).join(""),
     end: (run) =>
       escapeCommands(text.end(run)) +
-      (run.interrupted ? errorCommand(RUN_NAME, INTERRUPTED, null) : ""),
+      (run.interrupted ? errorCommand(RUN_NAME, RUN_INTERRUPTED, null) : ""),
   };
 };
 
@@ -39,7 +38,7 @@ const unfiredRuleCommand = (model: string, { rule, source }: SilentRule, folder:
 
 const failureCommand = (result: CheckResult, again: string, folder: string): string => {
   const message = [...failureReasonsOf(result), `try ${again}`].join("\n");
-  return errorCommand(nameOf(result), message, placeFrom(sourceOf(result), folder));
+  return errorCommand(nameOf(result), message, placeFrom(failureSource(result), folder));
 };
 
 const errorCommand = (title: string, message: string, place: SourceLine | null): string => {

@@ -3,19 +3,18 @@ import { labelOf } from "../../analyses/suite/names.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { CheckAllReport, CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize } from "../render/terminal.ts";
+import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
 import {
   CACHED,
   verdictTextOf,
   failureReasonsOf,
-  INTERRUPTED,
+  RUN_INTERRUPTED,
   isInterrupted,
   hasNoVerdict,
   counterexampleLines,
   placeFrom,
-  sourceOf,
+  failureSource,
   RUN_NAME,
 } from "./wording.ts";
 
@@ -73,7 +72,7 @@ const skippedCase = (check: NightlyCheck, again: string): readonly string[] => [
 const interruptedSuite = (): readonly string[] => [
   `  <testsuite${attributes({ name: RUN_NAME, ...countsOf([], { errors: 1 }), skipped: 0 })}>`,
   `    <testcase${attributes({ classname: RUN_NAME, name: "all checks", time: "0.000" })}>`,
-  `      <error${attributes({ message: INTERRUPTED, type: "interrupted" })}>` +
+  `      <error${attributes({ message: RUN_INTERRUPTED, type: "interrupted" })}>` +
     "checks may be missing</error>",
   "    </testcase>",
   "  </testsuite>",
@@ -95,7 +94,7 @@ const countsOf = (
 
 const caseOf = (result: CheckResult, again: string, folder: string | null): readonly string[] => {
   const { model, ok, seconds, verdict } = result;
-  const place = ok || folder === null ? null : placeFrom(sourceOf(result), folder);
+  const place = ok || folder === null ? null : placeFrom(failureSource(result), folder);
   const time = seconds.toFixed(3);
   const names = attributes({ classname: model, name: labelOf(result), time, ...place });
   const notes = [

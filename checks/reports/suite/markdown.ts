@@ -1,15 +1,17 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
+import { cellFieldsOf } from "../../analyses/bounds/cells.ts";
 import { labelOf } from "../../analyses/suite/names.ts";
 import { grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import { longestWithin } from "../../model/schema/truncate.ts";
-import { type CheckResult } from "../../results/check-all-report.ts";
+import type { Cell } from "../../results/bounds-report.ts";
+import type { CheckResult } from "../../results/check-all-report.ts";
+import { tableTexts, verdictWord } from "../bounds/grid.ts";
+import { confinementText } from "../check/bounds-text.ts";
 import { qualifiersOf } from "../check/caveats.ts";
-import { cellCode, block, code, escaped } from "../render/markdown.ts";
+import { block, cellCode, code, escaped } from "../render/markdown.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize } from "../render/terminal.ts";
-import { gridOfResults } from "./grid-of-results.ts";
+import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
 import {
   CACHED,
@@ -17,8 +19,8 @@ import {
   hasFailed,
   isInterrupted,
   counterexampleLines,
-  summaryOf,
-  warningsOf,
+  tallyText,
+  warningTexts,
 } from "./wording.ts";
 
 /** GitHub drops job summaries above 1 MiB, and other steps may write to the same one. */
@@ -30,7 +32,7 @@ type Block = readonly string[];
 export const markdownReporter = (again: RerunCommand): Reporter =>
   documentReporter((run) => {
     const models = groupedBy(run.results.map(sanitizeReport), ({ model }) => model);
-    const head = [`## ${summaryOf(run)}`];
+    const head = [`## ${tallyText(run)}`];
     const nightly = (run.nightly ?? []).map((check) => sanitize(again(check)));
     const left =
       nightly.length === 0 ? [] : [["Skipped nightly checks:"], block("sh", nightly.join("\n"))];
@@ -47,7 +49,7 @@ export const markdownReporter = (again: RerunCommand): Reporter =>
           : [[`The counterexample is ${LEFT_OUT}`]]),
         command,
       ]),
-      warningsOf(run).map((text) => `- warning: ${code(text)}`),
+      warningTexts(run).map((text) => `- warning: ${code(text)}`),
       ...tables,
       ...left,
     ];
@@ -118,4 +120,64 @@ const rowOf = (result: CheckResult): string => {
     isInterrupted(result) ? "interrupted" : ok ? "yes" : "**no**",
   ];
   return `| ${cells.join(" | ")} |`;
+};
+
+// Renders existing scenario results of a Byzantine model as a grid of nodes by traitors.
+
+interface ResultCell extends Cell {
+  readonly scenario: string;
+}
+
+/**
+ * Returns a Markdown table of verdicts by node and traitor count; no lines if it would have fewer
+ * than two cells.
+ */
+export const gridOfResults = (results: readonly CheckResult[]): readonly string[] => {
+  const cells = results
+    .flatMap(cellsOf)
+    .toSorted((a, b) => a.nodes - b.nodes || a.traitors - b.traitors);
+  const grid = tableTexts(cells, ["nodes", "traitors"], null);
+  const columns = grid.columns.toSorted((a, b) => Number(a) - Number(b));
+  if (grid.rows.length * columns.length < 2) return [];
+  const roles = results.find(({ adversary }) => adversary?.roles)?.adversary?.roles;
+  const legend = [...confinementText(roles?.map(({ role }) => role) ?? null), ...grid.legend];
+  return [
+    `| nodes |${columns.map((traitors) => ` traitors ${traitors} |`).join("")}`,
+    `| ---: |${columns.map(() => " --- |").join("")}`,
+    ...grid.rows.map((row) => {
+      const texts = columns.map((traitors) =>
+        cellText(row.cells.filter((cell) => cell.traitors === traitors)),
+      );
+      return `| ${row.values.join()} | ${texts.join(" | ")} |`;
+    }),
+    "",
+    ...legend.map((line) => `- ${escaped(line)}`),
+    `- ${escaped(grid.agreement)}`,
+    ...grid.differing.map(
+      ({ scenario, expected, verdict }) =>
+        `  - ${code(scenario)}: expected ${expected}, actual ${verdict}`,
+    ),
+  ];
+};
+
+const cellsOf = (result: CheckResult): readonly ResultCell[] => {
+  const { predicted, bug, verdict, parameters, scenario } = result;
+  const { nodes, traitors } = parameters;
+  if (predicted === undefined || bug !== null || verdict === "invalid-model") return [];
+  if (typeof nodes !== "number" || typeof traitors !== "number") return [];
+  const cellResult = cellFieldsOf(result);
+  return [{ scenario, nodes, traitors, parameters, verdict, expected: predicted, ...cellResult }];
+};
+
+/**
+ * Renders the verdicts for one node count and traitor count. Scenarios of that size may differ in
+ * other bounds, so each is listed with its own verdict.
+ */
+const cellText = (cells: readonly ResultCell[]): string => {
+  const [first, ...others] = cells;
+  if (first === undefined) return "not checked";
+  if (others.length === 0) return escaped(verdictWord(first));
+  return cells
+    .map((cell) => `${cellCode(cell.scenario)} ${escaped(verdictWord(cell))}`)
+    .join("<br>");
 };

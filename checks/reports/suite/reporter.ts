@@ -1,10 +1,11 @@
-/** Interface of the reporters of `check --all`. */
+/** Interface of the reporters of `check --all`, and the one that prints JSON. */
 import type {
   CheckAllReport,
   CheckResult,
   NightlyCheck,
   SilentRule,
 } from "../../results/check-all-report.ts";
+import { jsonText } from "../render/terminal.ts";
 
 /**
  * Status of a check under `--update`: `new` if its expected counts changed and will be rewritten in
@@ -30,3 +31,11 @@ export const documentReporter = (end: Reporter["end"]): Reporter => ({
   silentRules: () => "",
   end,
 });
+
+// Reporter that prints one JSON document, which `merge` can read.
+
+export const jsonReporter = (again: RerunCommand): Reporter =>
+  documentReporter((run) => {
+    const nightly = run.nightly?.map((check) => ({ ...check, command: again(check) }));
+    return jsonText(nightly === undefined ? run : { ...run, nightly });
+  });

@@ -1,32 +1,37 @@
-/** Reporter for terminals: one line for each check, followed by the details of any failure. */
+/**
+ * Reporters for terminals: one line or one character for each check, and the details of any
+ * failure.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
 import { labelOf, nameOf } from "../../analyses/suite/names.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { problemLine } from "../check/problem-text.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { sanitize, paint, wrapped } from "../render/terminal.ts";
-import type { RerunCommand, UpdateStatus, Reporter } from "./reporter.ts";
+import { problemLine } from "../check/stop-text.ts";
+import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
+import type { Reporter, RerunCommand, UpdateStatus } from "./reporter.ts";
 import {
   CACHED,
-  verdictTextOf,
+  counterexampleLines,
   failureReasonsOf,
-  statisticsOf,
+  hasFailed,
+  hasNoVerdict,
   isInterrupted,
-  summaryOf,
-  warningsOf,
+  statisticsText,
+  tallyText,
+  verdictTextOf,
+  warningTexts,
 } from "./wording.ts";
 
 export const textReporter = (again: RerunCommand): Reporter => ({
   onResult: (result, status) => resultText(sanitizeReport(result), sanitize(again(result)), status),
   silentRules: (model, rules) => rules.map(({ rule }) => unfiredRuleText(model, rule)).join(""),
-  end: (run) => `${warningsText(run)}${nightlyText(run, again)}\n${summaryOf(run)}\n`,
+  end: (run) => `${warningsText(run)}${nightlyText(run, again)}\n${tallyText(run)}\n`,
 });
 
 /** Renders one line for each warning of a run. */
-export const warningsText = (run: CheckAllReport): string =>
-  warningsOf(run)
+const warningsText = (run: CheckAllReport): string =>
+  warningTexts(run)
     .map((text) => `${paint("doubtful", "warn")}  ${text}\n`)
     .join("");
 
@@ -36,15 +41,15 @@ const resultText = (result: CheckResult, again: string, status: UpdateStatus): s
     return `${paint("doubtful", "new")}   ${what}  ${result.differences.join("; ")}\n`;
   if (isInterrupted(result)) {
     const stuck = result.problem === null ? "" : `      ${problemLine(result.problem)}\n`;
-    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${statisticsOf(result)}\n${stuck}`;
+    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${statisticsText(result)}\n${stuck}`;
   }
-  if (!result.ok) return failureText(result, again, status);
-  const details = paint("faint", `${verdictTextOf(result)}, ${statisticsOf(result)}`);
+  if (!result.ok) return failedCheckText(result, again, status);
+  const details = paint("faint", `${verdictTextOf(result)}, ${statisticsText(result)}`);
   return `${paint("good", "ok")}    ${what}  ${details}\n`;
 };
 
 /** @param result a check result whose names are already escaped by `sanitizeReport`. */
-export const failureText = (result: CheckResult, again: string, status: UpdateStatus): string => {
+const failedCheckText = (result: CheckResult, again: string, status: UpdateStatus): string => {
   const faults = [
     ...failureReasonsOf(result),
     ...(status === "refused"
@@ -73,8 +78,34 @@ export const uncheckableText = (model: Model): string =>
     .join("");
 
 /** Renders one line for each skipped nightly check, with the command that runs it. */
-export const nightlyText = ({ nightly = [] }: CheckAllReport, again: RerunCommand): string =>
+const nightlyText = ({ nightly = [] }: CheckAllReport, again: RerunCommand): string =>
   nightly.map((check) => skippedLine(check, `nightly: ${again(check)}`)).join("");
 
 const skippedLine = (check: Parameters<typeof nameOf>[0], why: string): string =>
   `skip  ${sanitize(`${nameOf(check)}  ${why}`)}\n`;
+
+// Reporter that prints one character for each check, and then each failure with its counterexample.
+
+export const dotReporter = (again: RerunCommand): Reporter => ({
+  onResult: markOf,
+  silentRules: () => "",
+  end: (run) => {
+    const failed = run.results.filter(hasFailed);
+    const blocks = failed.map((result) => `${blockOf(result, sanitize(again(result)))}\n`);
+    return `\n\n${blocks.join("")}${warningsText(run)}${nightlyText(run, again)}${tallyText(run)}\n`;
+  },
+});
+
+const markOf = (result: CheckResult): string => {
+  if (result.ok) return paint("good", "·");
+  if (!hasNoVerdict(result)) return paint("bad", "x");
+  return result.verdict === "invalid-model" ? paint("bad", "!") : paint("doubtful", "?");
+};
+
+const blockOf = (failed: CheckResult, again: string): string => {
+  const result = sanitizeReport(failed);
+  const picture = counterexampleLines(result).map((line) =>
+    line === "" ? "\n" : `      ${line}\n`,
+  );
+  return failedCheckText(result, again, null) + picture.join("");
+};

@@ -5,7 +5,7 @@ import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
-import { problemLine } from "../check/problem-text.ts";
+import { problemLine } from "../check/stop-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
 import { sanitize, plain } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
@@ -21,7 +21,13 @@ export const verdictTextOf = (result: CheckResult): string => {
 /** Marks a result that is from the cache. */
 export const CACHED = "cached";
 
-export const statisticsOf = ({ states, method, seconds, memory, cached }: CheckResult): string => {
+export const statisticsText = ({
+  states,
+  method,
+  seconds,
+  memory,
+  cached,
+}: CheckResult): string => {
   if (cached) return `${statesText(states, method)}, ${CACHED}`;
   const statistics = `${statesText(states, method)}, ${secondsText(seconds)}`;
   return memory === undefined ? statistics : `${statistics}, ${memoryText(memory)}`;
@@ -31,7 +37,8 @@ export const statisticsOf = ({ states, method, seconds, memory, cached }: CheckR
 export const failureReasonsOf = (result: CheckResult): readonly string[] => {
   const { differences, vacuity, problem } = result;
   const defects = problem === null ? [] : [problemLine(problem)];
-  if (isInterrupted(result)) return [`${INTERRUPTED}, after ${statisticsOf(result)}`, ...defects];
+  if (isInterrupted(result))
+    return [`${RUN_INTERRUPTED}, after ${statisticsText(result)}`, ...defects];
   const violation = violationOf(result);
   return [...differences, ...(violation === null ? [] : [violation]), ...vacuity, ...defects];
 };
@@ -40,7 +47,7 @@ export const failureReasonsOf = (result: CheckResult): readonly string[] => {
  * Returns the warnings and disabled reductions of all checks: escaped, deduplicated per model, and
  * prefixed with the first check that has them. Then the reasons why results were not cached.
  */
-export const warningsOf = ({ results }: CheckAllReport): readonly string[] => {
+export const warningTexts = ({ results }: CheckAllReport): readonly string[] => {
   const all = results.flatMap((result) => {
     const fallbacks = result.fallbacks?.filter(({ property }) => property === null) ?? [];
     return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
@@ -64,7 +71,7 @@ const notCachedTexts = (results: readonly CheckResult[]): readonly string[] => {
 
 /** Name for a whole run of checks, in report formats where only single checks have names. */
 export const RUN_NAME = "strategos check";
-export const INTERRUPTED = "interrupted before the end";
+export const RUN_INTERRUPTED = "interrupted before the end";
 
 /** Renders the counterexample without colours; returns no lines if there is none. */
 export const counterexampleLines = (result: CheckResult): readonly string[] => {
@@ -79,7 +86,7 @@ export const counterexampleLines = (result: CheckResult): readonly string[] => {
  * Returns the source location to annotate for a failure: the error in an invalid model, else the
  * last rule that fired, else the violated property.
  */
-export const sourceOf = ({ counterexample, problem }: CheckResult): string | null => {
+export const failureSource = ({ counterexample, problem }: CheckResult): string | null => {
   const rules = counterexample?.steps.flatMap((step) => [...step.reads, step]) ?? [];
   const last = rules.findLast(({ source }) => source !== null);
   return problem?.source ?? last?.source ?? counterexample?.why?.source ?? null;
@@ -118,10 +125,10 @@ export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInte
 export const hasNoVerdict = ({ verdict }: CheckResult): boolean =>
   verdict === "invalid-model" || verdict === "budget-exceeded";
 
-export const summaryOf = (run: CheckAllReport): string => {
+export const tallyText = (run: CheckAllReport): string => {
   const { results, interrupted, nightly = [], shard, updated } = run;
   const left = nightly.length === 0 ? "" : `; ${counted(nightly.length, "nightly check")} skipped`;
-  const end = `${left}${interrupted ? `; ${INTERRUPTED}` : ""}`;
+  const end = `${left}${interrupted ? `; ${RUN_INTERRUPTED}` : ""}`;
   const part = shard === undefined ? "" : `shard ${shard.index}/${shard.count}`;
   if (shard !== undefined && results.length === 0)
     return `${part} has none of ${counted(shard.checks, "check")}${end}`;

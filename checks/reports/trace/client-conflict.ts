@@ -5,8 +5,7 @@ import type { ClientEvent, Counterexample } from "../../results/trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
 import { wrapped } from "../render/terminal.ts";
-import { callsOf, type TracedCall } from "./client-calls.ts";
-import { eventText, isNamed } from "./client-text.ts";
+import { clientEventText, isNamedCall, type TracedCall, tracedCalls } from "./client-text.ts";
 
 /** The event that violates the guarantee, and the calls up to it; null if the property is another. */
 export const clientConflictOf = ({
@@ -14,7 +13,7 @@ export const clientConflictOf = ({
   why,
 }: Counterexample): { readonly sentence: string; readonly axis: TimeAxis } | null => {
   if (!why?.seen.some(({ node }) => node === null)) return null;
-  const calls = callsOf(steps);
+  const calls = tracedCalls(steps);
   const culprit = calls.find(({ to, last }) => to === steps.length && last.expected !== undefined);
   if (culprit === undefined) return null;
   const isInSession = ({ last }: TracedCall): boolean => last.version !== undefined;
@@ -37,7 +36,7 @@ export const clientConflictText = (trace: Counterexample, width: number): readon
 
 const reasonText = ({ to, last }: TracedCall): string => {
   const { event, call, expected = null } = last;
-  const what = `${eventText(last)} in step ${to}`;
+  const what = `${clientEventText(last)} in step ${to}`;
   if (!Array.isArray(expected))
     return `the session allows no version below ${print(expected)}, but ${what}`;
   const unexplained = `no order of the calls explains that ${what}`;
@@ -68,7 +67,7 @@ const operationOf = ({ client, start, end, last }: TracedCall, line: number): Op
   return {
     client,
     key: null,
-    call: isNamed(call) ? call : { do: "call", call },
+    call: isNamedCall(call) ? call : { do: "call", call },
     answer,
     start: 2 * start,
     end: end === null || event === "abandon" ? null : 2 * end + 1,

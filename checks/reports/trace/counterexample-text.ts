@@ -2,10 +2,10 @@
 import { counted } from "../../base/text.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../render/numbers.ts";
-import { paint, widthMax, wrapped } from "../render/terminal.ts";
+import { plain, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
 import { clientConflictText } from "./client-conflict.ts";
 import { livenessTexts } from "./liveness-text.ts";
-import { refinementText } from "./refinement-text.ts";
+import { refinementText } from "./refinement-view.ts";
 import { openingText, foldingDescriber } from "./steps-text.ts";
 import { swimlane } from "./swimlane/swimlane.ts";
 import { durationText, timeIn } from "./time-text.ts";
@@ -91,3 +91,8 @@ const roundsHeadline = ({ length, lies, traitors }: Counterexample): string => {
   const named = traitors.length === 0 ? "no traitors" : `${who}: ${traitors.join(", ")}`;
   return `${liesText(lies)}, ${counted(length, "message")} read; ${named}`;
 };
+
+// Renders a trace as plain text without colours, for a test failure message or a file.
+
+export const storyOf = (trace: Counterexample, words: TraceCaptions, inRounds: boolean): string =>
+  plain(traceText(sanitizeReport(trace), words, inRounds).join("\n"));

@@ -23,7 +23,7 @@ export interface ValueDifference {
  * Returns the differences between two JSON values.
  * @param kinds which arrays are lists or maps. If absent, this is guessed from the contents.
  */
-export const differencesOf = (
+export const valueDifferences = (
   before: Json,
   after: Json,
   kinds?: ArrayKinds,

@@ -3,7 +3,7 @@ import { groupedBy } from "../../base/values.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { unbrokenIfShort } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
-import { MAX_NAMED, rangesOf } from "./swimlane/lanes.ts";
+import { MAX_NAMED, nodeRanges } from "./swimlane/lanes.ts";
 
 /** Maximum number of messages to list for one receiver; the others are counted. */
 const MAX_LISTED = 6;
@@ -20,7 +20,7 @@ export const inFlightTexts = (
 ): readonly string[] => {
   const boxes = groupedBy(messages, ({ to }) => to);
   const groups = groupedBy([...boxes], ([, box]) => inboxText(box, nodes, textOf));
-  return [...groups].map(([text, some]) => `to ${rangesOf(some.map(([to]) => to))}: ${text}`);
+  return [...groups].map(([text, some]) => `to ${nodeRanges(some.map(([to]) => to))}: ${text}`);
 };
 
 /** Describes each end of a broken connection by the first notice that it has yet to take. */
@@ -63,7 +63,7 @@ const inboxText = (
     const byCount = groupedBy(senders, ([, sent]) => String(sent.length));
     return [...byCount].map(([count, some]) => {
       const isAll = some.length > MAX_NAMED && some.length === nodes - 1;
-      const who = isAll ? "all others" : rangesOf(some.map(([from]) => from));
+      const who = isAll ? "all others" : nodeRanges(some.map(([from]) => from));
       return unbrokenIfShort(`${text} from ${who}${count === "1" ? "" : ` (${count} times)`}`);
     });
   });

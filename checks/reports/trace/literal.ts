@@ -27,7 +27,7 @@ export const literal = (value: unknown, indent = 0, taken: number = indent): str
 };
 
 /** Renders a string literal. Line breaks, quotes and invisible characters are escaped. */
-export const quoted = (text: string): string =>
+export const stringLiteral = (text: string): string =>
   JSON.stringify(text).replace(
     /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu,
     (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`,
@@ -41,7 +41,7 @@ export const comment = (sentence: string): readonly string[] =>
 
 /** Renders a value as a TypeScript expression on one line. */
 export const inline = (value: unknown): string => {
-  if (typeof value === "string") return quoted(value);
+  if (typeof value === "string") return stringLiteral(value);
   if (typeof value !== "object" || value === null) return String(value);
   if (isList(value)) return `[${value.map(inline).join(", ")}]`;
   const fields = Object.entries(value).map(([name, item]) => `${keyText(name)}: ${inline(item)}`);
@@ -51,7 +51,7 @@ export const inline = (value: unknown): string => {
 /** Renders a property name. `__proto__` needs brackets, or it would set the prototype. */
 const keyText = (name: string): string => {
   if (name === "__proto__") return `["${name}"]`;
-  return /^[A-Za-z_]\w*$/.test(name) ? name : quoted(name);
+  return /^[A-Za-z_]\w*$/.test(name) ? name : stringLiteral(name);
 };
 
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);

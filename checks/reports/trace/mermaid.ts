@@ -9,7 +9,7 @@ import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";
 import { interruptedText } from "../../semantics/traces/interrupted.ts";
 import { sanitize, breakable } from "../render/terminal.ts";
-import { observedChanges, skippedText, timeText } from "../world/world-steps.ts";
+import { observedChanges, leftOutText, timeText } from "../world/world-steps.ts";
 import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
@@ -61,7 +61,7 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
         ? loopedFrom(trace.loop ?? Infinity, steps, chart.all)
         : [
             ...boxedByRound(steps.slice(0, half), chart.all),
-            over(chart.all, leftOutText(left)),
+            over(chart.all, elisionText(left)),
             ...boxedByRound(steps.slice(half + left), chart.all),
           ];
     const lines = [...head, ...body, over(chart.all, end)];
@@ -70,7 +70,7 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
   return longestWithin(steps.length, ({ length }) => length <= MAX_DIAGRAM, textWith);
 };
 
-const leftOutText = (left: number): string =>
+const elisionText = (left: number): string =>
   `${counted(left, "step")} left out here: ` +
   `Mermaid draws ${grouped(MAX_DIAGRAM)} characters at most. All are in trace.html and trace.json`;
 
@@ -120,7 +120,7 @@ const eventOf = (
   );
   const here = node === null ? chart.all : chart.id(node);
   return [
-    ...(skipped === undefined ? [] : [over(chart.all, skippedText(skipped))]),
+    ...(skipped === undefined ? [] : [over(chart.all, leftOutText(skipped))]),
     ...(from === null
       ? [over(here, says(text), ...details)]
       : [

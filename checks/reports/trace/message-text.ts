@@ -1,4 +1,4 @@
-/** Renders a message in one line: `Report {path: [], order: attack}`. */
+/** Words that the terminal and the scripts of pages share: a message, the heading of a loop. */
 import { isRecord } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/report.ts";
@@ -14,3 +14,6 @@ export const truthText = (truth: Said | null, lie: Said | null): string => {
   const text = messageText(truth);
   return truth.tag === lie?.tag && text !== truth.tag ? text.slice(truth.tag.length + 1) : text;
 };
+
+/** The heading above the cycle of a lasso, in terminal and HTML reports. */
+export const LOOP_HEADING = "loop, repeats forever:";

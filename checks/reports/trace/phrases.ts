@@ -6,7 +6,7 @@ import { printShort } from "../../model/schema/truncate.ts";
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
 import { sanitize, unbrokenIfShort } from "../render/terminal.ts";
-import { differencesOf, type ValueDifference } from "./differences.ts";
+import { valueDifferences, type ValueDifference } from "./differences.ts";
 import { messageText } from "./message-text.ts";
 
 /** Groups sends by message, so that a broadcast is shown once with all its receivers. */
@@ -21,7 +21,7 @@ export const broadcastsOf = (
   return [...receivers].map(([text, to]) => [text, to.join(", ")]);
 };
 
-export const sendsOf = (sends: Step["sends"]): readonly string[] =>
+export const sendTexts = (sends: Step["sends"]): readonly string[] =>
   broadcastsOf(sends).map(([message, to]) => unbrokenIfShort(`sends ${message} to ${to}`));
 
 /**
@@ -61,7 +61,7 @@ export const changesText = (
   kinds?: ArrayKinds,
   most: number = MAX_VALUE,
 ): string | null => {
-  const changes = differencesOf(before, after, kinds).map((change) =>
+  const changes = valueDifferences(before, after, kinds).map((change) =>
     unbrokenIfShort(changeText(change, most)),
   );
   return changes.length === 0 ? null : changes.join("; ");

@@ -17,9 +17,9 @@ import {
   sideEffectsOf,
   partnersText,
   placesOf,
-  sendsOf,
+  sendTexts,
 } from "./phrases.ts";
-import { rangesOf } from "./swimlane/lanes.ts";
+import { nodeRanges } from "./swimlane/lanes.ts";
 import type { StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
 import { driftText, elapseText, expiriesOf, timeIn } from "./time-text.ts";
 
@@ -37,8 +37,8 @@ export const openingText = (
 ): readonly string[] =>
   [
     ...chosenTexts(chosen),
-    ...(down.length === 0 ? [] : [`initially down: ${rangesOf(down)}`]),
-    ...(apart.length === 0 ? [] : [`initially partitioned from all others: ${rangesOf(apart)}`]),
+    ...(down.length === 0 ? [] : [`initially down: ${nodeRanges(down)}`]),
+    ...(apart.length === 0 ? [] : [`initially partitioned from all others: ${nodeRanges(apart)}`]),
     ...inFlightTexts(sent, Object.keys(initial).length).map((one) => `initially in flight ${one}`),
   ].map((text) => wrapped("  ", text, 6, width));
 
@@ -52,7 +52,7 @@ const MAX_CHOSEN = 240;
 export const chosenTexts = (chosen: Counterexample["chosen"] = {}): readonly string[] =>
   [...groupedBy(Object.keys(chosen), (node) => printShort(chosen[node]!, MAX_CHOSEN))].map(
     ([fields, nodes]) =>
-      `${rangesOf(nodes)} ${nodes.length > 1 ? "start" : "starts"} with ${fields}`,
+      `${nodeRanges(nodes)} ${nodes.length > 1 ? "start" : "starts"} with ${fields}`,
   );
 
 /** Action kinds that run a protocol rule. Only these get the remark "changes nothing". */
@@ -79,7 +79,7 @@ export const describeAction = (
     `${sentenceOf(step)}${step.lie ? ` (a${NO_BREAK_SPACE}lie)` : ""}`,
     ...sideEffectsOf(step),
     ...expiriesOf(step, before, arrays),
-    ...sendsOf(step.sends),
+    ...sendTexts(step.sends),
     ...(step.unsent === null ? [] : [`and ${crashText(step)}`]),
   ];
   const isIdle = RULES_FIRE.has(step.action) && clauses.length + details.length === 1;

@@ -6,7 +6,7 @@ import { counted } from "../../base/text.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";
-import { comment, literal, quoted } from "./literal.ts";
+import { comment, literal, stringLiteral } from "./literal.ts";
 
 /** Input for a generated regression test: the counterexample to replay, and its origin. */
 export interface Pinned {
@@ -30,11 +30,11 @@ export const testFileText = (pinned: Pinned): string => {
     ...headerOf(pinned, `${property} of ${pinned.model}`, these),
     'import { replay, type Trace } from "strategos";',
     'import { expect, it } from "vitest";',
-    `import model from ${quoted(module)};`,
+    `import model from ${stringLiteral(module)};`,
     "",
     `const trace: Trace = ${traceText(trace)};`,
     "",
-    `it(${quoted(`${property} is not violated by ${these}`)}, () => {`,
+    `it(${stringLiteral(`${property} is not violated by ${these}`)}, () => {`,
     "  const { outcome, property, story } = replay(model, trace);",
     '  expect(outcome, `${property} is violated\\n${story}\\n`).not.toBe("violates");',
     "});",
@@ -54,7 +54,7 @@ export interface PinnedSchedule extends Pick<Pinned, "module" | "command"> {
 
 export const worldTestFileText = (pinned: PinnedSchedule): string => {
   const { world, module, exported, property, options, command } = pinned;
-  const name = /^[A-Za-z_$][\w$]*$/.test(exported) ? exported : quoted(exported);
+  const name = /^[A-Za-z_$][\w$]*$/.test(exported) ? exported : stringLiteral(exported);
   const binding = exported === "default" ? "world" : `{ ${name} as world }`;
   const start = "const options: WorldOptions = ";
   return [
@@ -67,11 +67,11 @@ export const worldTestFileText = (pinned: PinnedSchedule): string => {
     'import { simulate, type WorldOptions } from "strategos/sim";',
     'import "strategos/vitest";',
     'import { expect, it } from "vitest";',
-    `import ${binding} from ${quoted(module)};`,
+    `import ${binding} from ${stringLiteral(module)};`,
     "",
     `${start}${literal({ ...options, properties: [property] }, 0, start.length)};`,
     "",
-    `it(${quoted(`${property} is not violated by this schedule`)}, { timeout: 60_000 }, async () => {`,
+    `it(${stringLiteral(`${property} is not violated by this schedule`)}, { timeout: 60_000 }, async () => {`,
     "  const { verdict } = await simulate(world, options);",
     '  if (verdict !== "vacuous") await expect(world).toHold(options);',
     "});",

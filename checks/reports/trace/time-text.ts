@@ -2,7 +2,7 @@
 import { counted, grouped, listed } from "../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { sanitize } from "../render/terminal.ts";
-import { differencesOf } from "./differences.ts";
+import { valueDifferences } from "./differences.ts";
 
 export const durationText = (units: number): string => `${counted(units, "unit")} of time`;
 
@@ -23,7 +23,7 @@ export const expiriesOf = (
 ): readonly string[] => {
   if (action !== "elapse" && action !== "drift") return [];
   const names = [...(node === null ? [] : [{ node, state }]), ...partners].flatMap((one) =>
-    differencesOf(before[one.node] ?? null, one.state, arrays?.[one.node])
+    valueDifferences(before[one.node] ?? null, one.state, arrays?.[one.node])
       .filter(({ after }) => after === 0)
       .map(({ path }) => `${one.node}.${sanitize(path)}`),
   );

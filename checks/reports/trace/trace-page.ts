@@ -1,14 +1,28 @@
-/** Builds the pages of counterexamples, witnesses and other traces. */
+/** Builds the data from which a page renders a trace, and the pages of traces. */
+import { capitalised, listed } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { CheckReport, Counterexample, Json } from "../../results/report.ts";
+import { isWitnessKind } from "../../model/kinds.ts";
+import type { CheckReport, Counterexample, Json, Why } from "../../results/report.ts";
+import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
+import { flightsOf } from "../../semantics/explanation/flights.ts";
+import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import type { Violation } from "../../semantics/traces/recorded.ts";
-import { boundsOf, parametersText } from "../check/bounds-text.ts";
+import { boundsOf, parametersText, titleOf } from "../check/bounds-text.ts";
 import { assumingText, caveatNotes, type Caveats } from "../check/caveats.ts";
-import type { Excerpts, TracePage, TraceView } from "../render/page-document.ts";
-import { sanitize } from "../render/terminal.ts";
-import { titleOf } from "../render/titles.ts";
-import { excerptsOf } from "./excerpts.ts";
-import { traceView } from "./trace-view.ts";
+import type { Excerpts, TracePage, TraceStepView, TraceView } from "../render/page-document.ts";
+import { breakable, plain, sanitize, sanitizeReport } from "../render/terminal.ts";
+import { clientConflictOf } from "./client-conflict.ts";
+import { headlineOf } from "./counterexample-text.ts";
+import { excerptsOf, propertyComment } from "./excerpts.ts";
+import { livenessTexts } from "./liveness-text.ts";
+import { changesText, placesOfRules } from "./phrases.ts";
+import { refinementView } from "./refinement-view.ts";
+import { descriptionOf } from "./stage/description.ts";
+import { ownViewOf } from "./stage/own-view.ts";
+import { describeAction } from "./steps-text.ts";
+import { timeTexts } from "./time-text.ts";
+import { turnDescriber } from "./turns-text.ts";
+import { timelineText, faultTexts, causalPastTexts, lieTexts } from "./why-sentences.ts";
 
 /** Returns the command lines that reproduce a trace. */
 export type ReplayCommands = (trace: Counterexample) => readonly string[];
@@ -75,3 +89,110 @@ export const placesIn = (traces: readonly TraceView[]): readonly string[] =>
     ...steps.flatMap(({ places }) => places),
     ...[trace.why?.source ?? null].filter((place) => place !== null),
   ]);
+
+// Builds the data from which an HTML report renders one trace.
+
+/** Captions of a trace: its title, and how it ends, such as `violates exclusive`. */
+interface TraceViewOptions {
+  readonly title: string;
+  readonly end: string;
+  readonly isBad: boolean;
+  /** Command lines that reproduce the trace. */
+  readonly commands: readonly string[];
+}
+
+export const traceView = (
+  found: Counterexample,
+  instance: Instance,
+  { title, end, isBad, commands }: TraceViewOptions,
+): TraceView => {
+  // Use the original node names: the displayed ones are escaped, and may not match the model.
+  const circumstances = circumstancesOf(instance, found.steps);
+  const trace = sanitizeReport(found);
+  const { why } = trace;
+  const { inRounds } = instance;
+  const conflict = clientConflictOf(trace);
+  return {
+    heading: `${title}: ${headlineOf(trace, inRounds)}`,
+    end: sanitize(end),
+    isBad,
+    trace,
+    flights: flightsOf(found, circumstances).map((flight) => ({
+      ...flight,
+      from: sanitize(flight.from),
+      to: sanitize(flight.to),
+      tag: sanitize(flight.tag),
+    })),
+    steps: stepsOf(trace, inRounds),
+    why: why === null ? null : bare([whyText(why, trace), ...livenessSentences(trace)].join(" ")),
+    propertyDoc:
+      found.why === null ? null : propertyComment(found.why.source ?? "", found.why.property),
+    timelines: Object.fromEntries(
+      (why?.truths ?? []).map(({ property, holds, kind }) => [property, timelineText(holds, kind)]),
+    ),
+    faults: faultTexts(trace.steps).map(bare),
+    lies: inRounds ? lieTexts(trace.steps).map(bare) : [],
+    heard: why === null ? [] : causalPastTexts(trace, why).map(bare),
+    commands: commands.map(sanitize),
+    ...(conflict !== null && {
+      conflict: { ...conflict, sentence: capitalised(conflict.sentence) },
+    }),
+    ...(why?.refinement && { refinement: refinementView(why.refinement, trace.steps) }),
+    description: descriptionOf(instance),
+    ...(instance.model.view && { ownView: ownViewOf(instance, found) }),
+  };
+};
+
+/** Returns the explanation of a lasso or an unreachable goal as capitalised sentences. */
+const livenessSentences = (trace: Counterexample): readonly string[] =>
+  livenessTexts(trace).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+
+const stepsOf = (
+  { initial, arrays, steps }: Counterexample,
+  inRounds: boolean,
+): readonly TraceStepView[] => {
+  const states: Record<string, Json> = { ...initial };
+  // The HTML report lists traitors' lies separately, so the step text does not mark them.
+  const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
+  const times = timeTexts(steps);
+  return steps.map((step, at) => {
+    const description = describe(step, states, arrays);
+    // Collect state changes to filter them from the step's details: the HTML page renders them
+    // itself. In an atomic step of several nodes they are prefixed with the node name.
+    const changes = new Set(
+      changedBy(step).flatMap(({ node, state }) => {
+        const text = changesText(states[node] ?? null, state, arrays?.[node]);
+        return [text, `${node} ${text}`];
+      }),
+    );
+    for (const changed of changedBy(step)) states[changed.node] = changed.state;
+    return {
+      sentence: description === null ? null : bare(description.sentence),
+      details: (description?.details ?? []).filter((detail) => !changes.has(detail)).map(bare),
+      places: placesOfRules([...step.reads, step]),
+      ...(times !== null && { time: times[at]! }),
+    };
+  });
+};
+
+/**
+ * Explains the outcome of a trace: `exclusive holds until step 6, and step 7 violates it; violated
+ * by client1 and client2.`
+ */
+const whyText = ({ property, kind, truths, nodes }: Why, { steps, traitors }: Counterexample) => {
+  const truth = truths.find((truth) => truth.property === property);
+  const timeline = truth === undefined ? "ends the trace" : timelineText(truth.holds, kind);
+  // An `atQuiescence` property is checked only in quiescent states, so the last step need not be
+  // the cause.
+  const fails = kind === "atQuiescence" ? quiescenceText(steps.length) : timeline;
+  // With traitors, the loyal nodes do not cause the violation; it is only observed at them.
+  const verb = isWitnessKind(kind) ? "met by" : traitors.length > 0 ? "observed at" : "violated by";
+  const who = nodes.length === 0 ? "" : `; ${verb} ${listed(nodes)}`;
+  return `${property} ${fails}${who}.`;
+};
+
+const quiescenceText = (steps: number): string =>
+  `fails ${steps === 0 ? "from the start" : `after step ${steps}`}, in a quiescent state`;
+
+/** Strips colours and no-break spaces from text that was made for a terminal. */
+const bare = (text: string): string => breakable(plain(text));

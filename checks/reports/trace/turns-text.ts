@@ -6,7 +6,7 @@ import { grouped } from "../../base/text.ts";
 import type { Read, Step } from "../../results/report.ts";
 import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../render/terminal.ts";
 import { messageText, truthText } from "./message-text.ts";
-import { broadcastsOf, changesText, placesOf, sendsOf } from "./phrases.ts";
+import { broadcastsOf, changesText, placesOf, sendTexts } from "./phrases.ts";
 import type { StepDescriber } from "./swimlane/swimlane.ts";
 
 /**
@@ -56,7 +56,7 @@ const clausesOf = (
 
 const sentOf = (sends: Step["sends"]): readonly string[] => {
   const [first, ...others] = broadcastsOf(sends);
-  if (first === undefined || others.length < MAX_LISTED) return sendsOf(sends);
+  if (first === undefined || others.length < MAX_LISTED) return sendTexts(sends);
   const [message, to] = first;
   return [`sends ${grouped(sends.length)} messages, the first of them ${message} to ${to}`];
 };

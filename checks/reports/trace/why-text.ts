@@ -18,8 +18,8 @@ import { folded, NO_BREAK_SPACE } from "../render/terminal.ts";
 import { clientConflictText } from "./client-conflict.ts";
 import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
 import { livenessTexts } from "./liveness-text.ts";
-import { refinementText } from "./refinement-text.ts";
-import { rangesOf } from "./swimlane/lanes.ts";
+import { refinementText } from "./refinement-view.ts";
+import { nodeRanges } from "./swimlane/lanes.ts";
 import {
   timelineText,
   faultTexts,
@@ -142,7 +142,7 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
       width,
     ),
     ...groups.flatMap((rows) =>
-      below(`${rangesOf(rows.map(([node]) => node))}: ${rows[0]![1]}`, width),
+      below(`${nodeRanges(rows.map(([node]) => node))}: ${rows[0]![1]}`, width),
     ),
     ...(isPartitionedAfter(trace) ? ["  (the network is partitioned)"] : []),
     ...noticeTexts(trace.notices ?? []).flatMap((one) => below(one, width)),

@@ -12,7 +12,7 @@ export interface TransactionView {
 }
 
 /** A transaction of a cycle, and its edge to the next one. */
-export interface Link extends TransactionView {
+export interface CycleLink extends TransactionView {
   readonly edge: Dependency & { readonly why: string };
   /** Stands for the transactions that are left out after this one; null if there are none. */
   readonly gap: string | null;
@@ -20,7 +20,7 @@ export interface Link extends TransactionView {
 
 export interface AnomalyView extends Pick<Anomaly, "name" | "title"> {
   /** Empty if the anomaly is no cycle. */
-  readonly cycle: readonly Link[];
+  readonly cycle: readonly CycleLink[];
   /** The transactions outside the cycle, and the explanations that belong to no edge. */
   readonly others: readonly TransactionView[];
   readonly why: readonly string[];

@@ -4,7 +4,7 @@ import { LEVELS } from "../../histories/transactions/levels.ts";
 import type { TransactionsPage, TransactionsView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
 import { anomalyViewOf } from "./anomaly-view.ts";
-import { countsOf, type FileReport, verdictOf } from "./transactions-summary.ts";
+import { transactionCounts, type FileReport, verdictOf } from "./transactions-text.ts";
 
 /** @param command the command line that reproduces the reports. */
 export const pageOfTransactions = (
@@ -24,7 +24,7 @@ const viewOf = (report: FileReport): TransactionsView => {
   return {
     file: sanitize(file),
     ...verdictOf(report),
-    counts: sanitize(countsOf(report).join(", ")),
+    counts: sanitize(transactionCounts(report).join(", ")),
     possible: reason === undefined ? LEVELS.filter((one) => !excluded.includes(one)) : [],
     excluded,
     notes: (reason === undefined ? notes : [reason]).map(sanitize),

@@ -3,23 +3,27 @@ import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";
-import type { StepView, TraceView, ValidatePage } from "../render/page-document.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { breakable, sanitize } from "../render/terminal.ts";
+import type { TraceStepView, TraceView, ValidatePage } from "../render/page-document.ts";
+import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { placesOfRules } from "../trace/phrases.ts";
 import { refinementView } from "../trace/refinement-view.ts";
 import { excerptsIn } from "../trace/trace-page.ts";
 import { timelineText } from "../trace/why-sentences.ts";
-import { excerptHeading, excerptSentence, logPlaceText, statusText } from "./excerpt-steps.ts";
-import { summaryOf } from "./validate-summary.ts";
+import {
+  excerptHeading,
+  excerptSentence,
+  logPlaceText,
+  statusText,
+  validateSummary,
+} from "./validate-summary.ts";
 
 export const pageOfValidation = (
   report: ValidateReport,
   limits: LimitOptions,
   command: string,
 ): ValidatePage => {
-  const summary = summaryOf(report, limits);
+  const summary = validateSummary(report, limits);
   const view = report.excerpt && viewOf(sanitizeReport(report.excerpt), report.verdict);
   return {
     ...summary,
@@ -37,7 +41,7 @@ const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceVie
   isBad: verdict !== "budget-exceeded",
   trace,
   flights: trace.steps.flatMap(flightsTo),
-  steps: trace.steps.map((step): StepView => {
+  steps: trace.steps.map((step): TraceStepView => {
     const status = statusText(step, verdict);
     return {
       sentence: breakable(excerptSentence(step)),

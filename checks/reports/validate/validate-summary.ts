@@ -1,15 +1,19 @@
 /** Words the report of `validate`, for both the terminal and the page. */
 import { match } from "ts-pattern";
-import { counted, grouped, listed } from "../../base/text.ts";
+import { counted, grouped, listed, truncated } from "../../base/text.ts";
+import { groupedBy } from "../../base/values.ts";
+import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/validate-report.ts";
 import { parametersText } from "../check/bounds-text.ts";
-import { stopText } from "../check/limits.ts";
-import { problemLine } from "../check/problem-text.ts";
+import { problemLine, stopText } from "../check/stop-text.ts";
 import type { Row } from "../harness/run-summary.ts";
 import { secondsText } from "../render/numbers.ts";
 import { NO_BREAK_SPACE, sanitizeDeep } from "../render/terminal.ts";
-import { placesOf } from "../trace/phrases.ts";
+import { messageText } from "../trace/message-text.ts";
+import { changesText, placesOf } from "../trace/phrases.ts";
+import { sentenceOf } from "../trace/steps-text.ts";
+import { nodeRanges } from "../trace/swimlane/lanes.ts";
 
 /** All texts are escaped. */
 export interface ValidateSummary {
@@ -32,7 +36,7 @@ export interface ReasonView extends Pick<Reason, "text" | "guard"> {
 }
 
 /** @param limits those that were given, to name the one that stopped the check. */
-export const summaryOf = (report: ValidateReport, limits: LimitOptions): ValidateSummary => {
+export const validateSummary = (report: ValidateReport, limits: LimitOptions): ValidateSummary => {
   const { model, scenario, bug, parameters, bounds, rejection } = report;
   const { unlogged, maxUnlogged, window } = bounds;
   const steps = `at most ${counted(maxUnlogged, "unlogged step")} between two lines of a node`;
@@ -231,3 +235,45 @@ const propertyRows = ({ properties, verdict }: ValidateReport): readonly Row[] =
     ...(others.length === 0 ? [] : [["unchecked", others.join(", ")] as const]),
   ];
 };
+
+// Describes the steps of an excerpt of logs, briefly however large their messages are.
+
+const [MAX_TEXT, MAX_VALUE] = [200, 60];
+
+export const excerptHeading = ({ steps }: LogExcerpt): string =>
+  `excerpt: the ${counted(steps.length, "step")} that ${steps.length === 1 ? "matters" : "matter"}`;
+
+/** What the node does, and the messages that the model sends. */
+export const excerptSentence = (step: ExcerptStep): string => {
+  const { action, node, message, at, sends, from } = step;
+  const doing =
+    action !== "turn"
+      ? sentenceOf({ ...step, from: from ?? "any node" })
+      : `${node} ${message === null && at !== null ? "logs its state" : "starts"}`;
+  const sent = [...groupedBy(sends, messageText)]
+    .map(([text, some]) => `sends ${text} to ${nodeRanges(some.map(({ to }) => to))}`)
+    .join(", ");
+  return [doing, ...(sent === "" ? [] : [sent])]
+    .map((text) => truncated(text, MAX_TEXT))
+    .join(", ");
+};
+
+export const excerptChanges = (
+  { node, before, state }: ExcerptStep,
+  { arrays }: LogExcerpt,
+): readonly string[] => {
+  const text = changesText(before, state, arrays?.[node!], MAX_VALUE);
+  return text === null ? [] : [truncated(text, MAX_TEXT)];
+};
+
+/** Null for a step that the run takes. */
+export const statusText = (
+  { status }: ExcerptStep,
+  verdict: ValidateReport["verdict"],
+): string | null => {
+  if (status !== "rejected") return status === "undone" ? "undone by the restart" : null;
+  return verdict === "not-explained" ? "not explained" : "the best run ends here";
+};
+
+export const logPlaceText = ({ at }: ExcerptStep): string =>
+  at === null ? "not logged" : `${at.file}:${at.line}`;

@@ -3,10 +3,9 @@ import type { ExcerptStep } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import type { Row } from "../harness/run-summary.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { folded, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { folded, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
-import { refinementText } from "../trace/refinement-text.ts";
+import { refinementText } from "../trace/refinement-view.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { paragraphs } from "../world/world-text.ts";
@@ -15,15 +14,16 @@ import {
   excerptHeading,
   excerptSentence,
   logPlaceText,
+  type ReasonView,
   statusText,
-} from "./excerpt-steps.ts";
-import { type ReasonView, summaryOf } from "./validate-summary.ts";
+  validateSummary,
+} from "./validate-summary.ts";
 
 const LABEL_WIDTH = 11;
 
 /** @param limits those that were given, to name the one that stopped the check. */
 export const validateText = (report: ValidateReport, limits: LimitOptions = {}): string => {
-  const summary = summaryOf(report, limits);
+  const summary = validateSummary(report, limits);
   const { title, bounds, tone, headline, sentences, logged, reasons, advice, rows } = summary;
   const parts = [
     [paint("strong", title), rowText(["bounds", bounds.join("; ")])],

@@ -1,10 +1,20 @@
 /** Renders the files of a world's counterexample: a diagram, a regression test and a page. */
+import { capitalised } from "../../base/text.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
+import { isFault, type WorldTrace } from "../../results/world-trace.ts";
+import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";
+import { worldBoundsText } from "../check/bounds-text.ts";
+import { assumingText } from "../check/caveats.ts";
+import { replayOptions } from "../render/command-lines.ts";
 import { htmlOf } from "../render/html.ts";
-import { replayOptions } from "../simulate/replay-options.ts";
+import type { TraceStepView, TracePage, TraceView } from "../render/page-document.ts";
+import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
+import { surroundingsOf } from "../trace/excerpts.ts";
 import { mermaidText } from "../trace/mermaid.ts";
 import { worldTestFileText } from "../trace/test-file.ts";
-import { pageOfWorld } from "./world-page.ts";
+import { placesIn } from "../trace/trace-page.ts";
+import { timelineText } from "../trace/why-sentences.ts";
+import { conflictView, observedChanges, sizeText, leftOutText, timeText } from "./world-steps.ts";
 
 export interface WorldFilesOptions {
   /** The specifier from which the generated test imports the world. */
@@ -38,3 +48,91 @@ export const worldFiles = (
   };
   return WORLD_FILE_NAMES.map((name) => ({ name, text: texts[name] }));
 };
+
+// Builds the page of a world's counterexample.
+
+/** @param commands the command lines that reproduce the trace. */
+const pageOfWorld = (
+  report: WorldReport,
+  found: WorldTrace,
+  commands: readonly string[],
+): TracePage => {
+  const { world, property, schedule, reason } = report;
+  const trace = sanitizeReport(found);
+  const deviations = schedule?.deviations ?? [];
+  const sentences = [
+    ...(deviations.length === 0 ? [] : [`In this run ${deviations.join("; ")}.`]),
+    ...(reason === null || found.conflict !== null
+      ? []
+      : [`${reason.startsWith("it ") ? capitalised(reason) : reason}.`]),
+  ];
+  const view: TraceView = {
+    heading: `counterexample: ${sizeText(trace, deviations.length)}`,
+    end: sanitize(`violates ${property}${assumingText(report)}`),
+    isBad: true,
+    trace,
+    flights: flightsOf(trace),
+    steps: stepsOf(trace),
+    why: sanitize(sentences.join(" ")),
+    propertyDoc: null,
+    timelines: Object.fromEntries(
+      (trace.why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
+    ),
+    faults: trace.steps.flatMap(({ event, text }, at) =>
+      isFault(event) ? [`step ${at + 1}: ${text}`] : [],
+    ),
+    lies: [],
+    heard: [],
+    commands: commands.map(sanitize),
+    ...(found.conflict !== null && { conflict: conflictView(found.conflict) }),
+  };
+  return {
+    kind: "trace",
+    title: sanitize(world),
+    bounds: worldBoundsText(report).map(sanitize),
+    excerpts: surroundingsOf(placesIn([view])),
+    traces: [view],
+  };
+};
+
+const stepsOf = (trace: WorldTrace): readonly TraceStepView[] => {
+  const changes = observedChanges(trace);
+  return trace.steps.map((step, at) => {
+    const { text, deviations, notes, skipped, source } = step;
+    const details = [
+      ...deviations.map((deviation) => `deviation: ${deviation}`),
+      ...notes,
+      ...(changes[at] ? [breakable(changes[at])] : []),
+      ...(skipped === undefined ? [] : [`(${leftOutText(skipped)} before this one)`]),
+    ];
+    return {
+      sentence: text,
+      details,
+      places: source === null ? [] : [source],
+      time: timeText(step),
+    };
+  });
+};
+
+const flightsOf = ({ steps, pending, pendingSince }: WorldTrace): readonly Flight[] => [
+  ...steps.flatMap(({ action, from, node, message, cause }, at): readonly Flight[] =>
+    from === null || node === null || message === null
+      ? []
+      : [
+          {
+            from,
+            to: node,
+            ...message,
+            sent: cause,
+            since: cause,
+            ended: at + 1,
+            fate: action === "discard" ? "discarded" : "delivered",
+            ...PLAIN,
+          },
+        ],
+  ),
+  ...pending.map((message, at): Flight => {
+    const sent = pendingSince[at]!;
+    return { ...message, sent, since: sent, ended: null, fate: "pending", ...PLAIN };
+  }),
+];

@@ -21,7 +21,7 @@ export const observedChanges = ({ observed, steps }: WorldTrace): readonly (stri
   });
 };
 
-export const skippedText = (steps: number): string => `${counted(steps, "step")} left out`;
+export const leftOutText = (steps: number): string => `${counted(steps, "step")} left out`;
 
 /** The size of a trace: `14 steps in 11 ms, with 1 deviation`. */
 export const sizeText = ({ steps }: WorldTrace, deviations: number): string => {

@@ -3,13 +3,12 @@ import type { Step } from "../../results/trace.ts";
 import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
-import { sanitizeReport } from "../render/sanitize-report.ts";
-import { paint, sanitize, widthMax, wrapped } from "../render/terminal.ts";
+import { paint, sanitize, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
 import { handshakesOf, LINE, shownSteps } from "../trace/elision.ts";
 import { placesOf } from "../trace/phrases.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
-import { conflictView, observedChanges, sizeText, skippedText, timeText } from "./world-steps.ts";
+import { conflictView, observedChanges, sizeText, leftOutText, timeText } from "./world-steps.ts";
 
 /** JSON has no spaces at which a line could break, and the quotes of its keys only take room. */
 const JSON_KEY = /([{,])"(\w+)":/g;
@@ -85,7 +84,7 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
       const count = later - earlier - 1 + skipped;
       if (count === 0) return null;
       const isSetup = skipped === 0 && handshakes.slice(earlier, later - 1).every(Boolean);
-      return `… ${skippedText(count)}${isSetup ? ": connections open or close" : ""}`;
+      return `… ${leftOutText(count)}${isSetup ? ": connections open or close" : ""}`;
     },
   });
 };

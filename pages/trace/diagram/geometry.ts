@@ -1,6 +1,6 @@
 /** Layout of the space-time diagram in pixels: nodes side by side, time downwards. */
 import type { TraceView } from "../../../checks/reports/render/page-document.ts";
-import { LOOP_HEADING } from "../../../checks/reports/trace/loop-heading.ts";
+import { LOOP_HEADING } from "../../../checks/reports/trace/message-text.ts";
 import type { Step } from "../../../checks/results/trace.ts";
 import { isWorldTrace } from "../../../checks/results/world-trace.ts";
 import { arrowsOf, type Arrow } from "./arrows.ts";

@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check, type Pile } from "../../../checks/index.ts";
-import { unboundedChannelText } from "../../../checks/reports/check/unbounded-channel-text.ts";
+import { unboundedChannelText } from "../../../checks/reports/check/advice-text.ts";
 import { become, vocabulary, type Scenario } from "../../../models/language/protocol.ts";
 import { IS_QUICK } from "../../support/tiers.ts";
 

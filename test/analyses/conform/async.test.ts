@@ -5,8 +5,7 @@ import type * as files from "node:fs/promises";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
-import { differenceText } from "../../../checks/reports/conform/conform-difference.ts";
-import { conformEnd } from "../../../checks/reports/conform/conform-text.ts";
+import { conformEnd, differenceText } from "../../../checks/reports/conform/conform-text.ts";
 import {
   asyncAdapter,
   type AsyncNode,

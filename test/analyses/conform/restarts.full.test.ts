@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { conform, UsageError } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { differenceText } from "../../../checks/reports/conform/conform-difference.ts";
+import { differenceText } from "../../../checks/reports/conform/conform-text.ts";
 import type { Faults, Model } from "../../../models/language/protocol.ts";
 import { sized } from "../../support/tiers.ts";
 import { keepers, keepersAdapter, type File, type RestartBehaviour } from "./keepers.ts";

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ProgramRun } from "../../../checks/harness/maelstrom/report.ts";
-import { progressText } from "../../../checks/reports/harness/progress-text.ts";
 import type { AnyRun } from "../../../checks/reports/harness/run-summary.ts";
-import { runText } from "../../../checks/reports/harness/run-text.ts";
+import { runProgressText, runText } from "../../../checks/reports/harness/run-text.ts";
 import { plain } from "../../../checks/reports/render/terminal.ts";
 import { CYCLE, hostileRun, PASSING, runOf, sent, STALE_READ } from "./runs.ts";
 
@@ -225,7 +224,7 @@ it("the progress line has the time, the outcomes, and the fault or the phase", (
     unknown: 2,
   } as const;
   expect(
-    [now, { ...now, fault: "crash" }, { ...now, phase: "check" } as const].map(progressText),
+    [now, { ...now, fault: "crash" }, { ...now, phase: "check" } as const].map(runProgressText),
   ).toEqual([
     "12 s, 1,170 ok, 2 unknown",
     "12 s, 1,170 ok, 2 unknown; fault: crash",

@@ -1,7 +1,7 @@
 /** Encodes a trace step as the variable `action` of a state in ITF (Apalache's trace format). */
 import type { Instance, Node } from "../../../model/instance.ts";
 import type { Json, Message, Read, Sent, Step } from "../../../results/trace.ts";
-import { integer, itfOf, NOTHING, recordOf, setOf, variantOf, type Itf } from "./values.ts";
+import { integer, itfOf, NOTHING, recordOf, setOf, variantOf, type Itf } from "./itf.ts";
 
 /** The value of the ITF variable `action` in the initial state. */
 export const START: Itf = variantOf("init", NOTHING);

@@ -4,11 +4,10 @@ import { printShort } from "../../../model/schema/truncate.ts";
 import type { Counterexample, Json, Read, Step } from "../../../results/trace.ts";
 import { changedBy } from "../../../semantics/explanation/step-effects.ts";
 import { liesText } from "../../render/numbers.ts";
-import { sanitizeReport } from "../../render/sanitize-report.ts";
-import { sanitize, plain, breakable } from "../../render/terminal.ts";
+import { breakable, plain, sanitize, sanitizeReport } from "../../render/terminal.ts";
 import { messageText } from "../message-text.ts";
 import { describeAction } from "../steps-text.ts";
-import { rangesOf } from "../swimlane/lanes.ts";
+import { nodeRanges } from "../swimlane/lanes.ts";
 import type { StepDescription } from "../swimlane/swimlane.ts";
 import { turnDescriber } from "../turns-text.ts";
 
@@ -43,7 +42,7 @@ const partitionText = (
 ): readonly string[] => {
   if (!apart.includes(node)) return [];
   const others = Object.keys(initial).filter((one) => !apart.includes(one));
-  return [`partitioned from ${rangesOf(others)}`];
+  return [`partitioned from ${nodeRanges(others)}`];
 };
 
 /**

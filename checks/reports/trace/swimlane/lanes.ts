@@ -29,7 +29,7 @@ export const lanesFor = (
   margin = 0,
 ): Lanes => {
   const start = 2 + String(steps).length + 1 + margin;
-  const textWidthAt = (gap: number): number => width - start - widthOf(nodes, gap);
+  const textWidthAt = (gap: number): number => width - start - lanesWidth(nodes, gap);
   const longest = Math.max(0, ...nodes.map(({ length }) => length));
   const wide = GAPS.findLast((gap) => gap >= USUAL_GAP && gap > longest);
   const beside = [...(wide === undefined ? [] : [wide]), ...GAPS.filter((gap) => gap <= USUAL_GAP)];
@@ -47,7 +47,7 @@ export const lanesFor = (
  * Returns the width of all lanes of a swimlane diagram, with one character on either side for marks
  * beside a lane.
  */
-export const widthOf = (nodes: readonly string[], gap: number): number =>
+export const lanesWidth = (nodes: readonly string[], gap: number): number =>
   nodes.length === 0 ? 0 : 1 + nodes.length * gap + 1;
 
 export const columnOf = (at: number, gap: number): number => 1 + at * gap;
@@ -107,7 +107,7 @@ const cut = (line: string, width: number): string =>
 export const MAX_NAMED = 3;
 
 /** Lists names, and abbreviates long runs: `lieutenant5 ... lieutenant19`. */
-export const rangesOf = (nodes: readonly string[]): string => {
+export const nodeRanges = (nodes: readonly string[]): string => {
   const runs: string[][] = [];
   for (const node of nodes) {
     const run = runs.at(-1);

@@ -3,7 +3,7 @@ import { match } from "ts-pattern";
 import type { Read, Step } from "../../../results/report.ts";
 import { isWorldStep } from "../../../results/world-trace.ts";
 import { paint } from "../../render/terminal.ts";
-import { columnOf, widthOf, type Lanes } from "./lanes.ts";
+import { columnOf, lanesWidth, type Lanes } from "./lanes.ts";
 
 /** A row of a swimlane diagram, with one glyph for each terminal column. */
 type Picture = string[];
@@ -119,7 +119,7 @@ export const drawStep = (step: Step, lanes: Lanes, standing: Standing): string =
 };
 
 const emptyPicture = ({ nodes, gap }: Lanes, standing?: Standing): Picture => {
-  const picture: Picture = Array.from({ length: widthOf(nodes, gap) }, () => " ");
+  const picture: Picture = Array.from({ length: lanesWidth(nodes, gap) }, () => " ");
   for (const [at, node] of nodes.entries()) {
     const kind = STANDINGS.find((one) => standing?.[one].has(node)) ?? "lane";
     put(picture, columnOf(at, gap), MARKS[kind]);

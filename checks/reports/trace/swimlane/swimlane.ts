@@ -15,10 +15,10 @@ import {
   widthMax,
   wrapped,
 } from "../../render/terminal.ts";
-import { callsOf } from "../client-calls.ts";
-import { LOOP_HEADING } from "../loop-heading.ts";
+import { tracedCalls } from "../client-text.ts";
+import { LOOP_HEADING } from "../message-text.ts";
 import { timeTexts } from "../time-text.ts";
-import { headingOf, lanesFor, rangesOf, type Lanes } from "./lanes.ts";
+import { headingOf, lanesFor, nodeRanges, type Lanes } from "./lanes.ts";
 import { drawInitialPartition, drawLanes, drawStep, type Standing } from "./marks.ts";
 
 /** Description of a step: a sentence, further clauses, and the source locations of its rules. */
@@ -131,8 +131,8 @@ const idleText = (idle: readonly string[], down: readonly string[] = []): string
     idle.filter((node) => down.includes(node)),
   ];
   return [
-    ...(up.length === 0 ? [] : [`${rangesOf(up)} (idle)`]),
-    ...(never.length === 0 ? [] : [`${rangesOf(never)} (down)`]),
+    ...(up.length === 0 ? [] : [`${nodeRanges(up)} (idle)`]),
+    ...(never.length === 0 ? [] : [`${nodeRanges(never)} (down)`]),
   ].join(", ");
 };
 
@@ -141,7 +141,7 @@ const rowsOf = (trace: Drawn, describe: StepDescriber): readonly Row[] => {
   const { initial, arrays, steps } = trace;
   const states: Record<string, Json> = { ...initial };
   let after: Standing = { down: new Set(trace.down), paused: new Set(), calling: new Set() };
-  const calls = callsOf(steps);
+  const calls = tracedCalls(steps);
   return steps.flatMap((step, index) => {
     const number = index + 1;
     const pending = calls.filter(({ from, to }) => from <= number && number < (to ?? Infinity));

@@ -1,7 +1,7 @@
-/** Describes the limits of a search: as command-line options, and as the reason why it stopped. */
+/** Says why a search ended early: a limit, or an error of the model. */
 import { match } from "ts-pattern";
 import { grouped } from "../../base/text.ts";
-import type { LimitOptions, CheckReport } from "../../results/report.ts";
+import type { CheckReport, LimitOptions, Problem } from "../../results/report.ts";
 
 const OPTIONS = {
   maxStates: "--max-states",
@@ -45,3 +45,8 @@ const memoryText = (limit: number | null): string => {
   const size = limit === null ? "" : `, ${grouped(limit)} MiB in all`;
   return `the memory limit (three quarters of the memory free at the start${size})`;
 };
+
+// Formats the error of an invalid model in one line: location, rule, field and message.
+
+export const problemLine = ({ source, rule, field, message }: Problem): string =>
+  [source, rule, field, message].filter((part) => part !== null && part !== "").join(": ");
