@@ -1,6 +1,6 @@
 /** Plots the latency of calls over time, with the periods of faults shaded. */
 import { grouped } from "../../checks/base/text.ts";
-import type { LatencyPlot, PlotPoint } from "../../checks/reports/harness/run-page.ts";
+import type { LatencyPlot, PlotPoint } from "../../checks/reports/render/page-document.ts";
 
 const [WIDTH, HEIGHT] = [1200, 300];
 const [LEFT, RIGHT, TOP, BOTTOM] = [64, WIDTH - 24, 22, HEIGHT - 24];

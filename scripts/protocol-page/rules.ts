@@ -1,7 +1,7 @@
 /** Renders every rule with its section of the paper, its file, and the scenarios that fire it. */
 import { listed } from "../../checks/base/text.ts";
-import { isPreceding } from "../../checks/model/before-message.ts";
-import { noticeTags } from "../../checks/model/connections.ts";
+import { noticeTags } from "../../checks/model/faults/connections.ts";
+import { isPreceding } from "../../checks/model/instance/before-message.ts";
 import { escaped, nameCode, markdownTable } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import type { Model } from "../../models/language/protocol.ts";

@@ -2,11 +2,11 @@
 import { describe, expect, it } from "vitest";
 import { check, type CheckOptions } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { itfText } from "../../checks/reports/trace/itf/itf.ts";
-import oralMessages from "../../models/traitors/oral-messages.ts";
+import { itfText } from "../../checks/reports/trace/itf.ts";
 import presumedAbort from "../../models/commit/presumed-abort.ts";
-import type { Model } from "../../models/language/protocol.ts";
 import threePhaseCommit from "../../models/commit/three-phase-commit.ts";
+import type { Model } from "../../models/language/protocol.ts";
+import oralMessages from "../../models/traitors/oral-messages.ts";
 import { faultsOf } from "./itf-grammar.ts";
 import { library, meeting } from "./library.ts";
 

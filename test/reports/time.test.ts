@@ -6,7 +6,7 @@ import { instanceOf } from "../../checks/model/instance.ts";
 import { unboundedChannelText } from "../../checks/reports/check/advice-text.ts";
 import { boundsOf } from "../../checks/reports/check/bounds-text.ts";
 import { dotText } from "../../checks/reports/trace/dot.ts";
-import { itfText } from "../../checks/reports/trace/itf/itf.ts";
+import { itfText } from "../../checks/reports/trace/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
 import { traceView } from "../../checks/reports/trace/trace-page.ts";
 import { recordedOf, type RecordedStep } from "../../checks/semantics/traces/recorded.ts";

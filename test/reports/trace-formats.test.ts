@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Counterexample } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
-import { itfText } from "../../checks/reports/trace/itf/itf.ts";
+import { itfText } from "../../checks/reports/trace/itf.ts";
 import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
 import { changedBy } from "../../checks/semantics/explanation/step-effects.ts";
 import { violations, found } from "../semantics/explanation/violations.ts";

@@ -7,7 +7,7 @@ import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapte
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { traitorRolesOf } from "../../model/traitors.ts";
+import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { boundsText, confinementText, networkOf } from "../../reports/check/bounds-text.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
 import {

@@ -5,7 +5,7 @@ import { commandLine, counted } from "../../base/text.ts";
 import { discardingOnError } from "../../io/files/destination.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
-import { isNamed } from "../../model/for-each.ts";
+import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";

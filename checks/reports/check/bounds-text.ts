@@ -7,13 +7,13 @@ import {
   type Scenario,
 } from "../../../models/language/protocol.ts";
 import { counted, grouped, listed } from "../../base/text.ts";
+import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
-import { parametersOf } from "../../model/parameters.ts";
+import { parametersOf } from "../../model/instance/parameters.ts";
+import { durationOf, passingText, withDurations } from "../../model/instance/time.ts";
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
-import { durationOf, passingText, withDurations } from "../../model/time.ts";
-import { traitorRolesOf } from "../../model/traitors.ts";
 import type { Adversary, CheckReport, Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
 import {

@@ -116,7 +116,7 @@ export const comparedText = (protocol: ComparedProtocol, bounds: readonly string
   return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
 };
 
-const protocolNotes = (protocol: ComparedProtocol): readonly string[] =>
+export const protocolNotes = (protocol: ComparedProtocol): readonly string[] =>
   [sanitize(protocol.because), ...assumedOf(protocol)].filter((text) => text !== "");
 
 export const FAULTLESS = "a decision without faults";

@@ -2,7 +2,7 @@
 import { counted, grouped } from "../../base/text.ts";
 import type { ProgramRun } from "../../harness/maelstrom/report.ts";
 import type { Completion, RecordedCall } from "../../harness/run/recorder.ts";
-import type { LogView, RunPage } from "../render/page-document.ts";
+import type { LatencyPlot, PlotPoint, LogView, RunPage } from "../render/page-document.ts";
 import { plain, sanitize } from "../render/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { validateText } from "../validate/validate-text.ts";
@@ -52,25 +52,6 @@ const logViewOf = (
 };
 
 // The data of a plot of latency over time, thinned so that its size is bounded.
-
-/** Both in ms. */
-export type PlotPoint = readonly [invokedAt: number, latency: number];
-
-export interface LatencyPlot {
-  readonly caption: string;
-  /** The end of the time axis, in ms. */
-  readonly end: number;
-  /** The range of the logarithmic latency axis, as powers of ten of ms. */
-  readonly powers: readonly [low: number, high: number];
-  readonly points: Readonly<Record<Completion["outcome"], readonly PlotPoint[]>>;
-  readonly conflict: readonly { readonly name: string; readonly point: PlotPoint }[];
-  readonly faults: readonly {
-    readonly name: string;
-    readonly text: string;
-    readonly from: number;
-    readonly to: number;
-  }[];
-}
 
 /** Up to this many calls of an outcome are all drawn. Of more, each cell of a grid keeps one. */
 const MAX_UNTHINNED = 2000;

@@ -1,8 +1,7 @@
 /** Escapes and shortens the values, names and sentences that come from a history. */
-import { counted } from "../../base/text.ts";
+import { counted, sanitize } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/trace.ts";
-import { sanitize } from "../render/terminal.ts";
 
 /** Keeps both ends, since long values that differ often share a prefix. */
 const shortened = (text: string, most: number): string => {

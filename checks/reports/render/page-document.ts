@@ -9,7 +9,7 @@ import type { Flight } from "../../semantics/explanation/flight.ts";
 import type { GridLayout, MetricTable } from "../bounds/layout.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
-import type { LatencyPlot } from "../harness/run-page.ts";
+import type { Completion } from "../../harness/run/recorder.ts";
 import type { RunSummary } from "../harness/run-summary.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 import type { Description } from "../trace/stage/description.ts";
@@ -304,6 +304,25 @@ export interface RunPage extends RunSummary {
   /** The text of `validate` for the logs; null without a model. */
   readonly validation: string | null;
   readonly command: string;
+}
+
+/** Both in ms. */
+export type PlotPoint = readonly [invokedAt: number, latency: number];
+
+export interface LatencyPlot {
+  readonly caption: string;
+  /** The end of the time axis, in ms. */
+  readonly end: number;
+  /** The range of the logarithmic latency axis, as powers of ten of ms. */
+  readonly powers: readonly [low: number, high: number];
+  readonly points: Readonly<Record<Completion["outcome"], readonly PlotPoint[]>>;
+  readonly conflict: readonly { readonly name: string; readonly point: PlotPoint }[];
+  readonly faults: readonly {
+    readonly name: string;
+    readonly text: string;
+    readonly from: number;
+    readonly to: number;
+  }[];
 }
 
 /** Data of the HTML report of `validate`: the verdict on logs. */

@@ -2,18 +2,18 @@
 import { describe, expect, it } from "vitest";
 import { check, replay, type CheckReport } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { recordedOf, type Trace } from "../../../checks/semantics/traces/recorded.ts";
-import { itfText } from "../../../checks/reports/trace/itf/itf.ts";
+import { itfText } from "../../../checks/reports/trace/itf.ts";
 import { mermaidText } from "../../../checks/reports/trace/mermaid.ts";
 import { testFileText } from "../../../checks/reports/trace/test-file.ts";
+import { recordedOf, type Trace } from "../../../checks/semantics/traces/recorded.ts";
+import threePhaseCommit from "../../../models/commit/three-phase-commit.ts";
+import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import {
   alwaysPossible,
   eventually,
   leadsTo,
   type Model,
 } from "../../../models/language/protocol.ts";
-import threePhaseCommit from "../../../models/commit/three-phase-commit.ts";
-import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { diagramOf } from "../../../pages/trace/diagram/geometry.ts";
 import { isIn, seen, walkOn } from "../../fuzz/liveness/graphs.ts";
 import { viewOf } from "../../pages/views.ts";
