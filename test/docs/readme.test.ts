@@ -18,7 +18,8 @@ describe("the README, with the pages that it links to,", () => {
     expect(rows).toHaveLength(5);
   });
 
-  it("shows the counterexample of the tutorial", () => {
+  it("shows the model and the counterexample of the tutorial", () => {
+    expect(textsOf(readme, "ts")).toEqual(textsOf(tutorial, "ts").slice(0, 1));
     const [shown = ""] = textsOf(readme, "text");
     expect(shown).toContain("counterexample: 7 actions");
     expect(tutorial).toContain(`\n${shown}`);
