@@ -23,10 +23,10 @@ const pages = [
 
 /** How many blocks of a guide are excerpts for its reference part, which cannot run alone. */
 const excerpts: Readonly<Record<string, number>> = {
-  "docs/MODELS.md": 12,
-  "docs/SCENARIOS.md": 3,
-  "docs/PROPERTIES.md": 5,
-  "docs/BYZANTINE.md": 6,
+  "docs/MODELS.md": 7,
+  "docs/SCENARIOS.md": 4,
+  "docs/PROPERTIES.md": 6,
+  "docs/BYZANTINE.md": 4,
 };
 
 describe("a page with commands", () => {

@@ -8,10 +8,7 @@ import { pageAt, textsOf } from "./page.ts";
 import { Project } from "./project.ts";
 
 describe("docs/BYZANTINE.md", () => {
-  const [grid = "", threeGenerals = "", fourGenerals = ""] = textsOf(
-    pageAt("docs/BYZANTINE.md"),
-    "text",
-  );
+  const [grid = "", fourGenerals = ""] = textsOf(pageAt("docs/BYZANTINE.md"), "text");
 
   it("shows the actual verdict grid for the generals, also with a bug or more rounds", async () => {
     const bounds = (...args: readonly string[]) => strategos(["bounds", "oral-messages", ...args]);
@@ -22,12 +19,6 @@ describe("docs/BYZANTINE.md", () => {
     const hasty = await bounds(...four, "--bug", "one-round-too-few");
     expect(hasty.out).toMatch(/^ +4 +violated: 1 lie$/m);
     expect((await bounds(...four, "--param", "m=2")).out).toMatch(/^ +4 +violated: 2 lies$/m);
-  });
-
-  it("shows the actual counterexample for three generals", async () => {
-    const { out, status } = await strategos(["check", "oral-messages"]);
-    expect(out).toContain(`\n${threeGenerals}`);
-    expect(status).toBe(0);
   });
 
   it("shows the actual case analysis for four generals and one traitor", async () => {

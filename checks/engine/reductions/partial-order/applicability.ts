@@ -1,6 +1,7 @@
 /**
  * Decides which partial-order reductions preserve the properties of a check, and for which
- * messages. `docs/LARGE-CHECKS.md` has the soundness argument that each condition serves.
+ * messages. `docs/decisions/24-partial-order-reduction.md` has the soundness argument that each
+ * condition serves.
  */
 import { isInterruptible } from "../../../model/faults/file-crashes.ts";
 import type { Instance, Message, Node } from "../../../model/instance.ts";
