@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
@@ -16,11 +17,24 @@ const asNodeImportsIt = {
 };
 
 /** `--mode` selects a tier of tests: see `test/support/tiers.ts`. */
-const tierOf = (mode: string): string => (mode === "full" || mode === "nightly" ? mode : "quick");
+const tierOf = (mode: string): string =>
+  ["ci", "full", "nightly"].includes(mode) ? mode : "quick";
+
+/** The JSON report of a run of the quick tier, whose tests this run does not repeat. */
+const QUICK_REPORT = process.env["STRATEGOS_QUICK_REPORT"];
+
+/** The test files of which the quick tier runs nothing, or only a part. */
+const beyondQuickTier = (): string[] =>
+  readdirSync("test", { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".test.ts"))
+    .map((name) => `test/${name}`)
+    .filter((file) => file.includes(".full.") || PARTLY_QUICK.test(readFileSync(file, "utf8")));
+const PARTLY_QUICK = /\bIS_QUICK\b|\bdescribeModel\b/;
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: ["test/**/*.test.ts"],
+    include: QUICK_REPORT === undefined ? ["test/**/*.test.ts"] : beyondQuickTier(),
+    setupFiles: QUICK_REPORT === undefined ? [] : ["test/support/skip-passed.ts"],
     exclude: tierOf(mode) === "quick" ? ["**/*.full.test.ts"] : [],
     // The worlds of `examples` must use the same copy of the simulator as the tests that run them.
     alias: { "strategos/sim": fileURLToPath(new URL("checks/sim.ts", import.meta.url)) },

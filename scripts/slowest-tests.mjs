@@ -1,9 +1,9 @@
-// Prints the ten slowest test files from JSON reports of Vitest, in seconds. Files run in parallel,
-// so the sum exceeds the elapsed time.
+// Prints the slow test files from JSON reports of Vitest, in seconds. Files run in parallel, so the
+// sum exceeds the elapsed time.
 import { existsSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 
-const MAX_SHOWN = 10;
+const SLOW_SECONDS = 10;
 
 /** @type {{ name: string; startTime: number; endTime: number }[]} */
 const files = process.argv
@@ -14,5 +14,5 @@ const files = process.argv
 const slowest = files
   .map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1_000 }))
   .toSorted((a, b) => b.seconds - a.seconds);
-for (const { name, seconds } of slowest.slice(0, MAX_SHOWN))
+for (const { name, seconds } of slowest.filter((file) => file.seconds > SLOW_SECONDS))
   console.log(`${seconds.toFixed(1).padStart(7)}  ${relative("", name)}`);

@@ -8,6 +8,7 @@ import { stopHash } from "../../pages/explore/place.ts";
 import { TOURS } from "../../pages/explore/tours/index.ts";
 import { exploring, LOCK } from "../cli/exploring.ts";
 import { strategos, write } from "../cli/strategos.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 import { violationsIn } from "./axe.ts";
 import { DESKTOP, PHONE, useBrowser, usePages, type Conditions } from "./browser.ts";
 import { flawsIn } from "./first-screen.ts";
@@ -87,7 +88,7 @@ describe("the playground of the catalogue", () => {
     expect(await page.locator(".tour").innerText()).toContain("ended short of the goal");
   });
 
-  it("shows the tab of the current tour on a phone", async () => {
+  it.skipIf(IS_SHORT_RUN)("shows the tab of the current tour on a phone", async () => {
     const page = await open("#tour=raft&stop=2", { viewport: PHONE });
     const tab = (await page.locator('.tours [aria-current="true"]').boundingBox())!;
     expect(tab.x).toBeGreaterThan(0);
@@ -143,26 +144,29 @@ describe("the playground of the catalogue", () => {
     expect(await outlookOf(page)).toBe(outlook);
   });
 
-  it("keeps a line when it is rewound or forked, and forgets a move that is undone", async () => {
-    const page = await open(CRASHES);
-    for (const _ of [1, 2, 3]) await press(page, "Hint");
-    const first = movesOf(page);
-    await press(page, "one step back");
-    await press(page, "one step back");
-    expect(await page.locator(".count").innerText()).toBe("step 1 of 3");
-    await page.locator(".move-list button").last().click();
-    await outlookOf(page);
-    const branches = page.getByRole("region", { name: "branches" }).getByRole("link");
-    expect(await branches.count()).toBe(2);
-    await branches.first().click();
-    await outlookOf(page);
-    expect(movesOf(page)).toEqual(first);
-    await press(page, "Undo");
-    expect(await page.locator(".count").innerText()).toBe("step 2 of 2");
-    expect(await branches.count()).toBe(2);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "keeps a line when it is rewound or forked, and forgets a move that is undone",
+    async () => {
+      const page = await open(CRASHES);
+      for (const _ of [1, 2, 3]) await press(page, "Hint");
+      const first = movesOf(page);
+      await press(page, "one step back");
+      await press(page, "one step back");
+      expect(await page.locator(".count").innerText()).toBe("step 1 of 3");
+      await page.locator(".move-list button").last().click();
+      await outlookOf(page);
+      const branches = page.getByRole("region", { name: "branches" }).getByRole("link");
+      expect(await branches.count()).toBe(2);
+      await branches.first().click();
+      await outlookOf(page);
+      expect(movesOf(page)).toEqual(first);
+      await press(page, "Undo");
+      expect(await page.locator(".count").innerText()).toBe("step 2 of 2");
+      expect(await branches.count()).toBe(2);
+    },
+  );
 
-  it("composes a lie in a model without rounds", async () => {
+  it.skipIf(IS_SHORT_RUN)("composes a lie in a model without rounds", async () => {
     // The outlook takes long here, and nothing waits for it.
     const page = await openPage(html, { hash: "#model=pbft&do=start;+betray+with+replica1" });
     await page.locator('[data-node="replica1"]').click({ timeout: 60_000 });
@@ -173,38 +177,45 @@ describe("the playground of the catalogue", () => {
     expect(movesOf(page).at(-1)).toMatch(/^say .* from replica1 to replica3$/);
   });
 
-  it.each([
-    ["#model=nothing", 'there is no model "nothing"'],
-    ["#model=paxos&scenario=nothing", 'unknown scenario "nothing"'],
-    ["#model=oral-messages&param=nodes=99", "nodes"],
-  ])("says what is wrong with %s, and shows no verdict", async (hash, problem) => {
+  it.each(
+    sampled(
+      [
+        ["#model=nothing", 'there is no model "nothing"'],
+        ["#model=paxos&scenario=nothing", 'unknown scenario "nothing"'],
+        ["#model=oral-messages&param=nodes=99", "nodes"],
+      ],
+      3,
+    ),
+  )("says what is wrong with %s, and shows no verdict", async (hash, problem) => {
     const page = await open(hash);
     expect(await outlookOf(page)).toContain(problem);
     expect(await page.locator(".is-problem").count()).toBe(1);
   });
 
   // At 150 % zoom, a window of 1280 x 720 has 853 x 480 CSS pixels.
-  it.each([
-    ["light", DESKTOP],
-    ["dark", PHONE],
-    ["dark", { width: 853, height: 480 }],
-  ] as const)(
-    "fits, without JSON, overlaps or axe findings: %s, %o",
-    async (colorScheme, viewport) => {
-      const page = await open("", { colorScheme, viewport });
-      const challenges = TOURS.map((tour) => stopHash(tour, tour.stops.length));
-      for (const hash of [stopHash(TOURS[0]!, 1), CRASHES, ...challenges]) {
-        await page.evaluate((next) => void (location.hash = next), hash);
-        await outlookOf(page);
-        const found = {
-          flaws: await flawsIn(page),
-          axe: await violationsIn(page),
-          width: await widthOf(page),
-        };
-        expect(found, hash).toEqual({ flaws: [], axe: [], width: viewport.width });
-      }
-    },
-  );
+  it.each(
+    sampled(
+      [
+        ["light", DESKTOP],
+        ["dark", PHONE],
+        ["dark", { width: 853, height: 480 }],
+      ] as const,
+      3,
+    ),
+  )("fits, without JSON, overlaps or axe findings: %s, %o", async (colorScheme, viewport) => {
+    const page = await open("", { colorScheme, viewport });
+    const challenges = TOURS.map((tour) => stopHash(tour, tour.stops.length));
+    for (const hash of [stopHash(TOURS[0]!, 1), CRASHES, ...challenges]) {
+      await page.evaluate((next) => void (location.hash = next), hash);
+      await outlookOf(page);
+      const found = {
+        flaws: await flawsIn(page),
+        axe: await violationsIn(page),
+        width: await widthOf(page),
+      };
+      expect(found, hash).toEqual({ flaws: [], axe: [], width: viewport.width });
+    }
+  });
 
   it("shows a model's names and values as text", async () => {
     const words = SHORT.filter((word) => word !== "__proto__");

@@ -4,6 +4,7 @@ import { axesOf } from "../../checks/analyses/bounds/ranges.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import tenGenerals from "../../models/traitors/ten-generals.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 import { document, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const model = "models/traitors/oral-messages.ts";
@@ -72,17 +73,20 @@ describe("bounds", () => {
     expect(out).toContain(`\`npx strategos check ${model} --nodes 3 --traitors 1\``);
   });
 
-  it("accepts other parameters, which are fixed across all grid cells", async () => {
-    const args = ["--nodes", "4..5", "--traitors", "1", "--param", "m=2"];
-    const cells = await cellsOf(...args);
-    expect(cells.map(({ verdict, lies }) => [verdict, lies])).toEqual([
-      ["violated", 2],
-      ["holds-within-bounds", null],
-    ]);
-    const { out } = await strategosHere([...generals, ...args]);
-    expect(out).toContain("bounds  m = 2; ");
-    expect(out).toContain(`check ${model} --nodes 4 --traitors 1 --param m=2\n`);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "accepts other parameters, which are fixed across all grid cells",
+    async () => {
+      const args = ["--nodes", "4..5", "--traitors", "1", "--param", "m=2"];
+      const cells = await cellsOf(...args);
+      expect(cells.map(({ verdict, lies }) => [verdict, lies])).toEqual([
+        ["violated", 2],
+        ["holds-within-bounds", null],
+      ]);
+      const { out } = await strategosHere([...generals, ...args]);
+      expect(out).toContain("bounds  m = 2; ");
+      expect(out).toContain(`check ${model} --nodes 4 --traitors 1 --param m=2\n`);
+    },
+  );
 
   it("reports n/a for cells with more traitors than nodes", async () => {
     const cells = await cellsOf("--nodes", "3..4", "--traitors", "4");
@@ -154,7 +158,7 @@ describe("the axes of bounds", () => {
     expect(Object.fromEntries(axesOf(tenGenerals, { nodes: "3..7" }, {}))).toEqual(usual);
   });
 
-  it("appear in the command that reproduces a grid cell", async () => {
+  it.skipIf(IS_SHORT_RUN)("appear in the command that reproduces a grid cell", async () => {
     const { out } = await strategosHere(["bounds", "ten-generals", "--traitors", "4"]);
     expect(out).toContain("strategos check ten-generals --traitors 4 --param exchange=oral\n");
     expect(out).not.toContain("exchange=signed");

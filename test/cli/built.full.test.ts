@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { runNode } from "../support/processes.ts";
+import { sampled } from "../support/tiers.ts";
 import { main, root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 /** The source files in a built file. The bundler starts each with a comment that names it. */
@@ -73,14 +74,19 @@ describe("the built program", () => {
   };
   const importing = (name: string) => ["--input-type=module", "--eval", `import "${name}";`];
 
-  it.each([
-    ["--help", [main, "--help"]],
-    ["check", [main, "check", "templates/models/lock.ts"]],
-    ["simulate with a model", [main, "simulate", "templates/models/lock.ts", "--runs", "1"]],
-    ["conform with a synchronous adapter", [main, "conform", "bully", "--runs", "1"]],
-    ["strategos", importing("strategos")],
-    ["strategos/vitest", importing("strategos/vitest")],
-  ])("loads none of the simulator for %s", async (_, args) => {
+  it.each(
+    sampled(
+      [
+        ["--help", [main, "--help"]],
+        ["check", [main, "check", "templates/models/lock.ts"]],
+        ["simulate with a model", [main, "simulate", "templates/models/lock.ts", "--runs", "1"]],
+        ["conform with a synchronous adapter", [main, "conform", "bully", "--runs", "1"]],
+        ["strategos", importing("strategos")],
+        ["strategos/vitest", importing("strategos/vitest")],
+      ],
+      3,
+    ),
+  )("loads none of the simulator for %s", async (_, args) => {
     expect(await simulatorIn(...args)).toEqual([]);
   });
 

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { sampled } from "../support/tiers.ts";
 import { exploring, LOCK } from "./exploring.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -28,15 +29,20 @@ describe("explore --out", () => {
 
   write(cwd, "reads.ts", `import { existsSync } from "node:fs";`, `existsSync("x");`, LOCK);
   write(cwd, "waits.ts", `await 0;`, LOCK);
-  it.each([
-    [["paxo"], 'unknown model "paxo"'],
-    [["paxos", "--bug", "none"], 'unknown bug "none"'],
-    [["lock.ts", "--param", "clients=9"], "--param clients: expected"],
-    [["--scenario", "s"], "--scenario needs a model"],
-    [["--port", "1"], "--port and --out exclude each other"],
-    [["reads.ts"], "reads.ts: a page cannot import node:fs"],
-    [["waits.ts"], "waits.ts: a page cannot run a module with top-level await"],
-  ])("refuses %j, and leaves nothing behind", async (words, message) => {
+  it.each(
+    sampled(
+      [
+        [["paxo"], 'unknown model "paxo"'],
+        [["paxos", "--bug", "none"], 'unknown bug "none"'],
+        [["lock.ts", "--param", "clients=9"], "--param clients: expected"],
+        [["--scenario", "s"], "--scenario needs a model"],
+        [["--port", "1"], "--port and --out exclude each other"],
+        [["reads.ts"], "reads.ts: a page cannot import node:fs"],
+        [["waits.ts"], "waits.ts: a page cannot run a module with top-level await"],
+      ],
+      3,
+    ),
+  )("refuses %j, and leaves nothing behind", async (words, message) => {
     const { status, err } = await strategos(["explore", ...words, "--out", "new/a.html"], { cwd });
     expect([status, err.split("\n").length, existsSync(join(cwd, "new"))]).toEqual([2, 2, false]);
     expect(err).toContain(message);

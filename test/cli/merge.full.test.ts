@@ -15,7 +15,7 @@ import {
 } from "./merge-fixtures.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 import { folder, run, timeless } from "./reporter-fixtures.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 
 describe("shards of one run", () => {
   it("are balanced, and interleave to the original order of checks", () => {
@@ -102,7 +102,7 @@ describe("shards of one run", () => {
 });
 
 describe("merge", () => {
-  it.each(sized([["king"]], [["counter"], ["silent"], ["king"]]))(
+  it.skipIf(IS_SHORT_RUN).each(sized([["king"]], [["counter"], ["silent"], ["king"]]))(
     "restores the unsharded run of %s from any number of shards, in any order",
     async (name) => {
       const whole = await run(name, "--json");

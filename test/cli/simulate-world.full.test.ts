@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Ajv } from "ajv";
 import { describe, expect, it, vi } from "vitest";
 import { ended, start, TEST_TIMEOUT_MS } from "../support/processes.ts";
+import { sampled } from "../support/tiers.ts";
 import { main, root, strategos } from "./strategos.ts";
 import { counterFolder, lastCommandIn } from "./worlds.ts";
 
@@ -80,13 +81,18 @@ export default world((w) => {
 describe.concurrent("simulate --jobs with a world", () => {
   const [FIND, MISUSE] = ["isFound = true", 'w.always("late", () => true)'];
 
-  it.for([
-    ["a pass", "{}", "", 0],
-    ["a violation", FIND, "", 1],
-    ["a problem", MISUSE, "", 2],
-    ["a violation if workers die", FIND, "process.exit(0);", 1],
-    ["a violation if workers hang", FIND, "for (;;) block(1000);", 1],
-  ] as const)("reports %s as one process does", async ([, atNeedle, onJob, status], { expect }) => {
+  it.for(
+    sampled(
+      [
+        ["a pass", "{}", "", 0],
+        ["a violation", FIND, "", 1],
+        ["a problem", MISUSE, "", 2],
+        ["a violation if workers die", FIND, "process.exit(0);", 1],
+        ["a violation if workers hang", FIND, "for (;;) block(1000);", 1],
+      ] as const,
+      5,
+    ),
+  )("reports %s as one process does", async ([, atNeedle, onJob, status], { expect }) => {
     const { run, has } = haystack(atNeedle, onJob);
     const alone = await run("1");
     expect([alone.status, has("forked")]).toEqual([status, false]);
@@ -94,10 +100,15 @@ describe.concurrent("simulate --jobs with a world", () => {
     expect(has("worker")).toBe(true);
   });
 
-  it.for([
-    ["whose calm run differs", "calm = 2;"],
-    ["that loads a newer file", 'utimesSync("counter.ts", 1, 1);'],
-  ] as const)("gives no job to a worker %s", async ([, onLoad], { expect }) => {
+  it.for(
+    sampled(
+      [
+        ["whose calm run differs", "calm = 2;"],
+        ["that loads a newer file", 'utimesSync("counter.ts", 1, 1);'],
+      ] as const,
+      2,
+    ),
+  )("gives no job to a worker %s", async ([, onLoad], { expect }) => {
     const { run, has } = haystack("isFound = !isWorker", "", onLoad);
     expect((await run("2")).status).toBe(1);
     expect([has("forked"), has("worker")]).toEqual([true, false]);

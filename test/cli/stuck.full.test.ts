@@ -1,6 +1,7 @@
 /** Tests that `--timeout` and Ctrl-C stop and name a function of the user that never returns. */
 import { describe, it } from "vitest";
 import { Project } from "../docs/project.ts";
+import { sampled } from "../support/tiers.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
 /** Blocks as a loop does, but leaves the cores to other tests. */
@@ -53,16 +54,21 @@ const INPUTS = "(node one, event Add {by: 1})";
 const IN_RULE = `m.ts:4: one.Add: ${LATE} ${INPUTS}`;
 
 describe.concurrent("--timeout", () => {
-  it.for([
-    ["an empty loop", "for (;;);"],
-    ["a loop that catches", "for (;;) try { for (;;); } catch {} finally { continue; }"],
-    ["a regular expression", '/^(a+)+$/.test("a".repeat(99) + "b");'],
-    ["a call after `node:domain` is loaded", `${DOMAIN}; ${BLOCK}`],
-    [
-      "a call in a domain, as in the REPL,",
-      `${DOMAIN}.create().on("error", String).enter(); ${BLOCK}`,
-    ],
-  ])("stops %s in a rule", async ([, code], { expect }) => {
+  it.for(
+    sampled(
+      [
+        ["an empty loop", "for (;;);"],
+        ["a loop that catches", "for (;;) try { for (;;); } catch {} finally { continue; }"],
+        ["a regular expression", '/^(a+)+$/.test("a".repeat(99) + "b");'],
+        ["a call after `node:domain` is loaded", `${DOMAIN}; ${BLOCK}`],
+        [
+          "a call in a domain, as in the REPL,",
+          `${DOMAIN}.create().on("error", String).enter(); ${BLOCK}`,
+        ],
+      ],
+      5,
+    ),
+  )("stops %s in a rule", async ([, code], { expect }) => {
     const { status, out, err } = await run("rule", code!, "check m.ts --timeout 2 --json");
     expect({ status, err }).toEqual({ status: 3, err: `strategos: m, a: ${IN_RULE}\n` });
     expect(JSON.parse(out)).toMatchObject({
@@ -79,13 +85,18 @@ describe.concurrent("--timeout", () => {
     expect(err).toContain("m.ts:4: one.Add: it keeps allocating memory, and has not returned");
   });
 
-  it.for([
-    ["property", "property low"],
-    ["observation", "observation of one"],
-    ["initial", "initial.one"],
-    ["filter", "the filter of a schema"],
-    ["load", "the module's top-level code"],
-  ])("names the function: %s", async ([where, name], { expect }) => {
+  it.for(
+    sampled(
+      [
+        ["property", "property low"],
+        ["observation", "observation of one"],
+        ["initial", "initial.one"],
+        ["filter", "the filter of a schema"],
+        ["load", "the module's top-level code"],
+      ],
+      5,
+    ),
+  )("names the function: %s", async ([where, name], { expect }) => {
     const { status, err } = await run(where!, BLOCK, "check m.ts --timeout 2");
     expect(status).toBe(3);
     expect(err).toMatch(new RegExp(`m.ts:4: .*${name}.*: ${LATE}\n$`));
@@ -98,14 +109,19 @@ describe.concurrent("--timeout", () => {
     "impl.ts": `export default { roles: { one: () => { ${BLOCK} } } };`,
   };
 
-  it.for([
-    ["simulate m.ts", IN_RULE],
-    ["simulate m.ts --runs 5", IN_RULE],
-    ["witness m.ts full", IN_RULE],
-    ["bounds m.ts --nodes 2..3 --traitors 0", IN_RULE],
-    ["validate m.ts one.jsonl", IN_RULE],
-    ["conform m.ts --impl impl.ts --scenario c", `impl.ts:1: the implementation: ${LATE}`],
-  ])("ends with a document: %s", async ([command, line], { expect }) => {
+  it.for(
+    sampled(
+      [
+        ["simulate m.ts", IN_RULE],
+        ["simulate m.ts --runs 5", IN_RULE],
+        ["witness m.ts full", IN_RULE],
+        ["bounds m.ts --nodes 2..3 --traitors 0", IN_RULE],
+        ["validate m.ts one.jsonl", IN_RULE],
+        ["conform m.ts --impl impl.ts --scenario c", `impl.ts:1: the implementation: ${LATE}`],
+      ],
+      6,
+    ),
+  )("ends with a document: %s", async ([command, line], { expect }) => {
     const { status, out, err } = await run("rule", BLOCK, `${command} --timeout 2 --json`, files);
     expect(err).toContain(line);
     expect(status).toBe(3);
@@ -117,13 +133,16 @@ describe.concurrent("--timeout", () => {
     expect(status).toBe(3);
   });
 
-  it.for([1, 2])("lets the other checks finish, with %i jobs", async (jobs, { expect }) => {
-    const command = `check --all m.ts --jobs ${jobs} --timeout 5`;
-    const { status, out, err } = await run("rule", BLOCK, command);
-    expect({ status, err }).toEqual({ status: 3, err: "" });
-    expect(out.split(IN_RULE)).toHaveLength(3);
-    expect(out).toContain("ok    m c  holds-within-bounds, 5 states");
-  });
+  it.for(sampled([1, 2], 2))(
+    "lets the other checks finish, with %i jobs",
+    async (jobs, { expect }) => {
+      const command = `check --all m.ts --jobs ${jobs} --timeout 5`;
+      const { status, out, err } = await run("rule", BLOCK, command);
+      expect({ status, err }).toEqual({ status: 3, err: "" });
+      expect(out.split(IN_RULE)).toHaveLength(3);
+      expect(out).toContain("ok    m c  holds-within-bounds, 5 states");
+    },
+  );
 });
 
 describe.concurrent("Ctrl-C", () => {
@@ -176,7 +195,7 @@ test("globals are restored, and later checks work", async () => {
   expect((await check(model, { scenario: "c" })).verdict).toBe("holds-within-bounds");
 }, 500_000);`;
 
-it.concurrent.for(["forks", "threads"])(
+it.concurrent.for(sampled(["forks", "threads"], 2))(
   "the timeout of `check` stops a rule in Vitest's pool %s",
   async (pool, { expect }) => {
     const project = new Project();

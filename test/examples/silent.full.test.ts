@@ -12,7 +12,7 @@ import { withAtomically, withCrash } from "../../examples/saved-file.ts";
 import { withoutStaleLock } from "../../examples/stale-lock.ts";
 import { withoutPause } from "../../examples/two-leaders.ts";
 import websocketEcho from "../../examples/websocket-echo.ts";
-import { sized } from "../support/tiers.ts";
+import { sampled, sized } from "../support/tiers.ts";
 
 const CASES: readonly (readonly [title: string, world: World, runs: number])[] = [
   ["proper-lockfile without a stale lock", withoutStaleLock, 100],
@@ -27,7 +27,7 @@ const CASES: readonly (readonly [title: string, world: World, runs: number])[] =
 ];
 
 describe("the default search finds nothing in", () => {
-  it.each(CASES)("%s", (_, world, runs) =>
+  it.each(sampled(CASES, 3))("%s", (_, world, runs) =>
     expect(world).toHold({ seed: 1, runs: sized(runs, 1_000) }),
   );
 

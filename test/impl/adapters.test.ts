@@ -6,7 +6,7 @@ import { implementations } from "../../impl/index.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Scenario } from "../../models/language/protocol.ts";
 import { root } from "../cli/strategos.ts";
-import { IS_QUICK, isNightly, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, isNightly, sized } from "../support/tiers.ts";
 
 const folder = join(root, "impl/adapters");
 /** The adapter files. Files in deeper folders are helpers of the adapter with the folder's name. */
@@ -14,7 +14,7 @@ const adapters = readdirSync(folder, { encoding: "utf8", recursive: true })
   .filter((file) => /^[\w-]+\/[\w-]+\.ts$/.test(file))
   .map((file) => [basename(file, ".ts"), join(folder, file)] as const);
 
-/** The quick tier compares only the first states of a large scenario. */
+/** A short run compares only the first states of a large scenario. */
 const QUICK_STATES = 1_000;
 
 const statesOf = ({ expect: expected }: Scenario): number =>
@@ -40,8 +40,10 @@ describe("the bundled implementations", () => {
         !model!.scenarios[one]!.countsVotes &&
         statesOf(model!.scenarios[one]!) <= sized(50_000, Infinity),
     );
-    const limit = IS_QUICK ? { maxStates: QUICK_STATES } : {};
+    const limit = IS_SHORT_RUN ? { maxStates: QUICK_STATES } : {};
     const { verdict } = await conform(model!, adapter, { scenario: scenario!, ...limit });
-    expect(["conforms-within-bounds", ...(IS_QUICK ? ["budget-exceeded"] : [])]).toContain(verdict);
+    expect(["conforms-within-bounds", ...(IS_SHORT_RUN ? ["budget-exceeded"] : [])]).toContain(
+      verdict,
+    );
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import multiPaxos, { type Options } from "../../impl/consensus/multi-paxos.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/tiers.ts";
+import { sampled, sized } from "../support/tiers.ts";
 import { PARTITIONS_ONLY, runRandomSchedule } from "./random-schedule.ts";
 
 const RUNS = sized(20, 1_000);
@@ -10,13 +10,18 @@ const RUNS = sized(20, 1_000);
 const SMALL = { batchLengthMax: 100, tailLength: 0, window: 3, backlogLengthMax: 100 };
 
 describe("simulated Multi-Paxos servers", () => {
-  it.each<[number, Partial<Options>]>([
-    [5, {}],
-    [3, { ...SMALL, leaseReads: true }],
-    [5, { ...SMALL, preVote: false }],
-    [3, { tailLength: 300, preVote: false, checkQuorum: false }],
-    [4, { ...SMALL, identify: (command) => [0, Math.ceil(Number(command.slice(1)) / 4)] }],
-  ])("stay safe under faults, and converge afterwards: %d with %j", (size, options) => {
+  it.each<[number, Partial<Options>]>(
+    sampled(
+      [
+        [5, {}],
+        [3, { ...SMALL, leaseReads: true }],
+        [5, { ...SMALL, preVote: false }],
+        [3, { tailLength: 300, preVote: false, checkQuorum: false }],
+        [4, { ...SMALL, identify: (command) => [0, Math.ceil(Number(command.slice(1)) / 4)] }],
+      ],
+      2,
+    ),
+  )("stay safe under faults, and converge afterwards: %d with %j", (size, options) => {
     const runs = Array.from({ length: RUNS }, (_, run) =>
       runRandomSchedule(multiPaxos(options), prngOf(1, run), { size }),
     );

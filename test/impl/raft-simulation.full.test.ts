@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import raft, { type RaftOptions } from "../../impl/consensus/raft.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 import { PARTITIONS_ONLY, runRandomSchedule, SMALL } from "./random-schedule.ts";
 
 const RUNS = sized(5, 300);
@@ -18,19 +18,21 @@ const choices: readonly Partial<RaftOptions>[] = [true, false].flatMap((preVote)
 );
 
 describe("five simulated Raft servers", () => {
-  it.each(choices.map((options, choice) => ({ options, choice })))(
-    "stay safe under faults, and converge afterwards: $options",
-    ({ options, choice }) => {
-      const log = raft({ ...SMALL, ...options, leaseReads: options.checkQuorum === true });
-      let [applied, reads] = [0, 0];
-      for (let run = 0; run < RUNS; run++) {
-        const counts = runRandomSchedule(log, prngOf(choice, run));
-        applied += counts.applied;
-        reads += counts.reads;
-      }
-      expect(Math.min(applied, reads)).toBeGreaterThan(RUNS);
-    },
-  );
+  it.each(
+    sampled(
+      choices.map((options, choice) => ({ options, choice })),
+      7,
+    ),
+  )("stay safe under faults, and converge afterwards: $options", ({ options, choice }) => {
+    const log = raft({ ...SMALL, ...options, leaseReads: options.checkQuorum === true });
+    let [applied, reads] = [0, 0];
+    for (let run = 0; run < RUNS; run++) {
+      const counts = runRandomSchedule(log, prngOf(choice, run));
+      applied += counts.applied;
+      reads += counts.reads;
+    }
+    expect(Math.min(applied, reads)).toBeGreaterThan(RUNS);
+  });
 
   it.each([
     ["default", {}],
@@ -51,7 +53,7 @@ describe("five simulated Raft servers", () => {
     expect(acknowledged).toBeGreaterThan(10 * RUNS);
   });
 
-  it.each([true, false])(
+  it.skipIf(IS_SHORT_RUN).each([true, false])(
     "never serve a stale read under an expired lease, preVote: %s",
     (preVote) => {
       const options = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { counter } from "../cli/counter.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
+import { sampled } from "../support/tiers.ts";
 
 const folder = temporaryFolder();
 write(folder, "counter.ts", ...counter());
@@ -65,7 +66,7 @@ describe.concurrent("a rule that never returns", () => {
     return write(temporaryFolder(), "endless.ts", ...lines);
   };
 
-  it.each(["check", "check --all", "simulate"])(
+  it.each(sampled(["check", "check --all", "simulate"], 3))(
     "is killed by a second Ctrl-C: %s",
     async (command) => {
       const ended = await strategos([...command.split(" "), pressing()]);

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { main, root, strategos, temporaryFolder, write } from "../cli/strategos.ts";
 import { ended, start } from "../support/processes.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 
 describe("the built program", () => {
   const model = `${root}test/reference/two-phase.ts`;
@@ -16,7 +17,7 @@ describe("the built program", () => {
     expect(documents[1]).toEqual({ ...documents[0], status: 0 });
   });
 
-  it.each([
+  it.skipIf(IS_SHORT_RUN).each([
     ["check --all", "check --all two-phase-commit"],
     ["bounds", "bounds paxos --param prepare=1..2 --param accept=2..2"],
   ])("%s prints the same with --workers", async (_, line) => {

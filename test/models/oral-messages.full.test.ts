@@ -5,7 +5,7 @@ import { countStrategies as strategiesOfRun } from "../../checks/semantics/round
 import { instanceOf } from "../../checks/model/instance.ts";
 import { planOf } from "../../checks/analyses/check/plan.ts";
 import model from "../../models/traitors/oral-messages.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 
 type Size = readonly [nodes: number, traitors: number, m: number];
 const parameters = ([nodes, traitors, m]: Size) => ({ nodes, traitors, m });
@@ -55,9 +55,12 @@ describe("three generals, one of them a traitor", () => {
 
 describe("the checking method", () => {
   it.each(
-    sizes([3, 4, 5, 6, 7])
-      .filter((size) => strategies(size) <= sized(1_000, 70_000))
-      .map((size): [string, Size] => [size.join(), size]),
+    sampled(
+      sizes([3, 4, 5, 6, 7])
+        .filter((size) => strategies(size) <= sized(1_000, 70_000))
+        .map((size): [string, Size] => [size.join(), size]),
+      3,
+    ),
   )("gives the same result by search and by composition for size %s", async (_, size) => {
     const options = { parameters: parameters(size) };
     const searched = await check(model, { ...options, method: "search" });
@@ -139,13 +142,16 @@ describe("the seeded bugs of OM(m)", () => {
 });
 
 describe("the theoretical bound of OM(m)", () => {
-  it("matches the verdicts, also with more or fewer rounds than traitors", async () => {
-    const words = { holds: "holds-within-bounds", violated: "violated" } as const;
-    for (const size of sizes(sized([3, 4, 5, 6, 7, 8], [3, 4, 5, 6, 7, 8, 9, 10]))) {
-      const given = parameters(size);
-      const expected = words[model.predicts!(given) as keyof typeof words];
-      const found = await check(model, { parameters: given, method: "composition" });
-      expect({ ...given, verdict: found.verdict }).toEqual({ ...given, verdict: expected });
-    }
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "matches the verdicts, also with more or fewer rounds than traitors",
+    async () => {
+      const words = { holds: "holds-within-bounds", violated: "violated" } as const;
+      for (const size of sizes(sized([3, 4, 5, 6, 7, 8], [3, 4, 5, 6, 7, 8, 9, 10]))) {
+        const given = parameters(size);
+        const expected = words[model.predicts!(given) as keyof typeof words];
+        const found = await check(model, { parameters: given, method: "composition" });
+        expect({ ...given, verdict: found.verdict }).toEqual({ ...given, verdict: expected });
+      }
+    },
+  );
 });

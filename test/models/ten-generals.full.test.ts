@@ -10,7 +10,7 @@ import model from "../../models/traitors/ten-generals.ts";
 import { boundsReportOf } from "../../scripts/protocol-pages.ts";
 import { cachedCheck } from "../support/cached-check.ts";
 import { finished, majority, votingOf } from "../engine/composition/votes.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 
 type Size = readonly [nodes: number, traitors: number];
 
@@ -48,16 +48,21 @@ describe("the ten-generals model", () => {
     ]);
   });
 
-  it("tolerates no traitor in a show of hands, three if oral, and four if signed", async () => {
-    const { axes, cells } = await boundsReportOf(model, cachedCheck);
-    expect(axes).toEqual(["exchange", "traitors"]);
-    const lies = (exchange: string) =>
-      cells.filter(({ parameters }) => parameters["exchange"] === exchange).map(({ lies }) => lies);
-    expect(lies("show-of-hands")).toEqual([null, 1, 1, 1, 1, 0]);
-    expect(lies("oral")).toEqual([null, null, null, null, 1, 0]);
-    expect(lies("signed")).toEqual([null, null, null, null, null, 0]);
-    expect(cells.map(({ verdict }) => verdict)).toEqual(cells.map(({ expected }) => expected));
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "tolerates no traitor in a show of hands, three if oral, and four if signed",
+    async () => {
+      const { axes, cells } = await boundsReportOf(model, cachedCheck);
+      expect(axes).toEqual(["exchange", "traitors"]);
+      const lies = (exchange: string) =>
+        cells
+          .filter(({ parameters }) => parameters["exchange"] === exchange)
+          .map(({ lies }) => lies);
+      expect(lies("show-of-hands")).toEqual([null, 1, 1, 1, 1, 0]);
+      expect(lies("oral")).toEqual([null, null, null, null, 1, 0]);
+      expect(lies("signed")).toEqual([null, null, null, null, null, 0]);
+      expect(cells.map(({ verdict }) => verdict)).toEqual(cells.map(({ expected }) => expected));
+    },
+  );
 
   it("lets one army march alone after a single lie in a show of hands", async () => {
     const { counterexample } = await check(model, { properties: ["no-defeat"] });

@@ -15,6 +15,7 @@ import { wallOf, type Line } from "../../pages/stage/wires.ts";
 import { stagingOf } from "../../pages/trace/moments.ts";
 import { situationsOf } from "../../pages/trace/situations.ts";
 import { inWords } from "../../pages/trace/values.ts";
+import { sampled } from "../support/tiers.ts";
 import { viewOf } from "./views.ts";
 
 const castOf = (count: number, rows = 4): Cast => ({
@@ -68,7 +69,7 @@ it("short names differ, and so do the colours of an enumeration", () => {
   expect(["attack", "retreat", "wait", "other"].map(hue)).toEqual(["hue1", "hue2", "hue2", ""]);
 });
 
-describe.each(ROOMS)("in %o", (room) => {
+describe.each(sampled(ROOMS, 3))("in %o", (room) => {
   it("cards and labels stay inside and apart, and every message is labelled or counted", () => {
     for (const count of [1, 2, 3, 4, 5, 8, 9, 20, 60]) {
       const cast = castOf(count);

@@ -1,9 +1,17 @@
-/** Tests which scenarios and bugs the quick, full and nightly test runs include. */
+/** Tests which scenarios and bugs the tiers include. */
 import { describe, expect, it } from "vitest";
 import { catalogue } from "../../models/index.ts";
 import { avoids, graph } from "./toys.ts";
 import { cachedCheck } from "./cached-check.ts";
-import { IS_QUICK, isInThisRun, isNightly, sized, SLOW_CHECKS } from "./tiers.ts";
+import {
+  IS_QUICK,
+  IS_SHORT_RUN,
+  isInThisRun,
+  isNightly,
+  sampled,
+  sized,
+  SLOW_CHECKS,
+} from "./tiers.ts";
 
 const walk = graph({ a: ["b"] }, { properties: { never: avoids("c") } });
 const bug = { breaks: "never", in: "long", length: 1 } as const;
@@ -18,6 +26,7 @@ const model = {
       expect: { verdict: "violated" as const, property: "never", length: 13 },
     },
     large: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 2_001 } },
+    huge: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 5_001 } },
   },
   bugs: { quick: bug, slow: { ...bug, in: "short", nightly: true as const } },
 };
@@ -37,6 +46,7 @@ describe("the nightly flag", () => {
   it.each([
     [{ scenario: "short" }, true],
     [{ scenario: "large" }, !IS_QUICK],
+    [{ scenario: "huge" }, !IS_SHORT_RUN],
     [{ scenario: "deep" }, !IS_QUICK],
     [{ bug: "quick" }, !IS_QUICK],
   ])("is absent from %j, which this tier includes: %s", (selection, expected) => {
@@ -53,13 +63,17 @@ describe("the nightly flag", () => {
 });
 
 it.each(Object.entries(SLOW_CHECKS))(
-  "leaves the slow checks of %s to the full tier",
+  "leaves the slow checks of %s to a later tier",
   (name, slow) => {
     const known = catalogue.find((one) => one.name === name)!;
     for (const check of slow) {
       expect(Object.keys({ ...known.scenarios, ...known.bugs })).toContain(check);
       const selection = check in known.bugs ? { bug: check } : { scenario: check };
-      expect(isInThisRun(known, selection)).toBe(!IS_QUICK);
+      expect(isInThisRun(known, selection)).toBe("bug" in selection ? !IS_QUICK : !IS_SHORT_RUN);
     }
   },
 );
+
+it("samples cases only in a short run", () => {
+  expect(sampled([1, 2, 3, 4], 3)).toEqual(IS_SHORT_RUN ? [1, 4] : [1, 2, 3, 4]);
+});

@@ -1,7 +1,7 @@
 /**
- * The tiers of tests, each a superset of the one before: `quick` (`npm test`), `full`
- * (`npm run test:full`) and `nightly`. Files named `*.full.test.ts` are left out of the first,
- * and so are single tests with `it.skipIf(IS_QUICK)`.
+ * The tiers of tests, each a superset of the one before: `quick` (`npm test`), `ci` (`.ci/run`),
+ * `full` (`npm run test:full`, and mutation testing) and `nightly`. The first two are the short
+ * runs, which have time budgets. Files named `*.full.test.ts` are left out of the first.
  */
 import type { Model } from "../../models/language/protocol.ts";
 
@@ -9,6 +9,10 @@ import type { Model } from "../../models/language/protocol.ts";
 const TIER = process.env["STRATEGOS_TIER"] ?? "quick";
 
 export const IS_QUICK = TIER === "quick";
+export const IS_SHORT_RUN = IS_QUICK || TIER === "ci";
+
+/** Scenarios that expect more states than this are left out of the `ci` tier. Their bugs are not. */
+const MAX_CI_STATES = 5_000;
 
 /** Scenarios that expect more states than this are left out of `npm test`, with their bugs. */
 const MAX_QUICK_STATES = 2_000;
@@ -16,26 +20,33 @@ const MAX_QUICK_STATES = 2_000;
 const MAX_QUICK_LENGTH = 12;
 
 /**
- * And so are these scenarios and bugs, which take a second or more although their pinned counts are
+ * These scenarios and bugs count as large, since they take seconds although their pinned counts are
  * small: a reduction hides their size, or a violation has no pinned number of states.
  */
 export const SLOW_CHECKS: Readonly<Record<string, readonly string[]>> = {
+  "figure-8": ["four-terms"],
+  "majority-write": ["three-ways-again"],
   "modular-redundancy": ["sensor-and-module-lie"],
   "mongodb-pv0": ["all-answer", "counts-late-votes"],
-  "mongodb-pv1": ["three-terms"],
+  "mongodb-pv1": ["three-terms", "two-terms", "in-circles"],
+  "oral-messages": ["five-generals-two-traitors"],
   pbft: ["one-view", "one-client", "single-lies"],
   "raft-atomic": ["three-terms"],
   "raft-open": ["membership"],
   "reliable-broadcast": ["counted-votes"],
   "ten-generals": ["four-traitors-and-oral-messages", "five-traitors"],
-  "zab-membership": ["leader-leaves", "names-anybody"],
+  "zab-membership": ["adds-and-removes", "replaces-all", "leader-leaves", "names-anybody"],
   "zab-reads": ["two-leaders"],
   "zen-discovery": ["grown-to-five"],
 };
 
 /** Returns the size for this tier. */
-export const sized = <Size>(byDefault: Size, inNightly: Size, inQuick = byDefault): Size =>
-  TIER === "nightly" ? inNightly : IS_QUICK ? inQuick : byDefault;
+export const sized = <Size>(inFull: Size, inNightly: Size, inShortRun = inFull): Size =>
+  TIER === "nightly" ? inNightly : IS_SHORT_RUN ? inShortRun : inFull;
+
+/** Returns all cases, but in a short run only the first of every `stride`. */
+export const sampled = <Case>(cases: readonly Case[], stride: number): readonly Case[] =>
+  IS_SHORT_RUN ? cases.filter((_, at) => at % stride === 0) : cases;
 
 interface Selection {
   readonly scenario?: string;
@@ -46,15 +57,19 @@ interface Selection {
 export const isNightly = ({ scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean =>
   (bug === undefined ? scenarios[scenario] : bugs[bug])?.nightly === true;
 
+/** Whether a short run leaves out a search that is not marked `nightly`. */
 const isLarge = ({ name, scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean => {
+  if (bug !== undefined && !IS_QUICK) return false;
   if (SLOW_CHECKS[name]?.includes(bug ?? scenario)) return true;
   const { nightly = false, expect } = scenarios[bugs[bug ?? ""]?.in ?? scenario] ?? {};
   const pinned: { readonly verdict?: string; readonly states?: number; readonly length?: number } =
     expect ?? {};
+  const states = pinned.states ?? 0;
+  if (!IS_QUICK) return states > MAX_CI_STATES;
   const length = bugs[bug ?? ""]?.length ?? pinned.length ?? 0;
-  return nightly || (pinned.states ?? 0) > MAX_QUICK_STATES || length > MAX_QUICK_LENGTH;
+  return nightly || states > MAX_QUICK_STATES || length > MAX_QUICK_LENGTH;
 };
 
-/** Whether this test run (quick, full or nightly) includes a bundled model's scenario or bug. */
+/** Whether this tier includes a bundled model's scenario or bug. */
 export const isInThisRun = (model: Model, selection: Selection): boolean =>
-  sized(!isNightly(model, selection) && !(IS_QUICK && isLarge(model, selection)), true);
+  sized(!isNightly(model, selection) && !(IS_SHORT_RUN && isLarge(model, selection)), true);

@@ -1,7 +1,7 @@
 /** The engine reproduces exactly the state counts published for TLC and Stateright. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import fastVoting from "../../reference/fast-voting.ts";
 import paxos from "../../reference/paxos.ts";
 import tryConfirmCancel from "../../reference/try-confirm-cancel.ts";
@@ -43,10 +43,13 @@ describe("Paxos.tla has the counts that TLC reports", () => {
 describe("the port of FastPaxos.tla", () => {
   const [ballots, counts] = sized([2, {}], [4, { states: 25_617, depth: 22 }]);
 
-  it(`holds with ${ballots} ballots, and has the counts that TLC reports for 4`, async () => {
-    const report = await check(fastVoting, { parameters: { ballots } });
-    expect(report).toMatchObject({ verdict: "holds-within-bounds", ...counts });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    `holds with ${ballots} ballots, and has the counts that TLC reports for 4`,
+    async () => {
+      const report = await check(fastVoting, { parameters: { ballots } });
+      expect(report).toMatchObject({ verdict: "holds-within-bounds", ...counts });
+    },
+  );
 });
 
 describe("try-confirm-cancel has the state counts of a separate special-purpose search", () => {

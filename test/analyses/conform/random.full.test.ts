@@ -7,6 +7,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { conform } from "../../../checks/index.ts";
 import { calls } from "../../semantics/round-toys.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { counter, mail } from "../../support/toys.ts";
 import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
 
@@ -42,7 +43,7 @@ describe("random runs", () => {
     },
   );
 
-  it("are determined by their seed", async () => {
+  it.skipIf(IS_SHORT_RUN)("are determined by their seed", async () => {
     const found = async (seed: number) => {
       const random = { runs: 300, seed };
       return differenceIn(twoPhaseCommit, doubled, { parameters: { participants: 4 }, random });
@@ -218,7 +219,7 @@ describe("random lies", () => {
     expect(difference).toMatchObject({ node: "listener", event: { round: 2 }, enabled: true });
   });
 
-  it("are determined by their seed", async () => {
+  it.skipIf(IS_SHORT_RUN)("are determined by their seed", async () => {
     const found = async () =>
       conform(oralMessages, gullible, { parameters, random: { runs: 50, seed: 11 } });
     expect((await found()).difference).toEqual((await found()).difference);

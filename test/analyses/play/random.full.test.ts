@@ -19,7 +19,7 @@ import { randomRecipe as recipeInRounds } from "../../fuzz/rounds/models.ts";
 import { randomTimedRecipe } from "../../fuzz/time.ts";
 import { sized } from "../../support/tiers.ts";
 
-const MODELS = sized(60, 600);
+const MODELS = sized(60, 600, 8);
 /** The brute-force search gives up after this many positions. */
 const MAX_POSITIONS = 150;
 const MAX_STATES = 2_000;
@@ -105,7 +105,7 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
         position = game.play([...position.moves, prng.pick(names)]);
       }
     }
-    expect(compared.reachable).toBeGreaterThan(10);
-    expect(compared.unreachable).toBeGreaterThan(3);
+    expect(compared.reachable).toBeGreaterThan(sized(10, 10, 0));
+    expect(compared.unreachable).toBeGreaterThanOrEqual(sized(4, 4, 0));
   });
 });

@@ -12,6 +12,7 @@ import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
 import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import model from "../../../models/traitors/oral-messages.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import signals from "./signals.ts";
 
 const casesOf = async (parameters: Readonly<Record<string, number>>, of: Model = model) => {
@@ -125,7 +126,7 @@ const imagesOf = (facts: Facts): ReadonlySet<Facts> => {
 };
 
 describe("the case analysis of four generals with one traitor", () => {
-  it("has five cases, and each run belongs to exactly one", async () => {
+  it.skipIf(IS_SHORT_RUN)("has five cases, and each run belongs to exactly one", async () => {
     const ends = [...endsOf(instanceOf(model, { parameters: { nodes: 4, traitors: 1 } }))];
     const cases = (await casesOf({ nodes: 4, traitors: 1 })) as readonly Case[];
     const images = cases.map((one) => imagesOf(factsOfCase(one)));

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { scenes, type ScenesReport } from "../../../checks/index.ts";
 import { scenesText } from "../../../checks/reports/scenes/scenes-text.ts";
 import model from "../../../models/traitors/oral-messages.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import signals from "./signals.ts";
 
 const of = async (parameters: object, limits = {}): Promise<string> =>
@@ -79,7 +80,7 @@ describe("the text report of an indistinguishability chain", () => {
     expect(scenesText({ ...report, minimal: false }, {})).toContain(doubt);
   });
 
-  it("stacks scenes that do not fit 100 columns", async () => {
+  it.skipIf(IS_SHORT_RUN)("stacks scenes that do not fit 100 columns", async () => {
     const text = await generals(7, 2, 1);
     expect(text).toContain(
       "scene 1: loyal commander, order attack; traitors lieutenant1, lieutenant2\n" +

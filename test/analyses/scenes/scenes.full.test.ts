@@ -3,7 +3,7 @@ import { scenes, UsageError, type Scene, type ScenesReport } from "../../../chec
 import model from "../../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import { referenceCounts } from "./reference.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import signals from "./signals.ts";
 
 const of = (nodes: number, traitors: number, m: number = traitors): Promise<ScenesReport> =>
@@ -93,7 +93,7 @@ describe("the scenes (abstracted final states) of oral-messages", () => {
     expect([report.outcome, report.scenes, report.views]).toEqual(["vacuous", 0, 0]);
   });
 
-  it("are deterministic", async () => {
+  it.skipIf(IS_SHORT_RUN)("are deterministic", async () => {
     const timeless = async () => ({ ...(await of(7, 2, 1)), seconds: 0 });
     expect(await timeless()).toEqual(await timeless());
   });

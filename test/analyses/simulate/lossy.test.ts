@@ -11,6 +11,7 @@ import {
 import { LAWS } from "../../laws/all.ts";
 import { runLaw } from "../../laws/law.ts";
 import { modelOf } from "../../laws/table-models.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { mail } from "../../support/toys.ts";
 
 describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_, kind) => {
@@ -74,7 +75,10 @@ it("a cycle does not see a message that would have to be lost", async () => {
   });
 });
 
-it("a replay ends although a queue can grow without bound before the goal is lost", async () => {
-  const guided = LAWS.find(({ name }) => name === "guided")!;
-  expect((await runLaw(guided, 958_923_229, 1, 191)).get("alwaysPossible")).toBe(1);
-});
+it.skipIf(IS_SHORT_RUN)(
+  "a replay ends although a queue can grow without bound before the goal is lost",
+  async () => {
+    const guided = LAWS.find(({ name }) => name === "guided")!;
+    expect((await runLaw(guided, 958_923_229, 1, 191)).get("alwaysPossible")).toBe(1);
+  },
+);

@@ -5,15 +5,15 @@ import { check } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import twoPhase from "../../reference/two-phase.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 import { GENERATORS } from "./generators.ts";
 import { expectSameWhenResumed, withScenario } from "./resumed.ts";
 
 describe("a resumed check has the report of an uninterrupted one", () => {
   it.each(Object.entries(GENERATORS))("on random models with %s", async (_, draw) => {
-    const wanted = sized(5, 600);
+    const wanted = sized(5, 600, 2);
     let resumes = 0;
-    for (let run = 1; resumes < wanted && run <= 20 * wanted; run++) {
+    for (let run = 1; resumes < wanted && run <= 50 * wanted; run++) {
       const prng = prngOf(5, run);
       const [model, options] = [draw(prng), { maxStates: 400, goOn: prng.chance(0.5), samples: 1 }];
       const found = await expectSameWhenResumed(model, options, prng).catch((error: unknown) => {
@@ -43,7 +43,7 @@ describe("a resumed check has the report of an uninterrupted one", () => {
     return some.slice(0, sized(1, Infinity)).map((options) => ({ model, options }));
   });
 
-  it.each(checks)("on $model.name $options", async ({ model, options }) => {
+  it.each(sampled(checks, 3))("on $model.name $options", async ({ model, options }) => {
     await expectSameWhenResumed(model, { ...options, samples: 1 }, prngOf(1, model.name.length));
   });
 
@@ -63,7 +63,7 @@ describe("a resumed check has the report of an uninterrupted one", () => {
     expect(resumes).toBeGreaterThan(0);
   });
 
-  it("if several threads expand its states", async () => {
+  it.skipIf(IS_SHORT_RUN)("if several threads expand its states", async () => {
     const options = { scenario: "rms-7", workers: 2 };
     const { resumes } = await expectSameWhenResumed(twoPhase, options, prngOf(1, 2));
     expect(resumes).toBeGreaterThan(0);

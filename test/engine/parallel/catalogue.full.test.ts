@@ -4,20 +4,24 @@ import { checksOfModel } from "../../../checks/analyses/suite/model-checks.ts";
 import { catalogue } from "../../../models/index.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
 import { checkOnThreads } from "../../support/threads.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 
 const checks = catalogue.flatMap((model) => {
   const all = checksOfModel(model, false);
   const small = all.filter(({ scenario = "" }) => {
     const pinned: object = model.scenarios[scenario]?.expect ?? {};
-    return "states" in pinned && Number(pinned.states) > 200 && Number(pinned.states) < 20_000;
+    return (
+      "states" in pinned &&
+      Number(pinned.states) > 200 &&
+      Number(pinned.states) < sized(20_000, 20_000, 2_000)
+    );
   });
   return sized(small.slice(0, 1), all).map(
     (options) => [`${model.name} ${options.bug ?? options.scenario}`, model, options] as const,
   );
 });
 
-it.each(checks)("%s", async (_, model, options) => {
+it.each(sampled(checks, 5))("%s", async (_, model, options) => {
   const { report } = await checkOnThreads(model, options, { chunkBits: 4 });
   const plain = await cachedCheck(model, options);
   expect({ ...JSON.parse(JSON.stringify(report)), seconds: 0 }).toEqual({ ...plain, seconds: 0 });

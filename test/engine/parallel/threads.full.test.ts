@@ -7,12 +7,13 @@ import { catalogue } from "../../../models/index.ts";
 import paxos from "../../reference/paxos.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { checkOnThreads, expectSameOnThreads } from "../../support/threads.ts";
+import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
 
 const named = (name: string) => catalogue.find((model) => model.name === name)!;
 const REAL = { chunkBits: tuning.chunkBits, lead: tuning.lead };
 
 describe("threads change nothing in the report", () => {
-  it.each([2, 5])("of TwoPhase 7, with %i threads", async (workers) => {
+  it.each(sampled([2, 5], 2))("of TwoPhase 7, with %i threads", async (workers) => {
     const options = { scenario: "rms-7", workers };
     const { report, expanded } = await expectSameOnThreads(twoPhase, options, { chunkBits: 8 });
     expect(report.states).toBe(296_448);
@@ -42,7 +43,7 @@ describe("threads change nothing in the report", () => {
     expect(expanded).toBeGreaterThan(0);
   });
 
-  it("of Raft, with symmetry and action properties", async () => {
+  it.skipIf(IS_SHORT_RUN)("of Raft, with symmetry and action properties", async () => {
     const options = { scenario: "three-terms", maxStates: 100_000 };
     const { expanded } = await expectSameOnThreads(named("raft"), options, { chunkBits: 6 });
     expect(expanded).toBeGreaterThan(20_000);

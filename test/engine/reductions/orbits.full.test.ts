@@ -25,7 +25,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import reliableBroadcast from "../../../models/traitors/reliable-broadcast.ts";
 import twoPhase from "../../reference/two-phase.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 
@@ -137,7 +137,7 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
       .map(([scenario]) => [one.name, scenario, one] as const),
   );
 
-  it.each(scenarios)("in %s, %s", (_, scenario, one) => expectSum(one, scenario));
+  it.each(sampled(scenarios, 5))("in %s, %s", (_, scenario, one) => expectSum(one, scenario));
 
   it.each(["bag", "fifo"])("if messages in a %s name nodes", (network) =>
     expectSum(
@@ -151,7 +151,7 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
     return expectSum(graphs({ nodes: 4, degree: 1, isMutual: true }, { faults }), "all");
   });
 
-  it("in two-phase commit with 12 resource managers", async () => {
+  it.skipIf(IS_SHORT_RUN)("in two-phase commit with 12 resource managers", async () => {
     const { found, tables } = await searched(managers(12), "rms-3", true);
     const { nodes } = tables.instance;
     const identity = [...nodes.keys()];
@@ -174,17 +174,22 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
 });
 
 describe("nodes that refer to each other", () => {
-  it.each([
-    ["graphs (OEIS A000088)", { nodes: 7, degree: 6, isMutual: true }, 1_044],
-    ["directed graphs (OEIS A000273)", { nodes: 4, degree: 3, isMutual: false }, 218],
-    [
-      "functions, a node without an edge being a fixed point (OEIS A001372)",
-      { nodes: 7, degree: 1, isMutual: false },
-      343,
-    ],
-    ["matchings", { nodes: 16, degree: 1, isMutual: true }, 9],
-    ["graphs of degree at most 2 (OEIS A003292)", { nodes: 9, degree: 2, isMutual: true }, 70],
-  ])("have one state for each of the unlabelled %s", async (_, parameters, count) => {
+  it.each(
+    sampled(
+      [
+        ["graphs (OEIS A000088)", { nodes: 7, degree: 6, isMutual: true }, 1_044],
+        ["directed graphs (OEIS A000273)", { nodes: 4, degree: 3, isMutual: false }, 218],
+        [
+          "functions, a node without an edge being a fixed point (OEIS A001372)",
+          { nodes: 7, degree: 1, isMutual: false },
+          343,
+        ],
+        ["matchings", { nodes: 16, degree: 1, isMutual: true }, 9],
+        ["graphs of degree at most 2 (OEIS A003292)", { nodes: 9, degree: 2, isMutual: true }, 70],
+      ],
+      2,
+    ),
+  )("have one state for each of the unlabelled %s", async (_, parameters, count) => {
     const { states, fallbacks } = await check(graphs(parameters));
     expect({ states, fallbacks }).toEqual({ states: count, fallbacks: undefined });
   });

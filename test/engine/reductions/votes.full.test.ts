@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import reliableBroadcast from "../../../models/traitors/reliable-broadcast.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 
 const { "counted-votes": counted, "four-nodes": delivered } = reliableBroadcast.scenarios;
 
@@ -18,7 +18,7 @@ describe("counted votes", () => {
   const thresholds = [1, 2, 3].flatMap((echo) =>
     [1, 2, 3].flatMap((join) => [1, 2, 3].map((deliver) => ({ echo, join, deliver }))),
   );
-  it.each(thresholds)(
+  it.each(sampled(thresholds, 3))(
     "give the same verdicts as individual deliveries among three nodes: %o",
     async (thresholds) => {
       for (const traitors of [0, 1]) {

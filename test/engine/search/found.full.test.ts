@@ -8,7 +8,7 @@ import { propertiesOf } from "../../../checks/model/properties/checked-property.
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { always, become, int, vocabulary, type Model } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 import { binary, counter, graph } from "../../support/toys.ts";
 
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
@@ -59,7 +59,7 @@ describe("the edges of the state graph", () => {
       .map((scenario) => [`${model.name} ${scenario}`, model, scenario]),
   ) as readonly (readonly [string, Model, string])[];
 
-  it.each(scenarios)("match the successor states in %s", async (_, model, scenario) => {
+  it.each(sampled(scenarios, 4))("match the successor states in %s", async (_, model, scenario) => {
     expectEdges(await searched(model, scenario, { maxStates: sized(200, 1_500) }));
   });
 

@@ -12,6 +12,7 @@ import {
 import { check } from "../../../checks/index.ts";
 import { limitsOf } from "../../../checks/engine/search/limits.ts";
 import twoPhase from "../../reference/two-phase.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { avoids, graph, seen, statusOf } from "../../support/toys.ts";
 
 const abortable = () => {
@@ -182,7 +183,7 @@ describe("a state with a hundred thousand successors", () => {
     expect(report).toMatchObject({ verdict: "budget-exceeded", states: 5_000, depth: 2 });
   });
 
-  it("is fully expanded even if one successor is a violation", async () => {
+  it.skipIf(IS_SHORT_RUN)("is fully expanded even if one successor is a violation", async () => {
     const report = await check(dial);
     expect(report).toMatchObject({ verdict: "violated", states: 100_000, generated: 100_001 });
     expect(report.counterexample?.steps[0]?.message?.payload).toEqual({ to: 70_000 });

@@ -9,7 +9,7 @@ import { main, root, strategos, temporaryFolder, write } from "../../cli/strateg
 import { mutate } from "../../impl/defects/defect.ts";
 import { SEEDED_DEFECTS } from "../../impl/defects/seeded.ts";
 import { runNode } from "../../support/processes.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 
 const chaos = async (protocol: string, flags: string, program = main) => {
   const out = temporaryFolder();
@@ -33,7 +33,7 @@ const conclusive = async (protocol: string, seconds: number, flags: string) => {
 describe("cluster --chaos", () => {
   const protocols = ["raft", "presumed-abort", ...sized([], ["multi-paxos", "zab", "pbft"])];
 
-  it.concurrent.for(protocols)("finds nothing in %s", async (protocol, { expect }) => {
+  it.concurrent.for(sampled(protocols, 2))("finds nothing in %s", async (protocol, { expect }) => {
     const flags = `--rate ${sized(50, 200)}`;
     const { status, text, report, out } = await conclusive(protocol, sized(10, 120), flags);
     expect(status, text).toBe(0);
@@ -49,7 +49,7 @@ describe("cluster --chaos", () => {
     expect(validated.status, validated.out + validated.err).toBe(0);
   });
 
-  it.concurrent.for([
+  it.skipIf(IS_SHORT_RUN).concurrent.for([
     ["membership", "n3.log", /"leader":\d/],
     ["transfer", "n0.log", /"leader":(\d)[^]*"leader":(?!\1)\d/],
   ] as const)("carries out the fault %s", async ([fault, log, change], { expect }) => {
@@ -58,14 +58,17 @@ describe("cluster --chaos", () => {
     expect(readFileSync(join(out, "node-logs", log), "utf8")).toMatch(change);
   });
 
-  it.concurrent("is vacuous if the protocol refuses a fault", async ({ expect }) => {
-    const module = 'export { default } from "strategos/impl/multi-paxos";';
-    const fixed = write(temporaryFolder(), "fixed.ts", module);
-    const flags = `--nodes 2 --nemesis transfer --time-limit 3 --rate 30 ${PATIENT}`;
-    const { status, text, report } = await chaos(fixed, flags);
-    expect([status, report.verdict], text).toEqual([1, "vacuous"]);
-    expect(text).toContain("No fault of the kind transfer was carried out");
-  });
+  it.skipIf(IS_SHORT_RUN).concurrent(
+    "is vacuous if the protocol refuses a fault",
+    async ({ expect }) => {
+      const module = 'export { default } from "strategos/impl/multi-paxos";';
+      const fixed = write(temporaryFolder(), "fixed.ts", module);
+      const flags = `--nodes 2 --nemesis transfer --time-limit 3 --rate 30 ${PATIENT}`;
+      const { status, text, report } = await chaos(fixed, flags);
+      expect([status, report.verdict], text).toEqual([1, "vacuous"]);
+      expect(text).toContain("No fault of the kind transfer was carried out");
+    },
+  );
 });
 
 /** A module with Raft, but with another `start`. */

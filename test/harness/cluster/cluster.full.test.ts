@@ -7,6 +7,7 @@ import { describe, it } from "vitest";
 import { strategos, temporaryFolder, write } from "../../cli/strategos.ts";
 import { blocksOf, pageAt } from "../../docs/page.ts";
 import { ended, start } from "../../support/processes.ts";
+import { sampled } from "../../support/tiers.ts";
 import { background, call, cluster, eventually } from "./running.ts";
 
 const isGone = (url: string): Promise<boolean> =>
@@ -51,14 +52,17 @@ describe.concurrent("cluster", () => {
     expect(out).toMatch(/stopped; the data is removed\n$/);
   });
 
-  it.for(["multi-paxos", "zab", "pbft"])("goes on without its leader: %s", async (name, test) => {
-    const { ready, printed } = await cluster(test, [name]);
-    test.expect(ready.nodes).toHaveLength(name === "pbft" ? 4 : 3);
-    await call("PUT", `${ready.url}/kv/a`, "1");
-    process.kill(ready.nodes[ready.leader!.node]!.pid, "SIGKILL");
-    await printed(/"event":"exited"/);
-    test.expect(await call("GET", `${ready.url}/kv/a`)).toEqual({ status: 200, value: "1" });
-  });
+  it.for(sampled(["multi-paxos", "zab", "pbft"], 3))(
+    "goes on without its leader: %s",
+    async (name, test) => {
+      const { ready, printed } = await cluster(test, [name]);
+      test.expect(ready.nodes).toHaveLength(name === "pbft" ? 4 : 3);
+      await call("PUT", `${ready.url}/kv/a`, "1");
+      process.kill(ready.nodes[ready.leader!.node]!.pid, "SIGKILL");
+      await printed(/"event":"exited"/);
+      test.expect(await call("GET", `${ready.url}/kv/a`)).toEqual({ status: 200, value: "1" });
+    },
+  );
 
   it("continues with --data, which no other cluster may use", async (test) => {
     const [{ expect }, data] = [test, temporaryFolder()];

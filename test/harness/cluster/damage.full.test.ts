@@ -5,7 +5,7 @@ import { describe, it } from "vitest";
 import { freeAddresses } from "../../../checks/harness/cluster/addresses.ts";
 import { lockFolder } from "../../../impl/runtime/storage/lock.ts";
 import { strategos, strategosHere, temporaryFolder } from "../../cli/strategos.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import { background, call, cluster, eventually } from "./running.ts";
 
 /** Writes the folders of a cluster on this machine, and starts nothing. */
@@ -21,49 +21,56 @@ const lose = (data: string, ...paths: string[]): void => {
 };
 
 describe("a cluster with a damaged node", () => {
-  it("starts, replaces it despite kill -9, and then survives another loss", async (test) => {
-    const [{ expect }, data] = [test, temporaryFolder()];
-    const args = ["raft", "--data", data];
-    const first = await cluster(test, args);
-    await call("PUT", `${first.ready.url}/kv/a`, "precious");
-    await first.stop();
-    const segment = join(data, "n1/data/segment-0000000001.log");
-    writeFileSync(segment, readFileSync(segment).fill("X", 20, 24));
-    writeFileSync(join(data, "n0/cluster.json"), "{");
+  it.skipIf(IS_SHORT_RUN)(
+    "starts, replaces it despite kill -9, and then survives another loss",
+    async (test) => {
+      const [{ expect }, data] = [test, temporaryFolder()];
+      const args = ["raft", "--data", data];
+      const first = await cluster(test, args);
+      await call("PUT", `${first.ready.url}/kv/a`, "precious");
+      await first.stop();
+      const segment = join(data, "n1/data/segment-0000000001.log");
+      writeFileSync(segment, readFileSync(segment).fill("X", 20, 24));
+      writeFileSync(join(data, "n0/cluster.json"), "{");
 
-    const second = await cluster(test, args);
-    expect(second.ready.nodes.map(({ node }) => node)).toEqual([0, 2]);
-    expect(await call("GET", `${second.ready.url}/kv/a`)).toMatchObject({ value: "precious" });
-    expect((await second.stop()).err).toMatch(/n1 cannot start: .* is damaged .* --replace n1\n/);
+      const second = await cluster(test, args);
+      expect(second.ready.nodes.map(({ node }) => node)).toEqual([0, 2]);
+      expect(await call("GET", `${second.ready.url}/kv/a`)).toMatchObject({ value: "precious" });
+      expect((await second.stop()).err).toMatch(/n1 cannot start: .* is damaged .* --replace n1\n/);
 
-    const [record, replacing] = [
-      join(data, "replaced.json"),
-      ["cluster", ...args, "--replace", "n1"],
-    ];
-    const interrupted = background(test, replacing);
-    await eventually(() => existsSync(record) && !readFileSync(record, "utf8").includes("planned"));
-    await interrupted.stop("SIGKILL");
-    // Its nodes end a moment after it.
-    for (const node of ["n0", "n2", "n3"]) {
-      const unlock = await eventually(() => lockFolder(join(data, node, "data")).catch(() => null));
-      unlock();
-    }
-    const third = await cluster(test, [...args, "--spares", "1"]);
-    expect(third.ready.nodes.map(({ node }) => node)).toEqual([0, 2, 3, 4]);
-    expect(third.ready.nodes[3]!.role).toBe("spare");
-    const { url } = third.ready;
-    await call("PUT", `${url}/kv/b`, "1");
-    expect(await call("GET", `${url}/status`)).toMatchObject({
-      view: { voters: [0, 3, 2], outgoing: [] },
-    });
-    await third.stop();
+      const [record, replacing] = [
+        join(data, "replaced.json"),
+        ["cluster", ...args, "--replace", "n1"],
+      ];
+      const interrupted = background(test, replacing);
+      await eventually(
+        () => existsSync(record) && !readFileSync(record, "utf8").includes("planned"),
+      );
+      await interrupted.stop("SIGKILL");
+      // Its nodes end a moment after it.
+      for (const node of ["n0", "n2", "n3"]) {
+        const unlock = await eventually(() =>
+          lockFolder(join(data, node, "data")).catch(() => null),
+        );
+        unlock();
+      }
+      const third = await cluster(test, [...args, "--spares", "1"]);
+      expect(third.ready.nodes.map(({ node }) => node)).toEqual([0, 2, 3, 4]);
+      expect(third.ready.nodes[3]!.role).toBe("spare");
+      const { url } = third.ready;
+      await call("PUT", `${url}/kv/b`, "1");
+      expect(await call("GET", `${url}/status`)).toMatchObject({
+        view: { voters: [0, 3, 2], outgoing: [] },
+      });
+      await third.stop();
 
-    lose(data, "n0", "n4");
-    const fourth = await cluster(test, [...args, "--replace", "n1"]);
-    expect(fourth.ready.absent.map(({ node }) => node)).toEqual([0, 4]);
-    expect(await call("GET", `${fourth.ready.url}/kv/a`)).toMatchObject({ value: "precious" });
-    expect((await fourth.stop()).err).not.toMatch(/ENOENT|--init/);
-  });
+      lose(data, "n0", "n4");
+      const fourth = await cluster(test, [...args, "--replace", "n1"]);
+      expect(fourth.ready.absent.map(({ node }) => node)).toEqual([0, 4]);
+      expect(await call("GET", `${fourth.ready.url}/kv/a`)).toMatchObject({ value: "precious" });
+      expect((await fourth.stop()).err).not.toMatch(/ENOENT|--init/);
+    },
+  );
 
   it("does not give up a node without which it has no majority", async (test) => {
     const [{ expect }, data] = [test, await written("raft", 1)];

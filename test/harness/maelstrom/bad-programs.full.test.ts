@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { it } from "vitest";
 import { MAX_LOG } from "../../../checks/harness/maelstrom/limits.ts";
 import type { ProgramOptions } from "../../../checks/harness/maelstrom/test-program.ts";
+import { sampled } from "../../support/tiers.ts";
 import { linesOf, nodeThat, run, shellThat } from "./programs.ts";
 
 const shell = (code: string) => ["sh", "-c", code];
@@ -88,7 +89,7 @@ const BAD: Record<string, Case> = {
   ],
 };
 
-it.concurrent.for(Object.entries(BAD))(
+it.concurrent.for(sampled(Object.entries(BAD), 2))(
   "reports a program that %s",
   async ([, [program, line, message, options]], { expect }) => {
     const { report, folder, calls } = await run(program, { concurrency: 1, ...options });

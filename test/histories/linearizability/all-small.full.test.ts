@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { type Call, type Operation } from "../../../checks/histories/linearizability/history.ts";
 import { orderSearch, searchFor } from "../../../checks/histories/linearizability/dispatch.ts";
 import type { Json } from "../../../checks/results/trace.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, type Kind, KINDS, normalOf, ORDERS, specOf } from "./orders.ts";
 
 const changes = (name: string, field: string, ...values: readonly Json[]) =>
@@ -71,7 +71,7 @@ function* historiesFrom(
   }
 }
 
-describe.each(KINDS)("every small history of a %s", (object) => {
+describe.each(sampled(KINDS, 3))("every small history of a %s", (object) => {
   it.each(ORDERS)("is %s if and only if brute force finds a valid order", (guarantee) => {
     const spec = specOf(object, guarantee);
     const verdicts = { true: 0, false: 0 };

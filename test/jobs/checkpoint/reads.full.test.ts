@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { inspectCheckpoint } from "../../../checks/jobs/checkpoint/file.ts";
 import { strategos } from "../../cli/strategos.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import { project } from "../cache/project.ts";
 import { buffer, COMPUTED, DESTRUCTURED } from "./buffer.ts";
 
@@ -110,13 +110,18 @@ describe("a checkpoint", () => {
     },
   );
 
-  it("names the working directory as an assumption, once it is resumed", async () => {
-    const cwd = project({ "a.ts": buffer("const CAPACITY = Math.min(3, process.cwd().length);") });
-    await run(cwd, ["a.ts"]);
-    expect(JSON.parse((await run(cwd, ["a.ts", "--json"])).out).assumptions).toEqual([
-      expect.stringContaining("a.ts:1 uses process.cwd"),
-    ]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "names the working directory as an assumption, once it is resumed",
+    async () => {
+      const cwd = project({
+        "a.ts": buffer("const CAPACITY = Math.min(3, process.cwd().length);"),
+      });
+      await run(cwd, ["a.ts"]);
+      expect(JSON.parse((await run(cwd, ["a.ts", "--json"])).out).assumptions).toEqual([
+        expect.stringContaining("a.ts:1 uses process.cwd"),
+      ]);
+    },
+  );
 
   nightly("names the output of a child process as an assumption, once it is resumed", async () => {
     const setup = `import { execSync } from "node:child_process"; const CAPACITY = execSync("echo 3");`;

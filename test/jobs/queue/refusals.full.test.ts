@@ -3,6 +3,7 @@ import { appendFileSync, cpSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, inject } from "vitest";
 import { root, temporaryFolder, write } from "../../cli/strategos.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { CHECK_ALL, COMPLETE, type Farm, gated, it, nightly, reportOf } from "./farm.ts";
 
 const checkout = (): string => {
@@ -67,7 +68,7 @@ describe.concurrent("a worker", () => {
     expect([model, imports].filter((folder) => existsSync(join(folder, "imported")))).toEqual([]);
   });
 
-  it("touches no file that only a job names", async ({ farm, expect }) => {
+  it.skipIf(IS_SHORT_RUN)("touches no file that only a job names", async ({ farm, expect }) => {
     gated(farm.folder);
     write(farm.folder, "other.ts", TELLTALE);
     await farm.server();
@@ -92,15 +93,18 @@ describe.concurrent("a worker", () => {
     await farm.worker(["gated.ts"]).says("refuses gated.ts: it reads messages of format 2, not 1");
   });
 
-  it("names the packages to install if the client is missing", async ({ farm, expect }) => {
-    await farm.server();
-    const program = [join(inject("installed"), "dist/checks/cli/main.js")];
-    expect(await farm.worker([], { program }).ended).toEqual({
-      status: 2,
-      out: "",
-      err:
-        "strategos: --queue needs the NATS client: npm install --save-dev " +
-        "@nats-io/transport-node@3 @nats-io/jetstream@3\n",
-    });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "names the packages to install if the client is missing",
+    async ({ farm, expect }) => {
+      await farm.server();
+      const program = [join(inject("installed"), "dist/checks/cli/main.js")];
+      expect(await farm.worker([], { program }).ended).toEqual({
+        status: 2,
+        out: "",
+        err:
+          "strategos: --queue needs the NATS client: npm install --save-dev " +
+          "@nats-io/transport-node@3 @nats-io/jetstream@3\n",
+      });
+    },
+  );
 });

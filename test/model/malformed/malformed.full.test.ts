@@ -58,15 +58,15 @@ it.each([
   ["any part of a synchronous model", oralMessages, COMMANDS.rounds],
 ] as const)("malformed values give clean errors in %s", async (_, model, commands) => {
   const faults: string[] = [];
-  // Commands are used round-robin. The default test run samples 1 case in 23; nightly runs all.
-  const some = malformedVariants(model).filter((__, at) => at % sized(23, 1) === 0);
+  // Commands are used round-robin. Only the nightly tier takes every case.
+  const some = malformedVariants(model).filter((__, at) => at % sized(23, 1, 71) === 0);
   for (const [at, { what, odd }] of some.entries()) {
     const given = odd();
     Reflect.set(globalThis, "malformedModel", given);
     const found = [await errorOf(given), await faultOf(commands[at % commands.length]!)];
     faults.push(...found.flatMap((fault) => (fault === null ? [] : [`${what}: ${fault}`])));
   }
-  expect(some.length).toBeGreaterThan(sized(20, 500));
+  expect(some.length).toBeGreaterThan(sized(20, 500, 6));
   expect(faults).toEqual([]);
 });
 

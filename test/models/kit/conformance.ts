@@ -13,7 +13,7 @@ import { fromJson } from "../../../checks/model/schema/json.ts";
 import { toJson, toJsonRecord } from "../../../checks/model/schema/to-json.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { IS_QUICK, isInThisRun, isNightly, sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, isInThisRun, isNightly, sized } from "../../support/tiers.ts";
 import { sampleOf } from "./sample.ts";
 import { asymmetricRules, usesOrderInSteps } from "./symmetry.ts";
 
@@ -36,11 +36,11 @@ export const describeModel = (subject: Subject): void => {
   const searched = names.filter((scenario) => isInThisRun(model, { scenario }));
   describe(model.name, () => {
     describeScenarios(model, searched, checked);
-    // A rule may fire only in a large scenario, which `npm test` skips and the full test run
-    // searches.
-    if (!IS_QUICK || names.length === searched.length) describeRules(subject, searched, checked);
+    // A rule may fire only in a large scenario, which short runs skip.
+    if (!IS_SHORT_RUN || names.length === searched.length)
+      describeRules(subject, searched, checked);
     describeBugs(model, checked);
-    // These tests only sample states, so the quick tier can include the first scenario of any size.
+    // These tests only sample states, so a short run can include the first scenario of any size.
     const daily = names.filter((scenario) => !isNightly(model, { scenario }));
     const quick = daily.filter((scenario, at) => at === 0 || searched.includes(scenario));
     describeBehaviour(model, sized(daily, names, quick), sized(daily, names));

@@ -6,6 +6,7 @@ import { linkIn } from "../../../checks/analyses/play/link.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { check, replay, type Trace } from "../../../checks/index.ts";
 import { alwaysPossible, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -32,7 +33,7 @@ const backlog = (notes: readonly number[], echoes: number, lossy: boolean) =>
     bugs: {},
   });
 
-describe.each([false, true])("with lossy: %s, a replay", (lossy) => {
+describe.each(sampled([false, true], 2))("with lossy: %s, a replay", (lossy) => {
   const traceOf = async (notes: readonly number[]) =>
     JSON.parse(JSON.stringify(await check(backlog(notes, 0, lossy)))) as Trace;
 
@@ -54,11 +55,11 @@ describe.each([false, true])("with lossy: %s, a replay", (lossy) => {
 describe("with a lossy queue of distinct messages", () => {
   const queueOf = (length: number) => backlog([...Array(length).keys()], 0, true);
 
-  it("a link confirms the violation too", () => {
+  it.skipIf(IS_SHORT_RUN)("a link confirms the violation too", () => {
     expect(followLink(queueOf(520), linkIn("#v=1&model=backlog")).property).toBe("done");
   });
 
-  it.each([
+  it.skipIf(IS_SHORT_RUN).each([
     [5, [[false, false]]],
     [520, []],
   ])("a path of %i never claims that the goal was reachable earlier", (length, truths) => {

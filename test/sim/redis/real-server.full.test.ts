@@ -194,7 +194,7 @@ describe("the simulated Redis answers as redis-server does", () => {
           return replies;
         }),
       ),
-      { numRuns: sized(15, 300), seed: Number(version) },
+      { numRuns: sized(15, 300, 4), seed: Number(version) },
     ),
   );
 });
