@@ -5,8 +5,9 @@
  * @property {readonly string[]} args arguments for Node.
  * @property {readonly string[]} smoke extra arguments that make the stage finish within seconds,
  * and the same way every time.
+ * @property {number} [parts] how many parts it needs so that each ends within an hour on two cores.
  * @property {(index: number, count: number) => readonly string[]} [shard] extra arguments that
- * select one of `count` equal parts, numbered from 1. Only stages that take hours have it.
+ * select one of `count` equal parts, numbered from 1.
  */
 
 const CHECK = ["dist/checks/cli/main.js", "check"];
@@ -17,6 +18,28 @@ const AS_TESTS = ["--max-semi-space-size=64", "--import", "./test/support/native
 const MODELS = { fuzz: 20_000, laws: 10_000 };
 /** The fuzzer's seeds follow this one, so that each night tries other models. */
 const SEED_OF_THE_DAY = Math.floor(Date.now() / 86_400_000) * 1_000;
+
+const VITEST = ["node_modules/vitest/vitest.mjs", "run"];
+/** The simulated store takes hours, so it is a stage of its own. */
+const STORE = "test/impl/simulated/";
+/** The folders of `test` in each part of the stage `tests`. One more part has all others. */
+const FOLDERS = [
+  ["engine"],
+  ["impl"],
+  ["model", "models", "reference", "semantics"],
+  ["analyses", "fuzz"],
+  ["examples", "histories", "sim"],
+];
+
+/** @param {number} index @param {number} count */
+const byShard = (index, count) => [`--shard=${index}/${count}`];
+
+/** @param {number} index @param {number} count */
+const byFolder = (index, count) => {
+  if (count !== FOLDERS.length + 1) return byShard(index, count);
+  const own = FOLDERS[index - 1]?.map((folder) => `test/${folder}/`);
+  return own ?? FOLDERS.flat().map((folder) => `--exclude=test/${folder}/**`);
+};
 
 /** @type {Readonly<Record<string, Stage>>} */
 export const STAGES = {
@@ -31,13 +54,26 @@ export const STAGES = {
   },
   // The normal tests with larger sizes (test/support/tiers.ts).
   tests: {
-    args: ["node_modules/vitest/vitest.mjs", "run", "--mode", "nightly"],
+    args: [...VITEST, "--mode", "nightly", `--exclude=${STORE}**`],
     smoke: ["test/support/tiers.test.ts"],
-    shard: (index, count) => [`--shard=${index}/${count}`],
+    parts: FOLDERS.length + 1,
+    shard: byFolder,
+  },
+  store: {
+    args: [...VITEST, "--mode", "nightly", STORE],
+    smoke: ["--testNamePattern", "^has a known schedule"],
+    parts: 5,
+    // Its test file reads the part from the environment.
+    shard: () => [],
+  },
+  browser: {
+    args: [...VITEST, "--config", "test/browser/vitest.config.ts"],
+    smoke: ["test/browser/world"],
   },
   fuzz: {
     args: [...AS_TESTS, "test/fuzz/main.ts"],
     smoke: ["--seed", "1", "--runs", "1"],
+    parts: 5,
     shard: (index, count) => [
       "--seed",
       `${SEED_OF_THE_DAY + index}`,
@@ -48,12 +84,15 @@ export const STAGES = {
   laws: {
     args: [...AS_TESTS, "test/laws/main.ts"],
     smoke: ["--seed", "1", "--models", "1"],
+    parts: 12,
     // Each shard takes its seed from the clock, and prints it.
     shard: (_, count) => ["--models", `${Math.ceil(MODELS.laws / count)}`],
   },
   mutants: {
     args: ["--import", "tsx", "test/mutants/main.ts"],
     smoke: ["--only", "every-wide-row-is-new"],
+    parts: 3,
+    shard: byShard,
   },
   bench: { args: ["--import", "tsx", "bench/main.ts"], smoke: ["--smoke"] },
   package: { args: ["scripts/try-package.mjs"], smoke: ["--pack-only"] },

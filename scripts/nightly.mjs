@@ -2,9 +2,10 @@
 // A failed stage does not stop the others, but makes the exit status 1.
 //
 //     npm run nightly                      all stages (nightly-stages.mjs)
-//     npm run nightly -- fuzz mutants      these stages
-//     npm run nightly -- fuzz --shard 2/8  the second of eight parts: tests, fuzz and laws have parts
-//     npm run nightly -- --smoke           each at a tiny size, as a smoke test
+//     npm run nightly -- --list            the names of their parts, each of at most an hour
+//     npm run nightly -- fuzz laws-3       all of one stage, and one part of another
+//     npm run nightly -- fuzz --shard 2/8  the second of eight parts
+//     npm run nightly -- --smoke           each stage at a tiny size, as a smoke test
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -12,25 +13,50 @@ import { STAGES } from "./nightly-stages.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** Returns the chosen stages, each with its arguments for Node. @throws Error for bad arguments. */
+const MAX_MINUTES = 60;
+
+const PARTS = Object.entries(STAGES).flatMap(([stage, { parts = 1 }]) =>
+  Array.from({ length: parts }, (_, at) => ({
+    stage,
+    name: parts === 1 ? stage : `${stage}-${at + 1}`,
+    index: at + 1,
+    count: parts,
+  })),
+);
+
+/** Returns the chosen parts, each with its arguments for Node. @throws Error for bad arguments. */
 const plan = () => {
   const { values, positionals } = parseArgs({
-    options: { smoke: { type: "boolean" }, shard: { type: "string", default: "1/1" } },
+    options: { smoke: { type: "boolean" }, list: { type: "boolean" }, shard: { type: "string" } },
     allowPositionals: true,
   });
-  const unknown = positionals.find((name) => !Object.hasOwn(STAGES, name));
+  const isChosen = (/** @type {string} */ name) =>
+    positionals.length === 0 || positionals.includes(name);
+  const unknown = positionals.find((typed) =>
+    PARTS.every(({ stage, name }) => typed !== stage && typed !== name),
+  );
   if (unknown !== undefined)
     throw new Error(`expected a stage (${Object.keys(STAGES).join(", ")}), actual "${unknown}"`);
-  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(values.shard)?.slice(1).map(Number) ?? [];
-  if (index < 1 || index > count)
-    throw new Error(`--shard: expected K/N with K from 1 to N, actual "${values.shard}"`);
-  return Object.entries(STAGES)
-    .filter(([name]) => positionals.length === 0 || positionals.includes(name))
-    .map(([name, { args, smoke, shard }]) => {
-      if (shard === undefined && count > 1) throw new Error(`--shard: ${name} has no parts`);
-      const part = shard?.(index, count) ?? [];
-      return { name, args: [...args, ...part, ...(values.smoke ? smoke : [])] };
-    });
+  let parts = PARTS.filter(({ stage, name }) => isChosen(stage) || isChosen(name));
+  if (values.shard !== undefined || values.smoke) {
+    const typed = values.shard ?? "1/1";
+    const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(typed)?.slice(1).map(Number) ?? [];
+    if (index < 1 || index > count)
+      throw new Error(`--shard: expected K/N with K from 1 to N, actual "${typed}"`);
+    const stages = [...new Set(parts.map(({ stage }) => stage))];
+    parts = stages.map((stage) => ({ stage, name: stage, index, count }));
+  }
+  if (values.list) {
+    console.log(parts.map(({ name }) => name).join("\n"));
+    process.exit(0);
+  }
+  return parts.map(({ stage, name, index, count }) => {
+    const { args, smoke, shard } = /** @type {(typeof STAGES)[string]} */ (STAGES[stage]);
+    if (shard === undefined && count > 1) throw new Error(`--shard: ${name} has no parts`);
+    const part = shard?.(index, count) ?? [];
+    const env = { ...process.env, STRATEGOS_PART: `${index}/${count}` };
+    return { name, env, args: [...args, ...part, ...(values.smoke ? smoke : [])] };
+  });
 };
 
 const planOrExit = () => {
@@ -48,15 +74,18 @@ const stages = planOrExit();
 const minutesSince = (since) => `${((performance.now() - since) / 60_000).toFixed(1)} min`;
 
 const began = performance.now();
-const failed = stages.filter(({ name, args }) => {
+const failed = stages.filter(({ name, args, env }) => {
   console.log(`\n$ node ${args.join(" ")}`);
   const since = performance.now();
   const { status, signal, error } = spawnSync(process.execPath, args, {
     cwd: root,
+    env,
     stdio: "inherit",
   });
   const outcome = error?.message ?? signal ?? `exit status ${status}`;
   console.log(`nightly: ${name}: ${outcome} after ${minutesSince(since)}`);
+  if (performance.now() - since > MAX_MINUTES * 60_000)
+    console.log(`nightly: ${name} took more than an hour: give its stage more parts`);
   return status !== 0;
 });
 

@@ -9,25 +9,25 @@ permissions:
   contents: read
 
 jobs:
-  stage:
-    name: ${{ matrix.stages }}
+  plan:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "parts=$(node scripts/nightly.mjs --list | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  part:
+    name: ${{ matrix.part }}
+    needs: plan
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        # Together they take longer than one job may run.
-        stages:
-          - catalogue two-phase paxos bench package
-          - mutants
-          - tests --shard 1/2
-          - tests --shard 2/2
-          - fuzz --shard 1/2
-          - fuzz --shard 2/2
-          - laws --shard 1/4
-          - laws --shard 2/4
-          - laws --shard 3/4
-          - laws --shard 4/4
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -38,4 +38,4 @@ jobs:
           node-version: 20
           cache: npm
       - run: bash .ci/programs
-      - run: npm run nightly -- ${{ matrix.stages }}
+      - run: npm run nightly -- ${{ matrix.part }}

@@ -4,7 +4,7 @@ import { prngOf } from "../fuzz/prng.ts";
 import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 import { PARTITIONS_ONLY, runRandomSchedule, SMALL } from "./random-schedule.ts";
 
-const RUNS = sized(5, 300);
+const RUNS = sized(5, 150);
 
 /** Every combination of Raft's optional extensions. */
 const choices: readonly Partial<RaftOptions>[] = [true, false].flatMap((preVote) =>

@@ -5,6 +5,7 @@
  *     npm run mutants                 all mutants
  *     npm run mutants -- --only NAME  this mutant; repeatable
  *     npm run mutants -- --from NAME  this mutant and all after it, to resume a run
+ *     npm run mutants -- --shard 2/3  the second of three parts
  *     npm run mutants -- --list       lists their names
  */
 import { fileURLToPath } from "node:url";

@@ -23,12 +23,13 @@ export const readArguments = (
       options: {
         only: { type: "string", multiple: true },
         from: { type: "string" },
+        shard: { type: "string", default: "1/1" },
         json: flag,
         list: flag,
         help: { ...flag, short: "h" },
       },
     });
-    const { only, from, json, list, help } = values;
+    const { only, from, shard, json, list, help } = values;
     const names = all.map(({ name }) => name);
     const unknown = [...(only ?? []), from].find(
       (name) => name !== undefined && !names.includes(name),
@@ -36,7 +37,14 @@ export const readArguments = (
     if (unknown !== undefined)
       return `unknown mutant "${unknown}"; did you mean "${closest(unknown, names)}"? (see --list)`;
     const rest = from === undefined ? all : all.slice(names.indexOf(from));
-    const mutants = rest.filter(({ name }) => only?.includes(name) ?? true);
+    const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
+    if (index < 1 || index > count)
+      return `--shard: expected K/N with K from 1 to N, actual "${shard}"`;
+    const chosen = rest.filter(({ name }) => only?.includes(name) ?? true);
+    // Neighbours have the same tests, whose run without a mutant they share.
+    const mutants = chosen.filter(
+      (_, at) => Math.floor((at * count) / chosen.length) === index - 1,
+    );
     const print = help ? HELP : list ? listing(mutants, json) : null;
     return { mutants, isJson: json, print };
   } catch (error) {

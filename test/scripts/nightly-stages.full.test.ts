@@ -1,5 +1,5 @@
 /** Smoke tests for every nightly stage and every benchmark. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { STAGES } from "../../scripts/nightly-stages.mjs";
@@ -44,14 +44,19 @@ it.each([
   });
 });
 
-it("the workflow runs every stage, and every shard of it", () => {
+it("lists every part of every stage, as the workflow asks it to", async () => {
   const workflow = readFileSync(join(root, ".github/workflows/nightly.yml"), "utf8");
-  const jobs = [...workflow.matchAll(/^ {10}- ([a-z -]+?)(?: --shard (\d+)\/(\d+))?$/gm)];
-  for (const name of Object.keys(STAGES)) {
-    const own = jobs.filter(([, names]) => names!.split(" ").includes(name));
-    expect(own.length, name).toBeGreaterThan(0);
-    expect(own.map(([, , index = "1", count = "1"]) => `${index}/${count}`)).toEqual(
-      own.map((_, at) => `${at + 1}/${own.length}`),
-    );
-  }
+  expect(workflow).toContain("node scripts/nightly.mjs --list");
+  const names = (await nightly("--list")).out.trim().split("\n");
+  for (const [stage, { parts = 1 }] of Object.entries(STAGES))
+    expect(names.filter((name) => name.replace(/-\d+$/, "") === stage)).toHaveLength(parts);
+  expect((await nightly("--list", "laws-3", "bench")).out).toBe("laws-3\nbench\n");
+});
+
+it("gives each folder of tests to exactly one part", () => {
+  const { parts = 1, shard } = STAGES["tests"]!;
+  const named = Array.from({ length: parts - 1 }, (_, at) => shard!(at + 1, parts)).flat();
+  expect(named.filter((folder) => !existsSync(join(root, folder)))).toEqual([]);
+  expect(new Set(named).size).toBe(named.length);
+  expect(shard!(parts, parts)).toEqual(named.map((folder) => `--exclude=${folder}**`));
 });

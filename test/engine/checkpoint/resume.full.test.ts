@@ -11,7 +11,7 @@ import { expectSameWhenResumed, withScenario } from "./resumed.ts";
 
 describe("a resumed check has the report of an uninterrupted one", () => {
   it.each(Object.entries(GENERATORS))("on random models with %s", async (_, draw) => {
-    const wanted = sized(5, 600, 2);
+    const wanted = sized(5, 300, 2);
     let resumes = 0;
     for (let run = 1; resumes < wanted && run <= 50 * wanted; run++) {
       const prng = prngOf(5, run);

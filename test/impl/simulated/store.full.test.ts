@@ -1,7 +1,7 @@
 /** Searches the store, on its unchanged runtime, with random faults: each run has its own seed. */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
 import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
@@ -10,8 +10,6 @@ import { SEEDED_DEFECTS } from "../defects/seeded.ts";
 import { type Store, storeWorld } from "./store-world.ts";
 import { RAFT, storeOn, STORES } from "./stores.ts";
 
-const NIGHT = 6 * 3_600_000;
-
 /** The shrunk schedule that the search finds for each defect. A short run only replays it. */
 const KNOWN: Readonly<Record<string, string>> = JSON.parse(
   readFileSync(new URL("known-schedules.json", import.meta.url), "utf8"),
@@ -19,31 +17,42 @@ const KNOWN: Readonly<Record<string, string>> = JSON.parse(
 const STALE =
   "after a change to the store, the full tier shows the tokens for known-schedules.json";
 
-const search = (store: Store, runs: number) => simulate(storeWorld(store), { deviations: 0, runs });
+const HOUR = 3_600_000;
 
-describe.each(sampled(Object.entries(STORES), 4))("the store on %s", (name, store) => {
-  it.each(
-    sampled(
-      [
-        ["separate machines", false, name === "raft" ? 10_000 : 1_000],
-        ["one power supply", true, 1_000],
-      ] as const,
-      2,
-    ),
-  )(
-    "loses no write on %s",
-    async (_, sharesPower, nightly) => {
-      const report = await search({ ...store, sharesPower }, sized(12, nightly));
-      const { verdict, property, reason, schedule, problem, vacuity } = report;
-      expect(verdict, JSON.stringify([property, reason, schedule?.token, problem, vacuity])).toBe(
-        "nothing-found",
-      );
-    },
-    NIGHT,
-  );
+const search = (store: Store, runs: number, seed = 1) =>
+  simulate(storeWorld(store), { deviations: 0, runs, seed });
+
+const searches = Object.entries(STORES).flatMap(([name, store]) =>
+  [false, true].flatMap((sharesPower) => {
+    const seeds = name === "raft" && !sharesPower ? sized(1, 10) : 1;
+    const power = sharesPower ? "one power supply" : "separate machines";
+    return Array.from(
+      { length: seeds },
+      (_, at) => [name, power, at + 1, { ...store, sharesPower }] as const,
+    );
+  }),
+);
+
+/** `npm run nightly` runs this file in parts. */
+const [part = 1, parts = 1] = (process.env["STRATEGOS_PART"] ?? "1/1").split("/").map(Number);
+
+it.each(sampled(searches, 8).filter((_, at) => at % parts === part - 1))(
+  "the store on %s loses no write on %s, with seed %i",
+  async (_name, _power, seed, store) => {
+    const report = await search(store, sized(12, 1_000), seed);
+    const { verdict, property, reason, schedule, problem, vacuity } = report;
+    expect(verdict, JSON.stringify([property, reason, schedule?.token, problem, vacuity])).toBe(
+      "nothing-found",
+    );
+  },
+  HOUR,
+);
+
+it("has a known schedule for each seeded defect", () => {
+  expect(Object.keys(KNOWN)).toEqual(SEEDED_DEFECTS.map(({ name }) => name));
 });
 
-it.each(SEEDED_DEFECTS)("the simulator finds $name", async (defect) => {
+it.runIf(part === 1).each(SEEDED_DEFECTS)("the simulator finds $name", async (defect) => {
   const impl = join(temporaryFolder(), "impl");
   cpSync(join(root, "impl"), impl, { recursive: true });
   symlinkSync(join(root, "node_modules"), join(impl, "node_modules"), "junction");
