@@ -13,6 +13,7 @@ import type {
   Setting,
 } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
+import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import {
   REDUCTIONS,
   type Interrupted,
@@ -25,7 +26,7 @@ import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
 import { slotOf, type Slot } from "./byzantine/slot.ts";
 import { surplusOf, traitorsOf, type Traitors } from "./byzantine/traitors.ts";
-import { budgetsOf, type Budgets } from "./faults/budgets.ts";
+import { type Budgets, budgetsFor, budgetsOf } from "./faults/budgets.ts";
 import {
   type Connection,
   connectionsOf,
@@ -44,6 +45,7 @@ import {
   refuseUnknownFields,
   restartsOf,
 } from "./faults/restarts.ts";
+import { refuseUnsoundFaults } from "./faults/soundness.ts";
 import { deepFreeze } from "./freeze.ts";
 import { preceded, precedingRule } from "./instance/before-message.ts";
 import { inputsOf, type Input } from "./instance/inputs.ts";
@@ -127,11 +129,7 @@ export interface Node {
   readonly inputs: readonly Input[];
   /** The rule that the node runs at the end of each round; null in asynchronous models. */
   readonly roundEnd: RoundEnd | null;
-  /**
-   * For each kind of node fault, the index of the counter that limits it; -1 if it cannot happen to
-   * this node.
-   */
-  readonly faults: Readonly<Record<NodeFault, number>>;
+  readonly faults: FaultBudgets<typeof NODE_FAULTS>;
   /** The faults that can fall between the file calls of its rules. */
   readonly interruptedBy: readonly Interrupted["fault"][];
   /** The fields of the state that survive a crash. */
@@ -141,18 +139,17 @@ export interface Node {
   /** Maps the node's state to its state after a power loss, which discards unsynced writes. */
   readonly afterPowerLoss: (state: object) => object;
 }
-const NODE_FAULTS = [
-  "crash",
-  "crashMidStep",
-  "powerLoss",
-  "restart",
-  "disconnect",
-  "drift",
-  "pause",
-] as const;
-type NodeFault = (typeof NODE_FAULTS)[number];
+const NODE_FAULTS = faultKeys("checker", "node", "connection", "clock", "disk");
+const MESSAGE_FAULTS = faultKeys("checker", "message");
 
-export interface Message {
+/** For each of some faults, the index of the counter that limits it; -1 if it cannot happen. */
+type FaultBudgets<Faults extends readonly string[]> = Readonly<Record<Faults[number], number>>;
+
+/** Whether a node can be down, initially or after a fault. */
+export const mayBeDown = ({ startsDown, faults }: Node): boolean =>
+  startsDown || CRASH_KEYS.some((fault) => faults[fault] >= 0);
+
+export interface Message extends FaultBudgets<typeof MESSAGE_FAULTS> {
   /** The handler's name: its role and event, such as `server.Vote`. */
   readonly name: string;
   readonly tag: string;
@@ -174,12 +171,6 @@ export interface Message {
   readonly delay: number;
   /** Set if no node sends this: it tells its receiver of a broken connection. */
   readonly notice: Notice | null;
-  /**
-   * The indices of the counters that limit loss and duplication of this message; -1 if the fault is
-   * disabled.
-   */
-  readonly drop: number;
-  readonly duplicate: number;
 }
 
 interface RoundEnd {
@@ -284,7 +275,12 @@ export const instanceWithout = (
     traitors: instance.traitors > 0,
     jointSteps: instance.joint.length > 0,
   };
-  inScenario(scenarioName, () => validateConnections(model.vocabulary.roles, scenario, has));
+  const declared = REDUCTIONS.filter((name) => scenario[name]);
+  const hasObsolete = (model.obsolete ?? bug?.obsolete) !== undefined;
+  inScenario(scenarioName, () => {
+    validateConnections(model.vocabulary.roles, scenario, has);
+    refuseUnsoundFaults(hasObsolete ? [...declared, "obsolete"] : declared, budgets);
+  });
   return instance;
 };
 
@@ -362,9 +358,7 @@ const kindOf = (parts: Parts, role: string) => {
     const shapes = { state, message: shape };
     const votes = scenario.countsVotes === true ? votesOf(model, role, tag, shapes) : null;
     const network = votes === null ? kindOfNetwork(scenario, tag) : "set";
-    const [drop, duplicate] = (["drop", "duplicate"] as const).map((fault) =>
-      budgets.ofFault(fault, tag),
-    ) as [number, number];
+
     const payload = codecOf(shape, ids);
     // Never drop obsolete messages from ordered channels: an unread one blocks those behind it.
     const obsolete = isInOrder(network) ? null : obsoleteOf(model, bug, role, tag);
@@ -380,8 +374,7 @@ const kindOf = (parts: Parts, role: string) => {
       network,
       delay: delayOf(scenario, tag),
       notice: null,
-      drop,
-      duplicate,
+      ...budgetsFor(budgets, MESSAGE_FAULTS, tag),
     };
   });
   const mayDisconnect = hasConnections(scenario, budgets);
@@ -399,8 +392,8 @@ const kindOf = (parts: Parts, role: string) => {
       network: "bag",
       delay: Infinity,
       notice: tag,
-      drop: -1,
-      duplicate: -1,
+      // No budget names a notice.
+      ...budgetsFor(budgets, MESSAGE_FAULTS, ""),
     };
   });
   return {
@@ -414,9 +407,7 @@ const kindOf = (parts: Parts, role: string) => {
     roundEnd: model.vocabulary.synchronous
       ? { name: `${role}.Round`, tag: "Round" as const, rule: rules["Round"]! }
       : null,
-    faults: Object.fromEntries(
-      NODE_FAULTS.map((fault) => [fault, budgets.ofFault(fault, role)]),
-    ) as Node["faults"],
+    faults: budgetsFor(budgets, NODE_FAULTS, role),
     interruptedBy: interruptingFaults(declared, (fault) => budgets.ofFault(fault, role) >= 0),
     afterPowerLoss: powerLossOf(role, declared.unsynced),
     durable,

@@ -299,7 +299,16 @@ export type FaultOf<I extends Injector = Injector> = I extends Injector
   : never;
 
 /** The key of its budget: `powerLoss`. */
-export type FaultKey<I extends Injector = Injector> = Table[FaultOf<I>]["key"];
+export type FaultKey<
+  I extends Injector = Injector,
+  T extends FaultTarget = FaultTarget,
+> = Table[FaultOf<I> & FaultWith<{ target: T }>]["key"];
+
+/** A fault that is an action in the trace of a model. */
+export type FaultAction<T extends FaultTarget = FaultTarget> = FaultWith<{
+  step: object;
+  target: T;
+}>;
 
 /** A fault's row, with the optional fields that the table's own type lacks. */
 export const faultRow = (name: keyof Table): FaultRow => FAULTS[name];
@@ -312,9 +321,15 @@ export const faultNames = <I extends Injector>(injector: I): readonly FaultOf<I>
     .toSorted((one, other) => rank(one) - rank(other));
 };
 
-/** The keys of their budgets, in the same order. */
-export const faultKeys = <I extends Injector>(injector: I): readonly FaultKey<I>[] =>
-  faultNames(injector).map((name) => FAULTS[name].key);
+/** The keys of their budgets, in the same order; if targets are given, of those that strike one. */
+export const faultKeys = <I extends Injector, T extends FaultTarget = FaultTarget>(
+  injector: I,
+  ...targets: readonly T[]
+): readonly FaultKey<I, T>[] =>
+  faultNames(injector)
+    .map(faultRow)
+    .filter(({ target }) => targets.length === 0 || targets.some((one) => one === target))
+    .map(({ key }) => key as FaultKey<I, T>);
 
 /** Finds a fault of a part by its name or an alias, in kebab-case or camelCase. */
 export const findFault = <I extends Injector>(
@@ -326,3 +341,30 @@ export const findFault = <I extends Injector>(
     (name) => name === spelt || faultRow(name).aliases?.includes(spelt),
   );
 };
+
+/** The faults that are actions in the trace of a model, in the checker's order. */
+export const FAULT_ACTIONS = faultNames("checker").filter(
+  (name): name is FaultAction => faultRow(name).step !== undefined,
+);
+
+const ROWS_OF_ACTIONS: ReadonlyMap<string, FaultRow> = new Map(
+  FAULT_ACTIONS.map((name) => [name, FAULTS[name]]),
+);
+
+/** Whether a kind of action has a row: it is a fault, or a recovery. */
+export const isFaultAction = (kind: string): kind is FaultAction => ROWS_OF_ACTIONS.has(kind);
+
+/** Whether a kind of action has a row with this target. */
+export const strikes = <T extends FaultTarget>(kind: string, target: T): kind is FaultAction<T> =>
+  ROWS_OF_ACTIONS.get(kind)?.target === target;
+
+/** Whether a kind of action takes its node down. */
+export const stopsNode = (kind: string): kind is FaultWith<{ step: object; stopsNode: true }> =>
+  ROWS_OF_ACTIONS.get(kind)?.stopsNode === true;
+
+export const faultStep = (kind: FaultAction): FaultStep => FAULTS[kind].step;
+
+/** The keys of the checker's faults that take a node down. */
+export const CRASH_KEYS = faultNames("checker")
+  .filter((name): name is FaultWith<{ stopsNode: true }> => faultRow(name).stopsNode === true)
+  .map((name) => FAULTS[name].key);

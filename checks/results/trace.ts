@@ -1,4 +1,5 @@
 /** The JSON format of traces. Trace files and scripts rely on these fields. */
+import { FAULT_ACTIONS, type FaultAction, strikes } from "./faults.ts";
 
 /** The scenario options that enable state-space reductions: fewer states, same verdict. */
 export const REDUCTIONS = ["symmetric", "countsVotes", "lossy"] as const;
@@ -214,8 +215,8 @@ export interface ClientEvent {
   readonly expected?: Json;
 }
 
-/** All kinds of actions that a trace can contain. */
-export const ACTION_KINDS = [
+/** The order in which checkpoints number these kinds of actions. Other faults follow them. */
+const NUMBERED_KINDS = [
   "deliver",
   "discard",
   "timer",
@@ -238,7 +239,19 @@ export const ACTION_KINDS = [
   "pause",
   "resume",
 ] as const;
-export type ActionKind = (typeof ACTION_KINDS)[number];
+
+export type ActionKind = (typeof NUMBERED_KINDS)[number] | FaultAction;
+
+/** All kinds of actions that a trace can contain. */
+export const ACTION_KINDS: readonly ActionKind[] = [
+  ...new Set([...NUMBERED_KINDS, ...FAULT_ACTIONS]),
+];
+
+/** Whether the subject of an action is a message in flight. */
+export const actsOnMessage = (
+  kind: string,
+): kind is "deliver" | "discard" | FaultAction<"message"> =>
+  kind === "deliver" || kind === "discard" || strikes(kind, "message");
 
 /** A message that a node receives in a synchronous round, or the omission of an expected one. */
 export interface Read {

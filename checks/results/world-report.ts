@@ -1,20 +1,10 @@
 /** The public option and report types of the simulator. Scripts rely on these fields. */
+import { type FaultKey, faultKeys } from "./faults.ts";
 import type { Problem, PropertyReport, Verdict } from "./report.ts";
 import type { WorldTrace } from "./world-trace.ts";
 
-export const WORLD_FAULTS = [
-  "crash",
-  "powerLoss",
-  "restart",
-  "pause",
-  "partition",
-  "oneWay",
-  "clockJump",
-  "clockDrift",
-  "slowDisk",
-  "diskError",
-] as const;
-export type WorldFault = (typeof WORLD_FAULTS)[number];
+export const WORLD_FAULTS = faultKeys("simulator");
+export type WorldFault = FaultKey<"simulator">;
 
 /**
  * How often a fault may occur in a run: on all hosts together, or by the name or role of a host.

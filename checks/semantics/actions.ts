@@ -3,6 +3,7 @@
  * message, timer or other object that it acts on.
  */
 import { PairMap } from "../base/memory/pair-map.ts";
+import { FAULT_ACTIONS, faultRow } from "../results/faults.ts";
 import { ACTION_KINDS, type ActionKind } from "../results/trace.ts";
 
 /**
@@ -41,24 +42,15 @@ if (ALL_KINDS.length > 1 << BITS)
   throw new Error(`${ALL_KINDS.length} kinds of actions do not fit into ${BITS} bits: raise BITS`);
 
 /** The action kinds that are faults. Quiescence and deadlock checks ignore them. */
-export const FAULTS: ReadonlySet<Kind> = new Set([
-  "drop",
-  "duplicate",
-  "suspect",
-  "crash",
-  "power-loss",
+export const FAULT_KINDS: ReadonlySet<Kind> = new Set([
+  ...FAULT_ACTIONS.filter((name) => faultRow(name).isRecovery !== true),
   "mid-step",
-  "partition",
-  "one-way",
-  "disconnect",
-  "drift",
-  "pause",
   "lie",
   "induced",
-]);
+] as const);
 
 export const isFault = ({ kind, leaving }: Action): boolean =>
-  leaving !== undefined || FAULTS.has(kind);
+  leaving !== undefined || FAULT_KINDS.has(kind);
 
 /** What a network need not deliver: everything if it is lossy, or else single messages. */
 interface Losses {
@@ -71,7 +63,7 @@ interface Losses {
  * deliveries of messages that may be lost.
  */
 export const isOptional = (kind: Kind, subject: number, network: Losses): boolean =>
-  FAULTS.has(kind) ||
+  FAULT_KINDS.has(kind) ||
   (network.isLossy && kind === "deliver") ||
   ((kind === "deliver" || kind === "discard") && network.mayNeverArrive?.(subject) === true);
 

@@ -12,6 +12,7 @@
  */
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { Instance } from "../model/instance.ts";
+import { faultStep, isFaultAction, strikes } from "../results/faults.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
 import { actionOf, isOptionalAction, type Action, type Kind } from "./actions.ts";
 
@@ -142,34 +143,26 @@ export class Fairness {
   #classesFor({ kind, node, subject }: Action): readonly string[] {
     const { nodes, joint } = this.#instance;
     const ofNode = `node ${node}`;
+    const ofTimer = [`timer ${node} ${subject}`, ofNode];
+    if (isFaultAction(kind))
+      return { timer: ofTimer, node: [ofNode], none: [] }[faultStep(kind).fairness];
     switch (kind) {
       case "deliver":
       case "discard":
         // A class for each age would rule out the runs in which every copy takes its full delay.
         return [`message ${this.#envelopes.aged(subject, 0)}`, ofNode];
       case "timer":
-      case "suspect":
-        return [`timer ${node} ${subject}`, ofNode];
+        return ofTimer;
       case "request":
         return [`request ${node} ${nodes[node]!.inputs[subject]!.tag}`, ofNode];
       case "joint":
         return [`joint ${joint[subject]!.tag} ${joint[subject]!.nodes.join()}`, ofNode];
-      case "restart":
       case "resume":
         return [ofNode];
       case "heal":
       case "elapse":
       case "stabilise":
         return [kind];
-      case "drop":
-      case "duplicate":
-      case "crash":
-      case "power-loss":
-      case "partition":
-      case "one-way":
-      case "disconnect":
-      case "drift":
-      case "pause":
       case "turn":
         return [];
     }
@@ -203,7 +196,7 @@ export class Fairness {
   #nameOf({ kind, node, subject }: Described): string {
     const { nodes, joint } = this.#instance;
     if (kind === "joint") return joint[subject]!.tag;
-    if (kind === "timer" || kind === "suspect" || kind === "request")
+    if (kind === "timer" || kind === "request" || strikes(kind, "timer"))
       return nodes[node]!.inputs[subject]!.tag;
     const isMessage = kind === "deliver" || kind === "discard";
     return isMessage ? nodes[node]!.receives[this.#envelopes.tag(subject)]!.tag : kind;

@@ -1,25 +1,19 @@
 /** The faults that the scenario's budgets allow now. With one selected, a click on the stage injects it. */
 import type { MoveView } from "../../checks/reports/explore/document.ts";
+import { FAULTS } from "../../checks/results/faults.ts";
 
-const TOOLS = {
-  lie: "Lie",
-  crash: "Crash",
-  "mid-step": "Crash mid-step",
-  "power-loss": "Power loss",
-  pause: "Pause a node",
-  drop: "Drop",
-  duplicate: "Duplicate",
-  partition: "Partition",
-  "one-way": "One-way partition",
-  disconnect: "Disconnect",
-  suspect: "False suspicion",
-  drift: "Clock drift",
-} as const satisfies Partial<Record<MoveView["kind"], string>>;
+export type Tool = MoveView["kind"];
 
-export type Tool = keyof typeof TOOLS;
+/** The label of each button, in the order of the table of faults. */
+const TOOLS: ReadonlyMap<string, string> = new Map([
+  ["lie", "Lie"],
+  ...Object.entries(FAULTS).flatMap(([name, row]) =>
+    "button" in row ? [[name === "crash-mid-step" ? "mid-step" : name, row.button] as const] : [],
+  ),
+]);
 
 /** Null for a move that is no fault. */
-export const toolOf = ({ kind }: MoveView): Tool | null => (kind in TOOLS ? (kind as Tool) : null);
+export const toolOf = ({ kind }: MoveView): Tool | null => (TOOLS.has(kind) ? kind : null);
 
 interface Props {
   readonly moves: readonly MoveView[];
@@ -29,7 +23,7 @@ interface Props {
 
 export const Toolbar = ({ moves, tool, pick }: Props) => {
   const enabled = new Set(moves.map(toolOf));
-  const tools = (Object.keys(TOOLS) as Tool[]).filter((one) => enabled.has(one));
+  const tools = ([...TOOLS.keys()] as Tool[]).filter((one) => enabled.has(one));
   return (
     tools.length > 0 && (
       <div class="toolbar" role="group" aria-label="faults">
@@ -41,7 +35,7 @@ export const Toolbar = ({ moves, tool, pick }: Props) => {
             aria-pressed={one === tool}
             onClick={() => pick(one === tool ? null : one)}
           >
-            {TOOLS[one]}
+            {TOOLS.get(one)}
           </button>
         ))}
       </div>

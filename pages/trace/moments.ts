@@ -8,6 +8,7 @@ import {
   NOTHING,
   type Mark,
 } from "../../checks/reports/trace/stage/marks.ts";
+import { faultStep, isFaultAction, strikes } from "../../checks/results/faults.ts";
 import type { Json, Step } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
 import type { Flight } from "../../checks/semantics/explanation/flight.ts";
@@ -34,7 +35,7 @@ export const stagingOf = (view: TraceView, situations: readonly Situation[]): St
       changed: new Set(changesOf(marks[number - 1]?.get(id) ?? now, now)),
       standing: down.has(id) ? "down" : paused.has(id) ? "paused" : "up",
       isTraitor: trace.traitors.includes(id),
-      isActive: changed.has(id) && !["drop", "duplicate", "elapse"].includes(step!.action),
+      isActive: changed.has(id) && step!.action !== "elapse" && !strikes(step!.action, "message"),
       isCulprit: culprits.includes(id),
       event: step?.node === id ? eventOf(step) : null,
     });
@@ -124,20 +125,17 @@ const logsIn = (
   return shared.find(({ label }) => LOG.test(label)) ?? shared[0] ?? null;
 };
 
-const FAULTS: Partial<Record<Step["action"], string>> = {
-  crash: "crashes",
-  "power-loss": "loses power",
-  restart: "restarts",
-  pause: "is paused",
-  resume: "resumes",
+const captionOf = (action: Step["action"]): string | undefined => {
+  if (action === "resume") return "resumes";
+  return isFaultAction(action) ? faultStep(action).caption : undefined;
 };
 
 const eventOf = (step: Step): StageNode["event"] => {
   const { action, message, unsent, notice } = step;
-  const fault = unsent === null ? FAULTS[action] : "crashes mid-step";
+  const fault = unsent === null ? captionOf(action) : "crashes mid-step";
   if (fault !== undefined) return { kind: "fault", text: fault };
   const sign = signOf(step);
-  if (action === "drift" || action === "suspect" || notice)
+  if (strikes(action, "clock") || strikes(action, "timer") || notice)
     return { kind: "fault", text: sign ?? action };
   const isAlone = action === "joint" && step.partners.length === 0;
   if (action !== "timer" && action !== "request" && !isAlone) return null;
@@ -213,8 +211,7 @@ const partitionsAt = ({ trace: { apart = [], steps } }: TraceView, number: numbe
   let open: readonly Partition[] = apart.length === 0 ? [] : [{ side: apart, isOneWay: false }];
   for (const { action, side } of steps.slice(0, number)) {
     if (action === "heal") open = [];
-    if (action === "partition" || action === "one-way")
-      open = [...open, { side, isOneWay: action === "one-way" }];
+    if (strikes(action, "sides")) open = [...open, { side, isOneWay: action === "one-way" }];
   }
   return open;
 };

@@ -5,6 +5,7 @@ import { shapeOf, shapeOfFields } from "../../checks/model/schema/read.ts";
 import type { Shape } from "../../checks/model/schema/shape.ts";
 import { code, escaped, nameCode, markdownTable } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
+import { CRASH_KEYS } from "../../checks/results/faults.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { parametersOfScenarios, symbolic } from "./protocol.ts";
 import { wordsOf, type Names } from "./shape-words.ts";
@@ -55,7 +56,7 @@ export const countOf = (model: Model, role: string): string => {
 /** Describes which state of a role survives a crash; empty if no scenario has crashes. */
 const survivalText = ({ scenarios }: Model, { durable }: Role): string => {
   const crashes = Object.values(scenarios).some(({ faults = {} }) =>
-    [faults.crash, faults.crashMidStep, faults.powerLoss].some((budget) => budget !== undefined),
+    CRASH_KEYS.some((fault) => faults[fault] !== undefined),
   );
   if (!crashes) return "";
   if (durable === undefined) return " Crashes are permanent (crash-stop).";

@@ -22,7 +22,7 @@ const ACTIONS = {
   suspect: "suspect",
   partition: "partition",
   oneWay: "one-way",
-} as const satisfies Partial<Record<keyof Faults, string>>;
+} as const satisfies Record<Exclude<keyof Faults, "disconnect" | "drift" | "pause">, string>;
 const FAULTS = Object.keys(ACTIONS) as readonly (keyof typeof ACTIONS)[];
 const STOPS = [ACTIONS.crash, ACTIONS.crashMidStep, ACTIONS.powerLoss] as const;
 

@@ -71,7 +71,15 @@ export const PARTIAL_ORDER: readonly Mutant[] = [
     "true",
   ),
   mutant("deliveries-commute-only-now", "commuting-deliveries", "overtaken !== local", "false"),
-  mutant("deliveries-commute-with-crashes", "applicability", "if (canCrash(node))", "if (false)"),
+  {
+    ...mutant(
+      "deliveries-commute-with-crashes",
+      "",
+      "(role) => `a ${role} can crash`;",
+      "() => null!;",
+    ),
+    file: "checks/model/faults/soundness.ts",
+  },
   mutant("state-constraint-is-invisible", "reduced-search", "(within ? [within] : [])", "[]"),
   mutant(
     "inbox-is-invisible",

@@ -44,7 +44,7 @@ export const REPORTS: readonly Mutant[] = [
     name: "drop-is-a-causal-event-of-the-receiver",
     class: "wrong parent link",
     file: "checks/semantics/explanation/causality.ts",
-    find: "step.node === null || MESSAGE_FAULTS.has(step.action)",
+    find: 'step.node === null || strikes(step.action, "message")',
     replace: "step.node === null",
     tests: ["test/semantics/explanation/causality.test.ts"],
   },

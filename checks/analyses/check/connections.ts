@@ -8,6 +8,7 @@ import { dialling, MAX_BROKEN, noticeTags } from "../../model/faults/connections
 import { instanceWithout, type Instance, type Node } from "../../model/instance.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
+import { CRASH_KEYS } from "../../results/faults.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { assuming, claimsAbsence, searchAgain, type Recheck } from "./second-search.ts";
 
@@ -49,7 +50,7 @@ const crashingUnnoticed = (instance: Instance): readonly Node[] => {
     ![node, other].every(isClient) &&
     ends[node.index]!.every(({ peer }) => peer !== other.index);
   return nodes
-    .filter(({ faults }) => Math.max(faults.crash, faults.crashMidStep, faults.powerLoss) >= 0)
+    .filter(({ faults }) => CRASH_KEYS.some((fault) => faults[fault] >= 0))
     .filter((node) => nodes.some((other) => isMissing(node, other)));
 };
 

@@ -1,4 +1,5 @@
 /** Converts the state graph of a small search to plain values for drawing. */
+import { strikes } from "../../results/faults.ts";
 import { eventOf, messageOf } from "../../semantics/traces/counterexample.ts";
 import { isSlowDrift, type Action } from "../../semantics/actions.ts";
 import { isTimely } from "../../semantics/time/passage.ts";
@@ -80,7 +81,7 @@ const subjectText = (tables: CheckingSearch["tables"], action: Action): string |
   const { nodes, partitions, connections } = tables.instance;
   const { kind, subject } = action;
   const named = (some: readonly number[]): string => some.map((at) => nodes[at]!.id).join(", ");
-  if (kind === "partition" || kind === "one-way") return named(partitions[subject]!.side);
+  if (strikes(kind, "sides")) return named(partitions[subject]!.side);
   if (kind === "disconnect") return named(connections[subject]!.ends.slice(1));
   if (kind === "elapse") return String(subject);
   if (kind === "drift") return isSlowDrift(subject) ? "slow" : "fast";

@@ -1,6 +1,7 @@
 /** Runs an asynchronous model and all nodes of its implementation in lockstep. */
 import type { Adapter, Loss } from "../../../impl/adapter.ts";
 import type { Outcome } from "../../../models/language/protocol.ts";
+import { type FaultWith, stopsNode } from "../../results/faults.ts";
 import { traceOf } from "../../semantics/traces/counterexample.ts";
 import { EnabledActions } from "../../semantics/interpreter/enabled.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
@@ -59,7 +60,7 @@ interface CachedActions {
 }
 
 /** The faults that stop a node, and what each loses: nothing (crash) or unsynced writes. */
-const LOSSES: Readonly<Partial<Record<Action["kind"], Loss>>> = {
+const LOSSES: Readonly<Record<FaultWith<{ step: object; stopsNode: true }>, Loss>> = {
   crash: "nothing",
   "power-loss": "unsynced",
 };
@@ -107,8 +108,8 @@ export class ActionsRun {
     const node = this.#instance.nodes[action.node];
     if (event !== null) this.cores.deliver(node!, event, this.#actions.length);
     if (this.cores.found !== null) return;
-    const loss = action.leaving === undefined ? LOSSES[action.kind] : "nothing";
-    if (loss !== undefined) this.cores.stop(node!, loss);
+    if (action.leaving !== undefined) this.cores.stop(node!, "nothing");
+    else if (stopsNode(action.kind)) this.cores.stop(node!, LOSSES[action.kind]);
     this.steps.push(action);
     this.#actions.push(action);
     this.#world = this.#interpreter.take(this.#world, action).world;

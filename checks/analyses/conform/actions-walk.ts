@@ -5,6 +5,7 @@
 import { match } from "ts-pattern";
 import type { Loss } from "../../../impl/adapter.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
+import { strikes } from "../../results/faults.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Search } from "../../engine/search/search.ts";
@@ -229,7 +230,10 @@ export const eventOfAction = ({ kind, subject }: Action): number | null =>
   match(kind)
     .with("deliver", "discard", () => messageEvent(subject))
     .with("timer", "request", "suspect", "restart", () => inputEvent(subject))
-    .with("drop", "duplicate", "crash", "power-loss", () => null)
-    .with("turn", "joint", "partition", "one-way", "heal", () => null)
+    .when(
+      (one) => strikes(one, "message"),
+      () => null,
+    )
+    .with("crash", "power-loss", "turn", "joint", "partition", "one-way", "heal", () => null)
     .with("disconnect", "elapse", "stabilise", "drift", "pause", "resume", () => null)
     .exhaustive();

@@ -1,5 +1,7 @@
 /** Names the actions of an asynchronous model. */
 import { toJson } from "../../model/schema/to-json.ts";
+import { strikes } from "../../results/faults.ts";
+import { actsOnMessage } from "../../results/trace.ts";
 import { isSlowDrift, type Action } from "../../semantics/actions.ts";
 import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { eventOf, lateOf, messageOf } from "../../semantics/traces/counterexample.ts";
@@ -10,7 +12,7 @@ import { messageName, part, type Move } from "./moves.ts";
 export const moveOf = (interpreter: Interpreter, action: Action, world: World): Move => {
   const { kind, leaving, said, subject } = action;
   const { nodes, partitions } = interpreter.instance;
-  const side = kind === "partition" || kind === "one-way" ? partitions[subject]!.side : [];
+  const side = strikes(kind, "sides") ? partitions[subject]!.side : [];
   const rest = nodes.find(({ index }) => !side.includes(index));
   const node = (2 * side.length > nodes.length ? rest : nodes[side[0] ?? action.node])?.id ?? null;
   const head = headOf(interpreter, action);
@@ -21,12 +23,11 @@ export const moveOf = (interpreter: Interpreter, action: Action, world: World): 
   }
   if (leaving !== undefined)
     return { head: part("crash", node!, "during", head), kind: "mid-step", node, choices: [] };
-  const hasMessage = ["deliver", "discard", "drop", "duplicate"].includes(kind);
   return {
     head: part(head),
     kind: said === undefined ? kind : "lie",
     node,
-    ...(hasMessage && { message: messageOf(interpreter, subject) }),
+    ...(actsOnMessage(kind) && { message: messageOf(interpreter, subject) }),
     choices: [],
   };
 };
@@ -41,35 +42,22 @@ const headOf = (interpreter: Interpreter, action: Action): string => {
     const { tag, payload } = eventOf(interpreter, action)!;
     return messageName({ tag, payload: toJson(payload) });
   };
+  if (actsOnMessage(kind)) {
+    const verb = action.said === undefined ? kind : "say";
+    const age = envelopes.age(subject) === 0 ? "" : `, age ${envelopes.age(subject)}`;
+    const { late } = lateOf(interpreter, subject);
+    const which = late === undefined ? age : `, late ${late}`;
+    return `${verb} ${event()} from ${ids([envelopes.sender(subject)])} to ${node}${which}`;
+  }
+  if (kind === "timer" || kind === "request" || strikes(kind, "timer"))
+    return `${kind} ${event()} at ${node}`;
+  if (kind === "resume" || kind === "turn" || strikes(kind, "node")) return `${kind} ${node}`;
+  if (strikes(kind, "sides")) return `${kind} ${ids(instance.partitions[subject]!.side)}`;
   switch (kind) {
-    case "deliver":
-    case "discard":
-    case "drop":
-    case "duplicate": {
-      const verb = action.said === undefined ? kind : "say";
-      const age = envelopes.age(subject) === 0 ? "" : `, age ${envelopes.age(subject)}`;
-      const { late } = lateOf(interpreter, subject);
-      const which = late === undefined ? age : `, late ${late}`;
-      return `${verb} ${event()} from ${ids([envelopes.sender(subject)])} to ${node}${which}`;
-    }
-    case "timer":
-    case "request":
-    case "suspect":
-      return `${kind} ${event()} at ${node}`;
     case "joint": {
       const { partners } = instance.joint[subject]!;
       return `step ${event()} at ${node}${partners.length === 0 ? "" : ` with ${ids(partners)}`}`;
     }
-    case "crash":
-    case "power-loss":
-    case "restart":
-    case "pause":
-    case "resume":
-    case "turn":
-      return `${kind} ${node}`;
-    case "partition":
-    case "one-way":
-      return `${kind} ${ids(instance.partitions[subject]!.side)}`;
     case "disconnect":
       return `${kind} ${ids(instance.connections[subject]!.ends)}`;
     case "drift":

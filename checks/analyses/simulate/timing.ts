@@ -2,6 +2,7 @@
  * What random runs need to know about time. Shrinking a run shifts its later steps in time, so they
  * are recognised whatever their durations and the ages of their messages.
  */
+import { actsOnMessage } from "../../results/trace.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { stretchesOfTime } from "../../semantics/time/stretches.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -13,15 +14,13 @@ import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 export const shareOfElapse = (isLongest: boolean, count: number): number =>
   count === 1 ? 1 : isLongest ? 1 / 2 : 1 / 2 / (count - 1);
 
-const MESSAGES: ReadonlySet<string> = new Set(["deliver", "discard", "drop", "duplicate"]);
-
 /** By how much time two actions differ; `Infinity` if they differ in anything else. */
 const timeApart = (envelopes: EnvelopeTable, one: Action, other: Action): number => {
   const [a, b] = [one.subject, other.subject];
   if (one.kind !== other.kind || one.node !== other.node || one.leaving !== other.leaving)
     return Infinity;
   if (one.kind === "elapse") return Math.abs(a - b);
-  if (!MESSAGES.has(one.kind)) return a === b ? 0 : Infinity;
+  if (!actsOnMessage(one.kind)) return a === b ? 0 : Infinity;
   return envelopes.sender(a) === envelopes.sender(b) && envelopes.hasSameContent(a, b)
     ? Math.abs(envelopes.age(a) - envelopes.age(b))
     : Infinity;

@@ -2,6 +2,7 @@
 import { Interrupted, InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { isInterruptible } from "../../model/faults/file-crashes.ts";
+import { messageFaultObstacle, nodeFaultObstacle } from "../../model/faults/soundness.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { kindOfNetwork } from "../../model/instance/network-kinds.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -95,18 +96,22 @@ const successorsOf = (simulation: VoteSimulation, pair: Pair): readonly Pair[] =
 
 /** Describes a scenario feature that makes the `countsVotes` reduction unsound; null if none. */
 const obstacleAt = (
-  { scenario, joint, nodes }: Instance,
+  { scenario, joint, nodes, budgets }: Instance,
   node: Node,
   needsProgress: boolean,
 ): string | null => {
-  const { role, inputs, faults, receives } = node;
+  const { inputs, faults, receives } = node;
   const detector = inputs.find(({ detects }) => detects !== null);
   const ordered = receives.find(
     ({ votes, tag }) => votes !== null && !["bag", "set"].includes(kindOfNetwork(scenario, tag)),
   );
   if (detector !== undefined) return `${detector.name} waits for votes in flight`;
   if (joint[0] !== undefined) return `${joint[0].name} may read or send votes`;
-  if (faults.crashMidStep >= 0) return `a ${role} may crash at any single vote`;
+  const ofFaults = [
+    nodeFaultObstacle("countsVotes", budgets, node),
+    ...receives.map(({ tag }) => messageFaultObstacle("countsVotes", budgets, node, tag)),
+  ].find((reason) => reason !== null);
+  if (ofFaults !== undefined) return ofFaults;
   const withFiles = nodes.find(isInterruptible);
   if (withFiles !== undefined) return `a ${withFiles.role} may crash between file calls`;
   if (scenario.resetsLinks === true && faults.restart >= 0) return "a crash loses votes in flight";

@@ -4,7 +4,7 @@
  */
 import { groupedBy } from "../../base/values.ts";
 import { mayBetray } from "../../model/byzantine/traitors.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import { type Instance, mayBeDown } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 
@@ -26,8 +26,7 @@ export const stoppedSteps = (instance: Instance): readonly string[] => {
  */
 export const stoppableSteps = (instance: Instance): readonly string[] => {
   const { nodes, apart, partitions } = instance;
-  const mayBeDown = ({ startsDown, faults: { crash, crashMidStep, powerLoss } }: Node): boolean =>
-    startsDown || Math.max(crash, crashMidStep, powerLoss) >= 0;
+
   const cuts = new Set([apart, ...partitions].flatMap(({ links }) => links));
   const mayStop = (step: JointStep): boolean =>
     step.nodes.some((at) => mayBetray(instance, nodes[at]!.role)) ||

@@ -7,7 +7,7 @@ import {
   type Standing,
 } from "../../../models/language/protocol.ts";
 import { memoisedTest } from "../../base/memory/pair-map.ts";
-import type { Node } from "../../model/instance.ts";
+import { mayBeDown, type Node } from "../../model/instance.ts";
 import { holdsVote, withoutVotes } from "../../model/instance/votes.ts";
 import { type ObserveFunction, readBy } from "../../model/observed.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -57,12 +57,11 @@ export class VoteViews {
     this.#node = node;
     this.#fields = new Set(node.receives.flatMap(({ votes }) => votes?.field ?? []));
     this.#observers = all.filter(({ observation }) => observation[node.role] !== undefined);
-    const { role, context, faults, startsDown } = node;
-    const mayBeDown = startsDown || faults.crash >= 0 || faults.powerLoss >= 0;
+    const { role, context } = node;
     this.#looks = [
       ...new Set(this.#observers.map(({ observation }) => observation[role] as ObserveFunction)),
     ];
-    this.#contexts = NODE_STATUSES.filter(({ up }) => up || mayBeDown).map((status) =>
+    this.#contexts = NODE_STATUSES.filter(({ up }) => up || mayBeDown(node)).map((status) =>
       guardedContext({ ...context, ...status }),
     );
     this.allowsSeveral = all.every(

@@ -1,4 +1,5 @@
 /** Adds the faults that can occur at a running node to its memoised list of transitions. */
+import type { FaultKey } from "../../results/faults.ts";
 import { signalsOf } from "../../semantics/network/connections.ts";
 import { isDeliverable } from "../../semantics/network/inbox.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
@@ -23,13 +24,24 @@ interface Suspecting {
   readonly budget: number;
 }
 
+/**
+ * The faults without a gate here. `node-offers.ts` writes restarts, and `environment-lists.ts` the
+ * faults of several nodes.
+ */
+type Ungated =
+  | FaultKey<"checker", "message" | "sides">
+  | "suspect"
+  | "restart"
+  | "disconnect"
+  | "drift";
+
 export class NodeFaults {
   readonly #sources: ListSources;
   readonly #writer: OfferWriter;
   /** The gates that charge each fault to its budget; `NO_GATE` where it cannot occur. */
-  readonly #gates: Readonly<Record<"crash" | "powerLoss" | "crashMidStep" | "pause", number>>;
+  readonly #gates: Readonly<Record<Exclude<FaultKey<"checker">, Ungated>, number>>;
   /** The same for faults of messages, by message type; empty if no message can have the fault. */
-  readonly #messageGates: Readonly<Record<"drop" | "duplicate", readonly number[]>>;
+  readonly #messageGates: Readonly<Record<FaultKey<"checker", "message">, readonly number[]>>;
   readonly #suspecting: readonly Suspecting[];
   /** Memo: local state -> the local state after a power loss. */
   readonly #afterLoss = new Map<number, number | InvalidModel>();

@@ -1,6 +1,6 @@
 /** Encodes lists of transitions into the integer array that memoises them, one list at a time. */
 import type { History } from "../memos/ghost-state.ts";
-import { FAULTS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
+import { FAULT_KINDS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
 import { NO_GATE } from "../memos/environment.ts";
 import type { Coverage } from "../memos/coverage.ts";
 import {
@@ -135,7 +135,7 @@ export class ListWriter {
   #fairnessOf(action: number): number {
     const kind = kindOf(action);
     const subject = subjectOf(action);
-    if (FAULTS.has(kind)) return FAULT;
+    if (FAULT_KINDS.has(kind)) return FAULT;
     if (isOptional(kind, subject, this.#sources.envelopes)) return FAULT | UNFAIR;
     const described = { kind, node: this.#list.node, subject };
     return this.#sources.fairness.isListedUnfair(described) ? UNFAIR : 0;

@@ -1,26 +1,20 @@
 /** Fault budgets and input limits. The remaining amounts are part of the global state. */
 import type { Faults, Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import {
+  type FaultKey,
+  faultKeys,
+  faultNames,
+  FAULTS,
+  type FaultTarget,
+} from "../../results/faults.ts";
 import { kindOfNetwork } from "../instance/network-kinds.ts";
 import { amountOf, expectRecord, namesOf, refuseUnknown } from "../validation/validators.ts";
 
-type Fault = keyof Faults;
+type Fault = FaultKey<"checker">;
 
-/** All fault kinds, in the order in which their budgets are charged and reported. */
-export const FAULTS: readonly Fault[] = [
-  "drop",
-  "duplicate",
-  "crash",
-  "crashMidStep",
-  "powerLoss",
-  "restart",
-  "suspect",
-  "partition",
-  "oneWay",
-  "disconnect",
-  "drift",
-  "pause",
-];
+/** The faults of a scenario, in the order in which their budgets are charged and reported. */
+export const SCENARIO_FAULTS = faultKeys("checker") satisfies readonly (keyof Faults)[];
 
 /** A counter that bounds how often a fault or an input may occur in a run. */
 interface Pool {
@@ -64,7 +58,7 @@ export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   // Collect every name in the model, so errors can distinguish "not applicable" from "unknown".
   const names = Object.values(faultTargets(model, { ...scenario, network: "bag" })).flat();
   const amounts = faults as { readonly [F in Fault]?: Exclude<Faults[F], string> };
-  const pools = FAULTS.flatMap((fault) => {
+  const pools = SCENARIO_FAULTS.flatMap((fault) => {
     const given = poolsOf(fault, amounts[fault], known[fault], names);
     return fault === "drift" ? inUnits(given, scenario) : given;
   });
@@ -105,7 +99,7 @@ const poolsOf = (
   if (budget === undefined) return [];
   if (typeof budget !== "number") expectRecord(where, budget);
 
-  if (typeof budget === "number" || PARTITION_FAULTS.has(fault)) {
+  if (typeof budget === "number" || faultKeys("checker", "sides").some((key) => key === fault)) {
     const amount =
       typeof budget === "number"
         ? amountOf(where, budget)
@@ -135,12 +129,6 @@ const rejectInfinite = (fault: Fault, amount: number): void => {
     throw new UsageError("faults.powerLoss: expected a whole number, actual Infinity");
 };
 
-/**
- * The network partition faults, whose limits are given as `{ sides, times }`, not per role or
- * message type.
- */
-const PARTITION_FAULTS: ReadonlySet<Fault> = new Set(["partition", "oneWay"]);
-
 /** Error hints that explain why a fault does not apply to a given role, message or timer. */
 const NOT_APPLICABLE: Partial<Readonly<Record<Fault, string>>> = {
   duplicate: "a set network already redelivers messages, and latest keeps one copy of each",
@@ -161,21 +149,22 @@ const faultTargets = (
   const copied = messages.filter((tag) =>
     ["bag", "fifo", "queue"].includes(kindOfNetwork(scenario, tag)),
   );
+  const ofTarget: Partial<Record<FaultTarget, readonly string[]>> = {
+    message: messages,
+    timer: [...perfect, ...silence],
+    connection: messages.length === 0 ? [] : roles,
+  };
+  const usual = faultNames("checker").map((name) => [
+    FAULTS[name].key,
+    ofTarget[FAULTS[name].target] ?? roles,
+  ]);
   return {
-    drop: messages,
+    ...(Object.fromEntries(usual) as Record<Fault, readonly string[]>),
     duplicate: copied,
-    crash: roles,
-    crashMidStep: roles,
     powerLoss: entries
       .filter(([, { unsynced = {} }]) => Object.keys(unsynced).length > 0)
       .map(([role]) => role),
     restart: entries.filter(([, { durable }]) => durable).map(([role]) => role),
-    suspect: [...perfect, ...silence],
-    partition: roles,
-    oneWay: roles,
-    disconnect: messages.length === 0 ? [] : roles,
-    drift: roles,
-    pause: roles,
   };
 };
 
@@ -184,3 +173,11 @@ export const limitableTags = ({ vocabulary, joint = {} }: Model): readonly strin
   ...namesOf(Object.values(vocabulary.roles).flatMap(({ timers, requests }) => [timers, requests])),
   ...Object.keys(joint),
 ];
+
+/** For a role or a message type, the index of the budget of each of some faults; -1 if it has none. */
+export const budgetsFor = <F extends Fault>(
+  { ofFault }: Budgets,
+  faults: readonly F[],
+  name: string,
+): Readonly<Record<F, number>> =>
+  Object.fromEntries(faults.map((fault) => [fault, ofFault(fault, name)])) as Record<F, number>;

@@ -1,6 +1,7 @@
 /** Enumerates network partitions. */
 import type { Sides } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import type { FaultAction } from "../../results/faults.ts";
 import { expectNames, expectNodes } from "../validation/validators.ts";
 import type { Budgets } from "./budgets.ts";
 
@@ -13,7 +14,7 @@ export interface Cut {
 }
 
 export interface Partition extends Cut {
-  readonly kind: "partition" | "one-way";
+  readonly kind: FaultAction<"sides">;
   readonly budget: number;
 }
 

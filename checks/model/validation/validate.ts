@@ -2,8 +2,10 @@
 import type { Model, Within } from "../../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { FAULTS, limitableTags } from "../faults/budgets.ts";
+import { faultKeys } from "../../results/faults.ts";
+import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { NOTICES } from "../faults/connections.ts";
+import { isRefused } from "../faults/soundness.ts";
 import { NETWORKS } from "../instance/network-kinds.ts";
 import { validateObsolete } from "../instance/obsolete.ts";
 import { validateVotes } from "../instance/votes.ts";
@@ -160,7 +162,7 @@ export const validateScenario = (model: Model, name: string): void => {
       if (tag !== "*") refuse("message", tag, messages);
       refuse(`network of ${tag}`, String(kind), NETWORKS);
     }
-  for (const fault of Object.keys(scenario.faults ?? {})) refuse("fault", fault, FAULTS);
+  for (const fault of Object.keys(scenario.faults ?? {})) refuse("fault", fault, SCENARIO_FAULTS);
   for (const timer of [...perfect, ...silence]) refuse("timer", timer, timers);
   const both = perfect.find((timer) => silence.includes(timer));
   if (both !== undefined)
@@ -175,7 +177,8 @@ export const validateScenario = (model: Model, name: string): void => {
       `scenario ${name}: lossy: a lost message stays in flight, so a timer in perfect or silence ` +
         "would wait for it; use faults.drop",
     );
-  for (const name of unused) refuse("name in unused", name, [...FAULTS, ...limitableTags(model)]);
+  for (const name of unused)
+    refuse("name in unused", name, [...SCENARIO_FAULTS, ...limitableTags(model)]);
   const mayBeUnfair = [
     ...messages,
     ...limitableTags(model),
@@ -231,8 +234,9 @@ const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): v
   };
   if (votes === undefined) refuse(`${of} declares no votes`);
   if (lossy || caps !== undefined) refuse("leave out lossy and caps, which concern single votes");
-  for (const fault of ["drop", "duplicate", "partition", "oneWay"] as const)
-    if (fault in faults) refuse(`leave out faults.${fault}, which concerns single votes`);
+  for (const fault of faultKeys("checker", "message", "sides"))
+    if (fault in faults && isRefused("countsVotes", fault))
+      refuse(`leave out faults.${fault}, which concerns single votes`);
   if (apart !== undefined) refuse("leave out apart, which concerns single votes");
 };
 

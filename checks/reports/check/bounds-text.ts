@@ -14,14 +14,10 @@ import { durationOf, passingText, withDurations } from "../../model/instance/tim
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
+import { type FaultKey, faultNames, faultRow, FAULTS } from "../../results/faults.ts";
 import type { Adversary, CheckReport, Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
-import {
-  DURATION,
-  EXTRA_STEPS,
-  type WorldFault,
-  type WorldReport,
-} from "../../results/world-report.ts";
+import { DURATION, EXTRA_STEPS, type WorldReport } from "../../results/world-report.ts";
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { wrapped } from "../render/terminal.ts";
 import { nodeRanges } from "../trace/swimlane/lanes.ts";
@@ -203,43 +199,27 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
     `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
     ...(isLive ? [`${times([settle])} to settle`] : []),
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
-    ...(outages.length > 0 && LASTING.some(has) ? [`outages of ${times(outages)}`] : []),
+    ...(outages.length > 0 && LASTING.some(({ key }) => has(key))
+      ? [`outages of ${times(outages)}`]
+      : []),
     ...(has("clockDrift") ? [`drift ${drift}`] : []),
   ];
 };
 
-/** The faults whose length is taken from the menu of outages. */
-const LASTING = ["crash", "powerLoss", "pause", "partition", "oneWay", "clockJump", "slowDisk"];
+const LASTING = faultNames("simulator")
+  .map(faultRow)
+  .filter(({ isLasting }) => isLasting);
 
-type Fault = keyof Faults | WorldFault;
 /** In a report, null stands for an unlimited budget. */
 type Budget = Faults[keyof Faults] | null;
-type Budgets = Readonly<Partial<Record<Fault, Budget>>>;
+type Budgets = Readonly<Partial<Record<FaultKey<"checker" | "simulator">, Budget>>>;
 
-/** Singular and plural label of each kind of fault. */
-const WORDS: Readonly<Record<Fault, readonly [string, string]>> = {
-  drop: ["lost message", "lost messages"],
-  duplicate: ["duplicated message", "duplicated messages"],
-  crash: ["crash", "crashes"],
-  crashMidStep: ["crash in the middle of a step", "crashes in the middle of a step"],
-  powerLoss: ["power loss", "power losses"],
-  restart: ["restart", "restarts"],
-  suspect: ["false suspicion", "false suspicions"],
-  partition: ["partition", "partitions"],
-  oneWay: ["one-way partition", "one-way partitions"],
-  disconnect: ["broken connection", "broken connections"],
-  drift: ["unit of clock drift", "units of clock drift"],
-  pause: ["pause", "pauses"],
-  clockJump: ["clock jump", "clock jumps"],
-  clockDrift: ["drifting clock", "drifting clocks"],
-  slowDisk: ["slow disk call", "slow disk calls"],
-  diskError: ["disk error", "disk errors"],
-};
+const WITH_BUDGETS = [...new Set([...faultNames("checker"), ...faultNames("simulator")])];
 
 const faultsText = (faults: Budgets): readonly string[] => {
-  const clauses = (Object.keys(WORDS) as Fault[]).flatMap((fault) =>
-    amountsOf(faults[fault]).map(([most, of]) => {
-      const [one, many] = WORDS[fault];
+  const clauses = WITH_BUDGETS.flatMap((fault) =>
+    amountsOf(faults[FAULTS[fault].key]).map(([most, of]) => {
+      const [one, many] = FAULTS[fault].noun;
       if (typeof most === "string") return `total clock drift at most ${most}`;
       const number = most === Infinity ? "any number of" : `at most ${most}`;
       return `${number} ${most === 1 ? one : many}${of === null ? "" : ` of ${of}`}`;

@@ -1,7 +1,7 @@
 /** Builds the page of `gallery`: famous bugs, each with its counterexample. */
 import { KINDS } from "../../model/kinds.ts";
 import type { Step } from "../../results/trace.ts";
-import { FAULTS } from "../../semantics/actions.ts";
+import { FAULT_KINDS } from "../../semantics/actions.ts";
 import type { BugKinds, FamousBugView, GalleryPage } from "../render/page-document.ts";
 import { excerptsIn, traceView } from "../trace/trace-page.ts";
 import { changedLines, changeTitles } from "./changes.ts";
@@ -60,5 +60,5 @@ const kindsOf = ({ famous, instance, property, counterexample }: FoundBug): BugK
 
 const faultsIn = ({ action, unsent }: Step): readonly string[] => {
   if (unsent !== null) return ["crash"];
-  return FAULTS.has(action) ? [action.replace("-", " ")] : [];
+  return FAULT_KINDS.has(action) ? [action.replace("-", " ")] : [];
 };

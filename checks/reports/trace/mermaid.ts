@@ -5,6 +5,7 @@ import { match } from "ts-pattern";
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import { longestWithin, printShort } from "../../model/schema/truncate.ts";
+import { faultStep, isFaultAction, strikes } from "../../results/faults.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";
 import { interruptedText } from "../../semantics/traces/interrupted.ts";
@@ -14,7 +15,7 @@ import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
 import { changesText, sideEffectsOf, partnersText } from "./phrases.ts";
-import { chosenTexts, doingOf, sentenceOf } from "./steps-text.ts";
+import { chosenTexts, doingOf, sentenceOf, wordsOf } from "./steps-text.ts";
 import { expiriesOf, timeTexts } from "./time-text.ts";
 
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
@@ -152,7 +153,7 @@ const boxedByRound = (steps: readonly StepLines[], all: string): readonly string
   });
 
 const actionOf = (step: Step, label: string, chart: Chart): readonly string[] => {
-  const { action, node, from, message, side, partners } = step;
+  const { action, node, from, message, partners } = step;
   const what = message === null ? "something" : shortMessageText(message);
   const clauses = changesOf(step, chart);
   const says = (doing: string): string => `${label} ${doing}`;
@@ -167,33 +168,28 @@ const actionOf = (step: Step, label: string, chart: Chart): readonly string[] =>
   ];
   const lieMark = step.lie ? " (LIE)" : "";
   if (step.notice) return note(doingOf(step));
+  if (action === "drop") return lost("dropped");
+  if (strikes(action, "connection")) {
+    const ends = `${chart.id(node)},${chart.id(partners[0]?.node ?? null)}`;
+    return [over(ends, says(sentenceOf(step)), ...clauses)];
+  }
+  if (isFaultAction(action)) {
+    const { sentence, note: describe = sentence } = faultStep(action);
+    const text = describe(wordsOf(step, what, `${what} from ${from}`));
+    return strikes(action, "sides") ? everywhere(text) : note(text);
+  }
   return match(action)
     .with("deliver", () => [
       `${chart.id(from)}->>${chart.id(node)}: ${escapeMermaid(says(what + lieMark))}`,
       ...(clauses.length === 0 ? [] : [over(chart.id(node), ...clauses)]),
     ])
     .with("discard", () => lost("discarded"))
-    .with("drop", () => lost("dropped"))
-    .with("duplicate", () => note(`a duplicate of ${what} from ${from} is in flight`))
     .with("timer", () => note(`on expiry of ${what}`))
-    .with("suspect", () => note(`on expiry of ${what} (a false suspicion)`))
     .with("request", () => note(`on request ${what}`))
-    .with("crash", () => note("crashes"))
-    .with("power-loss", () => note("loses power and its unsynced state"))
-    .with("restart", () => note("restarts"))
     .with("joint", () => note(`takes step ${what} ${partnersText(partners)}`))
-    .with("partition", () => everywhere(`${side.join(", ")} partitioned from all others`))
-    .with("one-way", () => everywhere(`messages are blocked from ${side.join(", ")} to the others`))
     .with("heal", () => everywhere("all links are restored"))
     .with("elapse", "stabilise", () => everywhere(sentenceOf(step)))
-    .with("drift", "pause", "resume", () => note(doingOf(step)))
-    .with("disconnect", () => [
-      over(
-        `${chart.id(node)},${chart.id(partners[0]?.node ?? null)}`,
-        says(sentenceOf(step)),
-        ...clauses,
-      ),
-    ])
+    .with("resume", () => note(doingOf(step)))
     .with("turn", () => [])
     .exhaustive();
 };

@@ -2,6 +2,7 @@
 import { match } from "ts-pattern";
 import { groupedBy } from "../../base/values.ts";
 import { printShort } from "../../model/schema/truncate.ts";
+import { faultStep, isFaultAction, type StepWords } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 import { finalStates } from "../../semantics/explanation/step-effects.ts";
 import { stretchesOfTime } from "../../semantics/time/stretches.ts";
@@ -144,32 +145,31 @@ const crashText = ({ unsent, interrupted }: Step): string => {
 };
 
 export const doingOf = (step: Step): string => {
-  const { action, message, from, side, partners } = step;
+  const { action, message, from, partners } = step;
   const what = message === null ? "something" : messageText(message);
   const aged = step.age === undefined ? "" : ` (age${NO_BREAK_SPACE}${step.age})`;
   const late = step.late === undefined ? "" : " (late, on a broken connection)";
   const whose = `${what} from${NO_BREAK_SPACE}${from ?? "nobody"}${aged}${late}`;
+  if (isFaultAction(action)) return faultStep(action).sentence(wordsOf(step, what, whose));
   return match(action)
     .with("deliver", () => (step.notice ? noticeText(step) : `receives ${whose}`))
     .with("discard", () => `discards ${whose}`)
     .with("timer", () => `on expiry of ${what}`)
     .with("request", () => `on request ${what}`)
-    .with("crash", () => "crashes")
-    .with("power-loss", () => "loses power and its unsynced state")
-    .with("restart", () => "restarts")
-    .with("suspect", () => `on expiry of ${what} (a false suspicion)`)
-    .with("drop", () => `misses ${whose} (dropped by the network)`)
-    .with("duplicate", () => `has a duplicate of ${whose} in flight`)
     .with("joint", () => `takes step ${what} ${partnersText(partners)}`)
-    .with("partition", () => `partitions ${side.join(", ")} from all others`)
-    .with("one-way", () => `blocks messages from ${side.join(", ")} to the others`)
     .with("heal", () => "heals: all links are restored")
-    .with("disconnect", () => `and ${partners[0]?.node} lose their connection`)
     .with("elapse", () => elapseText(step))
     .with("stabilise", () => "stabilises: from now on, messages arrive within the delay")
-    .with("drift", () => driftText(step))
-    .with("pause", () => "pauses")
     .with("resume", () => "resumes")
     .with("turn", () => "has its turn")
     .exhaustive();
 };
+
+/** The parts of a step that the sentence of a fault may name. */
+export const wordsOf = (step: Step, what: string, whose: string): StepWords => ({
+  what,
+  whose,
+  side: step.side.join(", "),
+  partner: String(step.partners[0]?.node),
+  clock: driftText(step),
+});

@@ -2,7 +2,7 @@
 import { listed } from "../../base/text.ts";
 import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
-import { FAULTS } from "../../semantics/actions.ts";
+import { FAULT_KINDS } from "../../semantics/actions.ts";
 import { actorsOf, isSilent } from "../../semantics/explanation/causality.ts";
 import { interruptedText } from "../../semantics/traces/interrupted.ts";
 import { messageText, truthText } from "./message-text.ts";
@@ -44,7 +44,7 @@ export const faultTexts = (steps: readonly Step[]): readonly string[] =>
       ? interruptedText(step.interrupted)
       : "crashes in the middle of it";
     const midStep = step.unsent === null ? "" : `, and ${crash}`;
-    return FAULTS.has(step.action) || midStep !== ""
+    return FAULT_KINDS.has(step.action) || midStep !== ""
       ? [`step ${at + 1}: ${sentenceOf(step)}${midStep}`]
       : [];
   });

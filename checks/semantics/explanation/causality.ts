@@ -26,11 +26,13 @@
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { strikes } from "../../results/faults.ts";
 import type { Counterexample, Read, Step } from "../../results/trace.ts";
 import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
 import { InFlightMessages, type Ended, type InFlightMessage } from "./in-flight.ts";
 import { Links } from "./links.ts";
 import { SignatureSources } from "./signature-sources.ts";
+import { isCrashStep } from "./step-effects.ts";
 
 /** Facts about the model and its scenario that the steps of a trace do not contain. */
 export interface Circumstances {
@@ -156,16 +158,13 @@ export interface TraceState {
   readonly signatureSources: SignatureSources;
 }
 
-/** The kinds of action that affect a message in flight and belong to no node. */
-const MESSAGE_FAULTS: ReadonlySet<Step["action"]> = new Set(["drop", "duplicate"]);
-
 /** Whether a step orders the steps of several nodes without carrying information between them. */
 export const isSilent = ({ action, duration }: Step): boolean =>
   duration !== undefined || action === "disconnect";
 
 /** The nodes that take part in a step. */
 export const actorsOf = (step: Step): readonly string[] =>
-  step.node === null || MESSAGE_FAULTS.has(step.action) || isSilent(step)
+  step.node === null || strikes(step.action, "message") || isSilent(step)
     ? []
     : [step.node, ...step.partners.map((partner) => partner.node)];
 
@@ -208,7 +207,11 @@ const remotePredecessors = (now: TraceState, step: Step, number: number): readon
   const node = step.node ?? "";
   const from = step.from ?? "";
   const message = { to: node, tag: "", payload: null, ...step.message };
-  switch (step.action) {
+  const { action } = step;
+  if (strikes(action, "message")) return faultPredecessors(now, action, from, message, number);
+  if (strikes(action, "sides")) return links.cut(step.side, action === "partition", number);
+  if (strikes(action, "node") || strikes(action, "timer") || strikes(action, "clock")) return [];
+  switch (action) {
     case "deliver":
     case "discard":
       if (step.notice) return message.tag === "Reconnected" ? links.healedBetween(from, node) : [];
@@ -223,9 +226,6 @@ const remotePredecessors = (now: TraceState, step: Step, number: number): readon
         ...unblockedBy(now, from, message),
         ...[from, ...(step.counted ?? [])].flatMap((one) => inFlight.deliver(one, message)),
       ];
-    case "drop":
-    case "duplicate":
-      return faultPredecessors(now, step.action, from, message, number);
     case "timer":
       return timeoutPredecessors(now, node, number);
     case "turn":
@@ -238,22 +238,13 @@ const remotePredecessors = (now: TraceState, step: Step, number: number): readon
         ...links.healedBetween(node, partner.node),
         ...links.healedBetween(partner.node, node),
       ]);
-    case "partition":
-    case "one-way":
-      return links.cut(step.side, step.action === "partition", number);
     case "heal":
       return links.heal(number);
     case "disconnect":
       return breakPredecessors(now, step, number);
     case "request":
-    case "suspect":
-    case "crash":
-    case "power-loss":
-    case "restart":
     case "elapse":
     case "stabilise":
-    case "drift":
-    case "pause":
     case "resume":
       return [];
   }
@@ -376,13 +367,13 @@ const timeoutPredecessors = (
 /** Applies a step's effects to the set of crashed nodes and to the messages in flight. */
 const applyStep = (now: TraceState, step: Step, number: number): void => {
   const { circumstances, inFlight, last, down } = now;
-  const { node, action, sends, unsent } = step;
+  const { node, action, sends } = step;
   const actors = actorsOf(step);
   for (const actor of actors) last.set(actor, number);
   if (step.duration !== undefined) now.lastTime = number;
   now.signatureSources.note(step, number);
   if (node === null) return;
-  const isCrash = action === "crash" || action === "power-loss" || unsent !== null;
+  const isCrash = isCrashStep(step);
   if (isCrash || action === "restart") now.lastOutage.set(node, number);
   if (action === "restart") {
     down.delete(node);

@@ -1,4 +1,5 @@
 /** The cumulative effects of a trace's steps: node states, stopped nodes and partitioned links. */
+import { stopsNode } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 
 /** The nodes that take part in a step, with their states after it. */
@@ -27,7 +28,7 @@ export const downBy = (
   before: ReadonlySet<string>,
 ): ReadonlySet<string> => {
   if (node === null) return before;
-  if (stops({ action, unsent })) return new Set([...before, node]);
+  if (isCrashStep({ action, unsent })) return new Set([...before, node]);
   return action === "restart" ? new Set([...before].filter((one) => one !== node)) : before;
 };
 
@@ -35,12 +36,13 @@ export const downBy = (
 export const pausedBy = (step: Step, before: ReadonlySet<string>): ReadonlySet<string> => {
   const { action, node } = step;
   if (action === "pause") return new Set([...before, node!]);
-  const ends = action === "resume" || stops(step);
+  const ends = action === "resume" || isCrashStep(step);
   return ends ? new Set([...before].filter((one) => one !== node)) : before;
 };
 
-const stops = ({ action, unsent }: Pick<Step, "action" | "unsent">): boolean =>
-  action === "crash" || action === "power-loss" || unsent !== null;
+/** Whether a step takes its node down. */
+export const isCrashStep = ({ action, unsent }: Pick<Step, "action" | "unsent">): boolean =>
+  stopsNode(action) || unsent !== null;
 
 /** The nodes that are down after the last step. */
 export const downAfter = ({

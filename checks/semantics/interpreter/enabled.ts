@@ -8,6 +8,7 @@
  * Listing runs the model's rules, and throws `InvalidModel` if one misbehaves.
  */
 import type { Instance, Node } from "../../model/instance.ts";
+import { FAULT_ACTIONS, FAULTS, strikes } from "../../results/faults.ts";
 import type { Action } from "../actions.ts";
 import { forgeriesBy } from "../adversary/signing.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
@@ -57,7 +58,7 @@ export class EnabledActions {
       return [
         ...this.#inputs(world, node),
         ...this.#messageFaults(world, node),
-        ...crashes(world, node),
+        ...nodeFaults(world, node),
       ];
     if (!isActive(world, node.index)) {
       const restarts = [...this.#inputs(world, node)];
@@ -72,7 +73,7 @@ export class EnabledActions {
     return [
       ...steps,
       ...this.#messageFaults(world, node),
-      ...crashes(world, node),
+      ...nodeFaults(world, node),
       ...interrupted.filter(mayCrashDuring).map((action) => ({ ...action, leaving: 0 })),
       ...this.#fileCrashes(world, node, steps),
     ];
@@ -161,11 +162,13 @@ export class EnabledActions {
   }
 
   *#messageFaults(world: World, node: Node): Generator<Action> {
-    if (node.receives.every(({ drop, duplicate }) => drop < 0 && duplicate < 0)) return;
-    for (const kind of ["drop", "duplicate"] as const)
+    for (const kind of OF_MESSAGES) {
+      const { key } = FAULTS[kind];
+      if (node.receives.every((message) => message[key] < 0)) continue;
       for (const subject of this.#deliverable(world, node))
-        if (hasBudget(world, node.receives[this.#envelopes.tag(subject)]![kind]))
+        if (hasBudget(world, node.receives[this.#envelopes.tag(subject)]![key]))
           yield { kind, node: node.index, subject };
+    }
   }
 
   *#jointSteps(world: World): Generator<Action> {
@@ -243,11 +246,15 @@ export const inputAction = (
   return { kind, node: node.index, subject, ...(isInduced && { isInduced }) };
 };
 
-function* crashes(world: World, { index: node, faults }: Node): Generator<Action> {
-  if (hasBudget(world, faults.crash)) yield { kind: "crash", node, subject: 0 };
-  if (hasBudget(world, faults.powerLoss)) yield { kind: "power-loss", node, subject: 0 };
-  if (hasBudget(world, faults.pause) && !world.paused.has(node))
-    yield { kind: "pause", node, subject: 0 };
+const OF_NODES = FAULT_ACTIONS.filter((kind) => strikes(kind, "node")).filter(
+  (kind) => kind !== "restart",
+);
+const OF_MESSAGES = FAULT_ACTIONS.filter((kind) => strikes(kind, "message"));
+
+function* nodeFaults(world: World, { index: node, faults }: Node): Generator<Action> {
+  for (const kind of OF_NODES)
+    if (hasBudget(world, faults[FAULTS[kind].key]) && !(kind === "pause" && world.paused.has(node)))
+      yield { kind, node, subject: 0 };
 }
 
 const isActive = ({ up, paused, traitors }: World, node: number): boolean =>

@@ -8,6 +8,7 @@ import { insideSchema } from "../../model/apply.ts";
 import type { FileCrash } from "../../model/faults/file-crashes.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { FAULTS, strikes } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
 import { canonical } from "../canonical.ts";
@@ -117,8 +118,7 @@ export class Interpreter {
     if (kind === "turn") throw new Impossible("turns belong to rounds, and are run by strategies");
     if (kind === "joint") return this.#join(world, subject);
     if (kind === "heal") return withoutSends(healed(world, this.instance));
-    if (kind === "partition" || kind === "one-way")
-      return withoutSends(partitioned(world, this.instance, subject));
+    if (strikes(kind, "sides")) return withoutSends(partitioned(world, this.instance, subject));
     if (kind === "disconnect")
       return withoutSends(disconnected(world, this.instance, subject, this.envelopes));
     if (kind === "elapse") return withoutSends(this.enabled.time.elapse(world, subject));
@@ -140,7 +140,7 @@ export class Interpreter {
     const fired =
       kind === "deliver" || kind === "discard"
         ? this.#receive(world, node, action)
-        : this.#fireInput(world, node, action);
+        : this.#fireInput(world, node, kind, subject);
     return this.#end(world, fired, node, action);
   }
 
@@ -208,8 +208,7 @@ export class Interpreter {
   }
 
   #crash(world: World, node: Node, kind: "crash" | "power-loss"): World {
-    const fault = kind === "crash" ? "crash" : "powerLoss";
-    const spent = spend(world, node.faults[fault], `${kind} of ${node.id}`);
+    const spent = spend(world, node.faults[FAULTS[kind].key], `${kind} of ${node.id}`);
     const down = this.#down(spent, node);
     if (kind === "crash") return down;
     const place = { rule: `unsynced fields of ${node.role}` };
@@ -289,7 +288,12 @@ export class Interpreter {
   /**
    * Fires a request or a timer. Kind `suspect` is a failure detector's false suspicion of its peer.
    */
-  #fireInput(world: World, node: Node, { kind, subject }: Action): Fired {
+  #fireInput(
+    world: World,
+    node: Node,
+    kind: "timer" | "request" | "suspect",
+    subject: number,
+  ): Fired {
     const input = node.inputs[subject]!;
     const { budget, detects, tag } = input;
     const spent = budget < 0 ? world : spend(world, budget, tag);

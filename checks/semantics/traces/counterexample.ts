@@ -3,9 +3,11 @@ import { equal, type Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { locateRules } from "../../base/host/host.ts";
+import { strikes } from "../../results/faults.ts";
 import type { Counterexample, Message, Step } from "../../results/report.ts";
 import { arrayKindsOf } from "../../model/schema/arrays.ts";
 import { toJson } from "../../model/schema/to-json.ts";
+import { actsOnMessage } from "../../results/trace.ts";
 import { clientEventsIn } from "./client-events.ts";
 import { chosenIn } from "./initial-choices.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
@@ -191,43 +193,21 @@ export const messageOf = ({ instance, envelopes }: Interned, envelope: number): 
 /** Returns the message or input that an action refers to, with its rule; null if there is none. */
 export const eventOf = ({ instance, envelopes }: Interned, action: Action): Event | null => {
   const { kind, node, subject } = action;
-  switch (kind) {
-    case "joint": {
-      const { tag, name, rule, payload } = instance.joint[subject]!;
-      return { tag, name, written: rule, payload };
-    }
-    case "timer":
-    case "request":
-    case "suspect":
-    case "restart":
-      return instance.nodes[node]!.inputs[subject]!;
-    case "deliver":
-    case "discard":
-    case "drop":
-    case "duplicate": {
-      const { tag, name, rule, notice } = envelopes.type(subject);
-      const isIgnored = notice !== null && !hasWrittenRule(instance, node, tag);
-      return {
-        tag,
-        name,
-        written: isIgnored ? null : rule,
-        payload: envelopes.payload(subject) as object,
-      };
-    }
-    case "crash":
-    case "power-loss":
-    case "turn":
-    case "partition":
-    case "one-way":
-    case "heal":
-    case "disconnect":
-    case "elapse":
-    case "stabilise":
-    case "drift":
-    case "pause":
-    case "resume":
-      return null;
+  if (kind === "joint") {
+    const { tag, name, rule, payload } = instance.joint[subject]!;
+    return { tag, name, written: rule, payload };
   }
+  if (kind === "timer" || kind === "request" || kind === "restart" || strikes(kind, "timer"))
+    return instance.nodes[node]!.inputs[subject]!;
+  if (!actsOnMessage(kind)) return null;
+  const { tag, name, rule, notice } = envelopes.type(subject);
+  const isIgnored = notice !== null && !hasWrittenRule(instance, node, tag);
+  return {
+    tag,
+    name,
+    written: isIgnored ? null : rule,
+    payload: envelopes.payload(subject) as object,
+  };
 };
 
 const hasWrittenRule = ({ model, bug, nodes }: Instance, node: number, tag: string): boolean => {
@@ -237,7 +217,7 @@ const hasWrittenRule = ({ model, bug, nodes }: Instance, node: number, tag: stri
 
 /** The event whose rule an action fires; null if it fires none. */
 export const firedBy = (interned: Interned, action: Action): Event | null =>
-  FIRES_NO_RULE.has(action.kind) ? null : eventOf(interned, action);
+  actsOnMessage(action.kind) && action.kind !== "deliver" ? null : eventOf(interned, action);
 
 interface Event {
   readonly tag: string;
@@ -245,10 +225,6 @@ interface Event {
   readonly written: (object & { readonly section?: string }) | null;
   readonly payload: object;
 }
-
-const MESSAGES: ReadonlySet<string> = new Set(["deliver", "discard", "drop", "duplicate"]);
-/** The action kinds that consume or copy a message without firing its receiver's rule. */
-const FIRES_NO_RULE: ReadonlySet<string> = new Set(["discard", "drop", "duplicate"]);
 
 const stepOf = (
   interpreter: Interpreter,
@@ -260,7 +236,6 @@ const stepOf = (
   const { kind, node, subject, leaving } = action;
   const event = eventOf(interpreter, action);
   const idOf = (index: number): string => nodes[index]!.id;
-  const isPartition = kind === "partition" || kind === "one-way";
   const partners =
     kind === "joint"
       ? instance.joint[subject]!.partners
@@ -270,10 +245,10 @@ const stepOf = (
   return {
     action: kind,
     node: node < 0 ? null : idOf(node),
-    from: MESSAGES.has(kind) ? idOf(envelopes.sender(subject)) : null,
+    from: actsOnMessage(kind) ? idOf(envelopes.sender(subject)) : null,
     message: event === null ? null : { tag: event.tag, payload: toJson(event.payload) },
-    ...(MESSAGES.has(kind) && envelopes.isNotice(subject) && { notice: true }),
-    ...(MESSAGES.has(kind) && lateOf(interpreter, subject)),
+    ...(actsOnMessage(kind) && envelopes.isNotice(subject) && { notice: true }),
+    ...(actsOnMessage(kind) && lateOf(interpreter, subject)),
     lie: action.said === "lie",
     round: null,
     reads: [],
@@ -281,7 +256,7 @@ const stepOf = (
     sends: sends.map((envelope) => sentAs(interpreter, envelope)),
     unsent: leaving === undefined ? null : unsent.map((envelope) => sentAs(interpreter, envelope)),
     ...(interrupted && { interrupted }),
-    side: isPartition ? instance.partitions[subject]!.side.map(idOf) : [],
+    side: strikes(kind, "sides") ? instance.partitions[subject]!.side.map(idOf) : [],
     partners: partners.map((at) => ({ node: idOf(at), state: toJson(world.states[at]) })),
   };
 };
@@ -299,7 +274,7 @@ const timeIn = (
   before: World,
   { states }: World,
 ): Partial<Step> => {
-  if (MESSAGES.has(kind))
+  if (actsOnMessage(kind))
     return envelopes.age(subject) === 0 ? {} : { age: envelopes.age(subject) };
   if (kind !== "elapse" && kind !== "drift") return {};
   const partners = instance.nodes

@@ -1,6 +1,8 @@
 /** Converts the steps of a recorded trace to actions. */
 import { equal } from "../../../models/language/protocol.ts";
 import { MalformedStep, UsageError } from "../../base/errors.ts";
+import { strikes } from "../../results/faults.ts";
+import { actsOnMessage } from "../../results/trace.ts";
 import { driftOf, type Action } from "../actions.ts";
 import { canonical } from "../canonical.ts";
 import type { Instance, Node } from "../../model/instance.ts";
@@ -21,6 +23,11 @@ import { Impossible, type World } from "../interpreter/world.ts";
 export const actionOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
   const { instance } = interpreter;
   const kind = step.action;
+  if (kind === "restart") return restartOf(interpreter, world, step);
+  if (actsOnMessage(kind) || strikes(kind, "timer")) return eventOf(interpreter, world, step);
+  if (strikes(kind, "sides")) return { kind, node: -1, subject: partitionOf(instance, step) };
+  if (strikes(kind, "node") || kind === "resume")
+    return { kind, node: nodeNamed(instance, step.node).index, subject: 0 };
   switch (kind) {
     case "turn":
       throw new MalformedStep("a turn, but the model does not run in rounds");
@@ -34,39 +41,22 @@ export const actionOf = (interpreter: Interpreter, world: World, step: RecordedS
       return driftIn(instance, step);
     case "disconnect":
       return breakOf(instance, step);
-    case "partition":
-    case "one-way":
-      return { kind, node: -1, subject: partitionOf(instance, step) };
     case "joint":
       return jointOf(instance, step);
-    case "crash":
-    case "power-loss":
-    case "pause":
-    case "resume":
-      return { kind, node: nodeNamed(instance, step.node).index, subject: 0 };
-    case "restart":
-      return restartOf(interpreter, world, step);
-    case "deliver":
-    case "discard":
     case "timer":
     case "request":
-    case "suspect":
-    case "drop":
-    case "duplicate":
       return eventOf(interpreter, world, step);
   }
 };
-
-const INPUTS: ReadonlySet<string> = new Set(["timer", "request", "suspect"]);
 
 const eventOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
   const { message = null, unsent = null } = step;
   const senderOf = interpreter.envelopes.sender;
   if (message === null) throw new MalformedStep(`a ${step.action} without a message`);
-  const subject = INPUTS.has(step.action)
-    ? inputOf(interpreter.instance, node, step.action, message)
-    : envelopeOf(interpreter, world, node, step, message);
+  const subject = actsOnMessage(step.action)
+    ? envelopeOf(interpreter, world, node, step, message)
+    : inputOf(interpreter.instance, node, step.action, message);
   const isOfTraitor = step.action === "deliver" && world.traitors.includes(senderOf(subject));
   const said = step.lie === false ? "truth" : "lie";
   const action: Action = {
@@ -87,7 +77,7 @@ const inputOf = (
   action: Action["kind"],
   { tag, payload = {} }: RecordedMessage,
 ): number => {
-  const kind = action === "suspect" ? "timer" : action;
+  const kind = strikes(action, "timer") ? "timer" : action;
   const found = inputs.findIndex((input) => {
     if (input.kind !== kind || input.tag !== tag) return false;
     const encoded = input.fields.encode(fromJson(input.shape, setting.everyone, payload)).join();

@@ -1,4 +1,5 @@
 /** Translates a path of the reduced model into a path of the model without reductions. */
+import { actsOnMessage } from "../../results/trace.ts";
 import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import { VoteGroups } from "../network/votes.ts";
@@ -99,7 +100,7 @@ export class UnreducedRun {
    * without.
    */
   #translated(action: Action): Action {
-    if (!["deliver", "discard", "drop", "duplicate"].includes(action.kind)) return action;
+    if (!actsOnMessage(action.kind)) return action;
     const { envelopes } = this.#reduced;
     const { node, subject } = action;
     const parts = [envelopes.tag(subject), envelopes.payload(subject)] as const;

@@ -15,6 +15,7 @@ import {
   whole,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
+import { faultKeys } from "../../results/faults.ts";
 import {
   NO_UNCAUGHT_ERROR,
   WORLD_FAULTS,
@@ -105,7 +106,7 @@ const validateBudget = (fault: string, budget: unknown): void => {
   if (!WORLD_FAULTS.some((known) => known === fault))
     throw new UsageError(unknownName("fault", fault, WORLD_FAULTS));
   const isCount = (value: unknown): boolean => value === Infinity || isWhole(value, 0);
-  const hasSides = fault === "partition" || fault === "oneWay";
+  const hasSides = faultKeys("simulator", "sides").some((key) => key === fault);
   const fits = isSides(budget)
     ? hasSides && isCount(budget.times) && isListOf(budget.sides, (side) => isListOf(side, isText))
     : isCount(budget) || (isRecord(budget) && Object.values(budget).every(isCount));

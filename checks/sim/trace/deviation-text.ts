@@ -1,5 +1,6 @@
 /** Describes a deviation in words. */
 import { grouped } from "../../base/text.ts";
+import { WORLD_FAULTS } from "../../results/world-report.ts";
 import type { Deviation } from "../kernel/choices.ts";
 import { RACE } from "../kernel/link.ts";
 
@@ -63,8 +64,9 @@ export const partsOf = ({ site }: Deviation): readonly [word: string, rest: stri
 
 const faultText = (
   host: string,
-  [fault = "", amount = "", ...words]: readonly string[],
+  [key, amount = "", ...words]: readonly string[],
 ): string | null => {
+  const fault = WORLD_FAULTS.find((known) => known === key);
   const side = words.at(-1)?.replaceAll("+", ", ");
   switch (fault) {
     case "crash":
@@ -85,7 +87,8 @@ const faultText = (
       return `a disk call of ${host} stalls for ${ms(amount)}`;
     case "diskError":
       return `a disk call of ${host} fails with ${amount}`;
-    default:
+    case "restart":
+    case undefined:
       return null;
   }
 };

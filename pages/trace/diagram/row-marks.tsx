@@ -1,4 +1,11 @@
 /** Draws the mark of a step on the lanes of its nodes, with a label for faults. */
+import {
+  type FaultAction,
+  FAULTS,
+  faultStep,
+  isFaultAction,
+  strikes,
+} from "../../../checks/results/faults.ts";
 import type { Step } from "../../../checks/results/trace.ts";
 import { isWorldStep } from "../../../checks/results/world-trace.ts";
 import { signOf } from "./label.ts";
@@ -28,6 +35,8 @@ const Mark = ({ step, y, places, isIdle }: Props & Pick<Row, "isIdle">) => {
   const x = xOf(step.node, places);
   const word = signOf(step);
   if (step.notice) return <Sign x={x} y={y} glyph="square" word={word} />;
+  if (isFaultAction(step.action))
+    return <FaultMark fault={step.action} step={step} y={y} places={places} />;
   switch (step.action) {
     case "deliver":
     case "turn":
@@ -36,40 +45,38 @@ const Mark = ({ step, y, places, isIdle }: Props & Pick<Row, "isIdle">) => {
       return <Sign x={x} y={y} glyph="clock" word={word} />;
     case "request":
       return <Sign x={x} y={y} glyph="square" word={word} />;
-    case "suspect":
-      if (isWorldStep(step))
-        return (
-          <Fault x={x} y={y} glyph={step.event === "pause" ? "bars" : "question"} word={word} />
-        );
-      return <Fault x={x} y={y} glyph="question" word={`false ${step.message?.tag ?? ""}`} />;
-    case "crash":
-      return <Fault x={x} y={y} glyph="cross" word={word ?? "crash"} />;
-    case "power-loss":
-      return <Fault x={x} y={y} glyph="bolt" word="power loss" />;
-    case "restart":
-      return <Fault x={x} y={y} glyph="triangle" word="restart" />;
-    case "duplicate":
-      return <Fault x={x} y={y} glyph="plus" word={`copy of ${step.message?.tag ?? ""}`} />;
     case "discard":
-    case "drop":
     case "elapse":
       return null;
-    case "pause":
-      return <Fault x={x} y={y} glyph="bars" word="pause" />;
     case "resume":
       return <Fault x={x} y={y} glyph="triangle" word="resume" />;
-    case "drift":
-      return <Fault x={x} y={y} glyph="hands" word={word} />;
-    case "disconnect":
-      return <Break step={step} y={y} places={places} />;
     case "joint":
       return <Joint step={step} y={y} places={places} />;
-    case "partition":
-    case "one-way":
     case "heal":
+      return <Cut step={step} y={y} places={places} word="heal" />;
     case "stabilise":
-      return <Cut step={step} y={y} places={places} />;
+      return <Cut step={step} y={y} places={places} word="timely from here on" />;
   }
+};
+
+const FaultMark = ({ fault, ...props }: Props & { readonly fault: FaultAction }) => {
+  const { step, y, places } = props;
+  const { glyph, label } = faultStep(fault);
+  const word = label?.(step.message?.tag ?? "") ?? FAULTS[fault].noun[0];
+  if (strikes(fault, "sides")) return <Cut {...props} word={word} />;
+  if (strikes(fault, "connection")) return <Break {...props} word={word} />;
+  if (glyph === undefined) return null;
+  // In a world, a crash may be an exit, and a false suspicion stands for a pause or a wrong clock.
+  const event = isWorldStep(step) && (fault === "crash" || fault === "suspect") ? step.event : null;
+  const sign = strikes(fault, "clock") ? signOf(step) : (event ?? word);
+  return (
+    <Fault
+      x={xOf(step.node, places)}
+      y={y}
+      glyph={event === "pause" ? "bars" : glyph}
+      word={sign}
+    />
+  );
 };
 
 interface Signed {
@@ -144,7 +151,7 @@ const Elapse = ({ step, y, places }: Props) => (
 );
 
 /** Draws a connection that breaks, with a cross at each end. */
-const Break = ({ step, y, places }: Props) => {
+const Break = ({ step, y, places, word }: Props & Pick<Signed, "word">) => {
   const ends = [step, ...step.partners].map(({ node }) => xOf(node, places));
   const [from, to] = [Math.min(...ends), Math.max(...ends)];
   return (
@@ -154,27 +161,19 @@ const Break = ({ step, y, places }: Props) => {
         <path d={GLYPHS.cross} transform={`translate(${x} ${y}) scale(1.4)`} />
       ))}
       <text x={from + 8} y={y + 15}>
-        disconnect
+        {word}
       </text>
     </g>
   );
 };
 
-const WORDS = {
-  partition: "partition",
-  "one-way": "one-way partition",
-  heal: "heal",
-  stabilise: "timely from here on",
-} as const;
-
-const Cut = ({ step, y, places }: Props) => {
+const Cut = ({ step, y, places, word }: Props & Pick<Signed, "word">) => {
   const xs = places.lanes.map(({ x }) => x);
-  const kind = step.action as keyof typeof WORDS;
   return (
-    <g class={`cut ${kind}`}>
+    <g class={`cut ${step.action}`}>
       <line x1={Math.min(...xs) - 12} x2={Math.max(...xs) + 12} y1={y} y2={y} />
       <text x={Math.min(...xs) - 10} y={y - 5}>
-        {WORDS[kind]}
+        {word}
       </text>
     </g>
   );

@@ -4,7 +4,8 @@
  * condition serves.
  */
 import { isInterruptible } from "../../../model/faults/file-crashes.ts";
-import type { Instance, Message, Node } from "../../../model/instance.ts";
+import { messageFaultObstacle, nodeFaultObstacle } from "../../../model/faults/soundness.ts";
+import { type Instance, mayBeDown, type Message, type Node } from "../../../model/instance.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
@@ -50,9 +51,17 @@ export const applicabilityOf = (
   const allowedBy = (reduction: PartialOrder): ReadonlySet<Message> => {
     const { concerns, obstacle } = CONDITIONS[reduction];
     const cases = instance.nodes.flatMap((node) =>
-      node.receives
-        .filter(concerns)
-        .map((message) => ({ message, reason: obstacle({ instance, node, message, terminal }) })),
+      node.receives.filter(concerns).map((message) => {
+        const ofNode = nodeFaultObstacle(reduction, instance.budgets, node);
+        const ofMessage = messageFaultObstacle(reduction, instance.budgets, node, message.tag);
+        return {
+          message,
+          reason:
+            obstacle({ instance, node, message, terminal, ofNode, ofMessage }) ??
+            ofNode ??
+            ofMessage,
+        };
+      }),
     );
     const refused = cases.filter(({ reason }) => reason !== null);
     for (const reason of new Set(refused.map((one) => one.reason!)))
@@ -90,6 +99,9 @@ interface Case {
   readonly message: Message;
   /** The name of an `atQuiescence` or `noDeadlock` property, if one is checked. */
   readonly terminal: string | null;
+  /** The objections of faults. They always count; a condition returns one only to give it precedence. */
+  readonly ofNode: string | null;
+  readonly ofMessage: string | null;
 }
 
 interface Conditions {
@@ -100,8 +112,8 @@ interface Conditions {
 const CONDITIONS: Readonly<Record<PartialOrder, Conditions>> = {
   deadMessages: {
     concerns: ({ obsolete }) => obsolete === null,
-    obstacle: ({ instance, node, message: { network }, terminal }) => {
-      if (node.faults.crashMidStep >= 0) return `a ${node.role} can crash in mid-step`;
+    obstacle: ({ instance, node, message: { network }, terminal, ofNode }) => {
+      if (ofNode !== null) return ofNode;
       if (isInterruptible(node)) return `a ${node.role} can crash between file calls`;
       if (terminal !== null && network !== "bag" && !isInOrder(network))
         return resendingText(terminal, network);
@@ -110,14 +122,13 @@ const CONDITIONS: Readonly<Record<PartialOrder, Conditions>> = {
   },
   commutingDeliveries: {
     concerns: ({ network }) => network !== "set",
-    obstacle: ({ instance, node, message, terminal }) => {
+    obstacle: ({ instance, node, message, terminal, ofNode, ofMessage }) => {
       const { traitors, scenario, nodes } = instance;
       if (traitors > 0) return "traitors can forge messages";
-      if (canCrash(node)) return `a ${node.role} can crash`;
-      if (scenario.resetsLinks === true && nodes.some((one) => canCrash(one) || one.startsDown))
-        return "a crash resets links";
+      if (ofNode !== null) return ofNode;
+      if (scenario.resetsLinks === true && nodes.some(mayBeDown)) return "a crash resets links";
       if (message.network === "latest") return "a latest network replaces messages";
-      if (message.drop >= 0 || message.duplicate >= 0) return "messages can be lost or duplicated";
+      if (ofMessage !== null) return ofMessage;
       if (scenario.lossy === true && (terminal !== null || isInOrder(message.network)))
         return "messages can be lost or duplicated";
       return jointObstacle(instance, node);
@@ -131,9 +142,6 @@ const CONDITIONS: Readonly<Record<PartialOrder, Conditions>> = {
 
 const resendingText = (property: string, network: string): string =>
   `${property} depends on the messages in a ${network} network`;
-
-const canCrash = ({ faults }: Node): boolean =>
-  faults.crash >= 0 || faults.crashMidStep >= 0 || faults.powerLoss >= 0;
 
 const jointObstacle = ({ joint }: Instance, { index, role }: Node): string | null =>
   joint.some(({ nodes }) => nodes.includes(index)) ? `a ${role} takes joint steps` : null;

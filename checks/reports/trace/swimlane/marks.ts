@@ -1,5 +1,6 @@
 /** Draws one step as a row of a swimlane diagram. */
 import { match } from "ts-pattern";
+import { type FaultAction, faultStep, isFaultAction, strikes } from "../../../results/faults.ts";
 import type { Read, Step } from "../../../results/report.ts";
 import { isWorldStep } from "../../../results/world-trace.ts";
 import { paint } from "../../render/terminal.ts";
@@ -16,20 +17,13 @@ const MARKS = {
   acts: "●",
   sent: "○",
   lie: "!",
-  crash: "✗",
-  powerLoss: "↯",
-  restart: "▲",
-  errs: "?",
-  pause: "‖",
   resume: "▷",
-  fast: "»",
   slow: "«",
-  lost: "×",
-  copied: "+",
   joint: "■",
   side: "█",
-  otherSide: "░",
 } as const;
+
+const markOf = (fault: FaultAction): string => faultStep(fault).mark;
 
 /** The nodes whose lanes are no plain lines, by their marks. The first that applies is drawn. */
 export type Standing = Readonly<Record<(typeof STANDINGS)[number], ReadonlySet<string>>>;
@@ -42,7 +36,7 @@ export const drawLanes = (lanes: Lanes, standing: Standing): string =>
 /** Draws the initial network partition as a swimlane row. */
 export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): string => {
   const picture = emptyPicture(lanes);
-  drawPartition(picture, lanes, side, MARKS.otherSide);
+  drawPartition(picture, lanes, side, markOf("partition"));
   return picture.join("");
 };
 
@@ -62,7 +56,7 @@ export const drawSends = (
   const picture = emptyPicture(lanes);
   const sender = columnOf(from, lanes.gap);
   for (const { to, isLost } of sends)
-    drawArrow(picture, sender, columnOf(to, lanes.gap), isLost ? "lost" : "reaches");
+    drawArrow(picture, sender, columnOf(to, lanes.gap), isLost ? "drop" : "reaches");
   return picture.join("");
 };
 
@@ -79,36 +73,34 @@ export const drawStep = (step: Step, lanes: Lanes, standing: Standing): string =
   };
   const [here, sender] = [column(node), column(from)];
   const carry = (head: ArrowHead): void => drawArrow(picture, sender, here, head);
+  const drawFault = (fault: FaultAction): void => {
+    // A world shows a pause as a false suspicion.
+    const mark = markOf(isWorldStep(step) && step.event === "pause" ? "pause" : fault);
+    if (strikes(fault, "message")) carry(fault);
+    else if (strikes(fault, "sides")) drawPartition(picture, lanes, side, mark);
+    else if (strikes(fault, "connection"))
+      drawBreak(picture, here, column(partners[0]?.node ?? null), mark);
+    else if (strikes(fault, "clock") && step.duration !== undefined) {
+      drawTime(picture, lanes);
+      put(picture, here, MARKS.slow);
+    } else put(picture, here, mark);
+  };
   match(step.action)
+    .when(isFaultAction, drawFault)
     .with("deliver", () => {
       if (!step.notice) carry("reaches");
       if (step.lie && sender !== here) put(picture, sender, paint("bad", MARKS.lie));
       put(picture, here, MARKS.acts);
     })
     .with("discard", () => carry("ignored"))
-    .with("drop", () => carry("lost"))
-    .with("duplicate", () => carry("copied"))
     .with("timer", "request", () => put(picture, here, MARKS.acts))
-    .with("suspect", () =>
-      put(picture, here, isWorldStep(step) && step.event === "pause" ? MARKS.pause : MARKS.errs),
-    )
-    .with("crash", () => put(picture, here, MARKS.crash))
-    .with("power-loss", () => put(picture, here, MARKS.powerLoss))
-    .with("restart", () => put(picture, here, MARKS.restart))
     .with("joint", () =>
       drawJointStep(picture, [node, ...partners.map((partner) => partner.node)].map(column)),
     )
-    .with("partition", () => drawPartition(picture, lanes, side, MARKS.otherSide))
-    .with("one-way", () => drawPartition(picture, lanes, side, MARKS.lane))
     .with("heal", () => drawAcross(picture, lanes, "─", "┼"))
-    .with("disconnect", () => drawBreak(picture, here, column(partners[0]?.node ?? null)))
     .with("elapse", () => drawTime(picture, lanes))
     .with("stabilise", () => drawAcross(picture, lanes, "━", "┿"))
-    .with("drift", () => {
-      if (step.duration !== undefined) drawTime(picture, lanes);
-      put(picture, here, step.duration === undefined ? MARKS.fast : MARKS.slow);
-    })
-    .with("pause", "resume", (kind) => put(picture, here, MARKS[kind]))
+    .with("resume", () => put(picture, here, MARKS.resume))
     .with("turn", () => {
       drawReads(picture, step.reads, here, column);
       put(picture, here, MARKS.acts);
@@ -132,15 +124,13 @@ const put = (picture: Picture, column: number | null, glyph: string): void => {
 };
 
 /** The fate of a message, which selects the arrowhead drawn next to the receiver's lane. */
-type ArrowHead = "reaches" | "ignored" | "lost" | "copied";
+type ArrowHead = "reaches" | "ignored" | FaultAction<"message">;
 
 const headOf = (head: ArrowHead, isRightward: boolean): string =>
   match(head)
     .with("reaches", () => (isRightward ? "▶" : "◀"))
     .with("ignored", () => (isRightward ? "▷" : "◁"))
-    .with("lost", () => MARKS.lost)
-    .with("copied", () => MARKS.copied)
-    .exhaustive();
+    .otherwise(markOf);
 
 /**
  * Draws the arrow of a message. Only its head is drawn if it has no sender, or goes from a node to
@@ -198,10 +188,15 @@ const drawJointStep = (picture: Picture, columns: readonly (number | null)[]): v
   for (const column of known) put(picture, column, MARKS.joint);
 };
 
-const drawBreak = (picture: Picture, one: number | null, other: number | null): void => {
+const drawBreak = (
+  picture: Picture,
+  one: number | null,
+  other: number | null,
+  mark: string,
+): void => {
   if (one === null || other === null) return;
   drawLine(picture, one, other, "╌", "┼");
-  for (const end of [one, other]) put(picture, end, MARKS.lost);
+  for (const end of [one, other]) put(picture, end, mark);
 };
 
 /** Draws the passing of time: dots between the lanes, which keep their own marks. */
@@ -232,4 +227,4 @@ const drawPartition = (
  * never has arrows from both sides.
  */
 const drawCrash = (picture: Picture, column: number): void =>
-  put(picture, picture[column + 1] === " " ? column + 1 : column - 1, MARKS.crash);
+  put(picture, picture[column + 1] === " " ? column + 1 : column - 1, markOf("crash"));

@@ -1,0 +1,56 @@
+/** Tests the table of faults: the orders and spellings on which stored data and commands rely. */
+import { describe, expect, expectTypeOf, it } from "vitest";
+import {
+  faultKeys,
+  faultNames,
+  FAULTS,
+  findFault,
+  type FaultKey,
+} from "../../checks/results/faults.ts";
+import type { WorldFaults } from "../../checks/results/world-report.ts";
+import type { FAULTS_AT } from "../../checks/sim/kernel/faults.ts";
+import type { Faults } from "../../models/language/protocol.ts";
+
+const PARTS = ["checker", "simulator", "harness", "cluster"] as const;
+
+describe("the table of faults", () => {
+  it.each([
+    [
+      "checker",
+      "drop duplicate crash crashMidStep powerLoss restart suspect partition oneWay disconnect drift pause",
+    ],
+    [
+      "simulator",
+      "crash powerLoss restart pause partition oneWay clockJump clockDrift slowDisk diskError",
+    ],
+    ["harness", "partition oneWay crash pause duplicate drop"],
+    ["cluster", "crash powerLoss pause partition oneWay slowNetwork slowDisk membership transfer"],
+  ] as const)("keeps the order of the %s, on which states and seeds depend", (part, released) => {
+    const keys = released.split(" ");
+    expect(faultKeys(part).slice(0, keys.length)).toEqual(keys);
+  });
+
+  it.each(PARTS)("lets the %s accept both spellings of each of its faults", (part) => {
+    for (const name of faultNames(part))
+      expect([findFault(name, part), findFault(FAULTS[name].key, part)]).toEqual([name, name]);
+  });
+
+  it("resolves an alias to the fault that the part has", () => {
+    expect(PARTS.map((part) => findFault("kill", part))).toEqual(PARTS.map(() => "crash"));
+    expect(findFault("clockDrift", "checker")).toBe("drift");
+    expect(findFault("drift", "simulator")).toBe("clock-drift");
+  });
+
+  it.each(["power-loss", "Crash", "oneway", "constructor", ""])(
+    "finds no fault %j of the harness",
+    (typed) => expect(findFault(typed, "harness")).toBeUndefined(),
+  );
+
+  it("has the budgets of scenarios and of worlds, and the simulator injects them", () => {
+    expectTypeOf<FaultKey<"checker">>().toEqualTypeOf<keyof Faults>();
+    expectTypeOf<FaultKey<"simulator">>().toEqualTypeOf<keyof WorldFaults>();
+    expectTypeOf<Exclude<FaultKey<"simulator">, "restart">>().toEqualTypeOf<
+      (typeof FAULTS_AT)[keyof typeof FAULTS_AT][number]
+    >();
+  });
+});
