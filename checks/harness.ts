@@ -2,7 +2,7 @@
 export { validateRun } from "./io/logs/validate-run.ts";
 export { runWorkload, type RunOptions, type WorkloadRun } from "./harness/run/library.ts";
 export type { Caller, Invoke } from "./harness/run/clients.ts";
-export type { Fault, FaultPeriod } from "./harness/run/nemesis.ts";
+export type { Fault, FaultPeriod } from "./harness/nemesis/schedule.ts";
 export {
   Failed,
   Recorder,

@@ -48,7 +48,8 @@ const LAYERS = `
   sim/search
   analyses/check analyses/scenes analyses/conform analyses/simulate analyses/play
   analyses/suite analyses/bounds
-  analyses/compare analyses/validate harness/run harness/workloads harness/maelstrom
+  analyses/compare analyses/validate
+  harness/processes harness/nemesis harness/run harness/workloads harness/maelstrom
   reports replay.ts io jobs harness/cluster index.ts sim.ts harness.ts vitest vitest.ts cli
 `
   .trim()

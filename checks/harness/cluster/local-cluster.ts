@@ -1,4 +1,5 @@
 /** Runs a cluster on this machine, one process a node, and reports its changes until it is stopped. */
+import { Supervisor } from "../processes/supervisor.ts";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -7,9 +8,9 @@ import { attempt } from "../../io/files/attempt.ts";
 import { destinationIn } from "../../io/files/destination.ts";
 import { printError } from "../../io/process/print-error.ts";
 import type { ClusterEvent, Ready } from "../../reports/harness/cluster-text.ts";
-import { Lines } from "../maelstrom/lines.ts";
 import { nodeName } from "../maelstrom/names.ts";
-import { sleep } from "../run/sleep.ts";
+import { Lines } from "../processes/lines.ts";
+import { sleep } from "../processes/sleep.ts";
 import { urlOf } from "./addresses.ts";
 import { nodeFolder } from "./folders.ts";
 import {
@@ -22,7 +23,7 @@ import {
 } from "./http-client.ts";
 import { isBundled, serveCommand } from "./load-service.ts";
 import { type FolderOptions, type LocalFolder, openLocalFolder } from "./local-folder.ts";
-import { endingText, type NodeProcess, startProcess } from "./node-process.ts";
+import { endingText, type NodeProcess, startNodeProcess } from "./node-process.ts";
 import {
   canReplace,
   isLoss,
@@ -50,6 +51,8 @@ export interface LocalOptions extends FolderOptions {
 }
 
 const POLL_MS = 200;
+/** After this time, a node that has not stopped gracefully is killed. */
+const STOP_MS = 10_000;
 /** After this time, a cluster that does not serve yet is worth a remark. */
 const SLOW_START_MS = 15_000;
 
@@ -76,6 +79,7 @@ type Setting = LocalOptions & LocalFolder & { readonly root: string };
 
 class LocalCluster {
   readonly #setting: Setting;
+  readonly #supervisor = new Supervisor();
   readonly #processes = new Map<number, NodeProcess>();
   /** The nodes that cannot start, each with the reason. */
   readonly #absent = new Map<number, string>();
@@ -110,7 +114,8 @@ class LocalCluster {
       for (const event of [this.#ready(statuses), ...replaced]) onEvent(event);
       await this.#watch(statuses);
     } finally {
-      await Promise.all([...this.#processes.values()].map(({ stop }) => stop()));
+      const names = [...this.#processes.keys()].map(nodeName);
+      await Promise.all(names.map((name) => this.#supervisor.terminate(name, STOP_MS)));
     }
   }
 
@@ -177,13 +182,15 @@ class LocalCluster {
     throw new UsageError([...failures, outcome].join(". "));
   }
 
-  #start(node: number): Promise<NodeProcess> {
+  async #start(node: number): Promise<NodeProcess> {
     const { argument, root, trace, onLog } = this.#setting;
     const folder = nodeFolder(root, node);
     const lines = onLog && new Lines(2 ** 16, (line) => onLog(nodeName(node), line));
     let hasFailed = false;
     const module = isBundled(argument) ? undefined : argument;
-    return startProcess({ folder, module, trace }, (chunk) => {
+    const order = { folder, module, trace };
+    const started = await startNodeProcess(this.#supervisor, nodeName(node), order);
+    started.process.stderr.on("data", (chunk: Buffer) => {
       lines?.push(chunk);
       try {
         appendFileSync(join(folder, "node.log"), chunk);
@@ -192,6 +199,7 @@ class LocalCluster {
         hasFailed = true;
       }
     });
+    return started;
   }
 
   async #untilServing(): Promise<Statuses> {
@@ -228,7 +236,7 @@ class LocalCluster {
       if (signal.aborted) return;
       for (const [node, before] of this.#ended) {
         const pid = statuses[node]?.pid;
-        if (pid === before || pid === this.#processes.get(node)?.pid) continue;
+        if (pid === before || pid === this.#processes.get(node)?.process.pid) continue;
         this.#ended.set(node, pid);
         const command = this.#commandOf(node);
         onEvent(pid ? { event: "up", node, pid } : { event: "down", node, command });

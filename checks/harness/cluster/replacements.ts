@@ -10,7 +10,7 @@ import type { ClusterConfig } from "../../../impl/runtime.ts";
 import { commandLine } from "../../base/text.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { nodeName } from "../maelstrom/names.ts";
-import { sleep } from "../run/sleep.ts";
+import { sleep } from "../processes/sleep.ts";
 import { writeJson } from "./folders.ts";
 import { leaderOf, type MembersView, requestNode, fetchStatuses } from "./http-client.ts";
 import type { Service } from "./service.ts";

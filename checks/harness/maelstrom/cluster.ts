@@ -1,12 +1,22 @@
-/** The nodes and services of a run, and the clients' calls to them. */
+/** A cluster on pipes: the nodes and services of a run, and the clients' calls to them. */
+import type { FaultOf } from "../../results/faults.ts";
+import { type Disturbance, injectFault, type NemesisTarget } from "../nemesis/faults.ts";
+import type { FaultRandom, Injected } from "../nemesis/schedule.ts";
+import { TestSupervisor, type TestSupervisorOptions } from "../processes/supervisor.ts";
 import { setTimeout } from "node:timers/promises";
 import type { Random } from "../../base/random.ts";
 import { grouped } from "../../base/text.ts";
+import { commandOf, whyCannotStart } from "../processes/command.ts";
+import {
+  MAX_BACKLOG,
+  MAX_DEPTH,
+  MAX_STORM,
+  MAX_STRAYS,
+  megabytes,
+  sizeOf,
+} from "../processes/limits.ts";
 import { Failed } from "../run/recorder.ts";
-import { commandOf, whyCannotStart } from "./command.ts";
-import type { LatencyDist } from "./names.ts";
 import { Journal, type Envelope } from "./journal.ts";
-import { MAX_BACKLOG, MAX_DEPTH, MAX_STORM, MAX_STRAYS, megabytes } from "./limits.ts";
 import {
   excerptOf,
   isTooDeep,
@@ -16,15 +26,44 @@ import {
   unmaskNumbers,
   type Message,
 } from "./message.ts";
+import type { LatencyDist } from "./names.ts";
 import { isClient, Network } from "./network.ts";
-import type { NodeLogOptions } from "./node-log.ts";
 import { ProgramNode } from "./node.ts";
-import type { JournalEntry, ProgramProblem } from "./report.ts";
+import type { JournalEntry } from "./report.ts";
 import { createServices } from "./services.ts";
-import { StormDetector } from "./storm.ts";
 import { MalformedReply, type Body, type WireWorkload } from "./workloads.ts";
 
-export interface ClusterOptions extends NodeLogOptions {
+/**
+ * Detects a message storm that queues inside the nodes, as it does in those that read their input
+ * without waiting for their output. The network's backlog then stays small while the nodes' memory
+ * grows, but replies to clients come after ever more messages.
+ */
+class StormDetector {
+  /** For each node that was called after its last reply, the bytes that it has printed since. */
+  readonly #printed = new Map<string, number>();
+  #total = 0;
+
+  called(node: string): void {
+    if (!this.#printed.has(node)) this.#printed.set(node, 0);
+  }
+
+  /** For a node that has replied, or whose silence a fault explains. */
+  excuse(node: string): void {
+    this.#total -= this.#printed.get(node) ?? 0;
+    this.#printed.delete(node);
+  }
+
+  /** Counts a message of a node, and returns whether it is one too many. */
+  overflows(node: string, line: string): boolean {
+    const before = this.#printed.get(node);
+    if (before === undefined) return false;
+    this.#printed.set(node, before + sizeOf(line));
+    this.#total += sizeOf(line);
+    return this.#total > MAX_STORM;
+  }
+}
+
+export interface ClusterOptions extends Omit<TestSupervisorOptions, "names"> {
   /** The program and its arguments. */
   readonly program: readonly string[];
   /** The mean latency between nodes, and to services, in ms. Default: 0. */
@@ -41,8 +80,6 @@ interface Context {
   readonly wire: WireWorkload;
   readonly random: Random;
   readonly now: () => number;
-  /** Called at the first problem, when all nodes have been killed. */
-  readonly onProblem: () => void;
 }
 
 interface PendingCall {
@@ -55,9 +92,13 @@ interface PendingCall {
 /** The client that sends `init` and the workload's setup. */
 const SETUP_CLIENT = "c0";
 
-export class Cluster {
-  readonly nodes: readonly ProgramNode[];
+export class Cluster implements NemesisTarget {
+  readonly names: readonly string[];
+  readonly founders: readonly string[];
+  readonly shufflesFirst = true;
+  readonly supervisor: TestSupervisor;
   readonly network: Network;
+  readonly #nodes: readonly ProgramNode[];
   readonly #options: ClusterOptions & Context;
   readonly #journal: Journal;
   readonly #services: ReturnType<typeof createServices>;
@@ -72,20 +113,23 @@ export class Cluster {
   #strays = 0;
   #firstStray = "";
   #isFaulty = false;
-  #problem: { node: ProgramNode; message: string; line: number | null } | null = null;
   #stopped: Promise<void> | null = null;
 
   constructor(options: ClusterOptions & Context) {
     const { folder, names, random, now, latency = 0, latencyDist = "constant" } = options;
     this.#options = options;
+    this.names = this.founders = names;
+    const supervisor = (this.supervisor = new TestSupervisor(options));
     this.#journal = new Journal(folder, options.onMessage);
     this.#services = createServices(random);
     this.#addresses = new Set([...names, ...Object.keys(this.#services)]);
     const command = commandOf(options.program);
-    this.nodes = names.map(
+    this.#nodes = names.map(
       (name) =>
         new ProgramNode(name, {
-          ...options,
+          supervisor,
+          folder,
+          now,
           command,
           // A node may be silent while it waits for a few round trips.
           patience: options.patience ?? Math.max(10, latency / 50),
@@ -95,15 +139,11 @@ export class Cluster {
           onProblem: (node, message, line) => this.#fail(node, message, line),
         }),
     );
-    const [nodes, journal] = [this.nodes, this.#journal];
+    const [nodes, journal] = [this.#nodes, this.#journal];
     const serve = (envelope: Envelope): void => this.#serve(envelope);
     this.network = new Network({ nodes, journal, latency, latencyDist, random, now, serve });
-  }
-
-  get problem(): ProgramProblem | null {
-    if (this.#problem === null) return null;
-    const { node, line, message } = this.#problem;
-    return { node: node.name, line, message, stderr: node.log.lastLines };
+    if (supervisor.signal.aborted) this.#abort();
+    else supervisor.signal.addEventListener("abort", this.#abort);
   }
 
   get warnings(): readonly string[] {
@@ -111,30 +151,46 @@ export class Cluster {
     return [
       ...(this.#strays === 0 ? [] : [`${strays}, such as ${this.#firstStray}`]),
       ...this.#journal.warnings,
-      ...this.nodes.flatMap(({ log }) => log.warnings),
+      ...this.supervisor.logs.flatMap((log) => log.warnings),
     ];
   }
 
-  setFaulty(isFaulty: boolean): void {
-    this.#isFaulty = isFaulty;
-    for (const { name } of this.nodes) this.#storm.excuse(name);
+  async inject(name: FaultOf<"harness">, random: FaultRandom): Promise<Injected> {
+    this.#setFaulty(true);
+    const { description, heal } = await injectFault(this, name, random);
+    return { description, heal: async () => (await heal(), this.#setFaulty(false)) };
   }
 
   /** Starts nodes, and resolves once they are set up, or the cluster has stopped. */
-  async start(nodes = this.nodes): Promise<void> {
+  async start(names = this.names): Promise<void> {
+    const nodes = this.#named(names);
     const why = whyCannotStart(this.#options.program[0] ?? "");
     if (why !== null) this.#fail(nodes[0]!, `cannot start: ${why}`);
     if (this.#stopped === null) await Promise.all(nodes.map((node) => this.#setUp(node)));
   }
 
   /** Kills nodes all at once. The calls that they have not answered get an unknown outcome. */
-  async crash(nodes: readonly ProgramNode[]): Promise<void> {
+  async crash(names: readonly string[]): Promise<void> {
+    const nodes = this.#named(names);
     const killed = nodes.map((node) => node.kill());
     for (const { pending } of this.#clients.values())
       for (const [id, { node, reject }] of pending)
         if (nodes.includes(node) && pending.delete(id)) reject(new Error("the node crashed"));
-    if (this.#stopped === null) for (const { name } of nodes) this.network.discard(name);
+    if (this.#stopped === null) for (const name of names) this.network.discard(name);
     await Promise.all(killed);
+  }
+
+  pause(names: readonly string[]): void {
+    for (const node of this.#named(names)) node.pause();
+  }
+
+  resume(names: readonly string[]): void {
+    for (const node of this.#named(names)) node.resume();
+  }
+
+  disturb(fault: Disturbance): Injected {
+    this.network.fault = fault;
+    return { description: fault.description, heal: () => (this.network.fault = null) };
   }
 
   /** Sends a client's request, and resolves to what `interpret` makes of the reply. */
@@ -144,7 +200,7 @@ export class Cluster {
     body: Body,
     interpret: PendingCall["interpret"],
   ): Promise<unknown> {
-    const node = this.nodes.find((one) => one.name === name)!;
+    const node = this.#nodes.find((one) => one.name === name)!;
     if (node.state === "down" || node.state === "starting") throw new Failed("the node is down");
     if (!this.#isFaulty) {
       node.expect(body.type as string);
@@ -155,22 +211,34 @@ export class Cluster {
 
   /** Waits until each silent node prints or counts as hung, so that a short run hides no hang. */
   async settle(): Promise<void> {
-    while (this.nodes.some((node) => node.isSilent)) await setTimeout(50);
+    while (this.#nodes.some((node) => node.isSilent)) await setTimeout(50);
   }
 
   /** Kills all nodes, and completes the files. May be called repeatedly. */
   stop(): Promise<void> {
     // First, or what is still in flight would reach killed nodes, and count as lost.
     if (this.#stopped === null) this.network.close();
-    return (this.#stopped ??= Promise.all(this.nodes.map((node) => node.kill())).then(async () => {
-      await this.crash(this.nodes);
+    return (this.#stopped ??= Promise.all(this.#nodes.map((node) => node.kill())).then(async () => {
+      this.supervisor.signal.removeEventListener("abort", this.#abort);
+      await this.crash(this.names);
       this.#journal.close();
-      for (const { log } of this.nodes) log.close();
+      await this.supervisor.close();
     }));
   }
 
+  readonly #abort = (): void => void this.stop();
+
+  #named(names: readonly string[]): readonly ProgramNode[] {
+    return this.#nodes.filter(({ name }) => names.includes(name));
+  }
+
+  #setFaulty(isFaulty: boolean): void {
+    this.#isFaulty = isFaulty;
+    for (const name of this.names) this.#storm.excuse(name);
+  }
+
   async #setUp(node: ProgramNode): Promise<void> {
-    const init = { type: "init", node_id: node.name, node_ids: this.#options.names };
+    const init = { type: "init", node_id: node.name, node_ids: this.names };
     await node.start();
     for (const body of [init, ...this.#options.wire.setup]) {
       if (node.state !== "starting") return;
@@ -286,7 +354,7 @@ export class Cluster {
   #blameFlood(): void {
     const link = this.network.busiestLink();
     const { from, to, line } = link.at(-1)!;
-    const node = this.nodes.find(({ name }) => name === (from in this.#services ? to : from))!;
+    const node = this.#nodes.find(({ name }) => name === (from in this.#services ? to : from))!;
     this.#failFlood(node, MAX_BACKLOG, `are undelivered, the most from ${from} to ${to}`, line);
   }
 
@@ -300,9 +368,6 @@ export class Cluster {
   }
 
   #fail(node: ProgramNode, message: string, line: number | null = null): void {
-    if (this.#stopped !== null) return;
-    this.#problem = { node, line, message };
-    void this.stop();
-    this.#options.onProblem();
+    if (this.#stopped === null) this.supervisor.fail(node.name, message, line);
   }
 }

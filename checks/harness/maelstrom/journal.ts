@@ -1,9 +1,9 @@
 /** `messages.jsonl`: a line for each message, written when it is delivered or lost. */
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
-import { CappedFile } from "./capped-file.ts";
-import { MAX_JOURNAL } from "./limits.ts";
-import { Lines } from "./lines.ts";
+import { MAX_JOURNAL } from "../processes/limits.ts";
+import { Lines } from "../processes/lines.ts";
+import { CappedFile } from "../processes/logs.ts";
 import { quoteLargeIntegers, shortened, type Message } from "./message.ts";
 import type { JournalEntry } from "./report.ts";
 

@@ -1,7 +1,7 @@
 /** Reads the messages that programs print, without rounding their numbers. */
 import { mapNumbers, truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
-import { MAX_DEPTH } from "./limits.ts";
+import { MAX_DEPTH } from "../processes/limits.ts";
 import type { JournalEntry } from "./report.ts";
 
 export interface Message {

@@ -1,19 +1,12 @@
 /** The network between nodes, services and clients: latency, faults, queues and counts. */
+import type { LinkFault } from "../nemesis/faults.ts";
 import type { Random } from "../../base/random.ts";
 import { groupedBy } from "../../base/values.ts";
-import type { LatencyDist } from "./names.ts";
+import { MAX_BACKLOG, sizeOf } from "../processes/limits.ts";
 import type { Envelope, Journal } from "./journal.ts";
-import { MAX_BACKLOG, sizeOf } from "./limits.ts";
 import type { Message } from "./message.ts";
+import type { LatencyDist } from "./names.ts";
 import type { ProgramNode } from "./node.ts";
-
-/** A fault of the links between different nodes. Clients and services are always reachable. */
-export interface LinkFault {
-  /** Asked when a message arrives. */
-  readonly drops?: (from: string, to: string) => boolean;
-  /** The ms after a message at which a copy of it arrives; null for no copy. */
-  readonly repeats?: () => number | null;
-}
 
 export interface NetworkOptions {
   readonly nodes: readonly ProgramNode[];
@@ -52,6 +45,7 @@ export class Network {
   readonly counts = { all: 0, servers: 0, lost: 0 };
   /** Whether any message went from one node to another, where faults of links apply. */
   hasUsedLinks = false;
+  /** Its `drops` is asked when a message arrives. */
   fault: LinkFault | null = null;
   readonly #options: NetworkOptions;
   readonly #ports: ReadonlyMap<string, Port>;

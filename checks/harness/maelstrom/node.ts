@@ -1,13 +1,15 @@
-/** One node: the process that runs it at present, its pipes, and a watchdog against hangs. */
+/** One node on pipes: its state, its lines of output, and a watchdog against hangs. */
+import type { SupervisedProcess, Supervisor } from "../processes/supervisor.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { MAX_LINE, megabytes } from "./limits.ts";
-import { Lines } from "./lines.ts";
+import { MAX_LINE, megabytes } from "../processes/limits.ts";
+import { Lines } from "../processes/lines.ts";
 import { excerptOf } from "./message.ts";
-import { NodeLog, type NodeLogOptions } from "./node-log.ts";
-import { startGroup, type ProcessGroup } from "./process-group.ts";
 
-export interface NodeOptions extends NodeLogOptions {
+interface NodeOptions {
+  readonly supervisor: Supervisor;
+  /** The run's folder. */
+  readonly folder: string;
   readonly command: readonly string[];
   /** Seconds after which a node counts as hung. */
   readonly patience: number;
@@ -25,7 +27,6 @@ const TICKS = 20;
 
 export class ProgramNode {
   readonly name: string;
-  readonly log: NodeLog;
   /** `starting` lasts until the node has answered `init` and the workload's setup. */
   state: "down" | "starting" | "up" | "paused" = "down";
   /** When the node last crashed: what was sent to it before is lost. */
@@ -34,9 +35,8 @@ export class ProgramNode {
   lines = 0;
   readonly #options: NodeOptions;
   readonly #folder: string;
-  #group: ProcessGroup | null = null;
+  #process: SupervisedProcess | null = null;
   #output: Lines | null = null;
-  #ended: Promise<unknown> = Promise.resolve();
   /** The request after which the node has shown no sign of life. */
   #awaited: { readonly type: string; ticks: number } | null = null;
   #blockedTicks = 0;
@@ -45,14 +45,12 @@ export class ProgramNode {
     this.name = name;
     this.#options = options;
     this.#folder = join(options.folder, "nodes", name);
-    for (const folder of [this.#folder, join(options.folder, "node-logs")])
-      mkdirSync(folder, { recursive: true });
-    this.log = new NodeLog(name, options);
+    mkdirSync(this.#folder, { recursive: true });
   }
 
   /** Whether the process runs, and its pipe has taken all earlier writes. */
   get takesInput(): boolean {
-    return this.state !== "paused" && this.#group?.stdin.writableLength === 0;
+    return this.state !== "paused" && this.#process?.stdin.writableLength === 0;
   }
 
   /** Whether it runs, but has printed nothing since a call. */
@@ -60,23 +58,21 @@ export class ProgramNode {
     return this.state === "up" && this.#awaited !== null;
   }
 
-  /** Resolves once the process runs, or has failed to. Waits for the end of the previous one. */
+  /** Resolves once the process runs, or has failed to. */
   async start(): Promise<void> {
     this.state = "starting";
-    const started = this.#ended.then(() => startGroup(this.#options.command, this.#folder));
-    this.#ended = started.then(
-      (group) => this.#run(group),
-      (error: Error) => this.#options.onProblem(this, `cannot start: ${error.message}`),
+    const { supervisor, command, onProblem } = this.#options;
+    await supervisor.start(this.name, command, this.#folder).then(
+      (process) => void this.#run(process),
+      (error: Error) => onProblem(this, `cannot start: ${error.message}`),
     );
-    await started.catch(() => {});
   }
 
-  /** Kills the whole process group. What the node printed but the harness has not read is lost. */
-  async kill(): Promise<void> {
-    this.#group?.signal("SIGKILL");
-    [this.state, this.#group] = ["down", null];
+  /** What the node printed but the harness has not read is lost. */
+  kill(): Promise<void> {
+    [this.state, this.#process] = ["down", null];
     this.crashedAt = this.#options.now();
-    await this.#ended;
+    return this.#options.supervisor.kill(this.name);
   }
 
   /** Lets all messages through, after the setup or a pause. */
@@ -88,19 +84,19 @@ export class ProgramNode {
 
   pause(): void {
     if (this.state !== "up") return;
-    this.#group!.signal("SIGSTOP");
+    this.#options.supervisor.pause(this.name);
     this.state = "paused";
   }
 
   resume(): void {
     if (this.state !== "paused") return;
-    this.#group!.signal("SIGCONT");
+    this.#options.supervisor.resume(this.name);
     this.serve();
   }
 
   write(text: string): void {
     this.#blockedTicks = 0;
-    this.#group?.stdin.write(text, this.#options.onDrain);
+    this.#process?.stdin.write(text, this.#options.onDrain);
   }
 
   /** Starts the watchdog for a request. Any line stops it, but a starting node must respond. */
@@ -108,13 +104,12 @@ export class ProgramNode {
     if (this.state === "starting" || this.#awaited === null) this.#awaited = { type, ticks: 0 };
   }
 
-  async #run(group: ProcessGroup): Promise<void> {
+  async #run(process: SupervisedProcess): Promise<void> {
     const { now, patience, onLine, onProblem } = this.#options;
-    if (this.state === "down") group.signal("SIGKILL");
-    else this.#group = group;
+    if (!process.isDoomed) this.#process = process;
     let at = 0;
     const output = (this.#output = new Lines(MAX_LINE, (text, isCut) => {
-      if (this.#group !== group) return;
+      if (process.isDoomed) return;
       this.lines++;
       // This also removes a carriage return and a byte order mark.
       const line = text.trim();
@@ -126,20 +121,14 @@ export class ProgramNode {
         onLine(this, line, at);
       }
     }));
-    group.stdout.on("data", (chunk: Buffer) => {
+    process.stdout.on("data", (chunk: Buffer) => {
       at = now();
-      if (this.#group === group) output.push(chunk);
-    });
-    this.log.endLine();
-    group.stderr.on("data", (chunk: Buffer) => {
-      this.log.write(chunk);
-      if (this.log.isFlooded)
-        onProblem(this, `floods its standard error: ${megabytes(this.log.size)} so far`);
+      if (!process.isDoomed) output.push(chunk);
     });
     const watchdog = setInterval(() => this.#watch(), (patience * 1000) / TICKS);
-    const how = await group.ended;
+    const how = await process.ended;
     clearInterval(watchdog);
-    if (this.#group !== group) return;
+    if (process.isDoomed) return;
     const when = this.state === "starting" ? "while it was starting" : "before the end of the run";
     const after = this.lines === 0 ? "" : `, after line ${this.lines} of its output`;
     onProblem(this, `${how} ${when}${after}`);

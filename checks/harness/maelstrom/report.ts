@@ -1,4 +1,6 @@
 /** The result of testing a program that speaks Maelstrom's protocol. */
+import type { LogExcerpt } from "../processes/logs.ts";
+import type { ProgramProblem } from "../processes/supervisor.ts";
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall } from "../run/recorder.ts";
 import type { Latencies, RunReport } from "../run/report.ts";
@@ -21,15 +23,6 @@ export interface ProgramReport extends RunReport {
   };
   /** For sets and broadcast: the time from an add until all later reads include it. */
   readonly stableLatency: Latencies | null;
-}
-
-export interface ProgramProblem {
-  readonly node: string;
-  /** The line of the node's standard output, from 1; null if no line is at fault. */
-  readonly line: number | null;
-  readonly message: string;
-  /** The last lines of the node's standard error. */
-  readonly stderr: readonly string[];
 }
 
 /** A message on the network. Times are in ms, on the clock of the recorded calls. */
@@ -63,5 +56,5 @@ export interface ProgramRun {
   /** The number of other messages that were sent between the first and the last of those. */
   readonly omitted: number;
   /** The end of each node's standard error. */
-  readonly logs: readonly { node: string; file: string; text: string; isCut: boolean }[];
+  readonly logs: readonly LogExcerpt[];
 }

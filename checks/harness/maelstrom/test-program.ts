@@ -1,23 +1,20 @@
 /** Tests a program that speaks Maelstrom's protocol: runs a workload on a cluster of it. */
-import { createWriteStream } from "node:fs";
-import { join } from "node:path";
-import { pipeline } from "node:stream/promises";
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
 import { stableLatencies } from "../../histories/invariants/stable-latencies.ts";
+import { faultNames, type FaultOf } from "../../results/faults.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
+import { isLinkFault } from "../nemesis/faults.ts";
+import { suspicionsOf } from "../processes/command.ts";
+import { MAX_VALIDATED_LOG } from "../processes/limits.ts";
 import { assumptionsOfRun, withoutIdleAssumptions } from "../run/assumptions.ts";
-import { historyLines, Recorder } from "../run/recorder.ts";
+import { Recorder, writeHistory } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
 import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
 import { withValidation, worsened } from "../run/validation.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
-import { suspicionsOf } from "./command.ts";
 import { messagesBehind } from "./evidence.ts";
-import { faultNames, type FaultOf } from "../../results/faults.ts";
-import { faultOf, isLinkFault } from "./faults.ts";
-import { MAX_VALIDATED_LOG } from "./limits.ts";
 import type { WorkloadName } from "./names.ts";
 import type { ProgramReport, ProgramRun } from "./report.ts";
 import { assumptionsOfErrors, MAELSTROM_WORKLOADS, type WorkloadOptions } from "./workloads.ts";
@@ -46,7 +43,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   const wanted = [...new Set(options.faults)];
   const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));
 
-  const [recorder, ending] = [new Recorder(), new AbortController()];
+  const recorder = new Recorder();
   const cluster = new Cluster({
     maxLog: options.validate && MAX_VALIDATED_LOG,
     ...options,
@@ -55,11 +52,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
     // A stream of the seed that the workload, the clients and the nemesis do not use.
     random: new Random(seed, -3),
     now: () => recorder.now(),
-    onProblem: () => ending.abort(),
   });
-  const interrupt = (): void => (ending.abort(), void cluster.stop());
-  if (options.signal?.aborted) interrupt();
-  options.signal?.addEventListener("abort", interrupt);
   let run: RunReport;
   try {
     await cluster.start();
@@ -68,23 +61,25 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
       workload: wire.workload,
       timeout: options.timeout ?? wire.timeout,
       nodes: names,
-      faults: Object.fromEntries(faults.map((name) => [name, faultOf(cluster, name)])),
+      faults: Object.fromEntries(
+        faults.map((name) => [name, (random) => cluster.inject(name, random)]),
+      ),
       seed,
       recorder,
-      signal: ending.signal,
+      signal: cluster.supervisor.signal,
       invoke: (request, { client, node }) =>
         cluster.call(client, node!, wire.bodyOf(request), (reply) => wire.answerOf(request, reply)),
       beforeCheck: () => finish(cluster, recorder, folder),
     });
   } finally {
-    options.signal?.removeEventListener("abort", interrupt);
     await cluster.stop();
   }
 
   const { calls } = recorder;
-  const { problem, network } = cluster;
+  const { network } = cluster;
+  const { problem, logs } = cluster.supervisor;
   if (options.validate !== undefined && problem === null)
-    run = cluster.nodes.every(({ log }) => log.isComplete)
+    run = logs.every((log) => log.isComplete)
       ? await withValidation(run, options.validate)
       : worsened(run, "budget-exceeded", "a log is incomplete, so no log was validated");
   const { all, servers, lost } = network.counts;
@@ -116,8 +111,8 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   });
   const starts = new Set(run.conflict);
   const conflict = calls.filter(({ start }) => starts.has(start));
-  const logs = cluster.nodes.map(({ log }) => log.excerpt);
-  return { report, calls, ...(await messagesBehind(folder, conflict)), logs };
+  const messages = await messagesBehind(folder, conflict);
+  return { report, calls, ...messages, logs: logs.map((log) => log.excerpt) };
 };
 
 /** Faults of links matter only to nodes that talk to each other. */
@@ -136,7 +131,7 @@ const assumptionsOf = (run: RunReport, hasUsedLinks: boolean): readonly string[]
 const finish = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
   await cluster.settle();
   await cluster.stop();
-  await pipeline(historyLines(recorder.calls), createWriteStream(join(folder, "history.jsonl")));
+  await writeHistory(folder, recorder.calls);
 };
 
 const stableLatencyOf = (recorder: Recorder): ProgramReport["stableLatency"] => {

@@ -1,8 +1,8 @@
 /** The client loop: concurrent clients that each make one call at a time, at a shared rate. */
 import type { Random } from "../../base/random.ts";
+import { sleep } from "../processes/sleep.ts";
 import type { Completion, Recorder, Request } from "./recorder.ts";
 import { expectSameSteps, expectValid, isAcknowledged } from "./responses.ts";
-import { sleep } from "./sleep.ts";
 import type { CallGenerator, Workload } from "./workload.ts";
 
 export interface Caller {

@@ -1,4 +1,7 @@
 /** Records the calls of clients against a real system, as a history for the checkers. */
+import { createWriteStream } from "node:fs";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { shown } from "../../base/options.ts";
 import type { Operation } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
@@ -120,6 +123,9 @@ export class Recorder {
 export function* historyLines(calls: readonly RecordedCall[]): Generator<string> {
   for (const record of historyOf(calls)) yield `${JSON.stringify(record)}\n`;
 }
+
+export const writeHistory = (folder: string, calls: readonly RecordedCall[]): Promise<void> =>
+  pipeline(historyLines(calls), createWriteStream(join(folder, "history.jsonl")));
 
 const historyOf = (
   calls: readonly RecordedCall[],

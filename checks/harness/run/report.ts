@@ -6,7 +6,7 @@ import type {
 import type { TransactionsReport } from "../../histories/transactions/check-transactions.ts";
 import type { Verdict } from "../../results/report.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
-import type { FaultPeriod } from "./nemesis.ts";
+import type { FaultPeriod } from "../nemesis/schedule.ts";
 
 export interface CallCounts {
   readonly ok: number;

@@ -2,7 +2,7 @@
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { RankedMessage } from "../../harness/maelstrom/report.ts";
-import type { FaultPeriod } from "../../harness/run/nemesis.ts";
+import type { FaultPeriod } from "../../harness/nemesis/schedule.ts";
 import { print } from "../../model/schema/print.ts";
 import { nodeRanges } from "../trace/swimlane/lanes.ts";
 import { clockText, faultText, type NamedCall } from "./run-conflict.ts";

@@ -1,7 +1,7 @@
 /** The calls that violate a run's guarantee together: where they went, when, under which faults. */
 import { grouped, listed } from "../../base/text.ts";
 import { explainedCalls } from "../../harness/maelstrom/report.ts";
-import type { FaultPeriod } from "../../harness/run/nemesis.ts";
+import type { FaultPeriod } from "../../harness/nemesis/schedule.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
 import { drawingText } from "../histories/history-report.ts";

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
-import { MAX_LOG } from "../../../checks/harness/maelstrom/limits.ts";
 import type { ProgramOptions } from "../../../checks/harness/maelstrom/test-program.ts";
 import { sampled } from "../../support/tiers.ts";
+import { MAX_LOG } from "../../../checks/harness/processes/limits.ts";
 import { linesOf, nodeThat, run, shellThat } from "./programs.ts";
 
 const shell = (code: string) => ["sh", "-c", code];

@@ -1,7 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
 import { Cluster, type ClusterOptions } from "../../../checks/harness/maelstrom/cluster.ts";
-import { faultOf } from "../../../checks/harness/maelstrom/faults.ts";
 import type { JournalEntry } from "../../../checks/harness/maelstrom/report.ts";
 import { MAELSTROM_WORKLOADS } from "../../../checks/harness/maelstrom/workloads.ts";
 import { Failed } from "../../../checks/harness/run/recorder.ts";
@@ -21,7 +20,6 @@ const started = async (options: Partial<ClusterOptions> = {}) => {
     wire: MAELSTROM_WORKLOADS.broadcast({ nodes: names }),
     random: new Random(1),
     now: () => performance.now(),
-    onProblem: () => {},
     onMessage: (entry) => journal.push(entry),
     ...options,
   });
@@ -84,13 +82,13 @@ it.each([
 
 it("cuts links by who printed a line, but none to a service or the node itself", async () => {
   const { cluster, on, typesAt } = await started();
-  const injected = await faultOf(cluster, "partition")(new Random(1));
+  const injected = await cluster.inject("partition", new Random(1));
   await on(
     "n0",
     'send("n1", {type: "a"}), send("n1", {type: "b"}, "c1"), send("n0", {type: "self"})',
   );
   await on("n0", 'send("lin-tso", {type: "ts"})');
-  await (injected as { heal: () => unknown }).heal();
+  await injected.heal();
   await on("n0", 'send("n1", {type: "healed"})');
   expect((await typesAt("n1")).slice(2)).toEqual(["healed"]);
   expect((await typesAt("n0")).slice(2)).toEqual(["self", "ts_ok"]);
@@ -107,7 +105,7 @@ it("delivers a duplicate between nodes, and counts it once", async () => {
 
 it("restarts a crashed node in its folder, and sets it up before anything else", async () => {
   const { cluster, on, typesAt } = await started();
-  const victims = [cluster.nodes[1]!];
+  const victims = ["n1"];
   await on("n1", 'fs.writeFileSync("state", "kept")');
   const unanswered = cluster
     .call("c2", "n1", { type: "ignored" }, () => {})
@@ -119,7 +117,10 @@ it("restarts a crashed node in its folder, and sets it up before anything else",
   await Promise.all([cluster.start(victims), on("n0", 'send("n1", {type: "held"})')]);
   expect(await typesAt("n1")).toEqual(["init", "topology", "held"]);
   expect(await on("n1", 'fs.readFileSync("state", "utf8")')).toBe("kept");
-  expect([await on("n0", 'fs.existsSync("state")'), cluster.problem]).toEqual([false, null]);
+  expect([await on("n0", 'fs.existsSync("state")'), cluster.supervisor.problem]).toEqual([
+    false,
+    null,
+  ]);
 });
 
 it("lets a node use a service before it answers init", async () => {
@@ -134,12 +135,12 @@ it("lets a node use a service before it answers init", async () => {
 
 it("keeps the messages of a paused node until it resumes", async () => {
   const { cluster, on, journal, typesAt } = await started();
-  cluster.nodes[1]!.pause();
+  cluster.pause(["n1"]);
   await on("n0", 'send("n1", {type: "waits"})');
   const types = typesAt("n1");
   await on("n0", "0");
   expect(journal.map(({ body }) => body.type)).not.toContain("waits");
-  cluster.nodes[1]!.resume();
+  cluster.resume(["n1"]);
   expect(await types).toEqual(["init", "topology", "waits"]);
 });
 

@@ -1,7 +1,7 @@
 /** Runs with fixed times, whose verdicts come from the real checkers. */
 import type { RankedMessage, ProgramRun } from "../../../checks/harness/maelstrom/report.ts";
+import type { FaultPeriod } from "../../../checks/harness/nemesis/schedule.ts";
 import { checkRun } from "../../../checks/harness/run/check-run.ts";
-import type { FaultPeriod } from "../../../checks/harness/run/nemesis.ts";
 import { Recorder, type Request } from "../../../checks/harness/run/recorder.ts";
 import { statisticsOf } from "../../../checks/harness/run/statistics.ts";
 import type { Workload } from "../../../checks/harness/run/workload.ts";

@@ -1,96 +1,96 @@
-/** The processes and proxies of a cluster under test. A node may end only when a fault ends it. */
+/** A cluster under test on TCP proxies. A node may end only when a fault ends it. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterConfig } from "../../../../impl/runtime.ts";
-import { NodeLog } from "../../maelstrom/node-log.ts";
-import type { ProgramProblem } from "../../maelstrom/report.ts";
-import { nodeFolder } from "../folders.ts";
 import { nodeName } from "../../maelstrom/names.ts";
-import { endingText, type NodeProcess, startProcess } from "../node-process.ts";
+import { type Disturbance, type NemesisTarget, pick } from "../../nemesis/faults.ts";
+import type { FaultRandom, Injected } from "../../nemesis/schedule.ts";
+import { TestSupervisor, type TestSupervisorOptions } from "../../processes/supervisor.ts";
+import { nodeFolder } from "../folders.ts";
+import { endingText, type NodeProcess, startNodeProcess } from "../node-process.ts";
 import type { DiskOrder } from "./node-hooks.ts";
 import { Proxies } from "./proxies.ts";
 
-interface ChaosClusterOptions {
-  /** The run's folder, whose `nodes` has the nodes' folders. */
-  readonly folder: string;
+/** The folder's `nodes` has the nodes' folders. */
+interface ChaosClusterOptions extends Omit<TestSupervisorOptions, "names"> {
   readonly config: ClusterConfig;
   readonly module: string | undefined;
-  readonly onLog: ((node: string, line: string) => void) | undefined;
-  /** Ends the run. */
-  readonly ending: AbortController;
 }
 
 /** The milliseconds within which a node must start, and obey an order to lose power. */
 const HANG_MS = 40_000;
 
-export class ChaosCluster {
+export class ChaosCluster implements NemesisTarget {
   readonly config: ClusterConfig;
-  /** All node numbers, those of spares included. */
-  readonly nodes: readonly number[];
+  readonly names: readonly string[];
+  readonly founders: readonly string[];
+  readonly shufflesFirst = false;
+  readonly supervisor: TestSupervisor;
+  /** Aborted when the run ends early. */
   readonly signal: AbortSignal;
   readonly proxies = new Proxies();
-  readonly logs: readonly NodeLog[];
   /** The faults that the cluster did not carry out, each with its error. */
   readonly refusals: { readonly name: string; readonly error: string }[] = [];
   /** Why the cluster did not recover from a fault. */
   readonly outages: string[] = [];
   readonly #options: ChaosClusterOptions;
   readonly #proxyPorts = new Map<number, readonly number[]>();
-  readonly #processes = new Map<number, NodeProcess>();
-  /** The processes that are meant to be killed. */
-  readonly #doomed = new WeakSet<NodeProcess>();
-  #problem: (Omit<ProgramProblem, "stderr" | "node"> & { readonly node: number }) | null = null;
+  readonly #processes = new Map<string, NodeProcess>();
   #stopping: Promise<void> | null = null;
 
   constructor(options: ChaosClusterOptions) {
-    const { folder, config, onLog, ending } = options;
-    [this.#options, this.config, this.signal] = [options, config, ending.signal];
-    this.nodes = [...config.nodes.keys()];
-    for (const name of ["node-logs", "traces"]) mkdirSync(join(folder, name), { recursive: true });
-    this.logs = this.nodes.map((node) => new NodeLog(nodeName(node), { folder, onLog }));
+    [this.#options, this.config] = [options, options.config];
+    this.names = this.config.nodes.map((_, node) => nodeName(node));
+    this.founders = this.config.founders.map(nodeName);
+    this.supervisor = new TestSupervisor({ ...options, names: this.names });
+    this.signal = this.supervisor.signal;
+    mkdirSync(join(options.folder, "traces"), { recursive: true });
   }
 
-  get problem(): ProgramProblem | null {
-    if (this.#problem === null) return null;
-    const { node } = this.#problem;
-    return { ...this.#problem, node: nodeName(node), stderr: this.logs[node]!.lastLines };
-  }
-
-  /** Resolves once the nodes take requests, or the run has ended. */
-  async start(nodes: readonly number[]): Promise<void> {
+  async start(nodes = this.names): Promise<void> {
     if (!this.signal.aborted) await Promise.all(nodes.map((node) => this.#start(node)));
   }
 
-  send(node: number, order: DiskOrder): void {
-    this.#processes.get(node)?.send(order);
+  async crash(nodes: readonly string[]): Promise<void> {
+    await Promise.all(nodes.map((node) => this.supervisor.kill(node)));
   }
 
-  kill(node: number, signal: "SIGSTOP" | "SIGCONT"): void {
-    this.#processes.get(node)?.signal(signal);
+  pause(nodes: readonly string[]): void {
+    for (const node of nodes) this.supervisor.pause(node);
   }
 
-  /** Kills a node. @param powerSeed makes it lose power first. */
-  async crash(node: number, powerSeed?: number): Promise<void> {
-    const process = this.#processes.get(node);
-    if (process === undefined) return;
-    this.#doomed.add(process);
-    if (powerSeed === undefined) process.signal("SIGKILL");
-    else this.send(node, { losePower: powerSeed });
-    await this.#unlessHung(node, process.ended, "has not reacted");
+  resume(nodes: readonly string[]): void {
+    for (const node of nodes) this.supervisor.resume(node);
+  }
+
+  disturb({ description, drops }: Disturbance, name: string, random: FaultRandom): Injected {
+    const mode = name === "one-way" ? "silent" : pick(["reset", "silent"] as const, random);
+    this.proxies.partition({ mode, drops: (from, to) => drops!(nodeName(from), nodeName(to)) });
+    return { description: `${description} (${mode})`, heal: () => this.proxies.partition(null) };
+  }
+
+  delaySyncs(nodes: readonly string[], syncDelay: number): void {
+    for (const node of nodes) this.#send(node, { syncDelay });
+  }
+
+  /** @param seed chooses what survives of the unsynced data. */
+  async losePower(node: string, seed: number): Promise<void> {
+    const ask = (): void => this.#send(node, { losePower: seed });
+    if (!(await this.supervisor.terminate(node, HANG_MS, ask)))
+      this.supervisor.fail(node, `has not reacted in ${HANG_MS / 1000} s`);
   }
 
   stop(): Promise<void> {
-    return (this.#stopping ??= this.#stop());
+    return (this.#stopping ??= this.supervisor.close().then(() => this.proxies.close()));
   }
 
-  async #stop(): Promise<void> {
-    await Promise.all([...this.#processes.keys()].map((node) => this.crash(node)));
-    this.proxies.close();
-    for (const log of this.logs) log.close();
+  #send(node: string, order: DiskOrder): void {
+    this.#processes.get(node)?.process.stdin.write(`${JSON.stringify(order)}\n`);
   }
 
-  async #start(node: number): Promise<void> {
+  async #start(name: string): Promise<void> {
     const { folder, module, config } = this.#options;
+    const [{ supervisor }, node] = [this, this.names.indexOf(name)];
     const proxyPorts =
       this.#proxyPorts.get(node) ??
       (await Promise.all(
@@ -99,27 +99,17 @@ export class ChaosCluster {
     this.#proxyPorts.set(node, proxyPorts);
     const trace = join(folder, "traces");
     const order = { folder: nodeFolder(join(folder, "nodes"), node), module, trace, proxyPorts };
-    const process = await startProcess(order, (chunk) => this.logs[node]!.write(chunk));
-    this.#processes.set(node, process);
-    void process.ended.then((ending) => {
-      this.#processes.delete(node);
+    const started = await startNodeProcess(supervisor, name, order);
+    this.#processes.set(name, started);
+    void started.ended.then((ending) => {
       const isKilled = ending.error === null && ending.how.endsWith("SIGKILL");
-      if (!isKilled || !this.#doomed.has(process)) this.#fail(node, endingText(ending));
+      if (!isKilled || !started.process.isDoomed) supervisor.fail(name, endingText(ending));
     });
-    await this.#unlessHung(node, process.serving, "has not started");
-  }
-
-  async #unlessHung(node: number, work: Promise<unknown>, what: string): Promise<void> {
     const timer = setTimeout(() => {
-      this.#fail(node, `${what} in ${HANG_MS / 1000} s`);
-      this.#processes.get(node)?.signal("SIGKILL");
+      supervisor.fail(name, `has not started in ${HANG_MS / 1000} s`);
+      void supervisor.kill(name);
     }, HANG_MS);
-    await work;
+    await started.serving;
     clearTimeout(timer);
-  }
-
-  #fail(node: number, message: string): void {
-    this.#problem ??= { node, line: null, message };
-    this.#options.ending.abort();
   }
 }

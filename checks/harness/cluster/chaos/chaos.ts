@@ -1,17 +1,15 @@
-/** `strategos cluster --chaos`: runs a workload on real processes under faults, as `test` does. */
-import { createWriteStream } from "node:fs";
+/** Tests a cluster of the runtime: runs a workload on it under faults, and checks the history. */
 import { join } from "node:path";
-import { pipeline } from "node:stream/promises";
 import { Random } from "../../../base/random.ts";
 import type { FaultOf } from "../../../results/faults.ts";
 import { nodeName } from "../../maelstrom/names.ts";
-import type { NodeLogOptions } from "../../maelstrom/node-log.ts";
 import type { ProgramReport, ProgramRun } from "../../maelstrom/report.ts";
+import type { NodeLogOptions } from "../../processes/logs.ts";
+import { sleep } from "../../processes/sleep.ts";
 import { withoutIdleAssumptions } from "../../run/assumptions.ts";
-import { historyLines, Recorder } from "../../run/recorder.ts";
+import { Recorder, writeHistory } from "../../run/recorder.ts";
 import type { RunReport } from "../../run/report.ts";
 import { type RunOptions, runWorkload } from "../../run/run-workload.ts";
-import { sleep } from "../../run/sleep.ts";
 import type { KeyOptions } from "../../workloads/keys.ts";
 import { freeAddresses, urlOf } from "../addresses.ts";
 import { createFolders } from "../folders.ts";
@@ -20,7 +18,7 @@ import { isBundled } from "../load-service.ts";
 import type { ClusterSize, Service } from "../service.ts";
 import { ChaosCluster } from "./chaos-cluster.ts";
 import { bankClient, type Client, sendTo, storeClient } from "./clients.ts";
-import { crash, FAULTS, losePower } from "./faults.ts";
+import { injectChaos, losePower } from "./faults.ts";
 
 export interface ChaosOptions
   extends
@@ -34,24 +32,20 @@ export interface ChaosOptions
   readonly size: ClusterSize;
   readonly faults: readonly FaultOf<"cluster">[];
   readonly seed: number;
-  readonly signal: AbortSignal;
 }
 
 /** Writes `history.jsonl`, `node-logs/`, `traces/` and the data in `nodes/` in the folder. */
 export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> => {
-  const { argument, service, size, faults, folder, seed, signal, onLog } = options;
+  const { argument, service, size, faults, folder, seed } = options;
   const client: Client = service.kind === "store" ? storeClient(options) : bankClient();
   const addresses = await freeAddresses(size.all);
   const config = await createFolders(join(folder, "nodes"), service.name, addresses, size.founders);
   const urls = new Map(config.founders.map((node) => [nodeName(node), urlOf(addresses[node]!)]));
-  const [recorder, ending] = [new Recorder(), new AbortController()];
+  const recorder = new Recorder();
   const module = isBundled(argument) ? undefined : argument;
-  const cluster = new ChaosCluster({ folder, config, module, onLog, ending });
-  const interrupt = (): void => ending.abort();
-  if (signal.aborted) interrupt();
-  signal.addEventListener("abort", interrupt);
+  const cluster = new ChaosCluster({ ...options, config, module });
   try {
-    await cluster.start(cluster.nodes);
+    await cluster.start();
     await untilServing(cluster, service);
     const run = await runWorkload({
       ...options,
@@ -60,29 +54,27 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
         client.call(request, sendTo(urls.get(caller.node!)!, caller.signal)),
       nodes: [...urls.keys()],
       faults: Object.fromEntries(
-        faults.map((name) => [name, (random) => FAULTS[name](cluster, random)]),
+        faults.map((name) => [name, (random) => injectChaos(cluster, name, random)]),
       ),
       recorder,
-      signal: ending.signal,
+      signal: cluster.signal,
       // What is read at the end must come from the disks.
       beforeFinalReads: async () => {
         await (faults.includes("power-loss")
-          ? losePower(cluster, cluster.nodes, new Random(seed, -3))
-          : crash(cluster, cluster.nodes));
-        await cluster.start(cluster.nodes);
+          ? losePower(cluster, cluster.names, new Random(seed, -3))
+          : cluster.crash(cluster.names));
+        await cluster.start();
       },
       readsEveryNode: true,
       beforeCheck: async () => {
         await cluster.stop();
-        const file = createWriteStream(join(folder, "history.jsonl"));
-        await pipeline(historyLines(recorder.calls), file);
+        await writeHistory(folder, recorder.calls);
       },
     });
     const report = withoutIdleAssumptions(reportOf(run, cluster, argument));
-    const logs = cluster.logs.map((log) => log.excerpt);
+    const logs = cluster.supervisor.logs.map((log) => log.excerpt);
     return { report, calls: recorder.calls, messages: [], omitted: 0, logs };
   } finally {
-    signal.removeEventListener("abort", interrupt);
     await cluster.stop();
   }
 };
@@ -99,7 +91,8 @@ const untilServing = async ({ config, signal }: ChaosCluster, service: Service) 
 };
 
 const reportOf = (run: RunReport, cluster: ChaosCluster, argument: string): ProgramReport => {
-  const { problem, outages, refusals, logs, signal } = cluster;
+  const { outages, refusals, signal } = cluster;
+  const { problem, logs } = cluster.supervisor;
   const refused = refusals.map(
     ({ name, error }) => `a fault of the kind ${name} was not carried out: ${error}`,
   );

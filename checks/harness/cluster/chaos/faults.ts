@@ -1,54 +1,24 @@
-/** The faults of a cluster of real processes. Each makes its choices with the `random` it is given. */
+/** The faults that only a cluster of the runtime has: of its disks, its latency and its members. */
+import { chooseVictims, injectFault, nodeListText, pick, shuffle } from "../../nemesis/faults.ts";
+import type { FaultRandom as Random, Injected } from "../../nemesis/schedule.ts";
 import type { FaultOf } from "../../../results/faults.ts";
-import { LINK_FAULTS, listOf, pick, shuffled } from "../../maelstrom/faults.ts";
 import { nodeName } from "../../maelstrom/names.ts";
-import type { Fault } from "../../run/nemesis.ts";
-import { sleep } from "../../run/sleep.ts";
+import { sleep } from "../../processes/sleep.ts";
 import { leaderOf, requestNode, fetchStatuses } from "../http-client.ts";
 import type { ChaosCluster } from "./chaos-cluster.ts";
 
-type Random = Parameters<Fault>[0];
-type Injected = { readonly description: string; readonly heal: () => unknown };
 type Inject = (cluster: ChaosCluster, random: Random) => Injected | Promise<Injected>;
-
-const namesOf = (nodes: readonly number[]): string => listOf(nodes.map(nodeName));
-
-/** One founder, a minority of them, or all nodes; each choice has the chance of its share. */
-const victimsOf = (
-  { nodes, config: { founders } }: ChaosCluster,
-  random: Random,
-  choices: readonly ("one" | "minority" | "all")[],
-): readonly number[] => {
-  const choice = pick(choices, random);
-  const size = choice === "one" ? 1 : Math.max(1, (founders.length - 1) >> 1);
-  return choice === "all" ? nodes : shuffled(founders, random).slice(0, size);
-};
-
-export const crash = (cluster: ChaosCluster, victims: readonly number[]): Promise<unknown> =>
-  Promise.all(victims.map((node) => cluster.crash(node)));
 
 /** A fast disk has hardly anything unsynced, so the syncs are slowed down first. */
 export const losePower = async (
   cluster: ChaosCluster,
-  victims: readonly number[],
+  victims: readonly string[],
   random: Random,
 ): Promise<void> => {
-  for (const node of victims) cluster.send(node, { syncDelay: 300 });
+  cluster.delaySyncs(victims, 300);
   await sleep(500 + random.below(500), cluster.signal);
-  await Promise.all(victims.map((node) => cluster.crash(node, random.below(2 ** 31))));
+  await Promise.all(victims.map((node) => cluster.losePower(node, random.below(2 ** 31))));
 };
-
-const cut =
-  (kind: "partition" | "one-way"): Inject =>
-  ({ config: { founders }, proxies }, random) => {
-    const order = shuffled(founders, random).map(nodeName);
-    const { description, drops } = LINK_FAULTS[kind](order, random);
-    // Cutting off a spare alone would have no effect, so it shares the side of a founder.
-    const sideOf = (node: number) => (node in founders ? nodeName(node) : order.at(-1)!);
-    const mode = kind === "one-way" ? "silent" : pick(["reset", "silent"] as const, random);
-    proxies.partition({ mode, drops: (from, to) => drops!(sideOf(from), sideOf(to)) });
-    return { description: `${description} (${mode})`, heal: () => proxies.partition(null) };
-  };
 
 /** The milliseconds for which a request to the leader is repeated: as a fault, and to heal one. */
 const [TRY_MS, INSIST_MS] = [5_000, 40_000];
@@ -78,16 +48,17 @@ const administer = async (
 /** Takes one founder out. To heal, it brings that back, and gives each spare a role that it keeps. */
 const membership: Inject = async (cluster, random) => {
   const { founders } = cluster.config;
-  const spares = cluster.nodes.slice(founders.length);
+  const nodes = [...cluster.names.keys()];
+  const spares = nodes.slice(founders.length);
   const [victim, isLearner] = [pick(founders, random), random.below(2) === 0];
-  const voters = cluster.nodes.filter((node) => node !== victim);
+  const voters = nodes.filter((node) => node !== victim);
   const changed = { voters, learners: isLearner ? [victim] : [] };
   const roles = spares.map(() => pick(["voter", "learner", "none"], random));
   const sparesAs = (role: string) => spares.filter((_, at) => roles[at] === role);
   const restored = { voters: [...founders, ...sparesAs("voter")], learners: sparesAs("learner") };
   const error = await administer(cluster, "/members", () => changed, TRY_MS);
   return {
-    description: `voters ${namesOf(voters)}${noted(cluster, "membership", error)}`,
+    description: `voters ${nodeListText(voters.map(nodeName))}${noted(cluster, "membership", error)}`,
     heal: async () => {
       if (error === "unsupported") return;
       const last = await administer(cluster, "/members", () => restored, INSIST_MS);
@@ -97,7 +68,7 @@ const membership: Inject = async (cluster, random) => {
 };
 
 const transfer: Inject = async (cluster, random) => {
-  const order = shuffled(cluster.config.founders, random);
+  const order = shuffle(cluster.config.founders, random);
   let target = order[0]!;
   const bodyFor = (leader: number) => ({ leader: (target = order.find((n) => n !== leader)!) });
   const error = await administer(cluster, "/leader", bodyFor, TRY_MS);
@@ -116,27 +87,13 @@ const noted = (
   return error === null ? "" : ` (${error})`;
 };
 
-export const FAULTS: Readonly<Record<FaultOf<"cluster">, Inject>> = {
-  crash: async (cluster, random) => {
-    const victims = victimsOf(cluster, random, ["one", "minority", "all"]);
-    await crash(cluster, victims);
-    return { description: namesOf(victims), heal: () => cluster.start(victims) };
-  },
+const OWN_FAULTS = {
   "power-loss": async (cluster, random) => {
     // Replicas make up for the loss of one node, which hides it.
-    const victims = victimsOf(cluster, random, ["one", "all", "all", "all"]);
+    const victims = chooseVictims(cluster, random, ["one", "all", "all", "all"]);
     await losePower(cluster, victims, random);
-    return { description: namesOf(victims), heal: () => cluster.start(victims) };
+    return { description: nodeListText(victims), heal: () => cluster.start(victims) };
   },
-  pause: (cluster, random) => {
-    const victims = victimsOf(cluster, random, ["one", "minority"]);
-    const send = (signal: "SIGSTOP" | "SIGCONT") =>
-      victims.forEach((node) => cluster.kill(node, signal));
-    send("SIGSTOP");
-    return { description: namesOf(victims), heal: () => send("SIGCONT") };
-  },
-  partition: cut("partition"),
-  "one-way": cut("one-way"),
   // A follower then repeats the writes that it has forwarded, while the others go on at full speed.
   "slow-network": async ({ config, proxies, signal }, random) => {
     let leader = leaderOf(await fetchStatuses(config));
@@ -144,7 +101,7 @@ export const FAULTS: Readonly<Record<FaultOf<"cluster">, Inject>> = {
       await sleep(100, signal);
       leader = leaderOf(await fetchStatuses(config));
     }
-    const victim = shuffled(config.founders, random).find((node) => node !== leader?.node)!;
+    const victim = shuffle(config.founders, random).find((node) => node !== leader?.node)!;
     const latency = 550 + random.below(200);
     proxies.latencies.set(victim, latency);
     return {
@@ -153,13 +110,19 @@ export const FAULTS: Readonly<Record<FaultOf<"cluster">, Inject>> = {
     };
   },
   "slow-disk": (cluster, random) => {
-    const victims = victimsOf(cluster, random, ["one", "all", "all"]);
-    const slow = (syncDelay: number) =>
-      victims.forEach((node) => cluster.send(node, { syncDelay }));
+    const victims = chooseVictims(cluster, random, ["one", "all", "all"]);
     const delay = 500 + random.below(300);
-    slow(delay);
-    return { description: `${namesOf(victims)}, ${delay} ms a sync`, heal: () => slow(0) };
+    cluster.delaySyncs(victims, delay);
+    return {
+      description: `${nodeListText(victims)}, ${delay} ms a sync`,
+      heal: () => cluster.delaySyncs(victims, 0),
+    };
   },
   membership,
   transfer,
-};
+} satisfies Partial<Record<FaultOf<"cluster">, Inject>>;
+
+const isOwn = (name: string): name is keyof typeof OWN_FAULTS => name in OWN_FAULTS;
+
+export const injectChaos = (cluster: ChaosCluster, name: FaultOf<"cluster">, random: Random) =>
+  isOwn(name) ? OWN_FAULTS[name](cluster, random) : injectFault(cluster, name, random);

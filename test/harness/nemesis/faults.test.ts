@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
-import { LINK_FAULTS } from "../../../checks/harness/maelstrom/faults.ts";
+import { LINK_FAULTS } from "../../../checks/harness/nemesis/faults.ts";
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
 

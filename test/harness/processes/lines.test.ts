@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Lines } from "../../../checks/harness/maelstrom/lines.ts";
+import { Lines } from "../../../checks/harness/processes/lines.ts";
 
 it("gives the same lines wherever the chunks end, also inside a character", () => {
   const bytes = Buffer.from("añ€😀\nb\r\nlast");

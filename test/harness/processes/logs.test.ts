@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { CappedFile } from "../../../checks/harness/maelstrom/capped-file.ts";
-import { linesOf, newFolder } from "./programs.ts";
+import { CappedFile } from "../../../checks/harness/processes/logs.ts";
+import { linesOf, newFolder } from "../maelstrom/programs.ts";
 
 it("keeps whole writes up to its limit, then only the ending, and says so", () => {
   const folder = newFolder();

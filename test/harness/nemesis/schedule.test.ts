@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Fault } from "../../../checks/harness/run/nemesis.ts";
+import type { Fault } from "../../../checks/harness/nemesis/schedule.ts";
 import { runWorkload } from "../../../checks/harness/run/run-workload.ts";
-import { after, inVirtualTime, memory, never, READ, register, run } from "./systems.ts";
+import { after, inVirtualTime, memory, never, READ, register, run } from "../run/systems.ts";
 
 /** A fault that logs its injections and healings. */
 const logged =

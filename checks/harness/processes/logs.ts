@@ -1,10 +1,9 @@
-/** The standard error of one node, through all its restarts. */
+/** The files in which a run keeps what its processes print. */
+import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { truncated } from "../../base/text.ts";
-import { CappedFile } from "./capped-file.ts";
-import { LOG_FLOOD, MAX_LOG } from "./limits.ts";
+import { LOG_FLOOD, MAX_LOG, megabytes } from "./limits.ts";
 import { Lines } from "./lines.ts";
-import type { ProgramRun } from "./report.ts";
 
 /** The bytes at the end of a log that reports show. */
 const TAIL = 32_768;
@@ -19,6 +18,15 @@ export interface NodeLogOptions {
   readonly maxLog?: number | undefined;
 }
 
+/** The end of a log. */
+export interface LogExcerpt {
+  readonly node: string;
+  readonly file: string;
+  readonly text: string;
+  readonly isCut: boolean;
+}
+
+/** The standard error of one node, through all its restarts. */
 export class NodeLog {
   /** The bytes that the node has printed. */
   size = 0;
@@ -51,7 +59,7 @@ export class NodeLog {
     return why === null ? [] : [`${this.#name} ${why}: it lacks a part before its end`];
   }
 
-  get excerpt(): ProgramRun["logs"][number] {
+  get excerpt(): LogExcerpt {
     const [text, isCut] = [this.#tail.toString(), this.size > TAIL];
     const start = isCut ? text.trimEnd().indexOf("\n") + 1 : 0;
     return { node: this.#node, file: this.#name, text: text.slice(start), isCut };
@@ -78,5 +86,41 @@ export class NodeLog {
     this.#lines?.flush();
     const why = this.#file.whyCut;
     this.#file.close(why === null ? "" : `\n[This log ${why}. Its end:]\n${this.excerpt.text}`);
+  }
+}
+
+/** A file that is written synchronously, so that nothing queues in memory, up to a size. */
+export class CappedFile {
+  /** Why the file lacks something, such as `reached its limit of 32 MB`; null if it is complete. */
+  whyCut: string | null = null;
+  readonly #descriptor: number;
+  readonly #limit: number;
+  #size = 0;
+
+  constructor(path: string, limit: number) {
+    this.#descriptor = openSync(path, "w");
+    this.#limit = limit;
+  }
+
+  write(bytes: Buffer): void {
+    if (this.whyCut !== null) return;
+    this.#size += bytes.length;
+    if (this.#size > this.#limit) this.whyCut = `reached its limit of ${megabytes(this.#limit)}`;
+    else this.#append(bytes);
+  }
+
+  /** @param ending is written even beyond the limit. */
+  close(ending = ""): void {
+    this.#append(ending);
+    closeSync(this.#descriptor);
+  }
+
+  /** A full disk costs evidence, but not the verdict. */
+  #append(data: Buffer | string): void {
+    try {
+      writeFileSync(this.#descriptor, data);
+    } catch (error) {
+      this.whyCut = `could not be written (${(error as NodeJS.ErrnoException).code})`;
+    }
   }
 }

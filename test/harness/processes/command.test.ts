@@ -5,8 +5,8 @@ import {
   commandOf,
   suspicionsOf,
   whyCannotStart,
-} from "../../../checks/harness/maelstrom/command.ts";
-import { newFolder } from "./programs.ts";
+} from "../../../checks/harness/processes/command.ts";
+import { newFolder } from "../maelstrom/programs.ts";
 
 it.each([
   ["#!/bin/sh\n", 0o644, "chmod +x"],

@@ -1,17 +1,22 @@
-/** The nemesis: injects faults one after another, on a schedule that a seed determines. */
+/** The schedule of the nemesis: faults one after another, at times that a seed determines. */
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
-import type { Recorder } from "./recorder.ts";
-import { sleep } from "./sleep.ts";
+import { sleep } from "../processes/sleep.ts";
 
 type Heal = () => unknown;
-type Injected = Heal | { readonly description: string; readonly heal: Heal };
+
+export interface Injected {
+  readonly description: string;
+  readonly heal: Heal;
+}
+
+export type FaultRandom = Pick<Random, "next" | "below">;
 
 /**
  * Injects a fault, and returns the function that heals it.
  * @param random for choices such as the victim, so that a seed repeats them.
  */
-export type Fault = (random: Pick<Random, "next" | "below">) => Injected | Promise<Injected>;
+export type Fault = (random: FaultRandom) => Heal | Injected | Promise<Heal | Injected>;
 
 export interface FaultPeriod {
   readonly name: string;
@@ -26,7 +31,7 @@ export interface NemesisOptions {
   readonly faults: Readonly<Record<string, Fault>>;
   readonly seed: number;
   readonly seconds: number;
-  /** The mean length, in seconds, of a fault and of the calm before it. */
+  /** The mean length, in seconds, of a fault and of the quiet period before it. */
   readonly interval: number;
   /** Seconds that injecting a fault may take, and healing it. */
   readonly faultTimeout: number;
@@ -56,19 +61,19 @@ function* scheduleOf(options: NemesisOptions): Generator<Omit<FaultPeriod, "desc
  */
 export const runNemesis = async (
   options: NemesisOptions,
-  recorder: Recorder,
+  clock: { now(): number },
   signal: AbortSignal,
   onChange: (fault: string | null) => void,
 ): Promise<readonly FaultPeriod[]> => {
   const periods: FaultPeriod[] = [];
-  const since = recorder.now();
+  const since = clock.now();
   const end = since + options.seconds * 1000;
-  const until = (time: number): Promise<void> => sleep(since + time - recorder.now(), signal);
+  const until = (time: number): Promise<void> => sleep(since + time - clock.now(), signal);
   for (const planned of scheduleOf(options)) {
     await until(planned.from);
     // Slow hooks delay the schedule, but do not extend the run.
-    if (signal.aborted || recorder.now() >= end) break;
-    const [{ name }, from] = [planned, recorder.now()];
+    if (signal.aborted || clock.now() >= end) break;
+    const [{ name }, from] = [planned, clock.now()];
     const injecting = inject(
       name,
       options.faults[name]!,
@@ -84,10 +89,10 @@ export const runNemesis = async (
       throw error;
     });
     onChange(name);
-    await sleep(Math.min(planned.to - planned.from, end - recorder.now()), signal);
+    await sleep(Math.min(planned.to - planned.from, end - clock.now()), signal);
     await within(options.faultTimeout, `healing the fault "${name}"`, heal());
     onChange(null);
-    periods.push({ name, description, from, to: recorder.now() });
+    periods.push({ name, description, from, to: clock.now() });
   }
   return periods;
 };

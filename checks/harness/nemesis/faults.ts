@@ -1,0 +1,147 @@
+/**
+ * The faults of processes and links, for any cluster: `test` has one on pipes, and `cluster --chaos`
+ * one on TCP proxies. Each fault makes all its choices with the `random` that it is given.
+ */
+import type { FaultRandom as Random, Injected } from "./schedule.ts";
+
+/** A fault of the links between different nodes. Clients and services are always reachable. */
+export interface LinkFault {
+  /** Whether a message is lost, or a connection is cut. */
+  readonly drops?: (from: string, to: string) => boolean;
+  /** The ms after a message at which a copy of it arrives; null for no copy. */
+  readonly repeats?: () => number | null;
+}
+
+export type Disturbance = LinkFault & { readonly description: string };
+
+/** A cluster as the nemesis acts on it: supervised processes, and the network between them. */
+export interface NemesisTarget {
+  readonly names: readonly string[];
+  /** The nodes that are no spares. Only a fault that strikes all nodes strikes the others. */
+  readonly founders: readonly string[];
+  /** Whether victims are shuffle before their number is drawn. Seeds depend on that order. */
+  readonly shufflesFirst: boolean;
+  /** Resolves once the nodes take requests, or the run has ended. */
+  start(nodes: readonly string[]): Promise<void>;
+  crash(nodes: readonly string[]): Promise<void>;
+  pause(nodes: readonly string[]): void;
+  resume(nodes: readonly string[]): void;
+  /** Applies a fault to the network. */
+  disturb(fault: Disturbance, name: LinkFaultName, random: Random): Injected;
+}
+
+export const pick = <T>(items: readonly T[], random: Random): T =>
+  items[random.below(items.length)]!;
+
+export const shuffle = <T>(items: readonly T[], random: Random): readonly T[] => {
+  const rest = [...items];
+  return items.map(() => rest.splice(random.below(rest.length), 1)[0]!);
+};
+
+export const nodeListText = (names: readonly string[]): string =>
+  names.toSorted((one, other) => one.length - other.length || (one < other ? -1 : 1)).join(" ");
+
+/** Cuts one node, or the smaller half, from the rest. */
+const split = (names: readonly string[], size: number): Disturbance => {
+  const [side, rest] = [names.slice(0, size), names.slice(size)];
+  return {
+    description: `${nodeListText(side)} | ${nodeListText(rest)}`,
+    drops: (from, to) => side.includes(from) !== side.includes(to),
+  };
+};
+
+/** Two sides that only the first node connects. */
+const bridge = ([middle, ...others]: readonly string[]): Disturbance => {
+  const { description, drops } = split(others, others.length >> 1);
+  return {
+    description: `${description}, bridged by ${middle}`,
+    drops: (from, to) => from !== middle && to !== middle && drops!(from, to),
+  };
+};
+
+/** Each node reaches a majority, its neighbours in a ring, but no two reach the same one. */
+const ring = (names: readonly string[]): Disturbance => {
+  const reach = Math.ceil((names.length >> 1) / 2);
+  return {
+    description: `ring ${names.join(" ")}`,
+    drops: (from, to) => {
+      const distance = Math.abs(names.indexOf(from) - names.indexOf(to));
+      return Math.min(distance, names.length - distance) > reach;
+    },
+  };
+};
+
+const PERCENTAGES = [10, 25, 50];
+/** The ms by which a duplicate may follow its original. */
+const MAX_REPEAT_DELAY = 200;
+
+/** The faults of links, for two or more nodes in random order. */
+export const LINK_FAULTS = {
+  partition: (names, random) => {
+    const shapes = [split(names, 1), split(names, names.length >> 1)];
+    if (names.length >= 3) shapes.push(bridge(names));
+    if (names.length >= 4) shapes.push(ring(names));
+    return pick(shapes, random);
+  },
+  "one-way": (names, random) => {
+    const size = pick([1, names.length >> 1, names.length - 1], random);
+    const [senders, receivers] = [names.slice(0, size), names.slice(size)];
+    return {
+      description: `from ${nodeListText(senders)} to ${nodeListText(receivers)}`,
+      drops: (from, to) => senders.includes(from) && receivers.includes(to),
+    };
+  },
+  duplicate: (_, random) => {
+    const percent = pick(PERCENTAGES, random);
+    return {
+      description: `${percent}% of messages`,
+      repeats: () => (random.below(100) < percent ? random.below(MAX_REPEAT_DELAY) : null),
+    };
+  },
+  drop: (_, random) => {
+    const percent = pick(PERCENTAGES, random);
+    return { description: `${percent}% of messages`, drops: () => random.below(100) < percent };
+  },
+} satisfies Record<string, (names: readonly string[], random: Random) => Disturbance>;
+
+export type LinkFaultName = keyof typeof LINK_FAULTS;
+
+export const isLinkFault = (name: string): name is LinkFaultName => name in LINK_FAULTS;
+
+/** One founder, a minority of them, or all nodes; each choice has the chance of its share. */
+export const chooseVictims = (
+  { names, founders, shufflesFirst }: NemesisTarget,
+  random: Random,
+  choices: readonly ("one" | "minority" | "all")[],
+): readonly string[] => {
+  const order = shufflesFirst ? shuffle(founders, random) : null;
+  const choice = pick(choices, random);
+  if (choice === "all") return names;
+  const size = choice === "one" ? 1 : Math.max(1, (founders.length - 1) >> 1);
+  return (order ?? shuffle(founders, random)).slice(0, size);
+};
+
+export const injectFault = async (
+  target: NemesisTarget,
+  name: LinkFaultName | "crash" | "pause",
+  random: Random,
+): Promise<Injected> => {
+  if (isLinkFault(name)) return target.disturb(linkFault(target, name, random), name, random);
+  if (name === "pause") {
+    const victims = chooseVictims(target, random, ["one", "minority"]);
+    target.pause(victims);
+    return { description: nodeListText(victims), heal: () => target.resume(victims) };
+  }
+  const victims = chooseVictims(target, random, ["one", "minority", "all"]);
+  await target.crash(victims);
+  return { description: nodeListText(victims), heal: () => target.start(victims) };
+};
+
+const linkFault = ({ founders }: NemesisTarget, name: LinkFaultName, random: Random) => {
+  const order = shuffle(founders, random);
+  const fault: Disturbance = LINK_FAULTS[name](order, random);
+  // Cutting off a spare alone would have no effect, so it shares the side of a founder.
+  const sideOf = (node: string): string => (order.includes(node) ? node : order.at(-1)!);
+  const drops = (from: string, to: string) => fault.drops?.(sideOf(from), sideOf(to)) ?? false;
+  return { ...fault, drops };
+};
