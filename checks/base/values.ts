@@ -40,3 +40,9 @@ export const groupedBy = <T>(
 
 /** The greatest common divisor, by Euclid's algorithm. */
 export const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
+
+/** A copy without the fields that are undefined, as optional fields need under exact types. */
+export const withoutUndefined = <T extends object>(
+  fields: T,
+): { [Key in keyof T]?: Exclude<T[Key], undefined> } =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;

@@ -42,10 +42,8 @@ export const validatorOf = async (
   const { loadMapping } = await import("../io/logs/log-mapping.ts");
   const loaded = await loadModel(flags.model);
   const mapping = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
-  const check = (paths: readonly string[], signal: AbortSignal) => {
-    const interrupt = { signal, stopListening: () => {} };
-    return checkLogs(loaded, mapping, paths, { ...shared, timeout }, { nodes, interrupt });
-  };
+  const check = (paths: readonly string[], signal: AbortSignal) =>
+    checkLogs(loaded, mapping, paths, { ...shared, timeout }, signal, nodes);
   const { model, problem } = await check([], new AbortController().signal);
   if (problem !== null) throw new UsageError(`${model}: ${problemLine(problem)}`);
   return ({ folder, signal }) =>

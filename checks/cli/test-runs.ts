@@ -4,19 +4,18 @@ import { UsageError } from "../base/errors.ts";
 import type { ProgramRun } from "../harness/maelstrom/report.ts";
 import type { RunProgress } from "../harness/run/run-workload.ts";
 import { destinationIn } from "../io/files/destination.ts";
-import { onInterrupt } from "../io/process/interrupt.ts";
 import { printError } from "../io/process/print-error.ts";
 import { pageOfRun } from "../reports/harness/run-page.ts";
 import { runJunit, runProgressText, runText } from "../reports/harness/run-text.ts";
 import { assignmentWords } from "../reports/render/command-lines.ts";
 import { htmlOf } from "../reports/render/html.ts";
 import { progressLine } from "../reports/render/progress.ts";
-import { jsonText, sanitize } from "../reports/render/terminal.ts";
-import type { ExitStatus } from "./exit-status.ts";
+import { sanitize } from "../reports/render/terminal.ts";
+import { conclusionOf } from "../results/conclusion.ts";
+import { execute, type ExitStatus, withConclusion } from "./execute.ts";
 import { reporterIn } from "./options/reporter-flags.ts";
 import { flagOf } from "./options/run-options.ts";
-import type { OutFlags } from "./output/page-files.ts";
-import { published } from "./output/published.ts";
+import { jsonFileText, type OutFlags } from "./output/out-folder.ts";
 import { clearRun, REPORT_FILES, runFolder } from "./output/run-folder.ts";
 
 export interface ReportFlags extends OutFlags {
@@ -50,57 +49,46 @@ interface Test {
   readonly run: (setting: RunSetting, log: (line: string) => void) => Promise<ProgramRun>;
 }
 
-const STATUSES = {
-  "nothing-found": 0,
-  violated: 1,
-  vacuous: 1,
-  "invalid-model": 2,
-  "budget-exceeded": 3,
-} as const;
-
 /** Seconds between lines of progress, where standard error is no terminal. */
 const LOG_PERIOD = 10;
 
 /** CI services cancel a job with SIGTERM; as after Ctrl-C, what was recorded is still checked. */
 const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
 
-export const runTests = async (flags: ReportFlags, test: Test): Promise<ExitStatus> => {
-  const reporter = reporterIn(flags) ?? "text";
+export const runTests = (flags: ReportFlags, test: Test): Promise<ExitStatus> => {
+  const format = reporterIn(flags) ?? "text";
   const { testCount = 1 } = flags;
   if (test.seed + testCount > 2 ** 31) throw new UsageError("--test-count: too many seeds");
   const folder = runFolder(test.name, flags);
   for (const warning of test.warnings) printError(warning);
-  const { signal, stopListening } = onInterrupt();
   process.once("SIGTERM", interrupt);
-  for (let count = 1; ; count++) {
-    const seed = test.seed + count - 1;
-    const what = test.name + (testCount > 1 ? `, run ${count} of ${testCount}` : "");
-    const run = await withProgress(what, flags, test, { seed, folder, signal });
-    const command = test.commandOf(seed);
-    const junit = runJunit(run);
-    destinationIn(folder, REPORT_FILES, true).write([
-      published("test", run.report, folder),
-      htmlOf(pageOfRun(run, command)),
-      junit,
-    ]);
-    const status = STATUSES[run.report.verdict];
-    if (status === 0 && count < testCount) {
+  return execute({ format }, null, async (session) => {
+    const { signal } = session;
+    for (let count = 1; ; count++) {
+      const seed = test.seed + count - 1;
+      const what = test.name + (testCount > 1 ? `, run ${count} of ${testCount}` : "");
+      const run = await runWithProgress(what, flags, test, { seed, folder, signal });
+      const command = test.commandOf(seed);
+      const junit = runJunit(run);
+      const conclusion = conclusionOf(run.report.verdict);
+      destinationIn(folder, REPORT_FILES, true).write([
+        jsonFileText("test", withConclusion(run.report, conclusion), folder),
+        htmlOf(pageOfRun(run, command)),
+        junit,
+      ]);
+      if (conclusion !== "passed" || count === testCount) {
+        const text = (): string => runText(run) + footerText(run, folder, command, test);
+        return { conclusion, document: run.report, text, formats: { junit: () => junit } };
+      }
       process.stderr.write(`${what}: nothing found with seed ${seed}\n`);
       for (const warning of run.report.warnings) printError(warning);
       clearRun(folder);
-      continue;
     }
-    stopListening();
-    process.off("SIGTERM", interrupt);
-    if (reporter === "json") process.stdout.write(jsonText(run.report));
-    else if (reporter === "junit") process.stdout.write(junit);
-    else process.stdout.write(runText(run) + footerText(run, folder, command, test));
-    return status;
-  }
+  }).finally(() => process.off("SIGTERM", interrupt));
 };
 
 /** Shows progress on standard error, and the logs if the flags ask for them. */
-const withProgress = async (
+const runWithProgress = async (
   what: string,
   { logStderr }: ReportFlags,
   test: Test,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { statusOfCell } from "../../checks/cli/exit-status.ts";
 import { axesOf } from "../../checks/analyses/bounds/ranges.ts";
+import { EXIT_STATUSES } from "../../checks/cli/execute.ts";
+import { conclusionOfCell } from "../../checks/results/conclusion.ts";
 import type { Cell } from "../../checks/results/bounds-report.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import tenGenerals from "../../models/traitors/ten-generals.ts";
@@ -130,7 +131,7 @@ describe("the exit status of bounds", () => {
     [3, cell("budget-exceeded", "holds-within-bounds")],
     [3, cell("budget-exceeded", null)],
   ])("is %i for a cell %j", (status, checkedCell) => {
-    expect(statusOfCell(checkedCell)).toBe(status);
+    expect(EXIT_STATUSES[conclusionOfCell(checkedCell)]).toBe(status);
   });
 });
 

@@ -1,15 +1,16 @@
 import { describe, expect, it } from "vitest";
+import { findDeadRules, markVacuous } from "../../checks/analyses/suite/dead-rules.ts";
 import {
   differencesOf,
   expectationOf,
   type Expectation,
 } from "../../checks/analyses/suite/expectation.ts";
-import { statusOf, worstOf } from "../../checks/cli/exit-status.ts";
+import { EXIT_STATUSES } from "../../checks/cli/execute.ts";
+import { conclusionOfCheck, worstConclusion } from "../../checks/results/conclusion.ts";
 import type { CheckOptions, CheckReport } from "../../checks/index.ts";
-import { findDeadRules, markVacuous } from "../../checks/analyses/suite/dead-rules.ts";
 import type { CheckResult } from "../../checks/results/check-all-report.ts";
-import { strategosHere } from "./strategos.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
+import { strategosHere } from "./strategos.ts";
 
 const shown = async (...args: readonly string[]): Promise<string> =>
   (await strategosHere(["check", "two-phase-commit", ...args])).out;
@@ -124,13 +125,16 @@ describe("a result", () => {
     [3, "budget-exceeded", [], "interrupt"],
     [0, "budget-exceeded", [], "states"],
   ] as const)("exits with %i: %s, differences %j", (status, verdict, differences, stopped) => {
-    expect(statusOf(reportWith({ verdict, stopped }), differences)).toBe(status);
+    expect(EXIT_STATUSES[conclusionOfCheck(reportWith({ verdict, stopped }), differences)]).toBe(
+      status,
+    );
   });
 
   it("of several checks has the most severe exit status: 2, 1, 3, 0", () => {
-    expect([[0, 3, 1, 2], [3, 1, 0], [0, 3], [0], []].map((all) => worstOf(all as 0[]))).toEqual([
-      2, 1, 3, 0, 0,
-    ]);
+    const ofStatus = ["passed", "failed", "invalid", "incomplete"] as const;
+    const worstOf = (all: readonly number[]) =>
+      EXIT_STATUSES[worstConclusion(all.map((status) => ofStatus[status]!))];
+    expect([[0, 3, 1, 2], [3, 1, 0], [0, 3], [0], []].map(worstOf)).toEqual([2, 1, 3, 0, 0]);
   });
 });
 

@@ -1,6 +1,7 @@
 /** An interrupted check is reported neither as a failure nor as a final result. */
 import { describe, expect, it } from "vitest";
-import { statusOfCell } from "../../checks/cli/exit-status.ts";
+import { EXIT_STATUSES } from "../../checks/cli/execute.ts";
+import { conclusionOfCell } from "../../checks/results/conclusion.ts";
 import { bounds, checkAll, type Progress } from "../../checks/index.ts";
 import { gridText } from "../../checks/reports/bounds/grid-text.ts";
 import { gridOf } from "../../checks/reports/bounds/grid.ts";
@@ -66,6 +67,6 @@ describe("an interrupted `bounds` run", () => {
     const report = await bounds(model, { nodes: 4, traitors: 2, signal: controller.signal });
     expect(report.cells).toMatchObject([{ verdict: "violated", interrupted: true }]);
     expect(gridText(gridOf(model, report, {}, again))).toContain("violated, interrupted");
-    expect(report.cells.map(statusOfCell)).toEqual([3]);
+    expect(report.cells.map((cell) => EXIT_STATUSES[conclusionOfCell(cell)])).toEqual([3]);
   });
 });

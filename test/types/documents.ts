@@ -39,13 +39,13 @@ type Plain<T> = [Json] extends [T]
     ? { [Key in keyof T]: Plain<T[Key]> }
     : T;
 
-/** Fields that are added to a report when it is written to a file. */
-type OfFiles = "$schema" | "module";
+/** Fields that are added to a report by the command line. */
+type OfFiles = "$schema" | "module" | "conclusion";
 
 export const compared: {
   readonly check: Same<Omit<CheckReport, OfFiles>, Omit<typeof CheckDocument.Type, OfFiles>>;
   readonly witness: Same<WitnessReport, Omit<typeof WitnessDocument.Type, OfFiles>>;
-  readonly all: Same<CheckAllReport, typeof AllDocument.Type>;
+  readonly all: Same<CheckAllReport, Omit<typeof AllDocument.Type, OfFiles>>;
   readonly bounds: Same<BoundsReport, Omit<typeof BoundsDocument.Type, OfFiles>>;
   readonly scenes: Same<ScenesReport, Omit<typeof ScenesDocument.Type, OfFiles>>;
   readonly conform: Same<ConformResult, (typeof ConformDocument.Type)["results"][number]>;

@@ -1,43 +1,33 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
-import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
-import { boundsWith, type BoundsOptions, type CellSize } from "../../analyses/bounds/bounds.ts";
+import { type BoundsOptions, boundsWith, type CellSize } from "../../analyses/bounds/bounds.ts";
 import { casesInCells } from "../../analyses/bounds/cell-cases.ts";
 import { planGrid } from "../../analyses/bounds/cells.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
-import { InvalidModel, UsageError } from "../../base/errors.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
-import { runnerFor, type CoreFlags } from "../../jobs/pool.ts";
+import { type CoreFlags, runnerFor } from "../../jobs/pool.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { print } from "../../model/schema/print.ts";
-import { pageOfGrid, type Failure } from "../../reports/bounds/bounds-page.ts";
+import { type Failure, pageOfGrid } from "../../reports/bounds/bounds-page.ts";
 import { gridMarkdown } from "../../reports/bounds/grid-markdown.ts";
 import { gridText } from "../../reports/bounds/grid-text.ts";
 import { cellCommand, gridOf } from "../../reports/bounds/grid.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
-import { type CheckReport, type LimitOptions } from "../../results/report.ts";
-import type { ScenesReport } from "../../results/scenes-report.ts";
-import { statusOfCell, worstOf, type ExitStatus } from "../exit-status.ts";
+import { conclusionOfCell, worstConclusion } from "../../results/conclusion.ts";
+import type { CheckReport, LimitOptions } from "../../results/report.ts";
+import { execute, type ExitStatus, type Session } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import type { QueueFlags } from "../options/queue-option.ts";
-import { checkErrorText } from "../output/check-errors.ts";
-import {
-  assertForceHasOut,
-  destinationOf,
-  writePage,
-  type OutFlags,
-} from "../output/page-files.ts";
-import { writtenText } from "../output/trace-folder.ts";
-import { progressOf } from "../search-model.ts";
+import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
+import { progressOfChecks } from "../run-checks.ts";
 
 type Format = "text" | "json" | "markdown";
 
@@ -52,51 +42,35 @@ export interface BoundsFlags extends LimitOptions, OutFlags, QueueFlags, CoreFla
 }
 
 export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitStatus> => {
-  const format = formatOf(typed);
-  assertForceHasOut(typed);
   const loaded = await loadModel(name);
   const { model } = loaded;
   const flags = withModelNames(model, typed);
   const options = optionsOf(model, flags);
-  // Validate the options before creating the output folder.
   const { axes } = planGrid(model, options);
-  const destination = destinationOf("bounds", flags);
-  const runner = flags.queue
-    ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, [loaded])
-    : runnerFor(flags, [loaded]);
-  const outcome = await discardingOnError(destination, () =>
-    checkGrid(runner, model, options, { name, axes, listsCases: destination !== null }),
-  );
-  if (outcome === null) {
-    destination?.discard();
-    return 2;
-  }
-  const { report, failures, cases } = outcome;
-  const { axes: varied } = report;
-  const grid = gridOf(model, report, options, commandsOf(["check", name], flags, varied));
-  if (destination !== null) {
-    const commandOf = commandsOf(["scenes", name], flags, varied);
+  return execute(flags, pageLayout("bounds"), async (session) => {
+    const runner = flags.queue
+      ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, [loaded])
+      : runnerFor(flags, [loaded]);
+    const checked = await checkGrid(session, runner, model, options, { name, axes });
+    if (checked === null) return { conclusion: "invalid" };
+    const { report, failures } = checked;
+    const limits = limitsGiven(flags);
+    const { signal } = session;
+    const cases =
+      flags.out === undefined ? [] : await casesInCells(model, report, { ...limits, signal });
+    const grid = gridOf(model, report, options, commandsOf(["check", name], flags, report.axes));
+    const commandOf = commandsOf(["scenes", name], flags, report.axes);
     const pages = cases.map(
-      (scenesReport, at) =>
-        scenesReport &&
-        pageOfScenes(scenesReport, limitsGiven(flags), commandOf(report.cells[at]!)),
+      (one, at) => one && pageOfScenes(one, limits, commandOf(report.cells[at]!)),
     );
-    writePage(destination, report, pageOfGrid(grid, failures, pages));
-  }
-  process.stdout.write(
-    match(format)
-      .with("json", () => jsonText(report))
-      .with("text", () => gridText(grid) + (destination === null ? "" : writtenText(destination)))
-      .with("markdown", () => gridMarkdown(grid))
-      .exhaustive(),
-  );
-  return worstOf(report.cells.map(statusOfCell));
-};
-
-const formatOf = ({ format, json }: BoundsFlags): Format => {
-  if (json !== true) return format ?? "text";
-  if (format === undefined || format === "json") return "json";
-  throw new UsageError(`--json is --format json; drop it, or --format ${format}`);
+    return {
+      conclusion: worstConclusion(report.cells.map(conclusionOfCell)),
+      document: report,
+      text: () => gridText(grid),
+      formats: { markdown: () => gridMarkdown(grid) },
+      files: () => pageFiles(pageOfGrid(grid, failures, pages)),
+    };
+  });
 };
 
 /**
@@ -128,9 +102,7 @@ const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
   const axes = Object.fromEntries(param.filter(isRange));
   return {
     ...(Object.keys(axes).length > 0 && { axes }),
-    ...(nodes !== undefined && { nodes }),
-    ...(traitors !== undefined && { traitors }),
-    ...(bug !== undefined && { bug }),
+    ...withoutUndefined({ nodes, traitors, bug }),
     parameters: chosenParameters(
       model,
       param.filter((one) => !isRange(one)),
@@ -139,89 +111,52 @@ const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
   };
 };
 
-interface GridOutcome {
+interface CheckedGrid {
   readonly report: BoundsReport;
-  /**
-   * The counterexample of each parameter combination, in report order; null where there is none.
-   */
+  /** The counterexample of each cell, in report order; null where there is none. */
   readonly failures: readonly (Failure | null)[];
-  /**
-   * The enumerated traitor behaviours of each parameter combination that is small and has no
-   * violation; null for the others.
-   */
-  readonly cases: readonly (ScenesReport | null)[];
 }
 
-/**
- * Checks every parameter combination. If the model is invalid, prints the error and returns null.
- */
+/** Checks every parameter combination. If the model is invalid, prints the error and returns null. */
 const checkGrid = async (
+  session: Session,
   runner: CheckRunner,
   model: Model,
   options: BoundsOptions,
-  {
-    name,
-    axes,
-    listsCases,
-  }: { readonly name: string; readonly axes: readonly string[]; readonly listsCases: boolean },
-): Promise<GridOutcome | null> => {
+  { name, axes }: { readonly name: string; readonly axes: readonly string[] },
+): Promise<CheckedGrid | null> => {
   const reports = new Map<string, CheckReport>();
   const warned = new Set<string>();
-  const { signal, stopListening } = onInterrupt();
   const placeOf = (values: Readonly<Record<string, unknown>>): string =>
+    `${model.name}, ` +
     axes.flatMap((axis) => (axis in values ? [`${axis} ${String(values[axis])}`] : [])).join(", ");
-  const progress = progressOf<CellSize>(
-    (cell) => `${model.name}, ${placeOf(cell)}`,
-    () => warnIfNightly(model, name, options.bug === undefined ? {} : { bug: options.bug }),
-  );
   const onReport = (found: CheckReport): void => {
-    progress.clear();
-    reports.set(placeOf(found.parameters), found);
-    const what = `${model.name}, ${placeOf(found.parameters)}`;
+    const place = placeOf(found.parameters);
+    reports.set(place, found);
     if (found.problem !== null && found.verdict === "budget-exceeded")
-      process.stderr.write(checkErrorText(found, problemLine(found.problem), what));
+      session.warn(`${place}: ${problemLine(found.problem)}`);
     for (const text of found.warnings.filter((one) => !warned.has(one))) {
       warned.add(text);
-      process.stderr.write(checkErrorText(found, `warning: ${text}`, what));
+      session.warn(`${place}: warning: ${text}`);
     }
   };
+  const bug = withoutUndefined({ bug: options.bug });
+  const shown = progressOfChecks<CellSize>(session, placeOf, () => warnIfNightly(model, name, bug));
   try {
-    const report = await boundsWith(runner, model, {
-      ...options,
-      ...progress.options,
-      signal,
-      onReport,
-    });
+    const report = await boundsWith(runner, model, { ...options, ...shown, onReport });
     const failures = report.cells.map((cell) => {
       const trace = reports.get(placeOf(cell.parameters))?.counterexample ?? null;
+      if (trace === null) return null;
+      const { without, timing } = trace;
       const parameters = parametersFromJson(model, cell.parameters);
-      const { bug } = options;
-      return (
-        trace && {
-          trace,
-          instance: instanceOf(model, {
-            parameters,
-            without: trace.without,
-            timing: trace.timing,
-            ...(bug && { bug }),
-          }),
-        }
-      );
+      return { trace, instance: instanceOf(model, { parameters, without, timing, ...bug }) };
     });
-    const cases = listsCases
-      ? await casesInCells(model, report, { ...limitsGiven(options), signal })
-      : [];
-    return { report, failures, cases };
+    return { report, failures };
   } catch (error) {
     const [place, last] = [...reports].at(-1) ?? [];
     if (!(error instanceof InvalidModel) || !last?.problem) throw error;
-    process.stderr.write(
-      checkErrorText(last, problemLine(last.problem), `${model.name}, ${place}`),
-    );
+    session.warn(`${place}: ${problemLine(last.problem)}`);
     return null;
-  } finally {
-    progress.clear();
-    stopListening();
   }
 };
 

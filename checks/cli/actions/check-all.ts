@@ -7,23 +7,23 @@ import {
 import { nameOf } from "../../analyses/suite/names.ts";
 import type { ShardChoice } from "../../analyses/suite/shards.ts";
 import { UsageError } from "../../base/errors.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
-import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { updatesOf } from "../../io/pins/updates.ts";
 import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
-import { runnerFor, type CoreFlags } from "../../jobs/pool.ts";
+import { type CoreFlags, runnerFor } from "../../jobs/pool.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
+import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { type LimitOptions } from "../../results/report.ts";
-import { statusOfAll, type ExitStatus } from "../exit-status.ts";
+import type { LimitOptions } from "../../results/report.ts";
+import type { ExitStatus, Session } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import type { QueueFlags } from "../options/queue-option.ts";
-import { reporterIn, type ReporterFlags } from "../options/reporter-flags.ts";
-import { outputIn, type Output } from "../output/outputs.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
-import { progressOf } from "../search-model.ts";
+import { type ReporterFlags, reporterIn } from "../options/reporter-flags.ts";
+import { executeSuite, type SuiteOutput } from "../output/suite-output.ts";
+import { progressOfChecks } from "../run-checks.ts";
 
 /** The flags of `check --all`. Search limits apply to each check separately. */
 export interface AllFlags
@@ -35,18 +35,17 @@ export interface AllFlags
 }
 
 /** @param name the model to check; null for the whole catalogue. */
-export const runAll = async (name: string | null, flags: AllFlags): Promise<ExitStatus> => {
+export const runAll = (name: string | null, flags: AllFlags): Promise<ExitStatus> => {
   assertUpdateFlags(flags);
-  const output = outputIn(flags, (check) => checkCommand(name ?? check.model, check));
-  const report = await discardingOnError(output, () => checked(name, flags, output));
-  output.end(report);
-  return statusOfAll(report);
+  const again: RerunCommand = (check) => checkCommand(name ?? check.model, check);
+  return executeSuite(flags, again, (session, output) => checkAll(name, flags, session, output));
 };
 
-const checked = async (
+const checkAll = async (
   name: string | null,
   flags: AllFlags,
-  output: Output,
+  session: Session,
+  { reporter, hasLines }: SuiteOutput,
 ): Promise<CheckAllReport> => {
   const cache =
     flags.cache === undefined
@@ -54,45 +53,35 @@ const checked = async (
       : new (await import("../../jobs/cache/check-cache.ts")).CheckCache(flags.cache, name);
   const subjects = await loadedBy(name);
   const updates = flags.update ? updatesOf(subjects) : null;
-  const { signal, stopListening } = onInterrupt();
-  const progress = progressOf<RunningCheck>(
-    (check) => `${check.place} of ${check.count}, ${nameOf(check)}`,
-  );
   const options = {
     ...limitsGiven(flags),
-    ...(flags.shard !== undefined && { shard: flags.shard }),
-    ...(flags.nightly && { nightly: true }),
-    ...progress.options,
-    signal,
-    onResult: (result: CheckResult) => {
-      progress.clear();
-      output.print(output.onResult(result, updates?.statusOf(result) ?? null));
+    ...withoutUndefined({ shard: flags.shard, nightly: flags.nightly }),
+    ...progressOfChecks<RunningCheck>(
+      session,
+      (one) => `${one.place} of ${one.count}, ${nameOf(one)}`,
+    ),
+    onResult: (result: CheckResult) =>
+      session.print(reporter.onResult(result, updates?.statusOf(result) ?? null)),
+  };
+  const listener: ModelListener = {
+    accepted: ({ model }, results) => updates?.write(model, results) ?? results,
+    ended: ({ model }, deadRules) => {
+      session.print(reporter.silentRules(model.name, deadRules));
+      if (hasLines) session.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
     },
   };
-  try {
-    const listener: ModelListener = {
-      accepted: ({ model }, results) => updates?.write(model, results) ?? results,
-      ended: ({ model }, deadRules) => {
-        output.print(output.silentRules(model.name, deadRules));
-        if (output.hasLines) output.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
-      },
-    };
-    let runner = flags.queue
-      ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, subjects)
-      : runnerFor(flags, subjects);
-    if (flags.checkpoint !== undefined)
-      runner = (await import("../../jobs/checkpoint/checkpoints.ts")).withSubfolders(
-        runner,
-        subjects,
-        flags,
-      );
-    runner = cache?.around(runner, flags.queue !== undefined) ?? runner;
-    const report = await checkSubjects(subjects, options, listener, runner);
-    return updates === null ? report : { ...report, updated: updates.all() };
-  } finally {
-    progress.clear();
-    stopListening();
-  }
+  let runner = flags.queue
+    ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, subjects)
+    : runnerFor(flags, subjects);
+  if (flags.checkpoint !== undefined)
+    runner = (await import("../../jobs/checkpoint/checkpoints.ts")).withSubfolders(
+      runner,
+      subjects,
+      flags,
+    );
+  runner = cache?.around(runner, flags.queue !== undefined) ?? runner;
+  const report = await checkSubjects(subjects, options, listener, runner);
+  return updates === null ? report : { ...report, updated: updates.all() };
 };
 
 /**

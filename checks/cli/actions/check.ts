@@ -6,42 +6,41 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { adviceFor } from "../../analyses/check/advice.ts";
 import {
   differencesOf,
-  expectationOf,
   type Expectation,
+  expectationOf,
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
-import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 import { withThreads } from "../../jobs/workers.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
-import { problemLine } from "../../reports/check/stop-text.ts";
 import {
-  choiceWords,
-  pathLines,
   assignmentsOf,
+  choiceWords,
   type ParameterFlags,
+  pathLines,
 } from "../../reports/render/command-lines.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
-import {
-  type CheckOptions,
-  type CheckReport,
-  type Method,
-  type Verdict,
-  type LimitOptions,
+import { conclusionOfCheck } from "../../results/conclusion.ts";
+import type {
+  CheckOptions,
+  CheckReport,
+  Counterexample,
+  LimitOptions,
+  Method,
+  Verdict,
 } from "../../results/report.ts";
-import { statusOf, type ExitStatus } from "../exit-status.ts";
+import { execute, type ExitStatus } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { parametersOf } from "../options/parameters.ts";
-import { checkErrorText, isOneTerminal } from "../output/check-errors.ts";
 import { drawingIn } from "../output/drawing.ts";
-import { checkFolder, documentOf, writeCheck } from "../output/trace-files.ts";
-import { explore } from "../search-model.ts";
+import { TRACES } from "../output/out-folder.ts";
+import { violationFiles, withModule } from "../output/trace-files.ts";
+import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts";
 
 /** The flags of `check`, as parsed by `commander`. */
 export interface CheckFlags extends ParameterFlags, CheckpointFlags, LimitOptions {
@@ -69,74 +68,43 @@ export interface CheckFlags extends ParameterFlags, CheckpointFlags, LimitOption
 const SAMPLES = 3;
 
 export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitStatus> => {
-  if (flags.force && flags.out === undefined && flags.dump === undefined)
+  const { force, ...unforced } = flags;
+  if (force && flags.out === undefined && flags.dump === undefined)
     throw new UsageError("--force is for --out and --dump only");
-  const { out, force } = flags;
-  const destination = out === undefined ? null : checkFolder(out, !!force);
-  const found = await discardingOnError(destination, () => searched(name, flags));
-  const { loaded, drawing, options, report } = found;
-  const request = { options, ...(flags.expect === undefined ? {} : { verdict: flags.expect }) };
-  const expected = expectationOf(loaded.model, request, report.scenario);
-  const differences = differencesOf(expected, report);
-  const saved =
-    destination === null
-      ? null
-      : writeCheck(destination, report, loaded, {
-          found: commandLine("check", name, ...choicesOf(flags)),
-          again: (trace) => pathLines(name, [trace], choiceWords(flags)),
-        });
-  if (flags.json) {
-    process.stdout.write(jsonText(documentOf(report, loaded, "")));
-    for (const difference of report.problem === null ? differences : [])
-      process.stderr.write(checkErrorText(report, difference));
-  } else {
-    const textOptions = textOptionsOf({
-      name,
-      flags,
-      model: loaded.model,
-      report,
-      expected,
-      differences,
-      trace: saved?.file ?? null,
-    });
-    const remedies = {
-      ...(await adviceFor(loaded.model, options, report)),
-      reduceCommand: commandLine("check", name, ...choicesOf({ ...flags, reduce: true })),
-      // A simulation cannot start from the end of a trace.
-      simulateCommand:
-        flags.from === undefined ? commandLine("simulate", name, ...choiceWords(flags)) : null,
-    };
-    process.stdout.write(checkText(report, { ...textOptions, remedies }) + (saved?.text ?? ""));
-  }
-  if (report.problem !== null && (flags.json || !isOneTerminal()))
-    process.stderr.write(checkErrorText(report, problemLine(report.problem)));
-  drawing?.write(report);
-  return statusOf(report, differences);
-};
-
-/** Loads the model and runs the check, without writing any file. */
-const searched = async (name: string, flags: CheckFlags) => {
   const loaded = await loadModel(name);
-  const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!flags.force);
+  const { model } = loaded;
+  const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!force);
   let options: CheckOptions = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
-  if (flags.checkpoint !== undefined)
-    options = (await import("../../jobs/checkpoint/checkpoints.ts")).withFolder(
-      loaded,
-      options,
-      flags,
-    );
-  const { signal, stopListening } = onInterrupt();
-  const report = await explore(
-    loaded.model,
-    withThreads({ ...options, ...(flags.workers && { workers: flags.workers }) }),
-    signal,
-    loaded.model.name,
-    () => {
-      if (flags.from === undefined) warnIfNightly(loaded.model, name, flags);
-    },
-  );
-  stopListening();
-  return { loaded, drawing, options, report };
+  return execute(flags.out === undefined ? unforced : flags, TRACES, async (session) => {
+    if (flags.checkpoint !== undefined)
+      options = (await import("../../jobs/checkpoint/checkpoints.ts")).withFolder(
+        loaded,
+        options,
+        flags,
+      );
+    const threaded = withThreads({ ...options, ...(flags.workers && { workers: flags.workers }) });
+    const report = await checkWithProgress(session, model, threaded, model.name, () => {
+      if (flags.from === undefined) warnIfNightly(model, name, flags);
+    });
+    const request = { options, ...withoutUndefined({ verdict: flags.expect }) };
+    const expected = expectationOf(model, request, report.scenario);
+    const differences = differencesOf(expected, report);
+    const result = { name, flags, model, report, expected, differences };
+    const found = commandLine("check", name, ...choicesOf(flags));
+    const again = (trace: Counterexample) => pathLines(name, [trace], choiceWords(flags));
+    return {
+      conclusion: conclusionOfCheck(report, differences),
+      document: withModule(report, loaded),
+      text: async (saved) =>
+        checkText(report, {
+          ...textOptionsOf(result, saved),
+          remedies: await remediesOf(result, options),
+        }),
+      files: violationFiles(report, loaded, { schema: "check" }, found, again),
+      errors: errorsOf(result, session.isText),
+      finish: () => drawing?.write(report),
+    };
+  });
 };
 
 const optionsOf = async (
@@ -146,7 +114,7 @@ const optionsOf = async (
 ): Promise<CheckOptions> => {
   const { scenario, bug, property, method, from, counterexamples, samples } = flags;
   const parameters = await parametersOf(model, flags);
-  const given = {
+  return withoutUndefined({
     scenario,
     bug,
     properties: property,
@@ -161,9 +129,7 @@ const optionsOf = async (
       ? {}
       : (await import("../options/from.ts")).readFrom(model, name, from, flags)),
     ...limitsGiven(flags),
-  };
-  const entries = Object.entries(given).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries);
+  });
 };
 
 interface CheckResult {
@@ -173,15 +139,29 @@ interface CheckResult {
   readonly report: CheckReport;
   readonly expected: Expectation;
   readonly differences: readonly string[];
-  /** Path of the JSON document, if one was written. */
-  readonly trace: string | null;
 }
 
-const textOptionsOf = (result: CheckResult): CheckTextOptions => {
+/** If both streams go to one terminal, a problem that the text names is not repeated. */
+const errorsOf = ({ report, differences }: CheckResult, isText: boolean): readonly string[] => {
+  if (report.problem === null)
+    return isText ? [] : differences.map((one) => errorOfCheck(report, one));
+  return isText && process.stdout.isTTY && process.stderr.isTTY ? [] : problemErrors(report);
+};
+
+const remediesOf = async ({ name, flags, model, report }: CheckResult, options: CheckOptions) => ({
+  ...(await adviceFor(model, options, report)),
+  reduceCommand: commandLine("check", name, ...choicesOf({ ...flags, reduce: true })),
+  // A simulation cannot start from the end of a trace.
+  simulateCommand:
+    flags.from === undefined ? commandLine("simulate", name, ...choiceWords(flags)) : null,
+});
+
+/** @param saved the JSON file of the trace, if one was written. */
+const textOptionsOf = (result: CheckResult, saved: string | null): CheckTextOptions => {
   const { name, flags, model, report, expected, differences } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
-  const replay = result.trace === null ? [] : [commandLine("replay", result.trace)];
+  const replay = saved === null ? [] : [commandLine("replay", saved)];
   return {
     bounds: [
       ...boundsOf(model, report),

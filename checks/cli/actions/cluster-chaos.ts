@@ -7,7 +7,7 @@ import { testCluster } from "../../harness/cluster/chaos/chaos.ts";
 import { isBundled } from "../../harness/cluster/load-service.ts";
 import { clusterSize, type Service, type SizeOptions } from "../../harness/cluster/service.ts";
 import { faultNames, type FaultOf } from "../../results/faults.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 import { atMost, faultNamed, type RunFlags, runOptions } from "../options/program-options.ts";
 import { CHAOS_LOAD } from "../options/run-options.ts";
 import { flagWords, type ReportFlags, runTests } from "../test-runs.ts";

@@ -9,7 +9,7 @@ import { clusterSize } from "../../harness/cluster/service.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
 import { eventText, writtenNodesText } from "../../reports/harness/cluster-text.ts";
 import { jsonText, sanitize } from "../../reports/render/terminal.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 import { flagOf } from "../options/run-options.ts";
 import type { ChaosFlags } from "./cluster-chaos.ts";
 

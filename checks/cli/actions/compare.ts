@@ -1,26 +1,53 @@
-/** `strategos compare`: the message cost and fault tolerance of each agreement protocol. */
+/**
+ * `strategos compare` and `split-brain`, which run one analysis on several models: the message cost
+ * and fault tolerance of agreement protocols, and the leaders of an election under a partition.
+ */
 import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import { elections } from "../../../models/split-brain.ts";
 import { comparedProtocol } from "../../analyses/compare/compare.ts";
 import { compareOwn } from "../../analyses/compare/own-agreement.ts";
+import { splitOwn } from "../../analyses/compare/own-election.ts";
+import type { OwnModule } from "../../analyses/compare/own-model.ts";
+import type { Analysed, Checked, RunCheck } from "../../analyses/compare/run-check.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
+import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
 import { commandLine } from "../../base/text.ts";
+import { exportsAt, isPath, loadModel, modelIn } from "../../io/loaders/load-model.ts";
+import { modelsMeant } from "../../io/loaders/topics.ts";
+import { uncheckedText } from "../../reports/check/caveats.ts";
 import {
+  assumedBy,
+  assumptionsIn,
   checkedBounds,
   comparedText,
   comparisonText,
+  partitionBounds,
   sideBySideText,
 } from "../../reports/compare/compare-text.ts";
-import { pageOfComparison, pageOfSideBySide } from "../../reports/compare/comparison-page.ts";
-import { analysisOf, type ComparisonFlags, reportEach, selectAnalyses } from "../analyse-each.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { assertForceHasOut } from "../output/page-files.ts";
+import {
+  pageOfComparison,
+  pageOfSideBySide,
+  pageOfSplitBrain,
+} from "../../reports/compare/comparison-page.ts";
+import { dividedElectionText, splitBrainText } from "../../reports/compare/split-brain-text.ts";
+import type { ComparisonPage } from "../../reports/render/page-document.ts";
+import { sanitize, wrapped } from "../../reports/render/terminal.ts";
+import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
+import { checkWithProgress } from "../run-checks.ts";
 
-export const runCompare = async (
+/** The flags of both commands, as parsed by `commander`. */
+export interface ComparisonFlags extends OutFlags {
+  readonly json?: true;
+}
+
+export const runCompare = (
   names: readonly string[],
   flags: ComparisonFlags,
 ): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
   const command = commandLine("compare", ...names);
   if (names.includes(capAndBase.model)) {
     if (new Set(names).size === 1) return runSideBySide(flags, command);
@@ -37,9 +64,12 @@ export const runCompare = async (
     others: [capAndBase.model],
     own: compareOwn,
   });
-  const results = await reportEach("compare", analyses, flags, (all) => {
+  return reportEach("compare", analyses, flags, (all) => {
     const protocols = all.map(({ result }) => result);
     return {
+      isComplete: !protocols.some(({ next, mayStop, mayLie, withoutLeader, loss }) =>
+        [next, mayStop, mayLie, withoutLeader, loss].includes(null),
+      ),
       document: { version: 1, protocols },
       text: () =>
         new Set(names).size === 1
@@ -49,18 +79,169 @@ export const runCompare = async (
       unchecked: ["crashes and partitions in other runs than one shortest run to a decision"],
     };
   });
-  const isUnknown = results.some(({ next, mayStop, mayLie, withoutLeader, loss }) =>
-    [next, mayStop, mayLie, withoutLeader, loss].includes(null),
-  );
-  return isUnknown ? 3 : 0;
 };
 
-const runSideBySide = async (flags: ComparisonFlags, command: string): Promise<ExitStatus> => {
-  const analyses = [analysisOf(capAndBase, sideBySide)];
-  const [found] = await reportEach("compare", analyses, flags, ([only]) => ({
+const runSideBySide = (flags: ComparisonFlags, command: string): Promise<ExitStatus> =>
+  reportEach("compare", [analysisOf(capAndBase, sideBySide)], flags, ([only]) => ({
+    isComplete: !only!.result.sides.some(({ statuses }) => statuses.includes("unknown")),
     document: { version: 1, protocols: [], sideBySide: only!.result },
     text: () => sideBySideText(only!.result),
     page: () => pageOfSideBySide(only!, command),
   }));
-  return found!.sides.some(({ statuses }) => statuses.includes("unknown")) ? 3 : 0;
+
+const OTHER_SIDES = "in the catalogue, partitions that cut off other nodes than the last";
+
+export const runSplitBrain = (
+  names: readonly string[],
+  flags: ComparisonFlags,
+): Promise<ExitStatus> => {
+  const analyses = selectAnalyses(names, {
+    kind: "election",
+    catalogue: elections.map((election) => analysisOf(election, checkSplitBrain)),
+    own: splitOwn,
+  });
+  return reportEach("split-brain", analyses, flags, (all) => {
+    const found = all.map(({ result }) => result);
+    return {
+      isComplete: found.every(({ divisions }) =>
+        divisions.every(({ leaders }) => leaders !== null),
+      ),
+      document: { version: 1, elections: found },
+      text: () =>
+        new Set(names).size === 1 ? all.map(detailsOf).join("\n") : splitBrainText(found),
+      page: () => pageOfSplitBrain(all, commandLine("split-brain", ...names)),
+      unchecked: [
+        "partitions that begin or heal during an election",
+        ...(analyses.every(({ name }) => isPath(name)) ? [] : [OTHER_SIDES]),
+      ],
+    };
+  });
+};
+
+/** A user's scenario may have any kind of bound, so all are printed. */
+const detailsOf = ({ result, checks }: Analysed<PartitionedElection>): string =>
+  isPath(result.model)
+    ? dividedElectionText(result, (division) => partitionBounds(checks, division))
+    : dividedElectionText(result);
+
+/** The analysis of one model, whose name is that in the catalogue, or its path. */
+interface Analysis<Result> {
+  readonly name: string;
+  readonly run: (runCheck: RunCheck) => Promise<Result>;
+}
+
+const analysisOf = <E extends { readonly model: string }, Result>(
+  entry: E,
+  analyse: (model: Model, entry: E, runCheck: RunCheck) => Promise<Result>,
+): Analysis<Result> => ({
+  name: entry.model,
+  run: async (runCheck) => analyse((await loadModel(entry.model)).model, entry, runCheck),
+});
+
+interface Choices<Result> {
+  readonly kind: string;
+  readonly catalogue: readonly Analysis<Result>[];
+  /** Names that the command takes besides those of `catalogue`. */
+  readonly others?: readonly string[];
+  readonly own: (module: OwnModule, runCheck: RunCheck) => Promise<Result>;
+}
+
+/**
+ * Selects the analyses of the named models and files, or the whole catalogue if there is no name.
+ * @throws UsageError for an unknown name.
+ */
+const selectAnalyses = <Result>(
+  names: readonly string[],
+  { kind, catalogue, others = [], own }: Choices<Result>,
+): readonly Analysis<Result>[] => {
+  if (names.length === 0) return catalogue;
+  return [...new Set(names)].flatMap((name) => {
+    if (isPath(name)) return [{ name, run: async (check) => own(await moduleAt(name), check) }];
+    const selected = catalogue.filter((analysis) => analysis.name === name);
+    if (selected.length > 0) return selected;
+    const known = [...new Set(catalogue.map((analysis) => analysis.name)), ...others];
+    throw new UsageError(unknownName(kind, name, known, { meant: modelsMeant(name, known) }));
+  });
+};
+
+const moduleAt = async (path: string): Promise<OwnModule> => {
+  const exports = await exportsAt(path);
+  // `loadModel` says why a module has no model.
+  const { model } = (await modelIn(exports, path)) ?? (await loadModel(path));
+  return { path, model, exports: Object(exports) };
+};
+
+/** The forms of a command's results. Only those that the flags ask for are built. */
+interface Forms {
+  /** False if a limit or Ctrl-C left a result unknown. */
+  readonly isComplete: boolean;
+  readonly document: object;
+  readonly text: () => string;
+  readonly page: () => ComparisonPage;
+  /** The faults that the analysis does not try. */
+  readonly unchecked?: readonly string[];
+}
+
+/** Runs the analyses, prints their results, and writes the files of `--out`. */
+const reportEach = <Result>(
+  kind: ComparisonPage["kind"],
+  analyses: readonly Analysis<Result>[],
+  flags: ComparisonFlags,
+  formsOf: (all: readonly Analysed<Result>[]) => Forms,
+): Promise<ExitStatus> =>
+  execute(flags, pageLayout(kind), async (session) => {
+    const all = await analyseEach(session, analyses);
+    const { isComplete, document, text, page, unchecked = [] } = formsOf(all);
+    const assumptions = assumedBy(all.flatMap(({ checks }) => checks));
+    const gaps = uncheckedText(unchecked);
+    return {
+      conclusion: isComplete ? "passed" : "incomplete",
+      document: {
+        ...document,
+        ...(assumptions.length > 0 && { assumptions }),
+        ...(unchecked.length > 0 && { unchecked }),
+      },
+      text: () => text() + ownBoundsText(analyses, all) + (gaps && `\n${gaps}`),
+      files: () => pageFiles(withGaps(page(), gaps)),
+    };
+  });
+
+const withGaps = (page: ComparisonPage, gaps: string): ComparisonPage => ({
+  ...page,
+  about: `${page.about} ${gaps}`.replaceAll(/\s+/g, " ").trim(),
+});
+
+/** A table has no room for bounds, and a limit in a user's scenario may explain a good result. */
+const ownBoundsText = (
+  analyses: readonly Analysis<unknown>[],
+  all: readonly Analysed<unknown>[],
+): string =>
+  analyses
+    .flatMap(({ name }, at) => {
+      if (analyses.length === 1 || !isPath(name)) return [];
+      const bounds = checkedBounds(all[at]!.checks[0]!).join("; ");
+      return [`\n${wrapped("", `${sanitize(name)} starts from these bounds: ${bounds}`, 2)}\n`];
+    })
+    .join("");
+
+/** Ctrl-C stops all remaining searches. */
+const analyseEach = async <Result>(
+  session: Session,
+  analyses: readonly Analysis<Result>[],
+): Promise<readonly Analysed<Result>[]> => {
+  const all: Analysed<Result>[] = [];
+  for (const { name, run } of analyses) {
+    const checks: Checked[] = [];
+    const result = await run(async (model, options) => {
+      const scenario = options.scenario ?? Object.keys(model.scenarios)[0];
+      const report = await checkWithProgress(session, model, options, `${name}, ${scenario}`);
+      checks.push({ model, report });
+      return report;
+    });
+    all.push({ result, checks });
+    session.progress(name).clear();
+    for (const text of isPath(name) ? assumptionsIn(checks) : [])
+      process.stderr.write(`${sanitize(name)}: ${text}\n`);
+  }
+  return all;
 };

@@ -3,10 +3,9 @@ import type { Model } from "../../../models/language/protocol.ts";
 import type { ConformOptions } from "../../analyses/conform/conform.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
-import { printError } from "../../io/process/print-error.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { boundsText, confinementText, networkOf } from "../../reports/check/bounds-text.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
@@ -14,20 +13,19 @@ import {
   conformEnd,
   conformHead,
   conformText,
-  skippedText,
   type ConformTextOptions,
+  skippedText,
 } from "../../reports/conform/conform-text.ts";
 import {
   assignmentsOf,
   assignmentWords,
   type ParameterFlags,
 } from "../../reports/render/command-lines.ts";
-import { progressLine } from "../../reports/render/progress.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
+import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/report.ts";
-import { worstOf, type ExitStatus } from "../exit-status.ts";
+import { execute, type ExitStatus, type Session } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { randomGiven } from "../options/random-flags.ts";
@@ -59,18 +57,34 @@ export const runConform = async (name: string, flags: ConformFlags): Promise<Exi
   const { model } = await loadModel(name);
   const request = { name, model, loaded: await loadAdapter(model.name, flags.impl), flags };
   const { compared, nightly } = scenariosOf(request);
-  const results = await resultsOf(request, compared);
-  if (flags.json) {
+  const options = optionsOf(request);
+  return execute(flags, null, async (session) => {
     const { impl } = request.loaded;
-    const leftOut = nightly.length > 0 && { nightly };
-    process.stdout.write(jsonText({ version: 1, model: model.name, impl, ...leftOut, results }));
-  } else {
-    const left = nightly.map((scenario) => skippedText(scenario, againOf(request, scenario)));
-    process.stdout.write(left.join("") + conformEnd(results));
-  }
-  for (const { scenario, problem } of results)
-    if (problem !== null) printError(`${model.name}, ${scenario}: ${problemLine(problem)}`);
-  return worstOf(results.map(statusOf));
+    const results: ConformResult[] = [];
+    // The text of each scenario is printed as soon as it is ready.
+    for (const scenario of compared) {
+      const result = await compareScenario(session, request, { ...options, scenario });
+      const head = results.length === 0 ? conformHead(model.name, impl, assignmentsOf(flags)) : "";
+      if (session.isText)
+        session.print(head + conformText(result, surroundingsOf(request, result, compared)));
+      results.push(result);
+    }
+    const skipped = nightly.map((scenario) => skippedText(scenario, againOf(request, scenario)));
+    return {
+      conclusion: worstConclusion(results.map(({ verdict }) => conclusionOf(verdict))),
+      document: {
+        version: 1,
+        model: model.name,
+        impl,
+        ...(nightly.length > 0 && { nightly }),
+        results,
+      },
+      text: () => skipped.join("") + conformEnd(results),
+      errors: results.flatMap(({ scenario, problem }) =>
+        problem === null ? [] : [`${model.name}, ${scenario}: ${problemLine(problem)}`],
+      ),
+    };
+  });
 };
 
 const assertRandom = ({ runs, seed, steps, maxStates, maxMemory }: ConformFlags): void => {
@@ -80,37 +94,6 @@ const assertRandom = ({ runs, seed, steps, maxStates, maxMemory }: ConformFlags)
   const limit = maxStates !== undefined ? "states" : maxMemory !== undefined ? "memory" : null;
   if (runs !== undefined && limit !== null)
     throw new UsageError(`--max-${limit} is for exhaustive search, not --runs; drop one`);
-};
-
-const statusOf = ({ verdict }: ConformResult): ExitStatus => {
-  if (verdict === "differs") return 1;
-  if (verdict === "invalid-model") return 2;
-  return verdict === "budget-exceeded" ? 3 : 0;
-};
-
-/** Runs the scenarios sequentially, and prints each result as soon as it is ready. */
-const resultsOf = async (
-  request: ConformRequest,
-  scenarios: readonly string[],
-): Promise<readonly ConformResult[]> => {
-  const { model, loaded, flags } = request;
-  const options = optionsOf(request);
-  const { signal, stopListening } = onInterrupt();
-  const results: ConformResult[] = [];
-  try {
-    for (const scenario of scenarios) {
-      const result = await conformed(request, { ...options, scenario, signal });
-      if (flags.json === undefined) {
-        if (results.length === 0)
-          process.stdout.write(conformHead(model.name, loaded.impl, assignmentsOf(flags)));
-        process.stdout.write(conformText(result, surroundingsOf(request, result, scenarios)));
-      }
-      results.push(result);
-    }
-  } finally {
-    stopListening();
-  }
-  return results;
 };
 
 interface Scenarios {
@@ -145,23 +128,22 @@ const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
 const optionsOf = ({ model, flags }: ConformRequest): ConformOptions => {
   const { maxStates, maxMemory, timeout, runs, seed, steps } = flags;
   const given = assignmentsOf(flags);
-  const random = { ...(seed !== undefined && { seed }), ...(steps !== undefined && { steps }) };
   return {
-    ...(runs !== undefined && { random: { runs, ...random } }),
+    ...(runs !== undefined && { random: { runs, ...withoutUndefined({ seed, steps }) } }),
     ...(given.length > 0 && { parameters: chosenParameters(model, given) }),
-    ...(maxStates !== undefined && { maxStates }),
-    ...(maxMemory !== undefined && { maxMemory }),
-    ...(timeout !== undefined && { timeout }),
+    ...withoutUndefined({ maxStates, maxMemory, timeout }),
   };
 };
 
-const conformed = async (
+const compareScenario = async (
+  session: Session,
   request: ConformRequest,
   options: ConformOptions & { readonly scenario: string },
 ): Promise<ConformResult> => {
+  const { signal } = session;
   const { conform } = await import("../../analyses/conform/conform.ts");
   const { name, model, loaded, flags } = request;
-  const { show, showText, clear } = progressLine(`${model.name}, ${options.scenario}`);
+  const { show, showText } = session.progress(`${model.name}, ${options.scenario}`);
   const { random, scenario } = options;
   const onRuns = (done: number, seconds: number): void =>
     showText?.(`${done} of ${random?.runs} runs`, seconds);
@@ -173,15 +155,8 @@ const conformed = async (
     hasStarted = true;
     show?.(progress);
   };
-  try {
-    return await conform(model, loaded.adapter, {
-      ...options,
-      onProgress,
-      ...(random !== undefined && { random: { ...random, onRuns } }),
-    });
-  } finally {
-    clear();
-  }
+  const counting = random !== undefined && { random: { ...random, onRuns } };
+  return conform(model, loaded.adapter, { ...options, signal, onProgress, ...counting });
 };
 
 const surroundingsOf = (

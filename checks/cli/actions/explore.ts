@@ -5,16 +5,16 @@ import { UsageError } from "../../base/errors.ts";
 import { destinationIn, discardingOnError } from "../../io/files/destination.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { sourcesOf } from "../../io/modules/module-files.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { choiceWords, type ParameterFlags } from "../../reports/render/command-lines.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
+import type { ExitStatus } from "../execute.ts";
+import { assertForceHasOut, type OutFlags } from "../output/out-folder.ts";
 import { openInBrowser } from "../playground/browser.ts";
 import { explorePage } from "../playground/page.ts";
 import { rebuildOnSave, type Watched } from "../playground/rebuild.ts";
 import { servePage } from "../playground/server.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /** The flags of `explore`, as parsed by `commander`. */
 export interface ExploreFlags extends ParameterFlags, OutFlags {

@@ -3,56 +3,39 @@ import { gallery } from "../../../models/gallery.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { commandLine } from "../../base/text.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import { printError } from "../../io/process/print-error.ts";
 import type { FamousBug } from "../../reports/gallery/changes.ts";
 import {
   choiceOf,
+  fixedModelOf,
   type FoundBug,
   foundBug,
-  fixedModelOf,
 } from "../../reports/gallery/found-bug.ts";
 import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import {
-  assertForceHasOut,
-  destinationOf,
-  type OutFlags,
-  writePage,
-} from "../output/page-files.ts";
-import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
-import { explore } from "../search-model.ts";
+import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
+import { checkWithProgress } from "../run-checks.ts";
 
 /** The flags of `gallery`, as parsed by `commander`. */
 export interface GalleryFlags extends OutFlags {
   readonly json?: true;
 }
 
-export const runGallery = async (
-  name: string | undefined,
-  flags: GalleryFlags,
-): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
+export const runGallery = (name: string | undefined, flags: GalleryFlags): Promise<ExitStatus> => {
   const bugs = name === undefined ? gallery : [famousBugNamed(name)];
-  const destination = destinationOf("gallery", flags);
-  // Merely listing the bugs needs no search.
-  const isReproduced = name !== undefined || destination !== null;
-  const found = isReproduced ? await discardingOnError(destination, () => findAll(bugs)) : [];
-  if (found === null) {
-    destination?.discard();
-    printError("stopped before all bugs were reproduced");
-    return 3;
-  }
-  const document = { version: 1, bugs: isReproduced ? found.map(withReproduction) : bugs };
-  if (destination !== null) writePage(destination, document, pageOfGallery(found));
-  const text = name === undefined ? galleryText(bugs) : found.map(famousBugText).join("");
-  const written = destination === null ? "" : writtenText(destination);
-  process.stdout.write(flags.json ? jsonText(document) : text + written);
-  return 0;
+  return execute(flags, pageLayout("gallery"), async (session) => {
+    // Merely listing the bugs needs no search.
+    const isReproduced = name !== undefined || flags.out !== undefined;
+    const found = isReproduced ? await reproduceAll(session, bugs) : [];
+    if (found === null)
+      return { conclusion: "incomplete", errors: ["stopped before all bugs were reproduced"] };
+    return {
+      document: { version: 1, bugs: isReproduced ? found.map(withReproduction) : bugs },
+      text: () => (name === undefined ? galleryText(bugs) : found.map(famousBugText).join("")),
+      files: () => pageFiles(pageOfGallery(found)),
+    };
+  });
 };
 
 const famousBugNamed = (name: string): FamousBug => {
@@ -64,22 +47,20 @@ const famousBugNamed = (name: string): FamousBug => {
 };
 
 /** Reproduces each bug by checking its model; null if Ctrl-C stopped a search. */
-const findAll = async (bugs: readonly FamousBug[]): Promise<readonly FoundBug[] | null> => {
-  const { signal, stopListening } = onInterrupt();
+const reproduceAll = async (
+  session: Session,
+  bugs: readonly FamousBug[],
+): Promise<readonly FoundBug[] | null> => {
   const all: FoundBug[] = [];
-  try {
-    for (const famous of bugs) {
-      const { model } = await loadModel(famous.model);
-      const { model: sound } = await loadModel(fixedModelOf(famous));
-      const report = await explore(model, choiceOf(famous), signal, famous.name);
-      const found = foundBug({ model, sound }, famous, report);
-      if (found === null) return null;
-      all.push(found);
-    }
-    return all;
-  } finally {
-    stopListening();
+  for (const famous of bugs) {
+    const { model } = await loadModel(famous.model);
+    const { model: sound } = await loadModel(fixedModelOf(famous));
+    const report = await checkWithProgress(session, model, choiceOf(famous), famous.name);
+    const found = foundBug({ model, sound }, famous, report);
+    if (found === null) return null;
+    all.push(found);
   }
+  return all;
 };
 
 const withReproduction = ({ famous, property, changes, counterexample }: FoundBug): FamousBug => ({

@@ -7,10 +7,9 @@ import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { quote } from "../../model/schema/print.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { isInstalled, projectHere, withScripts, type Project } from "../project/project.ts";
-import { MODEL_STARTER, templatesFor, WORLD_STARTER, type Template } from "../project/templates.ts";
+import { execute, type ExitStatus, type Outcome } from "../execute.ts";
+import { isInstalled, type Project, projectHere, withScripts } from "../project/project.ts";
+import { MODEL_STARTER, type Template, templatesFor, WORLD_STARTER } from "../project/templates.ts";
 
 export interface InitFlags {
   readonly sim?: true;
@@ -19,7 +18,10 @@ export interface InitFlags {
   readonly json?: true;
 }
 
-export const runInit = (given: string | undefined, flags: InitFlags): ExitStatus => {
+export const runInit = (given: string | undefined, flags: InitFlags): Promise<ExitStatus> =>
+  execute(flags, null, () => createStarter(given, flags));
+
+const createStarter = (given: string | undefined, flags: InitFlags): Outcome => {
   const starter = flags.sim ? WORLD_STARTER : MODEL_STARTER;
   const name = given ?? starter.name;
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
@@ -40,12 +42,10 @@ export const runInit = (given: string | undefined, flags: InitFlags): ExitStatus
   const files = templates.map(({ file }) => file);
   const missing = ["strategos", "vitest"].filter((dependency) => !isInstalled(dependency));
   const { isModule, manifest, folder } = project;
-  process.stdout.write(
-    flags.json
-      ? jsonText({ version: 1, files, scripts })
-      : initText({ files, scripts, script, command, missing, isModule, manifest, folder }),
-  );
-  return 0;
+  return {
+    document: { version: 1, files, scripts },
+    text: () => initText({ files, scripts, script, command, missing, isModule, manifest, folder }),
+  };
 };
 
 /** Writes all files or none: if one write fails, the earlier ones are undone. */

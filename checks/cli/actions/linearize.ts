@@ -1,7 +1,7 @@
 /** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
-import { isRecord } from "../../base/values.ts";
+import { isRecord, withoutUndefined } from "../../base/values.ts";
 import type { AmbiguityPolicy } from "../../histories/formats/operations.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
@@ -14,21 +14,18 @@ import {
   takesInitial,
 } from "../../histories/linearizability/history.ts";
 import { validateOperations } from "../../histories/linearizability/validate.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
 import { inFile, readAll, readHistoryFile } from "../../io/histories/history-file.ts";
 import { runReportOf } from "../../io/histories/run-folder.ts";
+import { pageOfHistories } from "../../reports/histories/histories-page.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";
+import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
-import { progressLine } from "../../reports/render/progress.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
+import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
-import { worstOf, type ExitStatus } from "../exit-status.ts";
+import { execute, EXIT_STATUSES, type ExitStatus, type Session } from "../execute.ts";
 import { initialOf } from "../options/initial-value.ts";
-import { historyFolder } from "../output/history-files.ts";
-import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
-import { writtenText } from "../output/trace-folder.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
+import { type OutFlags, pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
 
 /** The flags of `linearize`, as parsed by `commander`. */
 export interface LinearizeFlags extends OutFlags, AmbiguityPolicy {
@@ -43,29 +40,44 @@ export interface LinearizeFlags extends OutFlags, AmbiguityPolicy {
   readonly json?: true;
 }
 
-const STATUSES = { yes: 0, no: 1, vacuous: 1, unknown: 3 } as const;
-
 export const runLinearize = async (
   files: readonly string[],
   flags: LinearizeFlags,
 ): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
   const chosen = await choicesOf(flags);
   // All files are read first, so that an unreadable one is reported before a long search.
   const histories = await readAll(files, (file) => historyIn(file, flags, chosen));
-  if (histories.length === 0) return 2;
-  const folder = historyFolder(flags);
-  const reports = await discardingOnError(folder, () => checkHistories(histories, flags));
+  if (histories.length === 0) return EXIT_STATUSES.invalid;
   const unreadable = files.filter((file) => !histories.some(({ argument }) => argument === file));
-  const document = { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) };
   const command = commandLine("linearize", ...files, ...choiceWords(flags));
-  const written = folder === null ? [] : folder.write(document, reports, command);
-  const text = (): string =>
-    historiesText(reports, unreadable.length) +
-    (written.length === 0 ? "" : writtenText({ files: written }));
-  process.stdout.write(flags.json ? jsonText(document) : text());
-  const statuses = reports.map(({ verdict }) => STATUSES[verdict]);
-  return unreadable.length > 0 ? 2 : worstOf(statuses);
+  return execute(flags, pageLayout("linearize", "test.ts"), async (session) => {
+    const reports: HistoryReport[] = [];
+    for (const history of histories) reports.push(await checkFile(session, history, flags));
+    return {
+      conclusion:
+        unreadable.length > 0
+          ? "invalid"
+          : worstConclusion(reports.map(({ verdict }) => conclusionOf(verdict))),
+      document: { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) },
+      text: () => historiesText(reports, unreadable.length),
+      files: (folder) =>
+        pageFiles(pageOfHistories(reports, command), {
+          "test.ts": testText(reports, command, folder),
+        }),
+    };
+  });
+};
+
+/** A regression test for each violation; null if there is none. */
+const testText = (
+  reports: readonly HistoryReport[],
+  command: string,
+  folder: string,
+): string | null => {
+  const conflicting = reports.filter(({ conflict }) => conflict !== null);
+  if (conflicting.length === 0) return null;
+  const { module } = conflicting[0]!;
+  return historiesTestText(conflicting, command, module && specifierOf(folder, module));
 };
 
 /** The options that a flag sets, or else the report of a run. */
@@ -139,8 +151,7 @@ const historyIn = async (
       failed,
       skipped,
       warnings,
-      ...(timeout !== undefined && { seconds: timeout }),
-      ...(maxMemory !== undefined && { memory: maxMemory }),
+      ...withoutUndefined({ seconds: timeout, memory: maxMemory }),
     };
     return { ...history, argument, options };
   });
@@ -159,53 +170,35 @@ const choiceWords = (flags: LinearizeFlags): readonly string[] =>
     .flatMap(([option, value]) => (value === undefined ? [] : [option, value]))
     .concat(flags.negativeBalances ? ["--negative-balances"] : []);
 
-const checkHistories = async (
-  histories: readonly HistoryFile[],
+/** Checks one history, and shows the elapsed time. */
+const checkFile = async (
+  { signal, progress }: Session,
+  { file, operations, skipped, ignored, warnings, options }: HistoryFile,
   flags: LinearizeFlags,
-): Promise<readonly HistoryReport[]> => {
-  const { signal, stopListening } = onInterrupt();
-  const reports: HistoryReport[] = [];
-  try {
-    for (const { file, operations, skipped, ignored, warnings, options } of histories) {
-      const result = await withProgress(`${file}, ${counted(operations.length, "call")}`, () =>
-        checkValidHistory(operations, { ...options, signal }),
-      ).catch((error: unknown) => {
-        throw inFile(file, error);
-      });
-      const { object, guarantee } = options;
-      const clients = new Set<string>();
-      for (const { client } of operations) clients.add(client);
-      reports.push({
-        file,
-        ...(typeof object === "string" ? { object } : { object: "own", module: flags.object! }),
-        guarantee,
-        calls: operations.length,
-        clients: clients.size,
-        skipped,
-        ...(Object.keys(ignored).length > 0 && { ignored }),
-        ...(warnings.length > 0 && { warnings }),
-        ...result,
-      });
-    }
-    return reports;
-  } finally {
-    stopListening();
-  }
-};
-
-/** Runs `work` while showing the elapsed time on the terminal. */
-const withProgress = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
-  const progress = progressLine(what);
+): Promise<HistoryReport> => {
+  const { showText } = progress(`${file}, ${counted(operations.length, "call")}`);
   const since = performance.now();
-  const tick = (): void => {
+  const ticking = setInterval(() => {
     const seconds = (performance.now() - since) / 1000;
-    progress.showText?.(secondsText(seconds), seconds);
+    showText?.(secondsText(seconds), seconds);
+  }, 100);
+  const result = await checkValidHistory(operations, { ...options, signal })
+    .catch((error: unknown) => {
+      throw inFile(file, error);
+    })
+    .finally(() => clearInterval(ticking));
+  const { object, guarantee } = options;
+  const clients = new Set<string>();
+  for (const { client } of operations) clients.add(client);
+  return {
+    file,
+    ...(typeof object === "string" ? { object } : { object: "own", module: flags.object! }),
+    guarantee,
+    calls: operations.length,
+    clients: clients.size,
+    skipped,
+    ...(Object.keys(ignored).length > 0 && { ignored }),
+    ...(warnings.length > 0 && { warnings }),
+    ...result,
   };
-  const ticking = setInterval(tick, 100);
-  try {
-    return await work();
-  } finally {
-    clearInterval(ticking);
-    progress.clear();
-  }
 };

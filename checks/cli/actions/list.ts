@@ -6,17 +6,18 @@ import { commandLine } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { allEntries, describe } from "../../io/loaders/entries.ts";
 import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";
-import { catalogueText, modelText, type ModelEntry } from "../../reports/catalogue/list-text.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import { catalogueText, type ModelEntry, modelText } from "../../reports/catalogue/list-text.ts";
+import { execute, type ExitStatus } from "../execute.ts";
 
 export const runList = async (
   word: string | undefined,
-  { json }: { readonly json?: true },
+  flags: { readonly json?: true },
 ): Promise<ExitStatus> => {
   const { models, text } = await listingOf(word);
-  process.stdout.write(json ? jsonText({ version: 1, models }) : text(models));
-  return 0;
+  return execute(flags, null, () => ({
+    document: { version: 1, models },
+    text: () => text(models),
+  }));
 };
 
 interface Listing {

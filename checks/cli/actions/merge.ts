@@ -1,38 +1,38 @@
 /** `strategos merge FILE...`: combines the results of several runs or shards into one report. */
-import { findDeadRules, withRuleSources, markVacuous } from "../../analyses/suite/dead-rules.ts";
+import { findDeadRules, markVacuous, withRuleSources } from "../../analyses/suite/dead-rules.ts";
 import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
 import { UsageError } from "../../base/errors.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { AllDocument } from "../../reports/documents/all-document.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
+import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
-import { statusOfAll, type ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 import type { ReporterFlags } from "../options/reporter-flags.ts";
-import { outputIn } from "../output/outputs.ts";
+import { executeSuite } from "../output/suite-output.ts";
 
-export const runMerge = (files: readonly string[], flags: ReporterFlags): ExitStatus => {
-  // Read the inputs first, so that an invalid one leaves no output folder behind.
+export const runMerge = (files: readonly string[], flags: ReporterFlags): Promise<ExitStatus> => {
   const { models, isSharded, interrupted, nightly } = mergeReports(files.map(readPart));
-  const output = outputIn(flags, (check) => checkCommand(check.module ?? check.model, check));
-  const results: CheckResult[] = [];
-  for (const [model, own] of models) {
-    for (const result of own) output.print(output.onResult(result, null));
-    const isWhole = !interrupted && nightly.every((check) => check.model !== model);
-    // An unsharded run has already reported the rules that never fire, and an incomplete run cannot
-    // detect them.
-    const deadRules = isSharded && isWhole ? findDeadRules(own) : [];
-    output.print(output.silentRules(model, deadRules));
-    // Keep source locations only for rules that fired in no shard.
-    results.push(...markVacuous(isSharded ? withRuleSources(own, deadRules) : own, deadRules));
-  }
-  const report = {
-    version: 1 as const,
-    ...(interrupted && { interrupted }),
-    ...(nightly.length > 0 && { nightly }),
-    results,
-  };
-  output.end(report);
-  return statusOfAll(report);
+  const again: RerunCommand = (check) => checkCommand(check.module ?? check.model, check);
+  return executeSuite(flags, again, ({ print }, { reporter }) => {
+    const results: CheckResult[] = [];
+    for (const [model, own] of models) {
+      for (const result of own) print(reporter.onResult(result, null));
+      const isWhole = !interrupted && nightly.every((check) => check.model !== model);
+      // An unsharded run has already reported the rules that never fire, and an incomplete run cannot
+      // detect them.
+      const deadRules = isSharded && isWhole ? findDeadRules(own) : [];
+      print(reporter.silentRules(model, deadRules));
+      // Keep source locations only for rules that fired in no shard.
+      results.push(...markVacuous(isSharded ? withRuleSources(own, deadRules) : own, deadRules));
+    }
+    return {
+      version: 1,
+      ...(interrupted && { interrupted }),
+      ...(nightly.length > 0 && { nightly }),
+      results,
+    };
+  });
 };
 
 const readPart = (file: string): Part => {

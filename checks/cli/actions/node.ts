@@ -11,7 +11,7 @@ import { type PipeNode, startPipeNode } from "../../harness/cluster/pipe-node.ts
 import { excerptOf, type Message, parseMessage } from "../../harness/maelstrom/message.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { exitWith, reportError } from "../../io/process/process-exit.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 
 /** Less than the second for which a client waits, so that it learns of a definite failure. */
 const TIMEOUT_MS = 900;

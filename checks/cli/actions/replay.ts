@@ -1,20 +1,37 @@
-/** `strategos replay FILE`: runs a recorded counterexample through the current model. */
+/** `strategos replay`: runs a recorded counterexample, a path or a link through the current model. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
+import { followLink } from "../../analyses/play/follow-link.ts";
+import { fragmentOf, linkIn } from "../../analyses/play/link.ts";
+import { follow, type Followed } from "../../analyses/simulate/follow.ts";
+import { withDeadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
 import { commandLine, counted } from "../../base/text.ts";
-import { readJson } from "../../io/files/json-file.ts";
-import { isOfWorld, traceIn, type TraceFile } from "../../io/files/trace-file.ts";
-import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { withoutUndefined } from "../../base/values.ts";
+import { decodedAs, readJson } from "../../io/files/json-file.ts";
+import { isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
+import { modelNamed } from "../../io/loaders/catalogue.ts";
+import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { recordedModule } from "../../io/modules/recorded-module.ts";
 import { replay, type Replay } from "../../replay.ts";
-import { parametersText } from "../../reports/check/bounds-text.ts";
-import { sanitize, jsonText, paint, wrapped } from "../../reports/render/terminal.ts";
+import { boundsOf, parametersText } from "../../reports/check/bounds-text.ts";
+import { stopText } from "../../reports/check/stop-text.ts";
+import { pathText } from "../../reports/check/witness-text.ts";
+import { choiceWords, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { paint, sanitize, wrapped } from "../../reports/render/terminal.ts";
+import type { Conclusion } from "../../results/conclusion.ts";
+import type { Counterexample } from "../../results/report.ts";
+import { TOO_MANY_FOLLOW } from "../../semantics/traces/lasso-check.ts";
 import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
-import type { ExitStatus } from "../exit-status.ts";
-import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
-import { checkFolder, writeCheck } from "../output/trace-files.ts";
-import { gaveUpText, withinLimits, type ReplayLimits } from "../replay-limits.ts";
+import { execute, type ExitStatus, isInterruptPending } from "../execute.ts";
+import { parametersOf } from "../options/parameters.ts";
+import { type Files, type OutFlags, TRACES } from "../output/out-folder.ts";
+import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
+
+interface ReplayLimits {
+  readonly timeout?: number;
+}
 
 export interface ReplayFlags extends OutFlags, ReplayLimits {
   readonly model?: string;
@@ -22,27 +39,39 @@ export interface ReplayFlags extends OutFlags, ReplayLimits {
 }
 
 export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
   const read = readJson(file);
-  if (isOfWorld(read)) return (await import("./replay-world.ts")).runReplayWorld(read, flags);
+  if (isOfWorld(read)) {
+    const { WorldDocument } = await import("../../reports/documents/world-document.ts");
+    const { runReplayWorld } = await import("./simulate-world.ts");
+    return runReplayWorld(file, decodedAs(WorldDocument, read), flags);
+  }
   const trace = traceIn(read);
   const loaded = await modelFor(file, trace, flags.model);
   const { model } = loaded;
   const sameModel = modelDigest(model) === trace.digest;
-  const [result, written] = await withinLimits(flags, (whyStopped) => {
-    const unknown = (): Result => unknownOf(trace, gaveUpText(whyStopped(), flags));
-    const replayed = unlessGivenUp(() => run(model, trace, file, sameModel)) ?? unknown();
-    const input = { file, trace, loaded, sameModel };
-    const text = unlessGivenUp(() => writtenAgain(input, replayed.outcome, flags));
-    return text === null ? [unknown(), writtenAgain(input, "unknown", flags)] : [replayed, text];
+  return execute(flags, TRACES, async ({ signal }) => {
+    const [result, shown] = await withinLimits(signal, flags, (whyStopped) => {
+      try {
+        const replayed = replayFile(model, trace, file, sameModel);
+        const isWritten = flags.out !== undefined && replayed.outcome === "violates";
+        return [replayed, isWritten ? replayTrace(model, trace).show() : null] as const;
+      } catch (error) {
+        if (!(error instanceof GaveUp)) throw error;
+        return [unknownOf(trace, gaveUpText(whyStopped(), flags)), null] as const;
+      }
+    });
+    const { scenario, bug } = trace;
+    const { story: _, ...summary } = result;
+    const isUnknown = result.outcome === "unknown";
+    return {
+      conclusion: isUnknown ? "incomplete" : result.outcome === "violates" ? "passed" : "failed",
+      document: { version: 1, model: model.name, scenario, bug, ...summary, sameModel },
+      text: () => replayText(trace, result, sameModel),
+      files: shown
+        ? filesAgain(file, trace, loaded, shown)
+        : () => (isUnknown ? "no result" : "no longer a violation"),
+    };
   });
-  const { scenario, bug } = trace;
-  const { story: _, ...summary } = result;
-  const document = { version: 1, model: model.name, scenario, bug, ...summary, sameModel };
-  const text = (): string => replayText(trace, result, sameModel) + written;
-  process.stdout.write(flags.json ? jsonText(document) : text());
-  if (summary.outcome === "unknown") return 3;
-  return summary.outcome === "violates" ? 0 : 1;
 };
 
 /** `unknown`: the search that would confirm the violation gave up, for the `reason`. */
@@ -56,46 +85,22 @@ const unknownOf = ({ property, counterexample }: TraceFile, reason: string): Res
   story: reason,
 });
 
-const unlessGivenUp = <T>(work: () => T): T | null => {
-  try {
-    return work();
-  } catch (error) {
-    if (error instanceof GaveUp) return null;
-    throw error;
-  }
-};
-
-interface ReplayInput {
-  readonly file: string;
-  readonly trace: TraceFile;
-  readonly loaded: Loaded;
-  readonly sameModel: boolean;
-}
-
-/**
- * Writes the `--out` files for the trace as replayed on the current model, and returns the message
- * that lists them.
- */
-const writtenAgain = (
-  { file, trace, loaded, sameModel }: ReplayInput,
-  outcome: Result["outcome"],
-  { out, force }: OutFlags,
-): string => {
-  if (out === undefined) return "";
-  if (outcome === "unknown") return "\nno result, so --out had nothing to write\n";
-  if (outcome !== "violates") return "\nno longer a violation, so --out had nothing to write\n";
-  const destination = checkFolder(out, !!force);
+/** The files of a recorded trace, with its steps as the current model takes them. */
+const filesAgain = (file: string, trace: TraceFile, loaded: Loaded, shown: Counterexample) => {
   const { path, minimal } = trace.counterexample;
-  const shown = replayTrace(loaded.model, trace).show();
-  // If the model has changed, the recorded action indices may denote different actions.
-  const counterexample = { ...shown, ...(sameModel ? { path, minimal } : { path: null }) };
-  const { schema, document } = trace.published;
   const digest = modelDigest(loaded.model);
+  // If the model has changed, the recorded action indices may denote different actions.
+  const counterexample = {
+    ...shown,
+    ...(digest === trace.digest ? { path, minimal } : { path: null }),
+  };
+  const { schema, document: recorded } = trace.published;
   const place = schema === "replay-path" ? "trace" : "counterexample";
-  const again = { ...document, $schema: undefined, digest, [place]: counterexample };
-  const commands = { found: commandLine("replay", file), again: () => [] };
-  const published = { document: again, schema };
-  return writeCheck(destination, { ...trace, counterexample }, loaded, commands, published).text;
+  // The conclusion is that of the recorded command, if the file has one, and not that of the replay.
+  const { conclusion } = recorded as { readonly conclusion?: Conclusion };
+  const document = { ...recorded, $schema: undefined, digest, [place]: counterexample, conclusion };
+  const found = commandLine("replay", file);
+  return violationFiles({ ...trace, counterexample }, loaded, { schema, document }, found);
 };
 
 const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<Loaded> => {
@@ -114,7 +119,7 @@ const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<
  * corrupt file if it has not.
  * @throws UsageError
  */
-const run = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
+const replayFile = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
   const result = attempted(model, trace, file, sameModel);
   if (!sameModel || result.reason === null) return result;
   throw new UsageError(`${file}: ${result.reason}`);
@@ -154,3 +159,128 @@ const replayText = (
   const storyLines = still ? ["", story] : [];
   return [...lines, `after ${counted(length, unit)}: ${summary}`, ...storyLines, ""].join("\n");
 };
+
+/** The flags of `replay --path`, as parsed by `commander`. */
+export interface PathFlags extends ParameterFlags, OutFlags, ReplayLimits {
+  readonly scenario?: string;
+  readonly bug?: string;
+  readonly property?: readonly string[];
+  readonly json?: true;
+}
+
+export const runPath = async (
+  name: string,
+  path: string,
+  flags: PathFlags,
+): Promise<ExitStatus> => {
+  const loaded = await loadModel(name);
+  const { model } = loaded;
+  const { scenario, bug, property: properties } = flags;
+  const parameters = await parametersOf(model, flags);
+  const options = withoutUndefined({ scenario, bug, properties, parameters });
+  const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
+  return runMoves(loaded, found, flags, () => namingOption(() => follow(model, path, options)));
+};
+
+/** @param file the model to use instead of the catalogue's; a link never names a file. */
+export const runLink = async (
+  url: string,
+  file: string | undefined,
+  flags: Pick<PathFlags, "json" | "out" | "force" | "timeout">,
+): Promise<ExitStatus> => {
+  const link = linkIn(url);
+  const model = file === undefined ? await modelNamed(link.model) : null;
+  if (file === undefined && model === null)
+    throw new UsageError(
+      `link: the catalogue has no model "${link.model}"; name its file with --model`,
+    );
+  const loaded = model === null ? await loadModel(file!) : { model, module: null };
+  const found = commandLine(
+    "replay",
+    fragmentOf(link),
+    ...(file === undefined ? [] : ["--model", file]),
+  );
+  const property = link.property === undefined ? {} : { property: [link.property] };
+  return runMoves(loaded, found, { ...flags, ...property }, () => followLink(loaded.model, link));
+};
+
+/** @param found the command line that finds the trace again. */
+const runMoves = (
+  loaded: Loaded,
+  found: string,
+  flags: PathFlags,
+  take: () => Followed,
+): Promise<ExitStatus> =>
+  execute(flags, TRACES, async ({ signal }) => {
+    const followed = await withinLimits(signal, flags, (whyStopped): Followed => {
+      const taken = take();
+      return taken.stopped === undefined ? taken : { ...taken, stopped: whyStopped() };
+    });
+    const { model } = loaded;
+    const inRounds = model.vocabulary.synchronous === true;
+    const gaveUp = followed.stopped && { gaveUp: gaveUpText(followed.stopped, flags) };
+    return {
+      conclusion: followed.outcome !== "holds" ? "passed" : gaveUp ? "incomplete" : "failed",
+      document: followed,
+      text: () => pathText(followed, { inRounds, bounds: boundsOf(model, followed), ...gaveUp }),
+      files: (folder) => filesOfMoves(followed, loaded, found, flags, folder),
+    };
+  });
+
+const filesOfMoves = (
+  followed: Followed,
+  loaded: Loaded,
+  found: string,
+  { property: selected }: PathFlags,
+  folder: string,
+): Files | string => {
+  const { outcome, property, trace } = followed;
+  const { model } = loaded;
+  const json = { schema: "replay-path", document: withModule(followed, loaded, folder) };
+  if (outcome === "violates") {
+    const properties = (selected ?? Object.keys(model.properties)).map((name) => ({ name }));
+    const report = { ...followed, properties, counterexample: trace };
+    return violationFiles(report, loaded, json, found)(folder);
+  }
+  const end = outcome === "meets" ? `meets ${property}` : "violates nothing";
+  const words = { title: outcome === "meets" ? "witness" : "trace", end, commands: [found] };
+  return { ...json, texts: witnessFiles(model, followed, trace, words, end) };
+};
+
+/** Runs `act`, and rewrites errors about the argument `path` to name the flag `--path`. */
+const namingOption = <T>(act: () => T): T => {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof UsageError && error.message.startsWith("path: "))
+      throw new UsageError(`--${error.message}`);
+    throw error;
+  }
+};
+
+type Stop = NonNullable<Followed["stopped"]>;
+
+/**
+ * Stops the search for a goal at `--timeout` or Ctrl-C.
+ * @param work is given a function that returns why such a search has given up.
+ */
+const withinLimits = async <T>(
+  signal: AbortSignal,
+  { timeout = Infinity }: ReplayLimits,
+  work: (whyStopped: () => Stop) => T,
+): Promise<T> => {
+  const since = host.now();
+  let stopped: Stop = "states";
+  const isLate = (): boolean => {
+    if (signal.aborted || isInterruptPending()) stopped = "interrupt";
+    else if (host.now() - since >= timeout) stopped = "time";
+    return stopped !== "states";
+  };
+  await host.pause();
+  return withDeadline(isLate, () => work(() => stopped));
+};
+
+const gaveUpText = (stopped: Stop, limits: ReplayLimits): string =>
+  stopped === "states"
+    ? `the search for the goal gave up: ${TOO_MANY_FOLLOW}`
+    : `the search for the goal was stopped by ${stopText({ stopped, memoryLimit: null }, limits)}`;

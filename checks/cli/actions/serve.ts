@@ -6,7 +6,7 @@ import { serveNode, type ServeOptions } from "../../harness/cluster/serve-node.t
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 
 /** The flags of `serve`, as parsed by `commander`. */
 export type ServeFlags = Pick<ServeOptions, "listen" | "allowHost" | "module" | "trace">;

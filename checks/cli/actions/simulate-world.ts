@@ -1,18 +1,23 @@
-/** `strategos simulate FILE` for a world: searches the schedules of ordinary asynchronous code. */
+/** `strategos simulate FILE` and `replay FILE` for a world: ordinary asynchronous code. */
+import { relative } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine } from "../../base/text.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
-import type { LoadedWorld } from "../../io/loaders/load-world.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
-import { worldText } from "../../reports/world/world-text.ts";
+import { commandLine, counted } from "../../base/text.ts";
+import { withoutUndefined } from "../../base/values.ts";
+import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
+import { recordedModule } from "../../io/modules/recorded-module.ts";
+import { worldRunnerFor } from "../../jobs/world-pool.ts";
+import type { WorldDocument } from "../../reports/documents/world-document.ts";
+import { secondsText } from "../../reports/render/numbers.ts";
+import { paint, sanitize } from "../../reports/render/terminal.ts";
+import { worldFiles } from "../../reports/world/world-files.ts";
+import { worldProblemText, worldText } from "../../reports/world/world-text.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import { simulateWith } from "../../sim/search/simulate.ts";
+import { execute, type ExitStatus, type Outcome, type Session } from "../execute.ts";
 import { withFaults } from "../options/fault-flags.ts";
 import type { QueueFlags } from "../options/queue-option.ts";
-import { assertForceHasOut, type OutFlags } from "../output/page-files.ts";
-import { worldDocumentOf, worldFolder, writeWorld } from "../output/world-files.ts";
-import { worldProblemLines } from "../output/world-problem.ts";
-import { searchWorld } from "../search-world.ts";
+import { type OutFlags, specifierOf, TRACES } from "../output/out-folder.ts";
 
 /** The flags of `simulate` for a world, as parsed by `commander`. */
 export interface WorldFlags extends OutFlags, QueueFlags {
@@ -36,42 +41,136 @@ const RUNS = 10_000;
 /** The plan of a search lists all its jobs, and must fit in memory. */
 const MAX_RUNS = 10_000_000;
 
-const STATUSES: Readonly<Record<WorldReport["verdict"], ExitStatus>> = {
-  "holds-within-bounds": 0,
-  "nothing-found": 0,
-  violated: 1,
-  vacuous: 1,
-  "invalid-model": 2,
-  "budget-exceeded": 3,
-};
-
-export const runSimulateWorld = async (
+export const runSimulateWorld = (
   name: string,
   loaded: LoadedWorld,
   flags: WorldFlags,
 ): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
   const options = optionsOf(loaded, flags);
-  const destination = worldFolder(flags);
-  const report = await discardingOnError(destination, () =>
-    searchWorld(loaded, options, flags).catch((error: unknown) => {
+  return execute(flags, TRACES, async (session) => {
+    const report = await search(session, loaded, options, flags).catch((error: unknown) => {
       throw inTermsOfFlags(error, flags);
-    }),
-  );
-  const command = (...more: readonly string[]): string =>
-    commandLine("simulate", name, ...wordsOf(flags, OF_A_RUN), ...more);
-  const token = report.schedule?.token ?? report.problem?.token ?? null;
-  const again = token === null ? [] : [command("--replay", token)];
-  const found = flags.replay === undefined ? [command(...wordsOf(flags, OF_A_SEARCH))] : [];
-  const saved =
-    destination && writeWorld(destination, { loaded, options, report }, [...found, ...again]);
-  if (flags.json) process.stdout.write(jsonText(worldDocumentOf(report, loaded, "")));
-  if (report.problem !== null) process.stderr.write(worldProblemLines(report, again));
-  else if (!flags.json) {
-    const ofFile = saved?.file ? [commandLine("replay", saved.file)] : [];
-    process.stdout.write(worldText(report, { again: [...ofFile, ...again] }) + (saved?.text ?? ""));
-  }
-  return STATUSES[report.verdict];
+    });
+    const command = (...more: readonly string[]): string =>
+      commandLine("simulate", name, ...wordsOf(flags, OF_A_RUN), ...more);
+    const token = report.schedule?.token ?? report.problem?.token ?? null;
+    const again = token === null ? [] : [command("--replay", token)];
+    const found = flags.replay === undefined ? [command(...wordsOf(flags, OF_A_SEARCH))] : [];
+    const text = (saved: string | null): string =>
+      worldText(report, {
+        again: saved === null ? again : [commandLine("replay", saved), ...again],
+      });
+    const finish = (): void => {
+      for (const one of again) process.stderr.write(`to see it again: ${sanitize(one)}\n`);
+    };
+    return {
+      ...outcomeOf(loaded, options, report, [...found, ...again]),
+      ...(report.problem === null ? { text } : { finish }),
+    };
+  });
+};
+
+/** Runs the schedule of a saved report on the current code. */
+export const runReplayWorld = async (
+  file: string,
+  recorded: typeof WorldDocument.Type,
+  flags: OutFlags & { readonly model?: string; readonly timeout?: number; readonly json?: true },
+): Promise<ExitStatus> => {
+  const { property, schedule, verdict, module, exported } = recorded;
+  if (property === null || schedule === null)
+    throw new UsageError(`${file}: contains no counterexample (its verdict is ${verdict})`);
+  const path = flags.model ?? (module === undefined ? null : recordedModule(file, module, "world"));
+  if (path === null)
+    throw new UsageError(`${file}: does not say where its world is; name it with --model`);
+  const loaded = await loadWorld(path, exported === "default" ? undefined : exported);
+  const limits = withoutUndefined({ timeout: flags.timeout });
+  const options = { ...recordedOptions(recorded), ...limits, replay: schedule.token };
+  return execute(flags, TRACES, async (session) => {
+    const report = await search(session, loaded, options).catch((error: unknown) => {
+      throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
+    });
+    const outcome = outcomeOf(loaded, options, report, [commandLine("replay", file)]);
+    if (report.problem !== null) return { ...outcome, conclusion: "invalid" };
+    const text = (): string => worldText(report, { again: [] });
+    if (report.stopped !== null) return { ...outcome, conclusion: "incomplete", text };
+    const isStill = report.property === property;
+    const summary = isStill
+      ? paint("bad", `still violates ${sanitize(property)}`)
+      : paint("good", `no longer violates ${sanitize(property)}`);
+    return {
+      ...outcome,
+      conclusion: isStill ? "passed" : "failed",
+      text: () => `${text()}\n${summary}\n`,
+    };
+  });
+};
+
+/** Searches on all cores, unless `jobs` gives the number of processes. */
+const search = async (
+  { signal, progress }: Session,
+  loaded: LoadedWorld,
+  options: WorldOptions,
+  { jobs, queue }: WorldFlags = {},
+): Promise<WorldReport> => {
+  const { world } = loaded;
+  const { showText } = progress(world.name);
+  // The count drops when this process gives up a job that a worker has finished first.
+  let most = 0;
+  const onRuns = (done: number, seconds: number): void => {
+    most = Math.max(most, done);
+    showText?.(`${counted(most, "run")}, ${secondsText(seconds)}`, seconds);
+  };
+  const runner = queue
+    ? (await import("../../jobs/queue/runners.ts")).worldRunnerOn(queue, loaded, {
+        ...options,
+        signal,
+      })
+    : worldRunnerFor(jobs, loaded);
+  return simulateWith(runner, world, { ...options, signal, onRuns });
+};
+
+/** @param commands the command line that found the violation, then those that replay it. */
+const outcomeOf = (
+  { module, exported }: LoadedWorld,
+  options: WorldOptions,
+  report: WorldReport,
+  commands: readonly string[],
+): Outcome => {
+  // The document says where the world is, so that `replay` finds it.
+  const documentIn = (folder: string) => ({
+    ...report,
+    module: relative(folder, module),
+    exported,
+  });
+  return {
+    conclusion: conclusionOf(report.verdict),
+    document: documentIn(""),
+    files: (folder) => {
+      const files = worldFiles(report, {
+        module: specifierOf(folder, module),
+        exported,
+        commands,
+        options,
+      });
+      if (files.length === 0) return "no counterexample";
+      const texts = Object.fromEntries(
+        files.map(({ name, text }) => [name.replace("trace.", ""), text]),
+      );
+      return { schema: "world", document: documentIn(folder), texts };
+    },
+    errors: report.problem === null ? [] : [`${report.world}: ${worldProblemText(report)}`],
+  };
+};
+
+/** The bounds and properties of the recorded search, which may differ from the world's own. */
+const recordedOptions = ({ bounds, properties }: typeof WorldDocument.Type): WorldOptions => {
+  const { faults, duration, ...rest } = bounds;
+  return {
+    ...rest,
+    ...(duration !== null && { duration }),
+    faults: JSON.parse(JSON.stringify(faults), (_, budget: unknown) => budget ?? Infinity),
+    properties: properties.filter(({ kind }) => kind !== "sometimes").map(({ name }) => name),
+  };
 };
 
 const optionsOf = ({ world }: LoadedWorld, flags: WorldFlags): WorldOptions => {
@@ -79,7 +178,7 @@ const optionsOf = ({ world }: LoadedWorld, flags: WorldFlags): WorldOptions => {
     flags;
   if (flags.runs !== undefined && flags.runs > MAX_RUNS)
     throw new UsageError(`--runs: expected a whole number up to ${MAX_RUNS}, actual ${flags.runs}`);
-  const given = {
+  return withoutUndefined({
     faults: fault && withFaults(world.bounds.faults ?? {}, fault),
     properties: property,
     runs: flags.runs ?? (deviations === undefined && replay === undefined ? RUNS : undefined),
@@ -90,8 +189,7 @@ const optionsOf = ({ world }: LoadedWorld, flags: WorldFlags): WorldOptions => {
     deviations,
     replay,
     timeout,
-  };
-  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+  });
 };
 
 /** The flags that determine what a token's run does, and those that choose the runs. */

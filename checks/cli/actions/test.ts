@@ -2,7 +2,7 @@
 import { commandLine } from "../../base/text.ts";
 import type { JournalEntry } from "../../harness/maelstrom/report.ts";
 import { testProgram } from "../../harness/maelstrom/test-program.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 import {
   idleFlags,
   programOptions,

@@ -6,25 +6,18 @@ import { isRecord } from "../../base/values.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
 import type { Level } from "../../histories/transactions/levels.ts";
 import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/limited-check.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
 import { inFile, readAll, readTransactionFile } from "../../io/histories/history-file.ts";
 import { runReportOf } from "../../io/histories/run-folder.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
 import { pageOfTransactions } from "../../reports/transactions/transactions-page.ts";
 import { type FileReport, transactionsText } from "../../reports/transactions/transactions-text.ts";
+import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
-import { type ExitStatus, worstOf } from "../exit-status.ts";
+import { execute, type ExitStatus } from "../execute.ts";
 import { initialOf } from "../options/initial-value.ts";
-import {
-  assertForceHasOut,
-  destinationOf,
-  type OutFlags,
-  writePage,
-} from "../output/page-files.ts";
-import { writtenText } from "../output/trace-folder.ts";
+import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
 
 /** The flags of `transactions`, as parsed by `commander`. */
 export interface TransactionsFlags extends OutFlags {
@@ -36,35 +29,33 @@ export interface TransactionsFlags extends OutFlags {
   readonly json?: true;
 }
 
-const STATUSES = { possible: 0, excluded: 1, vacuous: 1, unknown: 3 } as const;
-
 export const runTransactions = async (
   files: readonly string[],
   flags: TransactionsFlags,
 ): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
   const level = flags.level === undefined ? undefined : levelNamed(flags.level);
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
-  const folder = destinationOf("transactions", flags);
-  const histories = await discardingOnError(folder, () => checkFiles(files, level, initial, flags));
-  if (histories.length === 0) return (folder?.discard(), 2);
-  const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
-  const document = { version: 1, histories, ...(unreadable.length > 0 && { unreadable }) };
-  const encoding = flags.encoding === undefined ? [] : ["--encoding", flags.encoding];
-  const command = commandLine(
-    "transactions",
-    ...files,
-    "--level",
-    histories[0]!.level,
-    ...(flags.initial === undefined ? [] : ["--initial", flags.initial]),
-    ...encoding,
-  );
-  if (folder !== null) writePage(folder, document, pageOfTransactions(histories, command));
-  const text = (): string =>
-    histories.map(transactionsText).join("\n") + (folder === null ? "" : writtenText(folder));
-  process.stdout.write(flags.json ? jsonText(document) : text());
-  const statuses = histories.map(({ verdict = "unknown" }) => STATUSES[verdict]);
-  return unreadable.length > 0 ? 2 : worstOf(statuses);
+  return execute(flags, pageLayout("transactions"), async () => {
+    const histories = await checkFiles(files, level, initial, flags);
+    if (histories.length === 0) return { conclusion: "invalid" };
+    const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
+    const encoding = flags.encoding === undefined ? [] : ["--encoding", flags.encoding];
+    const command = commandLine(
+      "transactions",
+      ...files,
+      "--level",
+      histories[0]!.level,
+      ...(flags.initial === undefined ? [] : ["--initial", flags.initial]),
+      ...encoding,
+    );
+    const conclusions = histories.map(({ verdict = "unknown" }) => conclusionOf(verdict));
+    return {
+      conclusion: unreadable.length > 0 ? "invalid" : worstConclusion(conclusions),
+      document: { version: 1, histories, ...(unreadable.length > 0 && { unreadable }) },
+      text: () => histories.map(transactionsText).join("\n"),
+      files: () => pageFiles(pageOfTransactions(histories, command)),
+    };
+  });
 };
 
 /** The level that decided the verdict of `strategos test` in a run's folder. */
@@ -110,6 +101,7 @@ const checkFiles = (
   });
 };
 
+/** Listens for Ctrl-C only meanwhile: a listener would keep it from ending a wait for input. */
 const analyse = async (check: LimitedCheck, file: string): Promise<void> => {
   const { signal, stopListening } = onInterrupt();
   try {

@@ -3,34 +3,26 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted, grouped } from "../../base/text.ts";
-import { discardingOnError } from "../../io/files/destination.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { FollowedLogs } from "../../io/logs/followed-logs.ts";
 import { logFilesOf } from "../../io/logs/log-files.ts";
 import { type ChosenMapping, loadMapping, recognisedIn } from "../../io/logs/log-mapping.ts";
 import { namesFor, nodesOfRun, sizeFor } from "../../io/logs/log-nodes.ts";
 import { logSourceOf } from "../../io/logs/log-source.ts";
-import { type Interrupt, onInterrupt } from "../../io/process/interrupt.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { limitWords, problemLine } from "../../reports/check/stop-text.ts";
 import { assignmentsOf, type Choices, choiceWords } from "../../reports/render/command-lines.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
-import { jsonText } from "../../reports/render/terminal.ts";
 import { pageOfValidation } from "../../reports/validate/validate-page.ts";
 import { validateText } from "../../reports/validate/validate-text.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
-import {
-  assertForceHasOut,
-  destinationOf,
-  type OutFlags,
-  writePage,
-} from "../output/page-files.ts";
-import { writtenText } from "../output/trace-folder.ts";
+import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
 
 /** The flags of `validate`, as parsed by `commander`. */
 export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traitors"> {
@@ -47,32 +39,24 @@ export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traito
   readonly json?: true;
 }
 
-const STATUSES = {
-  explained: 0,
-  "not-explained": 1,
-  violated: 1,
-  vacuous: 1,
-  "invalid-model": 2,
-  "budget-exceeded": 3,
-} as const;
-
 export const runValidate = async (
   name: string,
   paths: readonly string[],
   flags: ValidateFlags,
 ): Promise<ExitStatus> => {
-  assertForceHasOut(flags);
   const loaded = await loadModel(name);
   const chosen = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
-  const folder = destinationOf("validate", flags);
-  const report = await discardingOnError(folder, () => checkLogs(loaded, chosen, paths, flags));
   const limits = limitsGiven(flags);
-  if (folder !== null)
-    writePage(folder, report, pageOfValidation(report, limits, commandOf(name, paths, flags)));
-  const text = () => validateText(report, limits) + (folder === null ? "" : writtenText(folder));
-  process.stdout.write(flags.json ? jsonText(report) : text());
-  if (report.problem !== null) printError(`${report.model}: ${problemLine(report.problem)}`);
-  return STATUSES[report.verdict];
+  return execute(flags, pageLayout("validate"), async ({ signal }) => {
+    const report = await checkLogs(loaded, chosen, paths, flags, signal);
+    return {
+      conclusion: conclusionOf(report.verdict),
+      document: report,
+      text: () => validateText(report, limits),
+      files: () => pageFiles(pageOfValidation(report, limits, commandOf(name, paths, flags))),
+      errors: report.problem === null ? [] : [`${report.model}: ${problemLine(report.problem)}`],
+    };
+  });
 };
 
 /** The command that checks the same logs again, once they have ended. */
@@ -87,13 +71,14 @@ const commandOf = (name: string, paths: readonly string[], flags: ValidateFlags)
   return commandLine("validate", name, ...paths, ...choiceWords(choices, options), ...limits);
 };
 
-/** @param run the run of `test` whose logs these are, before its report is saved. */
+/** @param nodes those of the run of `test` whose logs these are, before its report is saved. */
 export const checkLogs = async (
   loaded: Loaded,
   given: ChosenMapping | undefined,
   paths: readonly string[],
   flags: ValidateFlags,
-  run?: { readonly nodes: readonly string[]; readonly interrupt: Interrupt },
+  interrupt: AbortSignal,
+  nodes?: readonly string[],
 ): Promise<ValidateReport> => {
   const progress = progressLine(loaded.model.name);
   const warnings: string[] = [];
@@ -106,12 +91,12 @@ export const checkLogs = async (
   const followed = flags.follow ? new FollowedLogs(paths, reading) : null;
   const sources: LogSource[] =
     followed?.sources ?? logFilesOf(paths, false, warn).map((file) => logSourceOf(file, reading));
-  const stop = stopOf(flags.timeout, followed, run?.interrupt);
+  const stop = stopOf(flags.timeout, followed, interrupt);
   try {
     const chosen = given ?? (await recognisedIn(sources, followed?.ending ?? stop.signal));
     const model = await modelFor(loaded, chosen, given === undefined);
     const report = await validateSources(model, sources, {
-      ...optionsOf(model, flags, chosen, run?.nodes ?? nodesOfRun(paths)),
+      ...optionsOf(model, flags, chosen, nodes ?? nodesOfRun(paths)),
       signal: stop.signal,
       follow: followed?.ending,
       onLines: ({ read, explained }, seconds) => {
@@ -135,7 +120,7 @@ export const checkLogs = async (
 const stopOf = (
   timeout: number | undefined,
   followed: FollowedLogs | null,
-  interrupt = onInterrupt(),
+  interrupt: AbortSignal,
 ) => {
   const controller = new AbortController();
   let reason: "interrupt" | "time" = "interrupt";
@@ -143,14 +128,10 @@ const stopOf = (
     reason = why;
     if (followed === null || followed.ending.aborted || !followed.finish()) controller.abort();
   };
-  interrupt.signal.addEventListener("abort", () => stop("interrupt"));
+  interrupt.addEventListener("abort", () => stop("interrupt"));
   const delay = (timeout ?? Infinity) * 1000;
   const timer = delay < 2 ** 31 ? setTimeout(() => stop("time"), delay) : undefined;
-  const dispose = (): void => {
-    clearTimeout(timer);
-    interrupt.stopListening();
-  };
-  return { signal: controller.signal, reason: () => reason, dispose };
+  return { signal: controller.signal, reason: () => reason, dispose: () => clearTimeout(timer) };
 };
 
 /** A built-in mapping is for one model, which replaces its stricter namesake in the catalogue. */

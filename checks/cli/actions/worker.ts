@@ -5,7 +5,7 @@ import { Checkout } from "../../jobs/queue/checkout.ts";
 import { connect, type QueueAddress } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
 import { jobsOf } from "../../jobs/start-worker.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 
 /** The flags of `worker`, as parsed by `commander`. */
 export interface WorkerFlags {

@@ -5,7 +5,7 @@ import { UsageError } from "../../base/errors.ts";
 import type { Method, Verdict } from "../../results/report.ts";
 import type { AllFlags } from "../actions/check-all.ts";
 import type { CheckFlags } from "../actions/check.ts";
-import type { ExitStatus } from "../exit-status.ts";
+import type { ExitStatus } from "../execute.ts";
 import {
   addCheckpoints,
   assertCheckpointFlags,

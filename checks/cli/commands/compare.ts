@@ -1,6 +1,6 @@
 /** The command-line options of `compare`. */
 import type { Command } from "commander";
-import type { ComparisonFlags } from "../analyse-each.ts";
+import type { ComparisonFlags } from "../actions/compare.ts";
 import { addPage, exampleText } from "../options/shared.ts";
 
 const note = `

@@ -14,6 +14,6 @@ export const addInit = (program: Command, done: (status: number) => void): void 
     .addHelpText("after", "\nExample:\n  $ strategos init\n  $ strategos init --sim\n")
     .action(async (name: string | undefined, flags: InitFlags) => {
       const { runInit } = await import("../actions/init.ts");
-      done(runInit(name, flags));
+      done(await runInit(name, flags));
     });
 };

@@ -19,6 +19,6 @@ export const addMerge = (program: Command, done: (status: number) => void): void
     .addHelpText("after", exampleText("strategos merge shards/*.json --reporter markdown", note))
     .action(async (files: readonly string[], flags: ReporterFlags) => {
       const { runMerge } = await import("../actions/merge.ts");
-      done(runMerge(files, flags));
+      done(await runMerge(files, flags));
     });
 };

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { isLink } from "../../analyses/play/link.ts";
 import { UsageError } from "../../base/errors.ts";
-import type { PathFlags } from "../actions/path.ts";
+import type { PathFlags } from "../actions/replay.ts";
 import { addParameters, addTrace, scenarioOption } from "../options/shared.ts";
 import { asTyped, collected, once, seconds } from "../options/values.ts";
 
@@ -69,14 +69,14 @@ export const addReplay = (program: Command, done: (status: number) => void): voi
           `--path only: a ${namesMoves ? "link" : "trace file"} already specifies it`,
         );
         if (namesMoves)
-          return done(await (await import("../actions/path.ts")).runLink(file, model, flags));
+          return done(await (await import("../actions/replay.ts")).runLink(file, model, flags));
         const { runReplay } = await import("../actions/replay.ts");
         done(await runReplay(file, { ...(model !== undefined && { model }), ...flags }));
         return;
       }
       if (model !== undefined)
         throw new UsageError("--model is for trace files; with --path, pass the model as argument");
-      const { runPath } = await import("../actions/path.ts");
+      const { runPath } = await import("../actions/replay.ts");
       done(await runPath(file, path, flags));
     });
 };

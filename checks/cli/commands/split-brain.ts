@@ -1,6 +1,6 @@
 /** The command-line options of `split-brain`. */
 import type { Command } from "commander";
-import type { ComparisonFlags } from "../analyse-each.ts";
+import type { ComparisonFlags } from "../actions/compare.ts";
 import { addPage, exampleText } from "../options/shared.ts";
 
 const note = `
@@ -21,7 +21,7 @@ export const addSplitBrain = (program: Command, done: (status: number) => void):
     .option("--json", "print the result as JSON")
     .addHelpText("after", exampleText("strategos split-brain raft", note))
     .action(async (models: readonly string[], flags: ComparisonFlags) => {
-      const { runSplitBrain } = await import("../actions/split-brain.ts");
+      const { runSplitBrain } = await import("../actions/compare.ts");
       done(await runSplitBrain(models, flags));
     });
 };

@@ -6,7 +6,7 @@ import { grouped } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { dotText } from "../../reports/trace/dot.ts";
-import { MAX_DRAWN, type CheckOptions, type CheckReport } from "../../results/report.ts";
+import { type CheckOptions, type CheckReport, MAX_DRAWN } from "../../results/report.ts";
 import type { StateGraph } from "../../results/state-graph.ts";
 
 interface Drawing {

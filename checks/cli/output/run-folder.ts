@@ -12,7 +12,7 @@ import { basename, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { destinationIn } from "../../io/files/destination.ts";
-import { assertForceHasOut, type OutFlags } from "./page-files.ts";
+import { assertForceHasOut, type OutFlags } from "./out-folder.ts";
 
 /** Holds the runs for which no `--out` is given. */
 const STORE = ".strategos";

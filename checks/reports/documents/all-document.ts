@@ -1,7 +1,7 @@
 /** Schema of the JSON document that `check --all` and `merge` print, and that `merge` reads. */
 import { Schema as S } from "@effect/schema";
 import { Outcome } from "./bounds-document.ts";
-import { reportFields, ruleFields, Verdict } from "./documents.ts";
+import { conclusionField, reportFields, ruleFields, Verdict } from "./documents.ts";
 import { count } from "./trace-document.ts";
 
 const left = { exact: true } as const;
@@ -118,4 +118,5 @@ export const AllDocument = S.Struct({
     ).annotations({ description: "With --update: the pinned counts that have changed." }),
     left,
   ),
+  ...conclusionField,
 });

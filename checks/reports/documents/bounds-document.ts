@@ -1,6 +1,6 @@
 /** Schema of the JSON document that `bounds` writes. */
 import { Schema as S } from "@effect/schema";
-import { Method, schemaField } from "./documents.ts";
+import { conclusionField, Method, schemaField } from "./documents.ts";
 import { count, JsonValue, Text } from "./trace-document.ts";
 import { caveatFields, uncheckedField } from "./caveat-fields.ts";
 
@@ -62,4 +62,5 @@ export const BoundsDocument = S.Struct({
   cells: S.Array(Cell).annotations({
     description: "One result for each combination of axis values, sorted by these values.",
   }),
+  ...conclusionField,
 });

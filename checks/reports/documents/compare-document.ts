@@ -3,6 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { STATUSES } from "../../results/report.ts";
 import { count, Counterexample } from "./trace-document.ts";
 import { caveatFields, uncheckedField } from "./caveat-fields.ts";
+import { conclusionField } from "./documents.ts";
 
 const Server = S.Array(S.String);
 
@@ -91,4 +92,5 @@ export const CompareDocument = S.Struct({
   assumptions: caveatFields.assumptions,
   ...uncheckedField,
   sideBySide: S.optionalWith(SideBySide, { exact: true }),
+  ...conclusionField,
 });

@@ -3,7 +3,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { uncheckedField } from "./caveat-fields.ts";
-import { Problem, stopFields } from "./documents.ts";
+import { conclusionField, Problem, stopFields } from "./documents.ts";
 import {
   count,
   InitiallyPartitioned,
@@ -141,4 +141,5 @@ export const ConformDocument = S.Struct({
     S.Array(S.String).annotations({ description: "Nightly scenarios that were skipped." }),
   ),
   results: S.Array(Result),
+  ...conclusionField,
 });

@@ -3,6 +3,7 @@
  * with them, and the JSON Schemas in `docs/schemas` are generated from them.
  */
 import { Schema as S } from "@effect/schema";
+import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { STATUSES, type CheckReport } from "../../results/report.ts";
 import { count, Counterexample, JsonValue, MessageOrNull, Text } from "./trace-document.ts";
 import { caveatFields } from "./caveat-fields.ts";
@@ -169,6 +170,16 @@ export const schemaField = {
   ),
 };
 
+/** Optional, since the documents of earlier versions lack it. */
+export const conclusionField = {
+  conclusion: S.optional(
+    S.Literal(...CONCLUSIONS).annotations({
+      description:
+        "Decides the exit status: passed (0), failed or vacuous (1), invalid (2), incomplete (3). An expected violation passes.",
+    }),
+  ),
+};
+
 /** JSON fields that are written to files but not to stdout. `module` locates the model. */
 export const fileFields = {
   ...schemaField,
@@ -178,7 +189,7 @@ export const fileFields = {
 };
 
 /** JSON output of `check`, and the file that its `--out` writes. */
-export const CheckDocument = S.Struct({ ...fileFields, ...reportFields });
+export const CheckDocument = S.Struct({ ...fileFields, ...reportFields, ...conclusionField });
 export type CheckDocument = CheckReport;
 
 /** JSON output of `witness`, and the file that its `--out` writes. */
@@ -196,6 +207,7 @@ export const WitnessDocument = S.Struct({
   assumptions: caveatFields.assumptions,
   fallbacks: caveatFields.fallbacks,
   witness: S.NullOr(Counterexample),
+  ...conclusionField,
 });
 
 const Scene = S.Struct({
@@ -284,6 +296,7 @@ export const ScenesDocument = S.Struct({
   cut: count,
   seconds: S.NonNegative,
   ...stopFields,
+  ...conclusionField,
 });
 
 /** JSON output of `replay` for a trace file. */
@@ -299,6 +312,7 @@ export const ReplayDocument = S.Struct({
   sameModel: S.Boolean.annotations({
     description: "Whether the model is unchanged since the trace was recorded.",
   }),
+  ...conclusionField,
 });
 
 /** JSON output of `replay --path`, and the file that its `--out` writes. */
@@ -318,4 +332,5 @@ export const PathDocument = S.Struct({
     }),
     { exact: true },
   ),
+  ...conclusionField,
 });

@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import { caveatFields } from "./caveat-fields.ts";
-import { schemaField } from "./documents.ts";
+import { conclusionField, schemaField } from "./documents.ts";
 import { count, JsonValue, Text } from "./trace-document.ts";
 
 const Operation = S.Struct({
@@ -95,4 +95,5 @@ export const LinearizeDocument = S.Struct({
     description:
       "Files that could not be read, if there are any. The reasons go to standard error.",
   }),
+  ...conclusionField,
 });

@@ -1,7 +1,7 @@
 /** Schema of the JSON document of `simulate`. */
 import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "../../results/simulate-report.ts";
-import { subjectFields, fileFields, Problem } from "./documents.ts";
+import { conclusionField, subjectFields, fileFields, Problem } from "./documents.ts";
 import { count, Counterexample, Text } from "./trace-document.ts";
 import { caveatFields } from "./caveat-fields.ts";
 
@@ -56,4 +56,5 @@ export const SimulateDocument = S.Struct({
   counterexample: S.NullOr(Counterexample),
   problem: S.NullOr(Problem),
   seconds: S.NonNegative,
+  ...conclusionField,
 });

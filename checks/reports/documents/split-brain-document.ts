@@ -2,6 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { caveatFields, uncheckedField } from "./caveat-fields.ts";
 import { count, Counterexample, JsonValue } from "./trace-document.ts";
+import { conclusionField } from "./documents.ts";
 
 const Division = S.Struct({
   sides: S.Tuple(count, count).annotations({
@@ -33,4 +34,5 @@ export const SplitBrainDocument = S.Struct({
       divisions: S.Array(Division),
     }),
   ),
+  ...conclusionField,
 });

@@ -1,7 +1,7 @@
 /** Schema of the JSON document of `test`. */
 import { Schema as S } from "@effect/schema";
 import { caveatFields } from "./caveat-fields.ts";
-import { schemaField } from "./documents.ts";
+import { conclusionField, schemaField } from "./documents.ts";
 import { LinearizeDocument } from "./linearize-document.ts";
 import { count } from "./trace-document.ts";
 import { TransactionsDocument } from "./transactions-document.ts";
@@ -123,4 +123,5 @@ export const TestDocument = S.Struct({
   validation: S.optionalWith(ValidateDocument, { exact: true }).annotations({
     description: "With --model: the result as `validate` gives it for the logs of the nodes.",
   }),
+  ...conclusionField,
 });

@@ -4,7 +4,7 @@ import { DEPENDENCIES } from "../../histories/transactions/finding.ts";
 import { type AnomalyName, ANOMALIES, LEVELS } from "../../histories/transactions/levels.ts";
 import { VERDICTS } from "../../histories/transactions/report.ts";
 import { caveatFields } from "./caveat-fields.ts";
-import { schemaField } from "./documents.ts";
+import { conclusionField, schemaField } from "./documents.ts";
 import { count } from "./trace-document.ts";
 
 const Level = S.Literal(...LEVELS).annotations({ identifier: "Level" });
@@ -68,4 +68,5 @@ export const TransactionsDocument = S.Struct({
   version: S.Literal(1),
   histories: S.Array(History),
   unreadable: optional(S.Array(S.String), "The files that are no valid history."),
+  ...conclusionField,
 });

@@ -1,6 +1,6 @@
 /** Schema of the JSON document of `validate`. */
 import { Schema as S } from "@effect/schema";
-import { Problem, schemaField, stopFields, subjectFields } from "./documents.ts";
+import { conclusionField, Problem, schemaField, stopFields, subjectFields } from "./documents.ts";
 import { count, Counterexample, JsonValue, Step, Text } from "./trace-document.ts";
 
 const Texts = S.Array(S.String);
@@ -89,4 +89,5 @@ export const ValidateDocument = S.Struct({
   ...stopFields,
   problem: S.NullOr(Problem),
   seconds: S.NonNegative,
+  ...conclusionField,
 });

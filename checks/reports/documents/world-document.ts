@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { STATUSES } from "../../results/report.ts";
 import { WORLD_EVENTS } from "../../results/world-trace.ts";
-import { schemaField, Verdict } from "./documents.ts";
+import { conclusionField, schemaField, Verdict } from "./documents.ts";
 import { count, Counterexample, JsonValue, Step, Text } from "./trace-document.ts";
 
 const Texts = S.Array(S.String);
@@ -108,4 +108,5 @@ export const WorldDocument = S.Struct({
   ),
   counterexample: S.NullOr(WorldTrace),
   problem: S.NullOr(S.Struct({ message: S.String, source: Text, host: Text, token: Text })),
+  ...conclusionField,
 });

@@ -28,7 +28,7 @@ export interface WorldFilesOptions {
 }
 
 /** The names of the files, in the order of `worldFiles`. */
-export const WORLD_FILE_NAMES = ["trace.mmd", "trace.test.ts", "trace.html"] as const;
+const WORLD_FILE_NAMES = ["trace.mmd", "trace.test.ts", "trace.html"] as const;
 
 /** Returns no files if the report has no violation. */
 export const worldFiles = (

@@ -1,0 +1,140 @@
+/**
+ * The sequence of every command that reports a result: check `--out`, listen for Ctrl-C, show
+ * progress, write files, print the report, and choose the exit status.
+ */
+import { UsageError } from "../base/errors.ts";
+import { shared } from "../base/host/watchdog.ts";
+import { discardingOnError } from "../io/files/destination.ts";
+import { type Interrupt, onInterrupt } from "../io/process/interrupt.ts";
+import { printError } from "../io/process/print-error.ts";
+import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
+import { jsonText } from "../reports/render/terminal.ts";
+import type { Conclusion } from "../results/conclusion.ts";
+import { type Files, type Layout, type OutFlags, prepareFolder } from "./output/out-folder.ts";
+
+export type ExitStatus = 0 | 1 | 2 | 3;
+
+export const EXIT_STATUSES: Readonly<Record<Conclusion, ExitStatus>> = {
+  passed: 0,
+  failed: 1,
+  vacuous: 1,
+  invalid: 2,
+  incomplete: 3,
+};
+
+/** What a command may use while it works. */
+export interface Session {
+  /** Aborted by Ctrl-C. Until a command reads this field, Ctrl-C ends the process. */
+  readonly signal: AbortSignal;
+  /** Whether the report is printed as text, so that parts of it may be printed early. */
+  readonly isText: boolean;
+  /** Starts a progress line, which replaces the previous one. */
+  readonly progress: (what: string) => ProgressLine;
+  /** Clears the progress line, and writes to standard output. */
+  readonly print: (text: string) => void;
+  /** Clears the progress line, and writes one message to standard error. */
+  readonly warn: (message: string) => void;
+}
+
+/** A command's result in each of its forms. Only those that the flags ask for are built. */
+export interface Outcome {
+  /** Absent if the command checks nothing: it then exits with 0. */
+  readonly conclusion?: Conclusion;
+  /** The JSON report; absent if the command ends with an error and no report. */
+  readonly document?: object;
+  /** @param saved the JSON file of `--out`, new or existing; null if there is none. */
+  readonly text?: (saved: string | null) => string | Promise<string>;
+  /** The report in other formats than text and JSON. */
+  readonly formats?: Readonly<Record<string, () => string>>;
+  /** The files of `--out`, or why there are none, such as "no counterexample". */
+  readonly files?: (folder: string) => Files | string;
+  /** Messages for standard error, which follow the report. */
+  readonly errors?: readonly string[];
+  /** Runs last, so that its failure does not lose the report. */
+  readonly finish?: () => void;
+}
+
+interface OutputFlags extends OutFlags {
+  readonly format?: string;
+  readonly json?: true;
+}
+
+/**
+ * Runs a command's work, and reports its outcome. Load the inputs first: a process that ends while
+ * it loads a module would leave an empty folder behind.
+ * @param layout the files that `--out` may receive; null for a command without that flag.
+ */
+export const execute = async (
+  flags: OutputFlags,
+  layout: Layout | null,
+  work: (session: Session) => Outcome | Promise<Outcome>,
+): Promise<ExitStatus> => {
+  const format = formatOf(flags);
+  const folder = layout && prepareFolder(layout, flags);
+  const { outcome, saved } = await discardingOnError(folder, async () => {
+    const found = await inSession(format === "text", work);
+    const files = folder && found.files?.(folder.path);
+    if (!files) folder?.discard();
+    const complete = typeof files === "string" ? files : files && withDocument(files, found);
+    return { outcome: found, saved: complete ? folder?.save(complete) : undefined };
+  });
+  const { conclusion, document, text, formats, errors = [] } = outcome;
+  if (format === "json" && document !== undefined)
+    process.stdout.write(jsonText(withConclusion(document, conclusion)));
+  else if (format === "text" && text !== undefined)
+    process.stdout.write((await text(saved?.file ?? null)) + (saved?.text ?? ""));
+  else if (formats?.[format] !== undefined) process.stdout.write(formats[format]());
+  errors.forEach(printError);
+  outcome.finish?.();
+  return EXIT_STATUSES[conclusion ?? "passed"];
+};
+
+/** Adds the field `conclusion` to a JSON document, unless it is a copy of one that has its own. */
+export const withConclusion = <T extends object>(document: T, conclusion?: Conclusion): T =>
+  conclusion === undefined || "conclusion" in document ? document : { ...document, conclusion };
+
+const withDocument = (files: Files, { document, conclusion }: Outcome): Required<Files> => ({
+  ...files,
+  document: withConclusion(files.document ?? document ?? {}, conclusion),
+});
+
+const formatOf = ({ format, json }: OutputFlags): string => {
+  if (json !== true) return format ?? "text";
+  if (format === undefined || format === "json") return "json";
+  throw new UsageError(`--json is --format json; drop it, or --format ${format}`);
+};
+
+/** Whether Ctrl-C has come. Only the thread that receives it can tell while the event loop is blocked. */
+export const isInterruptPending = (): boolean => Atomics.load(shared.interrupted, 0) === 1;
+
+const inSession = async (
+  isText: boolean,
+  work: (session: Session) => Outcome | Promise<Outcome>,
+): Promise<Outcome> => {
+  let interrupt: Interrupt | undefined;
+  let line: ProgressLine | undefined;
+  try {
+    return await work({
+      get signal() {
+        return (interrupt ??= onInterrupt()).signal;
+      },
+      isText,
+      progress: (what) => {
+        line?.clear();
+        return (line = progressLine(what));
+      },
+      print: (text) => {
+        line?.clear();
+        process.stdout.write(text);
+      },
+      warn: (message) => {
+        line?.clear();
+        printError(message);
+      },
+    });
+  } finally {
+    line?.clear();
+    // Without a listener, the notice of Ctrl-C would end the process before it has printed.
+    if (!isInterruptPending()) interrupt?.stopListening();
+  }
+};

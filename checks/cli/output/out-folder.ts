@@ -1,0 +1,150 @@
+/**
+ * The folder of `--out`. It receives a JSON document and other files of the same stem, all or none.
+ * Traces share a folder: each new one is numbered, and a duplicate is not written again.
+ */
+import { existsSync, rmSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
+import { UsageError } from "../../base/errors.ts";
+import { packageRoot } from "../../base/host/paths.ts";
+import { type Destination, destinationIn } from "../../io/files/destination.ts";
+import { textAt } from "../../io/files/text-at.ts";
+import { htmlOf } from "../../reports/render/html.ts";
+import type { PageDocument } from "../../reports/render/page-document.ts";
+import { jsonText } from "../../reports/render/terminal.ts";
+
+/** The flags `--out` and `--force`, as parsed by `commander`. */
+export interface OutFlags {
+  readonly out?: string;
+  readonly force?: true;
+}
+
+/** Rejects `--force` without `--out`. @throws UsageError */
+export const assertForceHasOut = ({ out, force }: OutFlags): void => {
+  if (force && out === undefined) throw new UsageError("--force is for --out only");
+};
+
+/** The files that a command may write: `STEM.EXTENSION` for each extension. */
+export interface Layout {
+  readonly stem: string;
+  readonly extensions: readonly string[];
+}
+
+export const TRACES: Layout = {
+  stem: "trace",
+  extensions: ["json", "itf.json", "mmd", "shiviz.log", "test.ts", "html"],
+};
+
+/** The layout of a JSON document and its page. */
+export const pageLayout = (stem: string, ...more: readonly string[]): Layout => ({
+  stem,
+  extensions: ["json", "html", ...more],
+});
+
+export interface Files {
+  /** The name of the JSON Schema in `docs/schemas`. */
+  readonly schema: string;
+  /** The content of the JSON file; by default the document that the command prints. */
+  readonly document?: object;
+  /** The other files by extension. Null deletes the file of an earlier run. */
+  readonly texts: Readonly<Record<string, string | null>>;
+}
+
+export const pageFiles = (
+  page: Exclude<PageDocument, { readonly kind: "trace" }>,
+  more: Files["texts"] = {},
+): Files => ({ schema: page.kind, texts: { html: htmlOf(page), ...more } });
+
+interface Saved {
+  /** The JSON file, new or existing; null if there was nothing to save. */
+  readonly file: string | null;
+  /** The message for the user, with one path per line for easy copying. */
+  readonly text: string;
+}
+
+interface OutFolder extends Pick<Destination, "discard"> {
+  readonly path: string;
+  /** @param files a string says why there is nothing to write. */
+  readonly save: (files: Required<Files> | string) => Saved;
+}
+
+/** Checks that `--out` can be written, before a search; null without it. @throws UsageError */
+export const prepareFolder = (layout: Layout, flags: OutFlags): OutFolder | null => {
+  const { out: path, force = false } = flags;
+  assertForceHasOut(flags);
+  if (path === undefined) return null;
+  const isNumbered = layout === TRACES && !force;
+  const names = isNumbered ? [] : namesOf(layout.stem, layout.extensions);
+  const { discard } = destinationIn(path, names, force);
+  const save = (files: Required<Files> | string): Saved => {
+    if (typeof files === "string") {
+      discard();
+      return { file: null, text: `\n${files}, so --out had nothing to write\n` };
+    }
+    const texts = { json: jsonFileText(files.schema, files.document, path), ...files.texts };
+    const { stem, isKnown } = isNumbered ? traceStem(path, texts) : { ...layout, isKnown: false };
+    const file = join(path, `${stem}.json`);
+    if (isKnown) return { file, text: `\n${file} has the same trace, so nothing was written\n` };
+    const written = writeAll(path, stem, texts, force);
+    return { file, text: `\n${written.map((one) => `wrote ${one}\n`).join("")}` };
+  };
+  return { path, discard, save };
+};
+
+const namesOf = (stem: string, extensions: readonly string[]): readonly string[] =>
+  extensions.map((extension) => `${stem}.${extension}`);
+
+/** Finds the stem of an earlier trace with the same test or diagram, or else the first free one. */
+const traceStem = (folder: string, texts: Files["texts"]) => {
+  const identifying = "test.ts" in texts ? "test.ts" : "mmd";
+  for (let number = 1; ; number++) {
+    const stem = number === 1 ? "trace" : `trace-${number}`;
+    const isKnown = textAt(join(folder, `${stem}.${identifying}`)) === texts[identifying];
+    const isFree = !namesOf(stem, Object.keys(texts)).some((one) => existsSync(join(folder, one)));
+    if (isKnown || isFree) return { stem, isKnown };
+  }
+};
+
+/** Returns the paths written. */
+const writeAll = (folder: string, stem: string, texts: Files["texts"], force: boolean) => {
+  const extensions = Object.keys(texts).filter((extension) => texts[extension] !== null);
+  const { files, write } = destinationIn(folder, namesOf(stem, extensions), force);
+  write(extensions.map((extension) => texts[extension]!));
+  for (const [extension, text] of Object.entries(texts))
+    if (text === null && force) rmSync(join(folder, `${stem}.${extension}`), { force: true });
+  return files;
+};
+
+/**
+ * The import specifier of a module for a file in `folder`. TypeScript modules get the extension of
+ * their compiled file, which compilers accept under any settings.
+ */
+export const specifierOf = (folder: string, module: string): string => {
+  const compiled = module.replace(/\.([cm]?)tsx?$/, ".$1js");
+  const path = relative(folder, compiled).split(sep).join("/");
+  return path.startsWith("../") ? path : `./${path}`;
+};
+
+/** Serialises a document with a `$schema` relative to its folder, so that editors validate it. */
+export const jsonFileText = (schema: string, document: object, folder: string): string =>
+  jsonText({ $schema: schemaFrom(folder, `${schema}.schema.json`), ...document }, 2);
+
+/**
+ * The value of `$schema`: a relative path that starts with a dot, since editors do not resolve
+ * package names. Falls back to the package name if no installation is found above the file.
+ */
+const schemaFrom = (folder: string, name: string): string => {
+  const home = findInstallation(resolve(folder));
+  if (home === null) return `strategos/schemas/${name}`;
+  const path = relative(folder, join(home, "docs/schemas", name))
+    .split(sep)
+    .join("/");
+  return path.startsWith(".") ? path : `./${path}`;
+};
+
+/** Finds the nearest installation or clone of Strategos at or above a folder; null if none. */
+const findInstallation = (folder: string): string | null => {
+  const installed = join(folder, "node_modules/strategos");
+  if (existsSync(installed)) return installed;
+  if (folder === packageRoot) return folder;
+  return dirname(folder) === folder ? null : findInstallation(dirname(folder));
+};

@@ -1,0 +1,105 @@
+/**
+ * Routes results to reporters: streamed lines to standard output, a document there or to a file.
+ */
+import { existsSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { match } from "ts-pattern";
+import { UsageError } from "../../base/errors.ts";
+import { type Destination, destinationIn, discardingOnError } from "../../io/files/destination.ts";
+import { sanitize } from "../../reports/render/terminal.ts";
+import { githubReporter } from "../../reports/suite/github.ts";
+import { junitReporter } from "../../reports/suite/junit.ts";
+import { markdownReporter } from "../../reports/suite/markdown.ts";
+import { jsonReporter, type Reporter, type RerunCommand } from "../../reports/suite/reporter.ts";
+import { dotReporter, textReporter } from "../../reports/suite/text.ts";
+import type { CheckAllReport } from "../../results/check-all-report.ts";
+import { conclusionOfAll } from "../../results/conclusion.ts";
+import { execute, type ExitStatus, type Session, withConclusion } from "../execute.ts";
+import {
+  isDocument,
+  type ReporterFlags,
+  reporterIn,
+  type ReporterName,
+} from "../options/reporter-flags.ts";
+
+export interface SuiteOutput {
+  /** Whether standard output receives line-by-line results rather than one document. */
+  readonly hasLines: boolean;
+  /** The reporter of standard output. */
+  readonly reporter: Reporter;
+}
+
+/**
+ * Executes `check --all` or `merge`, with the reporters that the flags choose.
+ * @throws UsageError before the first check, if the file cannot be written.
+ */
+export const executeSuite = (
+  flags: ReporterFlags,
+  again: RerunCommand,
+  work: (session: Session, output: SuiteOutput) => CheckAllReport | Promise<CheckAllReport>,
+): Promise<ExitStatus> => {
+  const { outputFile, force } = flags;
+  const requested = reporterIn(flags);
+  const destination = outputFile === undefined ? null : fileAt(outputFile, force === true);
+  if (force === true && destination === null)
+    throw new UsageError("--force needs --output-file with check --all or merge");
+  // JSON goes to standard output even if there is a file, since scripts read it there.
+  const isElsewhere = isDocument(requested) && requested !== "json" && destination !== null;
+  const hasLines = !isDocument(requested) || isElsewhere;
+  const reporter = reporterOf(isElsewhere ? "text" : (requested ?? "text"), again);
+  return execute({}, null, async (session) => {
+    const run = await discardingOnError(destination, async () =>
+      work(session, { hasLines, reporter }),
+    );
+    const conclusion = conclusionOfAll(run);
+    const report = withConclusion(run, conclusion);
+    const finish = (): void => {
+      if (destination === null) return;
+      destination.write([
+        reporterOf(isDocument(requested) ? requested : "json", again).end(report),
+      ]);
+      if (hasLines) process.stdout.write(`wrote ${sanitize(destination.files[0]!)}\n`);
+    };
+    return { conclusion, text: () => reporter.end(report), finish };
+  });
+};
+
+const fileAt = (file: string, force: boolean): Destination => {
+  if (file === "") throw new UsageError("--output-file: expected a file, actual nothing");
+  return destinationIn(dirname(file), [basename(file)], force, "--output-file");
+};
+
+const reporterOf = (name: ReporterName, again: RerunCommand): Reporter =>
+  match(name)
+    .with("text", () => textReporter(again))
+    .with("dot", () => dotReporter(again))
+    .with("github", () => githubReporter(again, folderInWorkspace()))
+    .with("junit", () => junitReporter(again, folderInRepository()))
+    .with("junit-strict", () => junitReporter(again, null))
+    .with("markdown", () => markdownReporter(again))
+    .with("json", () => jsonReporter(again))
+    .exhaustive();
+
+/** Path from `root` to the current folder; empty if they are equal, or the folder is outside. */
+const folderFrom = (root: string): string => {
+  const folder = root === "" ? "" : relative(root, resolve(""));
+  const isOutside = folder === ".." || folder.startsWith(`..${sep}`) || isAbsolute(folder);
+  return isOutside ? "" : folder;
+};
+
+/**
+ * The current folder relative to `GITHUB_WORKSPACE`, against which GitHub Actions resolves
+ * annotations, wherever the repository was checked out.
+ */
+const folderInWorkspace = (): string => folderFrom(process.env["GITHUB_WORKSPACE"] ?? "");
+
+const folderInRepository = (): string => folderFrom(findRepositoryRoot(resolve("")));
+
+/**
+ * The root of the Git repository that contains a folder; empty if there is none. `.git` can be a
+ * file, as in submodules and linked worktrees.
+ */
+const findRepositoryRoot = (folder: string): string => {
+  if (existsSync(join(folder, ".git"))) return folder;
+  return dirname(folder) === folder ? "" : findRepositoryRoot(dirname(folder));
+};
