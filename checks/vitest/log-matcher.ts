@@ -6,34 +6,35 @@ import { problemLine } from "../reports/check/stop-text.ts";
 import { sanitize } from "../reports/render/terminal.ts";
 import { validateText } from "../reports/validate/validate-text.ts";
 import type { LimitOptions } from "../results/report.ts";
-import type { Matching, Result } from "./outcome.ts";
+import { isPass, matcherResult, type Matching, type Result } from "./outcome.ts";
 
-/** For each verdict, whether the logs are explained. Null fails with or without `.not`. */
-const OUTCOMES = {
-  explained: [true, "they are explained"],
-  "not-explained": [false, "no run of the model explains them"],
-  violated: [false, "their run violates an invariant"],
-  vacuous: [null, "the check is vacuous, since no line made a rule fire"],
-  "budget-exceeded": [null, "unknown, since a limit ended the check"],
-  "invalid-model": [null, "the model is invalid"],
-} as const;
+const FOUND = {
+  explained: "they are explained",
+  "not-explained": "no run of the model explains them",
+  violated: "their run violates an invariant",
+  vacuous: "the check is vacuous, since no line made a rule fire",
+  "budget-exceeded": "unknown, since a limit ended the check",
+  "invalid-model": "the model is invalid",
+};
 
 export const logsExplained = async (
-  { isNot }: Matching,
+  matching: Matching,
   logs: LogsOrPaths,
   model: Model,
   options: LogsOptions,
 ): Promise<Result> => {
   const report = await validateAny(model, logs, options);
-  const [isExplained, found] = OUTCOMES[report.verdict];
+  const { verdict, problem } = report;
   // A passing matcher prints nothing else.
   for (const warning of report.warnings) printError(warning);
-  const headline = `expected the logs ${isNot ? "not " : ""}to be explained by ${model.name}: ${found}`;
-  const details = report.problem
-    ? sanitize(problemLine(report.problem))
-    : validateText(report, options as LimitOptions);
-  return {
-    pass: isExplained ?? isNot,
-    message: () => `${sanitize(headline)}\n\n${details.trimEnd()}`,
+  const expectation = `be explained by ${model.name}`;
+  const assertion = {
+    subject: "the logs",
+    expectation,
+    isSatisfied: isPass(verdict),
+    found: FOUND[verdict],
   };
+  const text = () =>
+    problem ? sanitize(problemLine(problem)) : validateText(report, options as LimitOptions);
+  return matcherResult(matching, assertion, () => [[text().trimEnd()]]);
 };

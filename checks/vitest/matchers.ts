@@ -6,8 +6,8 @@ import type { LogsOptions, LogsOrPaths } from "../io/logs/validate-any.ts";
 import { isModel } from "../model/validation/validate.ts";
 import type { CheckOptions } from "../results/report.ts";
 import { isWorld } from "../sim/world/world.ts";
-import { checkHolds, checkReaches, checkViolates, failureText } from "./model-matchers.ts";
-import type { MatcherOutcome, Matching, Result } from "./outcome.ts";
+import { checkHolds, checkReaches, checkViolates } from "./model-matchers.ts";
+import type { Matching, Result } from "./outcome.ts";
 
 /** Options that a matcher passes on to `check`. The matcher sets `seek` itself. */
 export type Asked = Omit<CheckOptions, "seek" | "from">;
@@ -57,7 +57,7 @@ export const matchers = {
     if (isWorld(received))
       return ofWorld(this, ({ worldHolds }) => worldHolds(this, received, options));
     const model = modelFor("toHold", received);
-    return resultOf(await checkHolds(model, options), this.isNot);
+    return checkHolds(this, model, options);
   },
 
   async toViolate(
@@ -72,7 +72,7 @@ export const matchers = {
       return ofWorld(this, ({ worldViolates }) => worldViolates(this, received, property, options));
     }
     const model = modelFor("toViolate", received);
-    return resultOf(await checkViolates(model, property, maxLengthOf(within), options), this.isNot);
+    return checkViolates(this, model, property, maxLengthOf(within), options);
   },
 
   async toReach(
@@ -83,7 +83,7 @@ export const matchers = {
   ): Promise<Result> {
     if (isWorld(received)) throw new UsageError(NO_REACH);
     const model = modelFor("toReach", received);
-    return resultOf(await checkReaches(model, witness, maxLengthOf(within), options), this.isNot);
+    return checkReaches(this, model, witness, maxLengthOf(within), options);
   },
 
   async toBeExplainedBy(
@@ -107,12 +107,6 @@ const NO_WITHIN =
   "within: a world's trace is not a shortest one; bound its search with `deviations` or `duration`";
 const NO_REACH =
   "toReach expects a model: for a world use toHold, which fails unless every `sometimes` is met";
-
-/** An inconclusive check fails the test, whether or not the matcher is negated with `.not`. */
-const resultOf = (outcome: MatcherOutcome, isNot: boolean): Result => ({
-  pass: outcome.isSatisfied ?? isNot,
-  message: () => failureText(outcome, isNot),
-});
 
 const modelFor = (matcher: string, received: unknown): Model => {
   if (isModel(received)) return received;

@@ -1,7 +1,8 @@
-/** The outcome of the check behind one Vitest matcher. */
+/** What all matchers share: how a verdict decides a test, and the layout of a failure. */
 import type { TestContext } from "vitest";
-import type { Model } from "../../models/language/protocol.ts";
-import type { CheckOptions, CheckReport } from "../results/report.ts";
+import { sanitize } from "../base/text.ts";
+import { paragraphs } from "../reports/render/terminal.ts";
+import { type AnyVerdict, conclusionOf } from "../results/conclusion.ts";
 
 /** The part of Vitest's `this` that matchers use. */
 export interface Matching {
@@ -17,21 +18,34 @@ export interface Result {
   readonly message: () => string;
 }
 
-export interface MatcherOutcome {
-  readonly model: Model;
-  /** The options passed to `check`. */
-  readonly options: CheckOptions;
-  readonly report: CheckReport;
-  /**
-   * The expectation, phrased to follow "expected MODEL to": `violate agreement within 12 actions`.
-   */
+/** Whether a verdict is a pass; null if it is inconclusive. */
+export const isPass = (verdict: AnyVerdict): boolean | null => {
+  const conclusion = conclusionOf(verdict);
+  return conclusion === "passed" || conclusion === "failed" ? conclusion === "passed" : null;
+};
+
+export interface Assertion {
+  readonly subject: string;
+  /** Phrased to follow "expected SUBJECT to": `violate agreement within 12 actions`. */
   readonly expectation: string;
-  /** Whether the expectation is met; null if that is unknown or the result is vacuous. */
+  /** Whether the expectation is met; null if the check is inconclusive. */
   readonly isSatisfied: boolean | null;
-  /** The actual result, phrased for the failure message. Unused if the result is unknown. */
+  /** The actual result, in a few words. */
   readonly found: string;
 }
 
-/** The unit in which the length of a trace is counted. */
-export const unitOf = (model: Model): string =>
-  model.vocabulary.synchronous === true ? "message" : "action";
+/**
+ * An inconclusive check fails the test, whether or not the matcher is negated with `.not`.
+ * @param details the paragraphs of the failure message below its headline.
+ */
+export const matcherResult = (
+  { isNot }: Matching,
+  { subject, expectation, isSatisfied, found }: Assertion,
+  details: () => readonly (readonly string[])[],
+): Result => {
+  const headline = `expected ${subject} ${isNot ? "not " : ""}to ${expectation}: ${found}`;
+  return {
+    pass: isSatisfied ?? isNot,
+    message: () => paragraphs([[sanitize(headline)], ...details()]),
+  };
+};

@@ -6,19 +6,15 @@ import { counted, grouped } from "../base/text.ts";
 import { assumingText, warnOfWorld } from "../reports/check/caveats.ts";
 import { replayOptions } from "../reports/render/command-lines.ts";
 import { secondsText } from "../reports/render/numbers.ts";
-import { sanitize } from "../reports/render/terminal.ts";
+import { rowLines } from "../reports/render/summary-text.ts";
+import { paragraphs, sanitize } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
-import {
-  circumstancesLines,
-  paragraphs,
-  worldProblemText,
-  worldStopText,
-} from "../reports/world/world-text.ts";
+import { worldProblemText, worldStopText, worldSummary } from "../reports/world/world-text.ts";
 import { worldTraceText } from "../reports/world/world-trace-text.ts";
 import { NO_UNCAUGHT_ERROR, type WorldOptions, type WorldReport } from "../results/world-report.ts";
 import { simulate } from "../sim/search/simulate.ts";
 import type { World } from "../sim/world/world.ts";
-import type { Matching, Result } from "./outcome.ts";
+import { isPass, matcherResult, type Matching, type Result } from "./outcome.ts";
 
 export const worldHolds = async (
   matching: Matching,
@@ -53,34 +49,34 @@ const violationIn = (
   { verdict, property }: WorldReport,
   asked: string | undefined,
 ): boolean | null => {
-  if (verdict === "holds-within-bounds" || verdict === "nothing-found") return false;
-  return verdict === "violated" && (property !== NO_UNCAUGHT_ERROR || asked === property)
-    ? true
-    : null;
+  const passed = isPass(verdict);
+  if (passed !== false) return passed ? false : null;
+  return property !== NO_UNCAUGHT_ERROR || asked === property ? true : null;
 };
 
-/** An inconclusive search fails the test, whether or not the matcher is negated with `.not`. */
 const resultOf = (
-  { isNot }: Matching,
+  matching: Matching,
   report: WorldReport,
   options: WorldOptions,
   expectation: string,
   isSatisfied: boolean | null,
 ): Result => {
-  const pass = isSatisfied ?? isNot;
-  if (pass !== isNot) warnOfWorld(report);
-  const headline = `expected ${report.world} ${isNot ? "not " : ""}to ${expectation}`;
-  return { pass, message: () => failureText(`${headline}: ${foundText(report)}`, report, options) };
+  const assertion = { subject: report.world, expectation, isSatisfied, found: foundText(report) };
+  const result = matcherResult(matching, assertion, () => detailsOf(report, options));
+  if (result.pass !== matching.isNot) warnOfWorld(report);
+  return result;
 };
 
-const failureText = (headline: string, report: WorldReport, options: WorldOptions): string => {
+const detailsOf = (report: WorldReport, options: WorldOptions): readonly (readonly string[])[] => {
+  const { bounds, setting = [], rows = [] } = worldSummary(report);
   const token = report.schedule?.token ?? report.problem?.token ?? null;
-  return paragraphs([
-    [sanitize(headline)],
-    circumstancesLines(report),
+  return [
+    rowLines([["verdict", report.verdict], ["bounds", bounds.join("; ")], ...setting, ...rows], {
+      labelWidth: 10,
+    }),
     worldTraceText(report),
     token === null ? [] : [`to see it again: toHold(${inline(replayOptions(options, token))})`],
-  ]);
+  ];
 };
 
 const foundText = (report: WorldReport): string => {
@@ -121,7 +117,7 @@ const searched = async (
     if (!isRunning) return;
     stop.abort();
     const report = await search;
-    throw new Error(failureText(outlivedText(report), report, options));
+    throw new Error(paragraphs([[sanitize(outlivedText(report))], ...detailsOf(report, options)]));
   };
   try {
     (task?.context.onTestFailed ?? onTestFailed)(onFailed);

@@ -4,7 +4,7 @@ import { Again } from "../parts/again.tsx";
 import { useReturningFocus } from "../parts/focus.ts";
 import { useHash } from "../parts/hash.ts";
 import { Head } from "../parts/head.tsx";
-import { Rows } from "../parts/rows.tsx";
+import { Rows } from "../parts/summary.tsx";
 import { FindingPage, hashOf } from "./finding-page.tsx";
 import "./compare.css";
 

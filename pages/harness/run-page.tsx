@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import type { LogView, RunPage as Page } from "../../checks/reports/render/page-document.ts";
 import { Head } from "../parts/head.tsx";
-import { Rows } from "../parts/rows.tsx";
+import { Rows, Verdict } from "../parts/summary.tsx";
 import { Conflict } from "./conflict.tsx";
 import { Messages } from "./messages.tsx";
 import { Plot } from "./plot.tsx";
@@ -12,7 +12,15 @@ export const RunPage = ({ page }: { readonly page: Page }) => (
   <>
     <Head title={page.title} bounds={page.bounds} />
     <main class="run">
-      <Verdict page={page} />
+      <Verdict of={page}>
+        <Rows rows={page.rows} />
+        {page.stderr.length > 0 && (
+          <>
+            <h2>Its standard error ends with</h2>
+            <pre class="printed">{page.stderr.join("\n")}</pre>
+          </>
+        )}
+      </Verdict>
       {page.conflict && (
         <Part title="The conflict">
           <Conflict conflict={page.conflict} />
@@ -30,9 +38,9 @@ export const RunPage = ({ page }: { readonly page: Page }) => (
           </div>
         </Part>
       )}
-      {page.figures.length > 0 && (
+      {Boolean(page.setting?.length) && (
         <Part title="The whole run">
-          <Rows rows={page.figures} />
+          <Rows rows={page.setting} />
           {page.plot && <Plot plot={page.plot} />}
         </Part>
       )}
@@ -52,28 +60,6 @@ const Part = (props: { readonly title: string; readonly children: ComponentChild
   <section aria-label={props.title}>
     <h2>{props.title}</h2>
     {props.children}
-  </section>
-);
-
-const Verdict = ({
-  page: { tone, headline, sentences, stderr, remarks },
-}: {
-  readonly page: Page;
-}) => (
-  <section class="answer" aria-label="verdict">
-    <p>
-      <strong class={`tone ${tone}`}>{headline}</strong>
-    </p>
-    {sentences.map((sentence) => (
-      <p>{sentence}</p>
-    ))}
-    {remarks.length > 0 && <Rows rows={remarks} />}
-    {stderr.length > 0 && (
-      <>
-        <h2>Its standard error ends with</h2>
-        <pre class="printed">{stderr.join("\n")}</pre>
-      </>
-    )}
   </section>
 );
 

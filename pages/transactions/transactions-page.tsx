@@ -3,44 +3,28 @@ import type {
   TransactionsPage as Page,
   TransactionsView,
 } from "../../checks/reports/render/page-document.ts";
-import { Again } from "../parts/again.tsx";
-import { Head } from "../parts/head.tsx";
+import { FileVerdicts } from "../parts/summary.tsx";
 import { Anomaly } from "./anomaly.tsx";
 import "./transactions.css";
 
 export const TransactionsPage = ({ page }: { readonly page: Page }) => (
-  <>
-    <Head title={page.title} bounds={page.bounds} />
-    <main class="transactions">
-      {page.histories.map((view, at) => (
-        <History key={at} view={view} />
-      ))}
-      <Again command={page.command} />
-    </main>
-  </>
+  <FileVerdicts page={page} Body={History} />
 );
 
-const History = ({ view }: { readonly view: TransactionsView }) => {
-  const { file, tone, verdict, counts, possible, excluded, notes, anomalies } = view;
-  return (
-    <section aria-label={file}>
-      <p>
-        <code>{file}</code> <strong class={`tone ${tone}`}>{verdict}</strong>{" "}
-        <span class="faint">{counts}</span>
-      </p>
-      {notes.map((note) => (
-        <p>Note: {note}.</p>
-      ))}
-      {anomalies.map((anomaly) => (
-        <Anomaly key={anomaly.name} anomaly={anomaly} />
-      ))}
-      <dl>
-        <Levels label="possible" levels={possible} />
-        <Levels label="excluded" levels={excluded} />
-      </dl>
-    </section>
-  );
-};
+const History = ({ possible, excluded, notes, anomalies }: TransactionsView) => (
+  <>
+    {notes.map((note) => (
+      <p>Note: {note}.</p>
+    ))}
+    {anomalies.map((anomaly) => (
+      <Anomaly key={anomaly.name} anomaly={anomaly} />
+    ))}
+    <dl>
+      <Levels label="possible" levels={possible} />
+      <Levels label="excluded" levels={excluded} />
+    </dl>
+  </>
+);
 
 const Levels = ({
   label,

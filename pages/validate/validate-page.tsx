@@ -2,8 +2,8 @@
 import type { ValidatePage as Page } from "../../checks/reports/render/page-document.ts";
 import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
-import { Rows } from "../parts/rows.tsx";
 import { Source } from "../parts/source.tsx";
+import { Rows, Verdict } from "../parts/summary.tsx";
 import { Player } from "../trace/player.tsx";
 import { Seen } from "../trace/story.tsx";
 import "./validate.css";
@@ -12,7 +12,7 @@ export const ValidatePage = ({ page }: { readonly page: Page }) => (
   <>
     <Head title={page.title} bounds={page.bounds} isFolded={page.view !== null} />
     <main class="validate">
-      <Verdict page={page} />
+      <Reasons page={page} />
       {page.view && (
         <>
           <Player view={page.view} excerpts={page.excerpts} />
@@ -27,11 +27,8 @@ export const ValidatePage = ({ page }: { readonly page: Page }) => (
   </>
 );
 
-const Verdict = ({ page }: { readonly page: Page }) => (
-  <section class="answer" aria-label="verdict">
-    <p>
-      <strong class={`tone ${page.tone}`}>{page.headline}</strong> {page.sentences.join(" ")}
-    </p>
+const Reasons = ({ page }: { readonly page: Page }) => (
+  <Verdict of={page}>
     {page.reasons.map(({ rule, text, guard }) => (
       <div class="reason">
         <div>
@@ -52,5 +49,5 @@ const Verdict = ({ page }: { readonly page: Page }) => (
         <pre class="logged">{page.logged}</pre>
       </details>
     )}
-  </section>
+  </Verdict>
 );

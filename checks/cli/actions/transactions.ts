@@ -11,7 +11,7 @@ import { runReportOf } from "../../io/histories/run-folder.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
-import { pageOfTransactions } from "../../reports/transactions/transactions-page.ts";
+import { pageOfTransactions } from "../../reports/histories/histories-page.ts";
 import { type FileReport, transactionsText } from "../../reports/transactions/transactions-text.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";

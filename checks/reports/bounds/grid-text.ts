@@ -1,7 +1,9 @@
 /** Renders the verdicts of a parameter sweep (`bounds`) as a table for a terminal. */
-import type { Cell } from "../../results/bounds-report.ts";
-import { aligned, paint, wrapped, type Style } from "../render/terminal.ts";
-import { gridTexts, type Grid } from "./grid.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
+import { headLines } from "../render/summary-text.ts";
+import { TONES } from "../render/summary.ts";
+import { aligned, paint, paragraphs, wrapped } from "../render/terminal.ts";
+import { type Grid, gridTexts } from "./grid.ts";
 import type { GridLayout } from "./layout.ts";
 
 type GridTexts = ReturnType<typeof gridTexts>;
@@ -9,11 +11,10 @@ type GridTexts = ReturnType<typeof gridTexts>;
 export const gridText = (drawn: Grid): string => {
   const grid = gridTexts(drawn);
   const parts = [
-    [
-      `${paint("strong", grid.model)}: ${grid.subject}`,
-      wrapped("bounds  ", grid.bounds.join("; ")),
-    ],
-    tableOf(grid, ({ verdict, word }) => paint(styleOf[verdict], word)),
+    headLines({ title: grid.model, subtitle: `: ${grid.subject}`, bounds: grid.bounds }),
+    tableOf(grid, ({ verdict, word }) =>
+      paint(verdict === "n/a" ? "faint" : TONES[conclusionOf(verdict)], word),
+    ),
     grid.resilience === null ? [] : [paint("strong", wrapped("", grid.resilience, 2))],
     grid.legend.map((line) => wrapped("", line, 2)),
     [grid.time, ...agreementLines(grid)],
@@ -23,8 +24,7 @@ export const gridText = (drawn: Grid): string => {
     ]),
     failureLines(grid),
   ];
-  const filled = parts.filter((lines) => lines.length > 0);
-  return `${filled.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };
 
 const tableOf = <C>(
@@ -38,14 +38,6 @@ const tableOf = <C>(
   ];
   const faint = heads.map((row) => row.map((cell) => paint("faint", cell)));
   return aligned([...faint, ...body]).map((line) => `  ${line}`);
-};
-
-const styleOf: Readonly<Record<Cell["verdict"], Style>> = {
-  "holds-within-bounds": "good",
-  violated: "bad",
-  "budget-exceeded": "doubtful",
-  vacuous: "doubtful",
-  "n/a": "faint",
 };
 
 const agreementLines = ({ agreement, differing }: GridTexts): readonly string[] =>

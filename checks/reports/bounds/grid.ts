@@ -1,7 +1,7 @@
 /** Texts of a table of verdicts by parameter values, shared by terminal, Markdown and HTML. */
 import { match } from "ts-pattern";
 import type { Model } from "../../../models/language/protocol.ts";
-import { defaultTimeout, type BoundsOptions } from "../../analyses/bounds/bounds.ts";
+import { type BoundsOptions, defaultTimeout } from "../../analyses/bounds/bounds.ts";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { commandLine, counted, grouped, listed } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
@@ -9,7 +9,7 @@ import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { boundsOf } from "../check/bounds-text.ts";
 import { type Assignment, assignmentWords } from "../render/command-lines.ts";
-import { liesText, secondsText } from "../render/numbers.ts";
+import { lengthUnit, liesText, secondsText } from "../render/numbers.ts";
 import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { type GridLayout, layoutOf, type MetricTable, metricTables, valueOn } from "./layout.ts";
 
@@ -56,7 +56,7 @@ export const gridOf = (
       ...boundsOf(model, { scenario, parameters: constantIn(cells) }),
       ...(timeout === null ? [] : [limit]),
     ],
-    unit: model.vocabulary.synchronous ? "message" : "action",
+    unit: lengthUnit(model.vocabulary.synchronous),
     commandOf,
   };
 };

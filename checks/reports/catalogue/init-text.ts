@@ -1,5 +1,5 @@
 /** Renders the output of `init`: the files that it wrote, and the next steps. */
-import { paint, wrapped } from "../render/terminal.ts";
+import { paint, paragraphs, wrapped } from "../render/terminal.ts";
 
 interface Initialised {
   readonly files: readonly string[];
@@ -50,5 +50,5 @@ export const initText = (initialised: Initialised): string => {
       ? [[wrapped("", `Both find a race. A comment in ${files[1]} says how to fix it.`)]]
       : []),
   ];
-  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };

@@ -3,7 +3,16 @@ import type { Scenario } from "../../../models/language/protocol.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import { boundsText, parametersText, type ScenarioNetwork } from "../check/bounds-text.ts";
-import { aligned, lengthOf, sanitizeDeep, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { lengthUnit } from "../render/numbers.ts";
+import {
+  aligned,
+  lengthOf,
+  paint,
+  paragraphs,
+  sanitizeDeep,
+  widthMax,
+  wrapped,
+} from "../render/terminal.ts";
 
 export interface ModelEntry {
   readonly name: string;
@@ -112,8 +121,7 @@ export const modelText = (listed: ModelEntry): string => {
       entry.bugs.map((bug) => bugRow(bug, entry)),
     ),
   ];
-  const filled = parts.filter((lines) => lines.length > 0);
-  return `${filled.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };
 
 const summaryLines = ({ summary }: ModelEntry): readonly string[] =>
@@ -153,7 +161,9 @@ const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]
   if (!pinned) return "no expected result is pinned";
   if (expect.verdict === "violated") {
     const length =
-      expect.length === undefined ? "" : ` in ${counted(expect.length, unitOf(network))}`;
+      expect.length === undefined
+        ? ""
+        : ` in ${counted(expect.length, lengthUnit(network === "rounds"))}`;
     return `violates ${expect.property}${length}`;
   }
   const { states, generated, depth } = expect;
@@ -166,14 +176,10 @@ const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]
 };
 
 const bugRow = (bug: ModelEntry["bugs"][number], { scenarios }: ModelEntry): readonly string[] => {
-  const unit = unitOf(scenarios[0]?.network);
+  const unit = lengthUnit(scenarios[0]?.network === "rounds");
   const violation = `violates ${bug.breaks} of ${bug.in} in ${counted(bug.length, unit)}`;
   return [bug.name, `${violation}${nightlyText(bug)}`];
 };
 
 const nightlyText = ({ nightly }: { readonly nightly?: true }): string =>
   nightly ? "; nightly" : "";
-
-/** Unit of trace lengths: actions, or for synchronous rounds the messages read by loyal nodes. */
-const unitOf = (network: ScenarioNetwork | undefined): string =>
-  network === "rounds" ? "message" : "action";

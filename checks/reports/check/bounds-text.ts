@@ -19,7 +19,7 @@ import type { Adversary, CheckReport, Fallback } from "../../results/report.ts";
 import { REDUCTIONS } from "../../results/trace.ts";
 import { DURATION, EXTRA_STEPS, type WorldReport } from "../../results/world-report.ts";
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
-import { wrapped } from "../render/terminal.ts";
+import { filledRows, type Row, type Summary } from "../render/summary.ts";
 import { nodeRanges } from "../trace/swimlane/lanes.ts";
 
 /** The network semantics of a scenario; always `rounds` for a synchronous model. */
@@ -245,18 +245,16 @@ const amountsOf = (budget: Budget): readonly (readonly [number | string, string 
 // Describes the Byzantine adversary of a check: the traitors, which sets of nodes they can be,
 // their strategies, and the checking method.
 
-/** Returns the "adversary" and "method" lines of a report; none for a search without traitors. */
-export const adversaryText = (report: CheckReport): readonly string[] => {
+/** Returns the "adversary" and "method" rows of a report; none for a search without traitors. */
+export const adversaryRows = (report: CheckReport): readonly Row[] => {
   const { adversary, method } = report;
   if (adversary === null && method === "search") return [];
-  const how =
-    method === "search"
-      ? "search"
-      : "composition of sub-instances; its states are outcome vectors, not global states";
-  return [
-    ...(adversary === null ? [] : [wrapped("adversary  ", traitorsText(report, adversary))]),
-    wrapped("method     ", how),
-  ];
+  const composition =
+    "composition of sub-instances; its states are outcome vectors, not global states";
+  return filledRows([
+    ["adversary", adversary && traitorsText(report, adversary)],
+    ["method", method === "search" ? "search" : composition],
+  ]);
 };
 
 const traitorsText = (report: CheckReport, adversary: Adversary): string => {
@@ -327,3 +325,24 @@ export const titleOf = ({
   const variant = bugName === null ? "" : `, bug ${bugName}`;
   return `${model.name}, scenario ${scenarioName}${other}${variant}`;
 };
+
+/** The head of a report on one scenario of a model. */
+export const scenarioHead = (
+  {
+    model,
+    scenario,
+    bug,
+    parameters,
+  }: Pick<CheckReport, "model" | "scenario" | "bug" | "parameters">,
+  {
+    bounds,
+    hasOtherParameters = false,
+  }: { readonly bounds: readonly string[]; readonly hasOtherParameters?: boolean },
+): Pick<Required<Summary>, "title" | "subtitle" | "bounds"> => ({
+  title: model,
+  subtitle: `, scenario ${scenario}${hasOtherParameters ? " with other parameters" : ""}${bugText(bug)}`,
+  bounds: [...parametersText(parameters), ...bounds],
+});
+
+export const bugText = (bug: string | null): string =>
+  bug === null ? "" : `, with the bug ${bug}`;

@@ -1,19 +1,35 @@
 /** Renders the report of `check` for a terminal. */
-import { match } from "ts-pattern";
 import { counted, grouped } from "../../base/text.ts";
 import { estimateSize } from "../../engine/search/estimate.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
-import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
+import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type {
   CheckReport,
   Coverage,
   LimitOptions,
   PropertyReport,
   RuleReport,
+  Problem,
 } from "../../results/report.ts";
-import { estimateText, liesText, rateText, secondsText, statesText } from "../render/numbers.ts";
 import {
-  aligned,
+  estimateText,
+  firedText,
+  lengthUnit,
+  liesText,
+  rateText,
+  secondsText,
+  statesText,
+} from "../render/numbers.ts";
+import { againLines, rowLines, summaryText } from "../render/summary-text.ts";
+import {
+  filledRows,
+  type Row,
+  type Summary,
+  verdictSummary,
+  type Wording,
+} from "../render/summary.ts";
+import {
+  headedTable,
   paint,
   sanitizeDeep,
   sanitizeReport,
@@ -23,7 +39,7 @@ import {
 import { tracesText } from "../trace/counterexample-text.ts";
 import { specificationText } from "../trace/refinement-view.ts";
 import { adviceText, explosionCauses, type Remedies } from "./advice-text.ts";
-import { adversaryText, isVacuousForLoyalty, parametersText } from "./bounds-text.ts";
+import { adversaryRows, isVacuousForLoyalty, scenarioHead } from "./bounds-text.ts";
 import { caveatNotes, qualifiersOf } from "./caveats.ts";
 import { stopText } from "./stop-text.ts";
 
@@ -66,90 +82,69 @@ export interface CheckTextOptions {
 export const checkText = (reported: CheckReport, surroundings: CheckTextOptions): string => {
   const report = sanitizeReport(reported);
   const options = sanitizeDeep(surroundings);
-  const parts = [
-    [titleOf(report, options), ...boundsOf(report, options)],
-    [
-      ...verdictOf(report, options),
-      ...caveatNotes(report).map((text) => wrapped("  note: ", text, 4)),
-      ...report.properties.flatMap(refinementNote).map((text) => wrapped("  note: ", text, 4)),
-      ...report.warnings.map((text) => wrapped("  warning: ", text, 4)),
+  const summary = checkSummary(report, options);
+  const hasReasons = report.verdict === "vacuous" && !isVacuousForLoyalty(report);
+  return summaryText(summary, {
+    labelWidth: summary.setting?.length ? 11 : undefined,
+    details: hasReasons ? report.vacuity.map((reason) => wrapped("    ", reason)) : [],
+    sections: [
+      ...(report.problem === null
+        ? [coverageLines(report, options), propertiesOf(report, options)]
+        : [problemLines(report.problem)]),
+      ...tracesText(report, options.inRounds),
+      missingTracesText(report, options.wanted),
+      adviceText(report, options.remedies),
+      endOf(report, options),
     ],
-    report.problem === null ? coverageText(report, options) : problemOf(report),
-    report.problem === null ? propertiesOf(report, options) : [],
-    ...tracesText(report, options.inRounds),
-    missingTracesText(report, options.wanted),
-    adviceText(report, options.remedies),
-    endOf(report, options),
-  ];
-  const filled = parts.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
-  return `${filled.join("\n\n")}\n`;
+  });
 };
 
-const titleOf = (
-  { model, scenario, bug }: CheckReport,
-  { hasOtherParameters }: CheckTextOptions,
+const checkSummary = (report: CheckReport, options: CheckTextOptions): Summary => ({
+  ...scenarioHead(report, options),
+  setting: adversaryRows(report),
+  ...verdictSummary(report.verdict, wordingOf(report, options), qualifiersOf(report)),
+  notes: [
+    ...[...caveatNotes(report), ...report.properties.flatMap(refinementNote)].map((text): Row => [
+      "note",
+      text,
+    ]),
+    ...report.warnings.map((text): Row => ["warning", text]),
+  ],
+});
+
+const wordingOf = (report: CheckReport, options: CheckTextOptions): Wording => {
+  switch (report.verdict) {
+    case "holds-within-bounds": {
+      const witnessed = report.properties.some(
+        ({ kind }) => isWitnessKind(kind) || kind === "refines",
+      );
+      const covered = `${coveredText(report, options)} These bounds say nothing about larger ones.`;
+      return ["holds within these bounds", covered, ...(witnessed ? [] : [NO_WITNESS])];
+    }
+    case "violated":
+      return [`violated: ${report.property}`, violationOf(report, options)];
+    case "budget-exceeded":
+      return ["budget exceeded", stopOf(report, options.limits)];
+    case "vacuous":
+      return ["vacuous", isVacuousForLoyalty(report) ? tooFewLoyal : idle];
+    case "invalid-model":
+      return ["invalid model", "The model has an error, so no property was checked."];
+  }
+};
+
+const coveredText = (
+  { method, cut }: CheckReport,
+  { continuesTrace }: CheckTextOptions,
 ): string => {
-  const other = hasOtherParameters ? " with other parameters" : "";
-  const variant = bug === null ? "" : `, with the bug ${bug}`;
-  return `${paint("strong", model)}, scenario ${scenario}${other}${variant}`;
+  if (method !== "search") return "Every outcome of every sub-instance was computed.";
+  if (cut > 0) return "Every state within the scenario's bound was visited.";
+  return continuesTrace
+    ? "Every state that can be reached from there was visited."
+    : "Every reachable state was visited.";
 };
 
-const boundsOf = (report: CheckReport, { bounds }: CheckTextOptions): readonly string[] => {
-  const given = parametersText(report.parameters);
-  const adversary = adversaryText(report);
-  const label = adversary.length === 0 ? "bounds  " : "bounds     ";
-  return [wrapped(label, [...given, ...bounds].join("; ")), ...adversary];
-};
-
-const verdictOf = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
-  const say = (style: Style, headline: string, sentence: string): readonly string[] => [
-    paint(style, wrapped("", headline + qualifiersOf(report), 2)),
-    wrapped("  ", sentence),
-  ];
-  const witnessed = report.properties.some(({ kind }) => isWitnessKind(kind) || kind === "refines");
-  const [visited, computed] = [
-    report.cut > 0
-      ? "Every state within the scenario's bound was visited."
-      : options.continuesTrace
-        ? "Every state that can be reached from there was visited."
-        : "Every reachable state was visited.",
-    "Every outcome of every sub-instance was computed.",
-  ];
-  const bounds = "These bounds say nothing about larger ones.";
-  return match(report.verdict)
-    .with("holds-within-bounds", () =>
-      say(
-        "good",
-        "holds within these bounds",
-        `${report.method === "search" ? visited : computed} ${bounds}`,
-      ).concat(
-        witnessed
-          ? []
-          : [
-              wrapped(
-                "  ",
-                "No sometimes property (witness) was checked: " +
-                  "a model that does nothing would also pass.",
-              ),
-            ],
-      ),
-    )
-    .with("violated", () =>
-      say("bad", `violated: ${report.property}`, violationOf(report, options)),
-    )
-    .with("budget-exceeded", () =>
-      say("doubtful", "budget exceeded", stopOf(report, options.limits)),
-    )
-    .with("vacuous", () =>
-      isVacuousForLoyalty(report)
-        ? say("doubtful", "vacuous", tooFewLoyal)
-        : [...say("doubtful", "vacuous", idle), ...report.vacuity.map(reasonText)],
-    )
-    .with("invalid-model", () =>
-      say("bad", "invalid model", "The model has an error, so no property was checked."),
-    )
-    .exhaustive();
-};
+const NO_WITNESS =
+  "No sometimes property (witness) was checked: a model that does nothing would also pass.";
 
 const refinementNote = ({ name, refinement }: PropertyReport): readonly string[] => {
   if (refinement === undefined) return [];
@@ -159,7 +154,7 @@ const refinementNote = ({ name, refinement }: PropertyReport): readonly string[]
 };
 
 const idle = "No property is violated, but only because too little happens in the model:";
-const reasonText = (reason: string): string => wrapped("    ", reason);
+
 const tooFewLoyal =
   "No property is violated: fewer than two loyal nodes remain, so agreement is trivial.";
 
@@ -177,7 +172,7 @@ const violationOf = (
   const { property, counterexample, properties } = report;
   const kind = properties.find(({ name }) => name === property)?.kind ?? "property";
   const fails = `The ${kindText(kind)} ${property} fails`;
-  const unit = inRounds ? "message" : "action";
+  const unit = lengthUnit(inRounds);
   const { length, lies, minimal } = counterexample ?? { length: null, lies: 0, minimal: true };
   const steps = length === null ? `some ${unit}s` : counted(length, unit);
   if (counterexample?.loop !== undefined) {
@@ -237,7 +232,7 @@ const propertiesOf = (
     const loop = lasso === undefined ? "" : loopText(lasso.length, lasso.loop);
     return [name, kind, `${paint(styleOf[status], status)}${where}${loop}`];
   });
-  const heads = ["property", "kind", "status"].map((head) => paint("faint", head));
+
   const isCutShort =
     verdict === "violated" && properties.some(({ status }) => status === "unknown");
   const others = properties.filter(
@@ -245,7 +240,7 @@ const propertiesOf = (
   );
   const more = others.slice(0, 1).map(({ name }) => moreText(name, property !== null));
   return [
-    ...aligned([heads, ...rows]),
+    ...headedTable(["property", "kind", "status"], rows),
     ...(isCutShort && !inRounds ? [CONTINUE_HINT] : []),
     ...more,
   ];
@@ -279,19 +274,10 @@ const styleOf: Readonly<Record<PropertyReport["status"], Style>> = {
   "not-judged": "faint",
 };
 
-const problemOf = ({ problem }: CheckReport): readonly string[] => {
-  if (problem === null) return [];
-  const rows: readonly (readonly [string, string | null])[] = [
-    ["problem", problem.message],
-    ["rule", problem.rule],
-    ["event", problem.event],
-    ["field", problem.field],
-    ["source", problem.source],
-  ];
-  return rows
-    .filter(([, value]) => value !== null && value !== "")
-    .map(([name, value]) => wrapped(`${name.padEnd(9)} `, value ?? ""));
-};
+const problemLines = ({ message, rule, event, field, source }: Problem): readonly string[] =>
+  rowLines(filledRows(Object.entries({ problem: message, rule, event, field, source })), COLUMN);
+
+const COLUMN = { labelWidth: 10 };
 
 /**
  * With overridden parameters the model declares no expected result, so all properties are expected
@@ -302,8 +288,7 @@ const NOT_PINNED = "exit status 1, since a property is violated (0 with --expect
 const endOf = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
   const { differences, asExpected, hints, again, hasOtherParameters } = options;
   const isShown = report.counterexample !== null || report.samples.length > 0;
-  const shows = !isShown ? [] : again.map((line) => `  ${line}`);
-  const reproduction = shows.length === 0 ? [] : ["to see it again:", ...shows];
+  const reproduction = againLines(isShown ? again : []);
   const others = hints.map((hint) => paint("faint", hint));
   if (differences.length === 0) return [paint("good", asExpected), ...others, ...reproduction];
   const headline =
@@ -356,17 +341,11 @@ const fewerText = (
 const MAX_LEVELS = 8;
 const MAX_FIELDS = 3;
 
-const coverageText = (
-  report: CheckReport,
-  {
-    hasAllCoverage,
-    pinnedStates,
-  }: { readonly hasAllCoverage: boolean; readonly pinnedStates?: number },
-): readonly string[] => {
-  const { states, generated, cut, depth, seconds, rules, method } = report;
-  if (isVacuousForLoyalty(report) && states === 0) return ["explored  nothing"];
-  const composed = wrapped("computed  ", `${statesText(states, method)}, ${secondsText(seconds)}`);
-  if (method === "composition") return [composed];
+const coverageLines = (report: CheckReport, options: CheckTextOptions): readonly string[] => {
+  const { states, generated, cut, depth, seconds, rules, method, coverage, verdict } = report;
+  if (isVacuousForLoyalty(report) && states === 0) return rowLines([["explored", "nothing"]]);
+  if (method === "composition")
+    return rowLines([["computed", `${statesText(states, method)}, ${secondsText(seconds)}`]]);
   const rate = rateText(states, seconds);
   const counts = [
     statesText(states, method),
@@ -375,23 +354,26 @@ const coverageText = (
     `depth ${depth}`,
     secondsText(seconds) + (rate === "" ? "" : ` (${rate})`),
   ];
+  const growth =
+    verdict === "budget-exceeded" && coverage && growthText(coverage, states, options.pinnedStates);
   return [
-    wrapped("explored  ", counts.join(", ")),
-    wrapped("rules     ", rulesText(rules)),
-    ...(report.coverage === null || report.verdict !== "budget-exceeded"
-      ? []
-      : [wrapped("growth    ", growthText(report.coverage, states, pinnedStates))]),
-    ...(hasAllCoverage && report.coverage !== null ? allText(rules, report.coverage) : []),
+    ...rowLines(
+      filledRows([
+        ["explored", counts.join(", ")],
+        ["rules", rulesText(rules)],
+        ["growth", growth],
+      ]),
+    ),
+    ...(options.hasAllCoverage && coverage !== null ? allText(rules, coverage) : []),
   ];
 };
 
 const rulesText = (rules: readonly RuleReport[]): string => {
   const silent = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
-  const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const rarest = rules.filter(({ times }) => times > 0).toSorted((a, b) => a.times - b.times)[0];
   const rarestText =
     rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
-  return `${rules.length - silent.length} of ${rules.length} fired${rarestText}${never}`;
+  return firedText(rules.length, silent, rarestText);
 };
 
 const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(times)} times`);
@@ -420,7 +402,7 @@ const allText = (
   { actions, levels, fields }: Coverage,
 ): readonly string[] => [
   "",
-  ...table(
+  ...headedTable(
     ["rule", "fired", "first after", "declined"],
     rules.map(({ rule, times, depth, declined }) => [
       rule,
@@ -430,18 +412,15 @@ const allText = (
     ]),
   ),
   "",
-  ...table(
+  ...headedTable(
     ["role", "action", "times"],
     actions.map(({ role, action, times }) => [role ?? "(network)", action, grouped(times)]),
   ),
   "",
-  ...table(
+  ...headedTable(
     ["field", "values, among the first 2,000 states of a node"],
     fields.map(({ role, field, values }) => [`${role}.${field}`, grouped(values)]),
   ),
   "",
   wrapped("states per BFS level  ", levels.map(grouped).join(", ")),
 ];
-
-const table = (heads: readonly string[], rows: readonly (readonly string[])[]): readonly string[] =>
-  aligned([heads.map((head) => paint("faint", head)), ...rows]);

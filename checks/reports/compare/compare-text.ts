@@ -9,7 +9,14 @@ import { type PartitionResult, scenarioNameOf } from "../../analyses/compare/spl
 import { commandLine, counted } from "../../base/text.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
-import { aligned, paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
+import {
+  aligned,
+  paint,
+  paragraphs,
+  sanitize,
+  sanitizeReport,
+  wrapped,
+} from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 /** Header and legend entry of each column of the comparison table, after the protocol name. */
@@ -113,7 +120,7 @@ export const comparedText = (protocol: ComparedProtocol, bounds: readonly string
     aligned([HEADS.slice(1), cells]),
     ...evidenceOf(protocol),
   ];
-  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };
 
 export const protocolNotes = (protocol: ComparedProtocol): readonly string[] =>
@@ -214,5 +221,5 @@ export const sideBySideText = ({ model, about, properties, sides }: SideBySide):
       ),
     ],
   ];
-  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };

@@ -1,8 +1,15 @@
 /** Renders the report of `split-brain`: how many leaders are elected under a network partition. */
-import type { PartitionResult, PartitionedElection } from "../../analyses/compare/split-brain.ts";
+import type { PartitionedElection, PartitionResult } from "../../analyses/compare/split-brain.ts";
 import { commandLine, counted } from "../../base/text.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
-import { aligned, paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
+import {
+  aligned,
+  paint,
+  paragraphs,
+  sanitize,
+  sanitizeReport,
+  wrapped,
+} from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 export const leadersText = ({ leaders }: PartitionResult): string =>
@@ -48,7 +55,7 @@ export const dividedElectionText = (
     [paint("strong", sanitize(model)), ...(because === "" ? [] : [wrapped("", sanitize(because))])],
     ...divisions.map((division) => partitionRunText(division, boundsIn?.(division))),
   ];
-  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };
 
 export const partitionRunText = (

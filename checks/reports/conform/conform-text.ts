@@ -2,6 +2,7 @@
 import { match } from "ts-pattern";
 import { counted } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
+import { conclusionOf, isSampledPass } from "../../results/conclusion.ts";
 import type {
   AsyncCoverage,
   ConformResult,
@@ -17,6 +18,8 @@ import { parametersText } from "../check/bounds-text.ts";
 import { uncheckedText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";
+import { againLines, rowLines } from "../render/summary-text.ts";
+import { TONES } from "../render/summary.ts";
 import {
   nonBreaking,
   paint,
@@ -27,7 +30,7 @@ import {
 } from "../render/terminal.ts";
 import { messageText } from "../trace/message-text.ts";
 import { placesOf, sendTexts } from "../trace/phrases.ts";
-import { openingText, describeAction } from "../trace/steps-text.ts";
+import { describeAction, openingText } from "../trace/steps-text.ts";
 import { swimlane } from "../trace/swimlane/swimlane.ts";
 import { turnDescriber } from "../trace/turns-text.ts";
 
@@ -63,15 +66,14 @@ export const conformText = (result: ConformResult, surroundings: ConformTextOpti
   const name = sanitizeDeep(result.scenario);
   const row = wrapped(`  ${name.padEnd(options.width)}  `, rowOf(result, options));
   if (result.difference === null) return `${row}\n`;
-  const given = parametersText(result.parameters).map(sanitize);
+
   const lines = [
     row,
     "",
-    wrapped("bounds  ", [...given, ...options.bounds].join("; ")),
+    ...rowLines([["bounds", [...parametersText(result.parameters), ...options.bounds].join("; ")]]),
     ...differenceText(result.difference, options.inRounds),
     "",
-    "to see it again:",
-    `  ${options.again}`,
+    ...againLines([options.again]),
     "",
   ];
   return `${lines.join("\n")}\n`;
@@ -87,20 +89,19 @@ const rowOf = (result: ConformResult, { limits }: ConformTextOptions): string =>
   const compared = `${what} at ${counted(nodes.length, "node")}`;
   const of = states === null ? "" : `, ${counted(states, "state")}`;
   const counts = `${compared}${interruptionsText(result.async)}${of}, ${secondsText(seconds)}`;
-  return match(result.verdict)
-    .with(
-      "conforms-within-bounds",
-      () => `${paint("good", "conforms within these bounds")}: ${counts}`,
-    )
-    .with("no-difference-found", () => `${paint("good", "no difference found")}: ${counts}`)
-    .with("differs", () => `${paint("bad", `differs at ${difference?.node}`)}: ${counts}`)
-    .with("budget-exceeded", () => {
-      const limit = stopText(result, limits);
-      const sentence = `stopped by ${limit}; no difference in ${counts}; the rest is unknown`;
-      return `${paint("doubtful", "budget exceeded")}: ${sentence}`;
-    })
-    .with("invalid-model", () => paint("bad", "invalid model"))
-    .exhaustive();
+  const say = (headline: string): string => paint(TONES[conclusionOf(result.verdict)], headline);
+  switch (result.verdict) {
+    case "conforms-within-bounds":
+      return `${say("conforms within these bounds")}: ${counts}`;
+    case "no-difference-found":
+      return `${say("no difference found")}: ${counts}`;
+    case "differs":
+      return `${say(`differs at ${difference?.node}`)}: ${counts}`;
+    case "budget-exceeded":
+      return `${say("budget exceeded")}: stopped by ${stopText(result, limits)}; no difference in ${counts}; the rest is unknown`;
+    case "invalid-model":
+      return say("invalid model");
+  }
 };
 
 const interruptionsText = (coverage: AsyncCoverage | undefined): string => {
@@ -140,7 +141,7 @@ export const conformEnd = (results: readonly ConformResult[]): string => {
   if (of("budget-exceeded") > 0)
     return `${paint("doubtful", "no verdict within these limits")}: no difference so far\n`;
   const gaps = asyncText(results) + uncheckedText(results.flatMap((one) => one.unchecked ?? []));
-  if (of("no-difference-found") > 0)
+  if (results.some(({ verdict }) => isSampledPass(verdict)))
     return `${paint("good", "no difference found")}: random runs are not exhaustive\n${gaps}`;
   const sentence = `: every reachable pair of a node's state and an event was compared in ${all},`;
   const histories = "each after one shortest path to it; --runs N tries others.";

@@ -1,7 +1,15 @@
 /** Renders the gallery of published bugs as a table, or one bug with its counterexample. */
-import { aligned, folded, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
+import {
+  aligned,
+  folded,
+  paint,
+  paragraphs,
+  sanitizeReport,
+  widthMax,
+  wrapped,
+} from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
-import { type ModelChange, type FamousBug, changeTitles } from "./changes.ts";
+import { changeTitles, type FamousBug, type ModelChange } from "./changes.ts";
 import type { FoundBug } from "./found-bug.ts";
 
 export const galleryText = (bugs: readonly FamousBug[]): string => {
@@ -32,7 +40,7 @@ export const famousBugText = ({
     ...changes.map((change) => changeText(change, changeTitles(change, famous))),
     ["to see it again, with the final states:", `  ${command}`],
   ];
-  return `${parts.map((lines) => lines.join("\n")).join("\n\n")}\n`;
+  return `${paragraphs(parts)}\n`;
 };
 
 /** Renders the faulty code on the left, and the fixed code on the right. */

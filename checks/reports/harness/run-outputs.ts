@@ -4,13 +4,14 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { WorkloadRun } from "../../harness/run/library.ts";
 import { historyLines } from "../../harness/run/recorder.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import { htmlOf } from "../render/html.ts";
 import { pageOfRun } from "./run-page.ts";
 import { runText } from "./run-text.ts";
 
 /** @throws AssertionError with the text of the report, unless its verdict is `nothing-found`. */
 export const assertPassed = (run: WorkloadRun): void => {
-  if (run.report.verdict === "nothing-found") return;
+  if (conclusionOf(run.report.verdict) === "passed") return;
   const error = new AssertionError({ message: runText(run), stackStartFn: assertPassed });
   // Otherwise test runners append a diff of two undefined values.
   throw Object.assign(error, { showDiff: false });

@@ -2,13 +2,13 @@
 import { counted, grouped } from "../../base/text.ts";
 import type { ProgramRun } from "../../harness/maelstrom/report.ts";
 import type { Completion, RecordedCall } from "../../harness/run/recorder.ts";
-import type { LatencyPlot, PlotPoint, LogView, RunPage } from "../render/page-document.ts";
+import type { LatencyPlot, LogView, PlotPoint, RunPage } from "../render/page-document.ts";
 import { plain, sanitize } from "../render/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { validateText } from "../validate/validate-text.ts";
-import { diagramOf, type DiagramLimits } from "./message-diagram.ts";
+import { type DiagramLimits, diagramOf } from "./message-diagram.ts";
 import { conflictOf, faultText, type NamedCall, periodText } from "./run-conflict.ts";
-import { type AnyRun, excerpt, lineText, runSummary } from "./run-summary.ts";
+import { type AnyRun, excerpt, lineText, runSummary, stderrLines } from "./run-summary.ts";
 
 const LIMITS: DiagramLimits = { lanes: 32, rows: 100, text: 400, isCompact: false };
 /** Characters of one log, and of all logs together. */
@@ -22,6 +22,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
   return {
     kind: "test",
     ...runSummary(report),
+    stderr: stderrLines(report),
     conflict: conflict && {
       reason: "axis" in conflict.reason ? conflict.reason : anomalyViewOf(conflict.reason),
       table: conflict.table,

@@ -5,14 +5,16 @@ import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.t
 import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { CallCounts, Latencies, RunReport } from "../../harness/run/report.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import {
   caveatText,
   furtherAnomaliesOf,
   historyNotes,
+  type HistoryReport,
   unwrittenOf,
   verdictText,
-  type HistoryReport,
 } from "../histories/history-report.ts";
+import { filledRows, type Row, type Summary, type Wording } from "../render/summary.ts";
 import { sanitize } from "../render/terminal.ts";
 
 /** The run of a program, or that of the library, which sees no messages and no logs. */
@@ -23,28 +25,13 @@ export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" 
 
 type AnyReport = RunReport & Partial<Omit<ProgramReport, keyof RunReport>>;
 
-export type Row = readonly [label: string, text: string];
-
-/** All its texts are escaped and of limited length. */
-export interface RunSummary {
-  readonly title: string;
-  readonly bounds: readonly string[];
-  readonly tone: "good" | "bad" | "doubtful";
-  readonly headline: string;
-  readonly sentences: readonly string[];
-  /** The last lines that a node with a problem wrote to standard error. */
-  readonly stderr: readonly string[];
-  readonly figures: readonly Row[];
-  /** Warnings, further anomalies, and what the checker tolerated. */
-  readonly remarks: readonly Row[];
-}
-
 const MAX_ERRORS = 3;
 const MAX_REASONS = 5;
 
-export const runSummary = (report: AnyReport): RunSummary => {
-  const { workload, program = [], problem } = report;
-  const [tone, headline, ...sentences] = verdictOf(report);
+/** All its texts are escaped and of limited length. */
+export const runSummary = (report: AnyReport): Summary => {
+  const { workload, program = [] } = report;
+  const [headline, ...sentences] = wordingOf(report);
   const more = report.reasons.length - MAX_REASONS;
   const reasons = [
     // Beside a conflict, they must not read as its explanation.
@@ -59,16 +46,17 @@ export const runSummary = (report: AnyReport): RunSummary => {
       200,
     ),
     bounds: boundsOf(report).map((clause) => excerpt(clause, 200)),
-    tone,
+    conclusion: conclusionOf(report.verdict),
     headline: excerpt(headline, 600),
     sentences: [...sentences, ...reasons.map(sentence)].map((text) => excerpt(text, 600)),
-    stderr: (problem?.stderr ?? []).map((line) => lineText(line, 300)),
-    remarks: remarksOf(report),
-    figures: figuresOf(report).flatMap(([label, text]) =>
-      text ? [[label, excerpt(text, 400)] as const] : [],
-    ),
+    setting: filledRows(metricRows(report)).map(([label, text]) => [label, excerpt(text, 400)]),
+    rows: remarksOf(report),
   };
 };
+
+/** The last lines that a node with a problem wrote to standard error. */
+export const stderrLines = ({ problem }: AnyReport): readonly string[] =>
+  (problem?.stderr ?? []).map((line) => lineText(line, 300));
 
 /** Escapes and shortens a text that a program may have chosen. */
 export const excerpt = (text: string, most: number): string =>
@@ -92,7 +80,7 @@ const boundsOf = ({ bounds, availability: { required } }: AnyReport): readonly s
   ];
 };
 
-const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...string[]] => {
+const wordingOf = (report: AnyReport): Wording => {
   const { verdict, problem, transactions, validation } = report;
   const history = historyOf(report);
   const levels = (isExcluded: boolean, joint?: string): string =>
@@ -107,7 +95,6 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
         (one) => one !== ONE_SAMPLE && !assumptions.includes(one),
       );
       return [
-        "good",
         `nothing found${caveatText({ assumptions })}`,
         `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}.`,
         ...(validation ? [`The model ${validation.model} explains its logs.`] : []),
@@ -120,27 +107,25 @@ const verdictOf = (report: AnyReport): readonly [RunSummary["tone"], string, ...
       const [anomaly] =
         (history ?? transactions.find(({ isExcluded }) => isExcluded))?.anomalies ?? [];
       const all = [broken && broken + (anomaly ? ` (${anomaly.name})` : ""), logsText(validation)];
-      return ["bad", `violated: ${all.filter(Boolean).join("; ") || "availability"}`];
+      return [`violated: ${all.filter(Boolean).join("; ") || "availability"}`];
     }
     case "vacuous":
       return [
-        "doubtful",
         "vacuous: this run shows too little to pass",
         ...(validation?.verdict === "vacuous" ? ["No line of a log made a rule fire."] : []),
       ];
     case "budget-exceeded":
       return [
-        "doubtful",
         "unknown: the check is incomplete",
         ...(history?.verdict === "unknown"
           ? [sentence(`${verdictText(history)}: ${history.reason}`)]
           : []),
       ];
     case "invalid-model": {
-      if (!problem) return ["bad", "cannot be tested"];
+      if (!problem) return ["cannot be tested"];
       const { node, line, message } = problem;
       const place = line === null ? node : `${node}, line ${grouped(line)} of its output`;
-      return ["bad", "cannot be tested", `${place}: ${message}`];
+      return ["cannot be tested", `${place}: ${message}`];
     }
   }
 };
@@ -167,32 +152,26 @@ export const historyOf = ({ history, workload, calls, bounds }: RunReport): Hist
     skipped: 0,
   };
 
-const figuresOf = (
-  report: AnyReport,
-): readonly (readonly [string, string | null | undefined])[] => {
+const metricRows = (report: AnyReport): Parameters<typeof filledRows>[0] => {
   const { calls, finalReads, errors, latency, stableLatency, messages, faults } = report;
   const kinds = Object.entries(calls.byKind).map(
     ([kind, counts]) => `${kind} ${grouped(counts.ok)} of ${grouped(totalOf(counts))}`,
   );
   const isMixed = kinds.length > 1 && calls.ok < totalOf(calls);
+  const reads = totalOf(finalReads);
   const periods = [...groupedBy(faults, ({ name }) => name)];
   return [
     [
       "calls",
-      totalOf(calls) > 0 ? countsText(calls) + (isMixed ? ` (ok: ${kinds.join(", ")})` : "") : null,
+      totalOf(calls) > 0 && countsText(calls) + (isMixed ? ` (ok: ${kinds.join(", ")})` : ""),
     ],
-    [
-      "final",
-      totalOf(finalReads) > 0
-        ? `${counted(totalOf(finalReads), "read")}: ${countsText(finalReads)}`
-        : null,
-    ],
+    ["final", reads > 0 && `${counted(reads, "read")}: ${countsText(finalReads)}`],
     ...errors
       .slice(0, MAX_ERRORS)
-      .map(
-        ({ error, count }, at) =>
-          [at === 0 ? "errors" : "", `${grouped(count)} × ${truncated(error, 76)}`] as const,
-      ),
+      .map(({ error, count }, at): Row => [
+        at === 0 ? "errors" : "",
+        `${grouped(count)} × ${truncated(error, 76)}`,
+      ]),
     [
       "faults",
       periods.map(([name, { length }]) => `${name} ${counted(length, "time")}`).join(", "),
@@ -203,6 +182,7 @@ const figuresOf = (
   ];
 };
 
+/** Warnings, further anomalies, and what the checker tolerated. */
 const remarksOf = ({ warnings, history }: RunReport): readonly Row[] => [
   ...(history === null ? [] : furtherAnomaliesOf(history)).map((text) => ["also", text] as const),
   ...warnings.map((warning) => ["warning", excerpt(warning, 400)] as const),

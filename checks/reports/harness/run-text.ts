@@ -1,54 +1,36 @@
 /** Renders a run against a real system as text: its report, its progress, and JUnit's XML. */
 import type { RunProgress } from "../../harness/run/run-workload.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
-import { aligned, folded, paint, plain, widthMax } from "../render/terminal.ts";
-import { attributes, escaped, XML_DECLARATION } from "../suite/junit.ts";
-import { columnOf, lanesWidth, type Lanes } from "../trace/swimlane/lanes.ts";
+import { junitText } from "../render/junit.ts";
+import { rowLines, summaryText } from "../render/summary-text.ts";
+import { aligned, hanging, paint, plain, widthMax } from "../render/terminal.ts";
+import { columnOf, type Lanes, lanesWidth } from "../trace/swimlane/lanes.ts";
 import { drawCut, drawSends } from "../trace/swimlane/marks.ts";
 import { anomalyText } from "../transactions/transactions-text.ts";
 import { validateText } from "../validate/validate-text.ts";
-import { paragraphs } from "../world/world-text.ts";
 import { type DiagramLimits, diagramOf, type MessageDiagram } from "./message-diagram.ts";
 import { clockText, conflictOf, type RunConflict } from "./run-conflict.ts";
-import { type AnyRun, countsText, excerpt, type Row, runSummary } from "./run-summary.ts";
+import { type AnyRun, countsText, excerpt, runSummary, stderrLines } from "./run-summary.ts";
 
 const INDENT = "  ";
-const LABEL_WIDTH = 10;
+const LAYOUT = { labelWidth: 10, breaksWords: true };
 
-/** The bounds, the figures and the verdict of a run; after a violation also the conflict. */
+/** The bounds, the metrics and the verdict of a run; after a violation also the conflict. */
 export const runText = (run: AnyRun): string => {
-  const { title, bounds, tone, headline, sentences, stderr, figures, remarks } = runSummary(
-    run.report,
-  );
+  const { rows: remarks = [], ...summary } = runSummary(run.report);
   const { validation } = run.report;
+  const stderr = stderrLines(run.report);
   const conflict = conflictOf(run);
   const diagram = diagramOf(run, conflict?.calls ?? [], TERMINAL_LIMITS);
-  const parts = [
-    [
-      paint("strong", hanging("", title).join("\n")),
-      ...[["bounds", bounds.join("; ")] as const, ...figures].flatMap(rowLines),
-    ],
-    [
-      paint(tone, hanging("", headline).join("\n")),
-      ...sentences.flatMap((text) => hanging(INDENT, text)),
-    ],
+  const sections = [
     stderr.length === 0 ? [] : ["its standard error ends with:", ...stderr.flatMap(quotedLines)],
     ...(conflict === null ? [] : conflictParts(conflict)),
-    remarks.flatMap(rowLines),
-    ...(diagram === null ? [] : [hanging("", `${diagram.caption}:`), diagramLines(diagram)]),
+    rowLines(remarks, LAYOUT),
+    ...(diagram === null ? [] : [[hanging("", `${diagram.caption}:`)], diagramLines(diagram)]),
     validation === undefined ? [] : [validateText(validation).trimEnd()],
   ];
-  return `${paragraphs(parts)}\n`;
+  return summaryText(summary, { ...LAYOUT, sections });
 };
-
-/** Wraps a text in the columns that remain after `start`. */
-const hanging = (start: string, text: string): readonly string[] =>
-  folded(text, 0, Math.max(20, widthMax - start.length)).map(
-    (line, at) => (at === 0 ? start : " ".repeat(start.length)) + line,
-  );
-
-const rowLines = ([label, text]: Row): readonly string[] =>
-  hanging(label.padEnd(LABEL_WIDTH), text);
 
 /** Keeps the indentation of a line, which a stack trace needs. */
 const quotedLines = (line: string): readonly string[] =>
@@ -61,14 +43,14 @@ const conflictParts = ({ reason, table, faults }: RunConflict): readonly (readon
   return [
     ...("axis" in reason
       ? [
-          hanging("", reason.sentence),
+          [hanging("", reason.sentence)],
           timeAxisText(reason.axis, widthMax - INDENT.length).map((line) =>
             `${INDENT}${line}`.trimEnd(),
           ),
         ]
       : [anomalyText(reason)]),
-    table.flatMap((row, at) => hanging(INDENT + starts[at]!.slice(0, -1), row.at(-1)!)),
-    faults.flatMap((text, at) => hanging(INDENT + (at === 0 ? "faults  " : "        "), text)),
+    table.map((row, at) => hanging(INDENT + starts[at]!.slice(0, -1), row.at(-1)!)),
+    faults.map((text, at) => hanging(INDENT + (at === 0 ? "faults  " : "        "), text)),
   ];
 };
 
@@ -132,30 +114,12 @@ export const runProgressText = (progress: RunProgress): string => {
 
 // Renders a run as JUnit's XML: one test case, which passes only if nothing was found.
 
-const SUITE = "strategos test";
-
 export const runJunit = (run: AnyRun): string => {
-  const { report } = run;
-  const { verdict, workload, bounds } = report;
-  const { title, headline, sentences } = runSummary(report);
-  // As for models, a run without a verdict is an error and not a failure.
-  const isError = verdict === "budget-exceeded" || verdict === "invalid-model";
-  const isPass = verdict === "nothing-found";
-  const time = bounds.seconds.toFixed(3);
-  const counts = { tests: 1, failures: Number(!isPass && !isError), errors: Number(isError), time };
-  const element = isPass ? "system-out" : isError ? "error" : "failure";
-  const about = isPass
-    ? ""
-    : attributes({ message: [headline, ...sentences].join("; "), type: verdict });
-  const name = excerpt(workload, 200);
-  return `${[
-    XML_DECLARATION,
-    `<testsuites${attributes({ name: SUITE, ...counts })}>`,
-    `  <testsuite${attributes({ name, ...counts, skipped: 0 })}>`,
-    `    <testcase${attributes({ classname: name, name: title, time })}>`,
-    `      <${element}${about}>${escaped(plain(runText(run)))}</${element}>`,
-    "    </testcase>",
-    "  </testsuite>",
-    "</testsuites>",
-  ].join("\n")}\n`;
+  const { verdict: type, workload, bounds } = run.report;
+  const { title, conclusion, headline, sentences } = runSummary(run.report);
+  const text = plain(runText(run));
+  const message = [headline, ...sentences].join("; ");
+  const result = conclusion === "passed" ? { output: text } : { reason: { message, type, text } };
+  const cases = [{ name: title, seconds: bounds.seconds, conclusion, ...result }];
+  return junitText("strategos test", [{ name: excerpt(workload, 200), cases }]);
 };

@@ -1,29 +1,52 @@
-/** Builds the HTML page data for `linearize`: each history's verdict and conflicting calls. */
+/** Builds the pages of `linearize` and `transactions`: a verdict for each history, and why. */
 import { counted } from "../../base/text.ts";
-import type { HistoriesPage, HistoryView } from "../render/page-document.ts";
+import { LEVELS } from "../../histories/transactions/levels.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
+import type {
+  FileVerdict,
+  HistoriesPage,
+  HistoryView,
+  TransactionsPage,
+  TransactionsView,
+} from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
+import { anomalyViewOf } from "../transactions/anomaly-view.ts";
+import {
+  type FileReport,
+  transactionCounts,
+  transactionsVerdict,
+} from "../transactions/transactions-text.ts";
 import {
   caveatText,
   drawingText,
+  type HistoryReport,
   remarksOf,
   subjectText,
   verdictText,
-  type HistoryReport,
 } from "./history-report.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { timeAxisOf } from "./time-axis.ts";
-
-const TONES = { yes: "good", no: "bad", unknown: "doubtful", vacuous: "bad" } as const;
 
 /** @param command the command line that reproduces the reports. */
 export const pageOfHistories = (
   reports: readonly HistoryReport[],
   command: string,
-): HistoriesPage => ({
-  kind: "linearize",
-  title: reports.length === 1 ? sanitize(reports[0]!.file) : counted(reports.length, "history"),
+): HistoriesPage => pageOf("linearize", reports.map(viewOf), command);
+
+export const pageOfTransactions = (
+  reports: readonly FileReport[],
+  command: string,
+): TransactionsPage => pageOf("transactions", reports.map(transactionsView), command);
+
+const pageOf = <Kind extends string, View extends FileVerdict>(
+  kind: Kind,
+  histories: readonly View[],
+  command: string,
+): HistoriesPage<Kind, View> => ({
+  kind,
+  title: histories.length === 1 ? histories[0]!.file : counted(histories.length, "history"),
   bounds: [],
-  histories: reports.map(viewOf),
+  histories,
   command: sanitize(command),
 });
 
@@ -31,15 +54,29 @@ const viewOf = (report: HistoryReport): HistoryView => {
   const { file, verdict, conflict, initial, reason, warnings = [] } = report;
   return {
     file: sanitize(file),
-    tone: TONES[verdict],
-    verdict: verdictText(report) + caveatText(report),
+    conclusion: conclusionOf(verdict),
+    headline: verdictText(report) + caveatText(report),
     details: [
       subjectText(report),
       ...(initial === undefined ? [] : [`initially ${valueText(initial)}`]),
       ...(reason === null ? [] : [sentenceText(reason)]),
-    ],
+    ].join("; "),
     remarks: [...warnings.map((text) => sentenceText(`line ${text}`)), ...remarksOf(report)],
     conflict:
       conflict === null ? null : { sentence: drawingText(report), axis: timeAxisOf(conflict) },
+  };
+};
+
+const transactionsView = (report: FileReport): TransactionsView => {
+  const { file, anomalies, reason, notes = [], alsoExcluded = [] } = report;
+  const excluded = LEVELS.filter((one) => [...report.excluded, ...alsoExcluded].includes(one));
+  return {
+    file: sanitize(file),
+    ...transactionsVerdict(report),
+    details: sanitize(transactionCounts(report).join(", ")),
+    possible: reason === undefined ? LEVELS.filter((one) => !excluded.includes(one)) : [],
+    excluded,
+    notes: (reason === undefined ? notes : [reason]).map(sanitize),
+    anomalies: anomalies.map(anomalyViewOf),
   };
 };

@@ -1,32 +1,20 @@
 /** Renders the results of `linearize` for a terminal. */
 import { counted } from "../../base/text.ts";
-import {
-  aligned,
-  nonBreaking,
-  sanitize,
-  paint,
-  widthMax,
-  wrapped,
-  type Style,
-} from "../render/terminal.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
+import { TONES } from "../render/summary.ts";
+import { aligned, nonBreaking, paint, sanitize, widthMax, wrapped } from "../render/terminal.ts";
 import {
   caveatText,
   drawingText,
+  type HistoryReport,
   remarksOf,
   subjectText,
   verdictText,
-  type HistoryReport,
 } from "./history-report.ts";
 import { sentenceText } from "./shortened.ts";
 import { timeAxisText } from "./time-axis-text.ts";
 import { callTable, timeAxisOf } from "./time-axis.ts";
 
-const STYLES = {
-  yes: "good",
-  no: "bad",
-  unknown: "doubtful",
-  vacuous: "bad",
-} as const satisfies Record<HistoryReport["verdict"], Style>;
 const INDENT = "  ";
 
 /** @param unreadable the number of history files that could not be read. */
@@ -39,7 +27,7 @@ export const historiesText = (reports: readonly HistoryReport[], unreadable: num
 
 const linesOf = (report: HistoryReport): readonly string[] => {
   const { file, verdict, conflict, reason } = report;
-  const start = `${sanitize(file)}: ${paint(STYLES[verdict], nonBreaking(verdictText(report)))}`;
+  const start = `${sanitize(file)}: ${paint(TONES[conclusionOf(verdict)], nonBreaking(verdictText(report)))}`;
   // A vacuous verdict's reason ends in the guarantee, which must not wrap onto a line of its own.
   const apart = verdict === "vacuous" && reason !== null ? [sentenceText(reason)] : [];
   const why = reason === null || apart.length > 0 ? "" : `; ${sentenceText(reason)}`;

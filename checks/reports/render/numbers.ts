@@ -42,3 +42,11 @@ export const rateText = (states: number, seconds: number): string =>
   seconds < 0.001 ? "" : `${grouped(Number((states / seconds).toPrecision(3)))} states/s`;
 
 export const memoryText = (bytes: number): string => `${grouped(Math.round(bytes / 2 ** 20))} MiB`;
+
+/** The unit of a trace's length: actions or, in synchronous rounds, the messages read. */
+export const lengthUnit = (inRounds: boolean | undefined): string =>
+  inRounds ? "message" : "action";
+
+/** Such as `7 of 9 fired; never fired: ...`. `more` follows the count. */
+export const firedText = (all: number, silent: readonly string[], more = ""): string =>
+  `${all - silent.length} of ${all} fired${more}${silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`}`;

@@ -2,6 +2,7 @@
  * Data of an HTML report. It is embedded as JSON and rendered by `pages/` in the browser, so it
  * consists of plain values. Its sentences are the same as in the terminal output.
  */
+import type { Completion } from "../../harness/run/recorder.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { Scene } from "../../results/scenes-report.ts";
 import type { Counterexample } from "../../results/trace.ts";
@@ -9,13 +10,12 @@ import type { Flight } from "../../semantics/explanation/flight.ts";
 import type { GridLayout, MetricTable } from "../bounds/layout.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
-import type { Completion } from "../../harness/run/recorder.ts";
-import type { RunSummary } from "../harness/run-summary.ts";
 import type { TimeAxis } from "../histories/time-axis.ts";
 import type { Description } from "../trace/stage/description.ts";
 import type { OwnView } from "../trace/stage/own-view.ts";
 import type { AnomalyView } from "../transactions/anomaly-view.ts";
 import type { ValidateSummary } from "../validate/validate-summary.ts";
+import type { Summary, Tone } from "./summary.ts";
 
 export type PageDocument =
   | TracePage
@@ -135,7 +135,7 @@ export interface CaseView {
 }
 
 export interface ScenesResult {
-  readonly tone: "good" | "bad" | "doubtful";
+  readonly tone: Tone;
   readonly headline: string;
   /** One or more sentences that explain the finding on whether a correct decision rule exists. */
   readonly meaning: string;
@@ -234,7 +234,7 @@ export interface ComparedRow {
   readonly cells: readonly {
     readonly text: string;
     /** Null for a figure or a fact that is no verdict. */
-    readonly tone: ScenesResult["tone"] | null;
+    readonly tone: Tone | null;
     /** The index of the finding behind it; null if there is none. */
     readonly finding: number | null;
   }[];
@@ -254,36 +254,30 @@ export interface FindingView {
   }[];
 }
 
-/** Data of the HTML report of `linearize`: a consistency verdict for each history. */
-export interface HistoriesPage extends Page {
-  readonly kind: "linearize";
-  readonly histories: readonly HistoryView[];
+/** Data of the page of `linearize` or `transactions`: a verdict for each history. */
+export interface HistoriesPage<Kind = "linearize", View = HistoryView> extends Page {
+  readonly kind: Kind;
+  readonly histories: readonly View[];
   readonly command: string;
 }
 
-export interface HistoryView {
+export type TransactionsPage = HistoriesPage<"transactions", TransactionsView>;
+
+/** The verdict on the history in one file. */
+export interface FileVerdict extends Pick<Summary, "conclusion" | "headline"> {
   readonly file: string;
-  readonly tone: ScenesResult["tone"];
-  /** The formatted verdict, such as `not linearizable`. */
-  readonly verdict: string;
-  /** Summary such as `register, 85 calls of 5 clients`, and the reason for an unknown verdict. */
-  readonly details: readonly string[];
+  /** Such as `register, 85 calls of 5 clients`, and the reason for an unknown verdict. */
+  readonly details: string;
+}
+
+export interface HistoryView extends FileVerdict {
   /** Further anomalies, what was skipped or not checked, and options that may change the verdict. */
   readonly remarks: readonly string[];
   /** Calls that cannot be ordered, with an explanatory sentence; null if there are none. */
   readonly conflict: { readonly sentence: string; readonly axis: TimeAxis } | null;
 }
 
-/** Data of the HTML report of `transactions`: the isolation levels that each history excludes. */
-export interface TransactionsPage extends Page {
-  readonly kind: "transactions";
-  readonly histories: readonly TransactionsView[];
-  readonly command: string;
-}
-
-export interface TransactionsView extends Pick<HistoryView, "file" | "tone" | "verdict"> {
-  /** Such as `85 transactions committed, 3 aborted`. */
-  readonly counts: string;
+export interface TransactionsView extends FileVerdict {
   readonly possible: readonly string[];
   readonly excluded: readonly string[];
   readonly notes: readonly string[];
@@ -291,8 +285,10 @@ export interface TransactionsView extends Pick<HistoryView, "file" | "tone" | "v
 }
 
 /** Data of the HTML report of `test`: one run against a real system. */
-export interface RunPage extends RunSummary {
+export interface RunPage extends Summary {
   readonly kind: "test";
+  /** The last lines that a node with a problem wrote to standard error. */
+  readonly stderr: readonly string[];
   readonly conflict:
     | (Omit<RunConflict, "calls" | "reason"> & {
         readonly reason: NonNullable<HistoryView["conflict"]> | AnomalyView;

@@ -15,19 +15,6 @@ export const paint = (style: Style, text: string): string => styled(styles[style
 
 export { sanitize };
 
-/** Escapes every string in a value, keys included: models choose their names freely. */
-export const sanitizeDeep = <T>(value: T): T => {
-  const walk = (part: unknown): unknown => {
-    if (typeof part === "string") return sanitize(part);
-    if (Array.isArray(part)) return part.map(walk);
-    if (typeof part !== "object" || part === null) return part;
-    return Object.fromEntries(
-      Object.entries(part).map(([name, item]) => [sanitize(name), walk(item)]),
-    );
-  };
-  return walk(value) as T;
-};
-
 /** JSON encoding of `Infinity`, which is the value of an unlimited budget. */
 export const UNLIMITED = "unlimited";
 
@@ -53,6 +40,12 @@ export const widthMax: number = Math.max(60, Math.min(100, columns));
 export const plain = unstyled;
 
 export const lengthOf = (text: string): number => plain(text).length;
+
+/** Aligns rows below a faint heading. */
+export const headedTable = (
+  heads: readonly string[],
+  rows: readonly (readonly string[])[],
+): readonly string[] => aligned([heads.map((head) => paint("faint", head)), ...rows]);
 
 /** Aligns the cells of rows in columns. The last cell of a row is not padded. */
 export const aligned = (rows: readonly (readonly string[])[], gap = "  "): readonly string[] => {
@@ -123,6 +116,18 @@ export const folded = (text: string, hang: number, width: number): readonly stri
   return wrapped("", words.join(" "), hang, width).split("\n");
 };
 
+/** Like `wrapped`, but also breaks words that are too long. */
+export const hanging = (start: string, text: string): string =>
+  start +
+  folded(text, 0, Math.max(20, widthMax - start.length)).join(`\n${" ".repeat(start.length)}`);
+
+/** Joins blocks of lines by empty lines, and leaves out those that are empty. */
+export const paragraphs = (parts: readonly (readonly string[])[]): string =>
+  parts
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join("\n"))
+    .join("\n\n");
+
 const chunksOf = (word: string, most: number): readonly string[] => {
   const chunks: string[] = [];
   for (const character of word) {
@@ -133,8 +138,6 @@ const chunksOf = (word: string, most: number): readonly string[] => {
   }
   return chunks;
 };
-
-// Escapes control characters in the names of a report, to prevent terminal escape injection.
 
 /**
  * Report fields that hold model values. They are skipped here, since `print` escapes them and
@@ -148,16 +151,20 @@ const NAMED_VALUES: ReadonlySet<string> = new Set(["parameters", "initial", "cho
  * Returns a copy of a report, a trace or any part of one, with all strings escaped except for
  * values of the model. Call it before anything of a report is written to a terminal or a page.
  */
-export const sanitizeReport = <T>(report: T): T => {
-  const walk = (part: unknown, isDeep: boolean): unknown => {
-    if (typeof part === "string") return sanitize(part);
-    if (Array.isArray(part)) return part.map((item) => walk(item, true));
-    if (typeof part !== "object" || part === null) return part;
-    const entries = Object.entries(part).map(([name, item]) => [
-      sanitize(name),
-      !isDeep || VALUES.has(name) ? item : walk(item, !NAMED_VALUES.has(name)),
-    ]);
-    return Object.fromEntries(entries);
-  };
-  return walk(report, true) as T;
+export const sanitizeReport = <T>(report: T): T => sanitizePart(report, true, true) as T;
+
+/** Escapes every string in a value, keys included: models choose their names freely. */
+export const sanitizeDeep = <T>(value: T): T => sanitizePart(value, false, true) as T;
+
+const sanitizePart = (part: unknown, keepsValues: boolean, isDeep: boolean): unknown => {
+  if (typeof part === "string") return sanitize(part);
+  if (Array.isArray(part)) return part.map((item) => sanitizePart(item, keepsValues, true));
+  if (typeof part !== "object" || part === null) return part;
+  const entries = Object.entries(part).map(([name, item]) => [
+    sanitize(name),
+    keepsValues && (!isDeep || VALUES.has(name))
+      ? item
+      : sanitizePart(item, keepsValues, !NAMED_VALUES.has(name)),
+  ]);
+  return Object.fromEntries(entries);
 };

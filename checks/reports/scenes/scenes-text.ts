@@ -2,11 +2,12 @@
  * Renders a `scenes` report for a terminal: the indistinguishable runs, the conditions on a
  * decision rule, and the proof that no rule meets them.
  */
-import { type LimitOptions } from "../../results/report.ts";
+import type { LimitOptions } from "../../results/report.ts";
 import type { Case, Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { liesText } from "../render/numbers.ts";
 import type { CasesView } from "../render/page-document.ts";
-import { aligned, lengthOf, paint, widthMax, wrapped } from "../render/terminal.ts";
+import { headLines } from "../render/summary-text.ts";
+import { aligned, lengthOf, paint, paragraphs, widthMax, wrapped } from "../render/terminal.ts";
 import { casesViews } from "./cases-sentences.ts";
 import { scenesShown } from "./scene-columns.ts";
 import {
@@ -24,11 +25,15 @@ import {
 
 export const scenesText = (reported: ScenesReport, limits: LimitOptions): string => {
   const report = sanitizeScenes(reported);
-  const head = [
-    `${paint("strong", report.model)}: ${scenesSubject(report)}`,
-    wrapped("bounds     ", scenesBounds(report).join("; ")),
-    ...searchStatistics(report).map((line, at) => wrapped(at === 0 ? EXPLORED : BELOW, line)),
-  ];
+  const head = headLines(
+    {
+      title: report.model,
+      subtitle: `: ${scenesSubject(report)}`,
+      bounds: scenesBounds(report),
+      setting: searchStatistics(report).map((line, at) => [at === 0 ? "explored" : "", line]),
+    },
+    { labelWidth: 11 },
+  );
   return `${head.join("\n")}\n\n${resultText(report, limits)}\n`;
 };
 
@@ -52,11 +57,8 @@ const resultText = (report: ScenesReport, limits: LimitOptions): string => {
         ]),
     ...(cases === null ? [] : casesShown(report, cases)),
   ];
-  return parts.map((lines) => lines.join("\n")).join("\n\n");
+  return paragraphs(parts);
 };
-
-const EXPLORED = "explored   ";
-const BELOW = " ".repeat(EXPLORED.length);
 
 const liesOf = ({ minimal }: ScenesReport, chain: readonly Scene[]): readonly string[] => {
   const lines = chain.flatMap(({ lies, told }, at) => [

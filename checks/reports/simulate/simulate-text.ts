@@ -1,5 +1,4 @@
 /** Renders the report of `simulate` for a terminal. */
-import { match } from "ts-pattern";
 import { counted, grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import type { LimitOptions } from "../../results/report.ts";
@@ -9,11 +8,19 @@ import {
   type NotChecked,
   type SimulateReport,
 } from "../../results/simulate-report.ts";
-import { parametersText } from "../check/bounds-text.ts";
+import { scenarioHead } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
-import { secondsText } from "../render/numbers.ts";
-import { paint, sanitize, sanitizeDeep, sanitizeReport, wrapped } from "../render/terminal.ts";
+import { firedText, secondsText } from "../render/numbers.ts";
+import { againLines, summaryText } from "../render/summary-text.ts";
+import {
+  filledRows,
+  type Row,
+  type Summary,
+  verdictSummary,
+  type Wording,
+} from "../render/summary.ts";
+import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 
 /** Rendering options, and context that the simulation report does not contain. */
@@ -33,29 +40,17 @@ interface SimulateTextOptions {
   readonly again: readonly string[];
 }
 
-const GUIDED_HINT = "  These schedules were not guided: --guided finds deeper bugs.";
-
 export const simulateText = (report: SimulateReport, options: SimulateTextOptions): string => {
   const { counterexample, property } = report;
-  const end = paint("bad", `violates ${sanitize(property ?? "")}`);
-  const trace =
-    counterexample === null
-      ? []
-      : traceText(sanitizeReport(counterexample), { title: "found", end }, options.inRounds);
-  const mayGuide = report.verdict === "nothing-found" && !report.random.guided;
-  const parts = [
-    headOf(report, options),
-    [...verdictOf(report, options), ...gapsOf(report), ...(mayGuide ? [GUIDED_HINT] : [])],
-    coverageOf(report, options),
-    trace,
-    [
-      ...expectationOf(report, options),
-      "to see it again:",
-      ...options.again.map((line) => `  ${sanitize(line)}`),
+  const words = { title: "found", end: paint("bad", `violates ${sanitize(property ?? "")}`) };
+  return summaryText(simulateSummary(report, options), {
+    sections: [
+      counterexample === null
+        ? []
+        : traceText(sanitizeReport(counterexample), words, options.inRounds),
+      [...expectationOf(report, options), ...againLines(options.again)],
     ],
-  ];
-  const filled = parts.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
-  return `${filled.join("\n\n")}\n`;
+  });
 };
 
 /** Compares the violation found with the expected one. Returns no lines if there is neither. */
@@ -70,57 +65,58 @@ const expectationOf = (
   return [paint("bad", "not as expected"), wrapped("  ", sanitize(reason))];
 };
 
-const headOf = (
-  { model, scenario, bug, parameters, random }: SimulateReport,
-  { bounds, hasOtherParameters }: SimulateTextOptions,
-): readonly string[] => {
-  const given = parametersText(parameters);
-  const other = hasOtherParameters ? " with other parameters" : "";
-  const variant = `${other}${bug === null ? "" : `, with the bug ${bug}`}`;
-  const { seed, runs, steps, guided } = random;
-  return [
-    `${paint("strong", sanitize(model))}, scenario ${sanitize(scenario + variant)}`,
-    wrapped("bounds  ", sanitize([...given, ...bounds].join("; "))),
-    wrapped(
-      "budget  ",
-      `${counted(runs, guided ? "guided schedule" : "schedule")} of at most ${grouped(steps)} steps, seed ${seed}`,
-    ),
-  ];
+const simulateSummary = (report: SimulateReport, options: SimulateTextOptions): Summary => {
+  const {
+    verdict,
+    random: { seed, runs, steps, guided },
+  } = report;
+  const schedules = counted(runs, guided ? "guided schedule" : "schedule");
+  const { conclusion, headline, sentences } = verdictSummary(verdict, wordingOf(report, options));
+  const gaps = gapsOf(report);
+  const isPass = conclusion === "passed";
+  return {
+    ...scenarioHead(report, options),
+    setting: [["budget", `${schedules} of at most ${grouped(steps)} steps, seed ${seed}`]],
+    // A sample that skips a property, or misses an expected violation, must not look like a pass.
+    conclusion:
+      isPass && (gaps.length > 0 || options.expected !== null) ? "incomplete" : conclusion,
+    headline,
+    sentences: [...sentences, ...gaps, ...(isPass && !guided ? [GUIDED_HINT] : [])],
+    rows: coverageRows(report, options),
+  };
 };
+
+const GUIDED_HINT = "These schedules were not guided: --guided finds deeper bugs.";
 
 const NOT_EXHAUSTIVE =
   "A simulation can show that there are violations, and never that there are none.";
 
-const verdictOf = (
-  report: SimulateReport,
-  { expected, limits }: SimulateTextOptions,
-): readonly string[] => {
-  const { verdict, property, random, stopped } = report;
-  const headline = (text: string): string => wrapped("", sanitize(text + assumingText(report)), 2);
-  const isComplete = gapsOf(report).length === 0;
-  const checked = isComplete ? "anything" : "a checked property";
-  const found = `Schedule ${grouped(random.done)} violates the property; the shrunk trace follows.`;
-  return match(verdict)
-    .with("violated", () => [
-      paint("bad", headline(`violated: ${property ?? ""}`)),
-      wrapped("  ", found),
-    ])
-    .with("nothing-found", () => [
-      paint(expected === null && isComplete ? "good" : "doubtful", headline("nothing found")),
-      wrapped("  ", `No sampled schedule violates ${checked}; other schedules were not checked.`),
-      wrapped("  ", NOT_EXHAUSTIVE),
-    ])
-    .with("budget-exceeded", () => [
-      paint("doubtful", "budget exceeded"),
-      wrapped(
-        "  ",
+const wordingOf = (report: SimulateReport, { limits }: SimulateTextOptions): Wording => {
+  const { property, random, stopped } = report;
+  switch (report.verdict) {
+    case "violated":
+      return [
+        `violated: ${property ?? ""}${assumingText(report)}`,
+        `Schedule ${grouped(random.done)} violates the property; the shrunk trace follows.`,
+      ];
+    case "nothing-found": {
+      const checked = gapsOf(report).length === 0 ? "anything" : "a checked property";
+      return [
+        `nothing found${assumingText(report)}`,
+        `No sampled schedule violates ${checked}; other schedules were not checked.`,
+        NOT_EXHAUSTIVE,
+      ];
+    }
+    case "budget-exceeded":
+      return [
+        "budget exceeded",
         `Stopped by ${stopText({ stopped, memoryLimit: null }, limits)} after ` +
           `${counted(random.done, "schedule")}; nothing was found in them.`,
-      ),
-      wrapped("  ", NOT_EXHAUSTIVE),
-    ])
-    .with("invalid-model", () => [paint("bad", "invalid model")])
-    .exhaustive();
+        NOT_EXHAUSTIVE,
+      ];
+    case "invalid-model":
+      return ["invalid model"];
+  }
 };
 
 const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
@@ -135,9 +131,7 @@ const WHY_NOT_CHECKED: Readonly<Record<NotChecked["reason"], string>> = {
 const gapsOf = (report: SimulateReport): readonly string[] => {
   const { partlyChecked, notChecked, property, random } = report;
   const line = (what: string, some: readonly { readonly name: string }[]): readonly string[] =>
-    some.length === 0
-      ? []
-      : [wrapped("  ", sanitize(`${what}: ${some.map(({ name }) => name).join(", ")}.`))];
+    some.length === 0 ? [] : [`${what}: ${some.map(({ name }) => name).join(", ")}.`];
   return [
     ...line(
       random.guided
@@ -154,12 +148,11 @@ const gapsOf = (report: SimulateReport): readonly string[] => {
   ];
 };
 
-const coverageOf = (report: SimulateReport, options: SimulateTextOptions): readonly string[] => {
+const coverageRows = (report: SimulateReport, options: SimulateTextOptions): readonly Row[] => {
   const { coverage, random, seconds } = report;
-  const { steps, states, wrongs, rules, witnesses } = sanitizeDeep(coverage);
+  const { steps, states, wrongs, rules, witnesses } = coverage;
   const [shortest, median] = [coverage.shortest, coverage.median].map(grouped);
   const silent = rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
-  const never = silent.length === 0 ? "" : `; never fired: ${silent.join(", ")}`;
   const known =
     states >= MAX_STATES || random.guided
       ? `at least ${counted(states, "state")}`
@@ -174,16 +167,16 @@ const coverageOf = (report: SimulateReport, options: SimulateTextOptions): reado
     secondsText(seconds),
   ];
   const met = witnesses.map(({ property, runs }) => `${property} in ${counted(runs, "schedule")}`);
-  return [
-    wrapped("ran     ", counts.join(", ")),
-    wrapped(
-      "length  ",
+  return filledRows([
+    ["ran", counts.join(", ")],
+    [
+      "length",
       `shortest ${shortest}, median ${median}, longest ${counted(coverage.longest, "step")}`,
-    ),
-    wrapped("ended   ", endsOf(report, options)),
-    wrapped("rules   ", `${rules.length - silent.length} of ${rules.length} fired${never}`),
-    ...(met.length === 0 ? [] : [wrapped("met     ", met.join(", "))]),
-  ];
+    ],
+    ["ended", endsOf(report, options)],
+    ["rules", firedText(rules.length, silent)],
+    ["met", met.join(", ")],
+  ]);
 };
 
 /**

@@ -11,14 +11,14 @@ import { confinementText } from "../check/bounds-text.ts";
 import { qualifiersOf } from "../check/caveats.ts";
 import { block, cellCode, code, escaped } from "../render/markdown.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
-import { sanitize, sanitizeReport } from "../render/terminal.ts";
-import { documentReporter, type RerunCommand, type Reporter } from "./reporter.ts";
+import { paragraphs, sanitize, sanitizeReport } from "../render/terminal.ts";
+import { documentReporter, type Reporter, type RerunCommand } from "./reporter.ts";
 import {
   CACHED,
+  counterexampleLines,
   failureReasonsOf,
   hasFailed,
   isInterrupted,
-  counterexampleLines,
   tallyText,
   warningTexts,
 } from "./wording.ts";
@@ -63,10 +63,7 @@ export const markdownReporter = (again: RerunCommand): Reporter =>
 
 const isShort = (text: string): boolean => Buffer.byteLength(text) <= MAX_BYTES;
 
-const textOf = (blocks: readonly Block[]): string => {
-  const filled = blocks.filter((lines) => lines.length > 0);
-  return `${filled.map((lines) => lines.join("\n")).join("\n\n")}\n`;
-};
+const textOf = (blocks: readonly Block[]): string => `${paragraphs(blocks)}\n`;
 
 interface Failure {
   readonly description: readonly Block[];

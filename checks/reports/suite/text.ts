@@ -7,15 +7,16 @@ import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
 import { labelOf, nameOf } from "../../analyses/suite/names.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
+import type { Conclusion } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import type { Reporter, RerunCommand, UpdateStatus } from "./reporter.ts";
 import {
   CACHED,
+  conclusionOfResult,
   counterexampleLines,
   failureReasonsOf,
   hasFailed,
-  hasNoVerdict,
   isInterrupted,
   statisticsText,
   tallyText,
@@ -87,7 +88,7 @@ const skippedLine = (check: Parameters<typeof nameOf>[0], why: string): string =
 // Reporter that prints one character for each check, and then each failure with its counterexample.
 
 export const dotReporter = (again: RerunCommand): Reporter => ({
-  onResult: markOf,
+  onResult: (result) => MARKS[conclusionOfResult(result)],
   silentRules: () => "",
   end: (run) => {
     const failed = run.results.filter(hasFailed);
@@ -96,10 +97,12 @@ export const dotReporter = (again: RerunCommand): Reporter => ({
   },
 });
 
-const markOf = (result: CheckResult): string => {
-  if (result.ok) return paint("good", "·");
-  if (!hasNoVerdict(result)) return paint("bad", "x");
-  return result.verdict === "invalid-model" ? paint("bad", "!") : paint("doubtful", "?");
+const MARKS: Readonly<Record<Conclusion, string>> = {
+  passed: paint("good", "·"),
+  failed: paint("bad", "x"),
+  vacuous: paint("bad", "x"),
+  invalid: paint("bad", "!"),
+  incomplete: paint("doubtful", "?"),
 };
 
 const blockOf = (failed: CheckResult, again: string): string => {

@@ -3,11 +3,12 @@ import { posix } from "node:path";
 import { nameOf } from "../../analyses/suite/names.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
-import type { CheckResult, CheckAllReport } from "../../results/check-all-report.ts";
+import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
+import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
-import { sanitize, plain } from "../render/terminal.ts";
+import { plain, sanitize } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 
 /** Line width of counterexamples in report files, where there is no terminal width. */
@@ -121,9 +122,11 @@ export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
 
 export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
 
-/** Whether the check gave no verdict: the model is invalid, or a limit ended the search. */
-export const hasNoVerdict = ({ verdict }: CheckResult): boolean =>
-  verdict === "invalid-model" || verdict === "budget-exceeded";
+/** The conclusion of a check, by whether its result is the expected one. */
+export const conclusionOfResult = ({ ok, verdict }: CheckResult): Conclusion => {
+  if (ok) return "passed";
+  return conclusionOf(verdict) === "passed" ? "failed" : conclusionOf(verdict);
+};
 
 export const tallyText = (run: CheckAllReport): string => {
   const { results, interrupted, nightly = [], shard, updated } = run;

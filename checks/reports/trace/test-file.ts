@@ -5,6 +5,7 @@
 import { counted } from "../../base/text.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
+import { lengthUnit } from "../render/numbers.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";
 import { comment, literal, stringLiteral } from "./literal.ts";
 
@@ -24,7 +25,7 @@ export interface Pinned {
 export const testFileText = (pinned: Pinned): string => {
   const { module, trace, length, inRounds } = pinned;
   const property = trace.property ?? "";
-  const unit = inRounds ? "message" : "action";
+  const unit = lengthUnit(inRounds);
   const these = length === 1 ? `this ${unit}` : `these ${counted(length, unit)}`;
   return [
     ...headerOf(pinned, `${property} of ${pinned.model}`, these),

@@ -2,25 +2,26 @@
 import { counted, grouped } from "../../base/text.ts";
 import type { Anomaly, TransactionsReport } from "../../histories/transactions/report.ts";
 import { assumingText } from "../check/caveats.ts";
+import { rowLines, verdictLines } from "../render/summary-text.ts";
+import { filledRows, type VerdictSummary, verdictSummary } from "../render/summary.ts";
 import { paint, sanitize, unbrokenIfShort, wrapped } from "../render/terminal.ts";
 import { anomalyViewOf, type TransactionView } from "./anomaly-view.ts";
 
 export const transactionsText = (report: FileReport): string => {
   const { file, possible, excluded, anomalies, reason, notes = [] } = report;
-  const { tone, verdict } = verdictOf(report);
-  const rows = [
+  const rows = filledRows([
     ["possible", possible.join(", ")],
     ["excluded", excluded.join(", ")],
-    ...notes.map((note) => ["note", sanitize(note)] as const),
-    ["reason", reason ?? ""],
-  ] as const;
+    ...notes.map((note) => ["note", note] as const),
+    ["reason", reason],
+  ]);
   const counts = transactionCounts(report).map((count) => unbrokenIfShort(sanitize(count)));
   return `${[
     wrapped(`${paint("strong", sanitize(file))}: `, counts.join(", "), 2),
     ...anomalies.flatMap((anomaly) => ["", ...anomalyText(anomaly)]),
     "",
-    ...rows.flatMap(([label, text]) => (text === "" ? [] : wrapped(label.padEnd(10), text))),
-    paint(tone, wrapped("", verdict, 2)),
+    ...rowLines(rows, { labelWidth: 10 }),
+    ...verdictLines(transactionsVerdict(report)),
   ].join("\n")}\n`;
 };
 
@@ -45,16 +46,15 @@ export interface FileReport extends TransactionsReport {
 }
 
 const VERDICTS = {
-  possible: ["good", "is possible"],
-  excluded: ["bad", "is excluded"],
-  vacuous: ["bad", "was not checked: vacuous"],
-  unknown: ["doubtful", "is unknown"],
-} as const;
+  possible: "is possible",
+  excluded: "is excluded",
+  vacuous: "was not checked: vacuous",
+  unknown: "is unknown",
+};
 
-export const verdictOf = (report: TransactionsReport) => {
+export const transactionsVerdict = (report: TransactionsReport): VerdictSummary => {
   const { level, verdict = "unknown" } = report;
-  const [tone, text] = VERDICTS[verdict];
-  return { tone, verdict: `${level} ${text}${sanitize(assumingText(report))}` };
+  return verdictSummary(verdict, [`${level} ${VERDICTS[verdict]}`], sanitize(assumingText(report)));
 };
 
 export const transactionCounts = (report: TransactionsReport): readonly string[] => {

@@ -1,33 +1,31 @@
 /** Words the report of `validate`, for both the terminal and the page. */
-import { match } from "ts-pattern";
 import { counted, grouped, listed, truncated } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/validate-report.ts";
-import { parametersText } from "../check/bounds-text.ts";
+import { bugText, parametersText } from "../check/bounds-text.ts";
 import { problemLine, stopText } from "../check/stop-text.ts";
-import type { Row } from "../harness/run-summary.ts";
 import { secondsText } from "../render/numbers.ts";
+import {
+  filledRows,
+  type Row,
+  type Summary,
+  verdictSummary,
+  type Wording,
+} from "../render/summary.ts";
 import { NO_BREAK_SPACE, sanitizeDeep } from "../render/terminal.ts";
 import { messageText } from "../trace/message-text.ts";
 import { changesText, placesOf } from "../trace/phrases.ts";
 import { sentenceOf } from "../trace/steps-text.ts";
 import { nodeRanges } from "../trace/swimlane/lanes.ts";
 
-/** All texts are escaped. */
-export interface ValidateSummary {
-  readonly title: string;
-  readonly bounds: readonly string[];
-  readonly tone: "good" | "bad" | "doubtful";
-  readonly headline: string;
-  readonly sentences: readonly string[];
+/** A summary with the reasons of a rejection. All texts are escaped. */
+export interface ValidateSummary extends Summary {
   /** The line that the run does not explain, as it was logged. */
   readonly logged: string | null;
   readonly reasons: readonly ReasonView[];
   readonly advice: readonly string[];
-  /** What was read and checked, and what the verdict assumes. */
-  readonly rows: readonly Row[];
 }
 
 export interface ReasonView extends Pick<Reason, "text" | "guard"> {
@@ -41,13 +39,13 @@ export const validateSummary = (report: ValidateReport, limits: LimitOptions): V
   const { unlogged, maxUnlogged, window } = bounds;
   const steps = `at most ${counted(maxUnlogged, "unlogged step")} between two lines of a node`;
   return sanitizeDeep({
-    title: `${model}, scenario ${scenario}${bug === null ? "" : `, with the bug ${bug}`}`,
+    title: `${model}, scenario ${scenario}${bugText(bug)}`,
     bounds: [
       ...parametersText(parameters),
       unlogged.length === 0 ? "no unlogged steps" : `${steps}: ${unlogged.join(", ")}`,
       `a window of ${counted(window, "line")}`,
     ],
-    ...verdictOf(report, limits),
+    ...verdictSummary(report.verdict, wordingOf(report, limits)),
     logged: rejection?.logged ?? null,
     reasons: (rejection?.reasons ?? []).map((reason, at, all) => ({
       text: reason.text,
@@ -64,64 +62,40 @@ const ruleText = (reason: Reason): string | null =>
 
 const placeText = ({ node, file, line }: LogPlace): string => `${node} at ${file}:${line}`;
 
-const verdictOf = (
-  report: ValidateReport,
-  limits: LimitOptions,
-): Pick<ValidateSummary, "tone" | "headline" | "sentences"> => {
+const wordingOf = (report: ValidateReport, limits: LimitOptions): Wording => {
   const { lines, rejection, violation, problem, stopped } = report;
-  const counts = `${grouped(lines.explained)} of ${counted(lines.read, "line")}`;
-  const verdict = (tone: ValidateSummary["tone"], headline: string, ...sentences: string[]) => ({
-    tone,
-    headline,
-    sentences,
-  });
-  return match(report.verdict)
-    .with("explained", () =>
-      verdict(
-        "good",
-        `explained: ${counts}`,
+  const problems = problem === null ? [] : [problemLine(problem)];
+  switch (report.verdict) {
+    case "explained":
+      return [
+        `explained: ${grouped(lines.explained)} of ${counted(lines.read, "line")}`,
         "A run of the model does what the logs say. Other executions may differ.",
-      ),
-    )
-    .with("not-explained", () =>
-      verdict("bad", `not explained${rejection === null ? "" : `: ${placeText(rejection)}`}`),
-    )
-    .with("violated", () => {
+      ];
+    case "not-explained":
+      return [`not explained${rejection === null ? "" : `: ${placeText(rejection)}`}`];
+    case "violated": {
       const { property, at } = violation!;
       const where = at === null ? "in a step that has no line" : `by ${placeText(at)}`;
-      return verdict(
-        "bad",
+      return [
         `violated: ${property}, ${where}`,
         "The model allows these steps, so it violates the invariant too.",
-      );
-    })
-    .with("vacuous", () =>
-      verdict(
-        "doubtful",
-        "vacuous",
-        lines.read === 0
-          ? "The logs have no line of a node, so nothing was checked."
-          : "No line made a rule of the model fire, so nothing was checked.",
-      ),
-    )
-    .with("budget-exceeded", () =>
-      verdict(
-        "doubtful",
-        "budget exceeded",
-        `${stopSentence(report, limits)} The logs are neither explained nor rejected.`,
-        ...(problem === null ? [] : [problemLine(problem)]),
-        ...(rejection === null
-          ? []
-          : [
-              `The best run ended before the line of ${placeText(rejection)}. ` +
-                `${stopped === "interrupt" ? "A later line" : "Another run"} may explain it.`,
-            ]),
-      ),
-    )
-    .with("invalid-model", () =>
-      verdict("bad", "invalid model", ...(problem === null ? [] : [problemLine(problem)])),
-    )
-    .exhaustive();
+      ];
+    }
+    case "vacuous":
+      return lines.read === 0
+        ? ["vacuous", "The logs have no line of a node, so nothing was checked."]
+        : ["vacuous", "No line made a rule of the model fire, so nothing was checked."];
+    case "budget-exceeded": {
+      const best =
+        rejection &&
+        `The best run ended before the line of ${placeText(rejection)}. ` +
+          `${stopped === "interrupt" ? "A later line" : "Another run"} may explain it.`;
+      const stop = `${stopSentence(report, limits)} The logs are neither explained nor rejected.`;
+      return ["budget exceeded", stop, ...problems, ...(best === null ? [] : [best])];
+    }
+    case "invalid-model":
+      return ["invalid model", ...problems];
+  }
 };
 
 const stopSentence = (report: ValidateReport, limits: LimitOptions): string => {
@@ -193,11 +167,11 @@ const rowsOf = (report: ValidateReport): readonly Row[] => {
   const names = nodes.flatMap(({ node, name }) => (name === node ? [] : `${node} is ${name}`));
   const compared = [...new Set(nodes.flatMap((node) => node.compared))].join(", ");
   return [
-    ["lines", counts.join(", ")],
-    ...(names.length === 0 ? [] : [["names", `in the log, ${names.join(", ")}`] as const]),
-    ...(verdict === "explained"
-      ? [["compared", compared || "no field of the state"] as const]
-      : []),
+    ...filledRows([
+      ["lines", counts.join(", ")],
+      ["names", names.length > 0 && `in the log, ${names.join(", ")}`],
+      ["compared", verdict === "explained" && (compared || "no field of the state")],
+    ]),
     ...(isWhole ? [...ruleRows(report), ...propertyRows(report)] : []),
     ["assumes", assumptions.join("; ")],
   ];

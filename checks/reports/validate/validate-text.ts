@@ -2,13 +2,19 @@
 import type { ExcerptStep } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
-import type { Row } from "../harness/run-summary.ts";
-import { folded, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
+import { rowLines, summaryText } from "../render/summary-text.ts";
+import {
+  folded,
+  nonBreaking,
+  paint,
+  sanitizeReport,
+  widthMax,
+  wrapped,
+} from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { refinementText } from "../trace/refinement-view.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
-import { paragraphs } from "../world/world-text.ts";
 import {
   excerptChanges,
   excerptHeading,
@@ -19,32 +25,29 @@ import {
   validateSummary,
 } from "./validate-summary.ts";
 
-const LABEL_WIDTH = 11;
+const COLUMN = { labelWidth: 11 };
 
 /** @param limits those that were given, to name the one that stopped the check. */
 export const validateText = (report: ValidateReport, limits: LimitOptions = {}): string => {
-  const summary = validateSummary(report, limits);
-  const { title, bounds, tone, headline, sentences, logged, reasons, advice, rows } = summary;
-  const parts = [
-    [paint("strong", title), rowText(["bounds", bounds.join("; ")])],
-    [
-      paint(tone, headline),
-      ...sentences.map(below),
-      ...folded(logged ?? "", 0, widthMax - 2).flatMap((line) =>
-        line === "" ? [] : [`  ${paint("faint", line)}`],
-      ),
-      ...reasons.flatMap(reasonLines),
-      ...advice.map(below),
-    ],
-    ...excerptParts(report),
-    rows.map(rowText),
-  ];
-  return `${paragraphs(parts)}\n`;
+  const { logged, reasons, advice, rows = [], ...summary } = validateSummary(report, limits);
+  // The headline ends in a place, which stays on its line. The excerpt matters more than the rows.
+  return summaryText(
+    { ...summary, headline: nonBreaking(summary.headline) },
+    {
+      ...COLUMN,
+      details: [
+        ...(logged ? folded(logged, 0, widthMax - 2) : []).map(
+          (line) => `  ${paint("faint", line)}`,
+        ),
+        ...reasons.flatMap(reasonLines),
+        ...advice.map(below),
+      ],
+      sections: [...excerptParts(report), rowLines(rows, COLUMN)],
+    },
+  );
 };
 
 const below = (text: string): string => wrapped("  ", text);
-
-const rowText = ([label, text]: Row): string => wrapped(label.padEnd(LABEL_WIDTH), text);
 
 const reasonLines = ({ rule, text, guard }: ReasonView): readonly string[] => [
   ...(rule === null ? [] : [below(`${rule}:`)]),

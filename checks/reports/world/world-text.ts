@@ -1,11 +1,17 @@
 /** Renders the report of a world for a terminal. */
-import { match } from "ts-pattern";
 import { counted, grouped } from "../../base/text.ts";
 import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { secondsText } from "../render/numbers.ts";
-import { paint, sanitize, type Style, wrapped } from "../render/terminal.ts";
+import { againLines, summaryText } from "../render/summary-text.ts";
+import {
+  filledRows,
+  type Row,
+  type Summary,
+  verdictSummary,
+  type Wording,
+} from "../render/summary.ts";
 import { worldTraceText } from "./world-trace-text.ts";
 
 interface WorldTextOptions {
@@ -13,36 +19,20 @@ interface WorldTextOptions {
   readonly again: readonly string[];
 }
 
-export const worldText = (report: WorldReport, { again }: WorldTextOptions): string => {
-  const parts = [
-    [`${paint("strong", sanitize(report.world))}, a simulated world`, ...rows(boundsRows(report))],
-    verdictLines(report),
-    rows(coverageRows(report)),
-    worldTraceText(report),
-    again.length === 0 ? [] : ["to see it again:", ...again.map((line) => `  ${sanitize(line)}`)],
-  ];
-  return `${paragraphs(parts)}\n`;
-};
+export const worldText = (report: WorldReport, { again }: WorldTextOptions): string =>
+  summaryText(worldSummary(report), {
+    labelWidth: 10,
+    sections: [worldTraceText(report), againLines(again)],
+  });
 
-export const paragraphs = (parts: readonly (readonly string[])[]): string =>
-  parts
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join("\n"))
-    .join("\n\n");
-
-type Row = readonly [label: string, text: string];
-
-const rows = (some: readonly Row[]): readonly string[] =>
-  some.map(([label, text]) => wrapped(label.padEnd(10), sanitize(text)));
-
-/** The verdict, its bounds and the coverage as one table, for a test's failure message. */
-export const circumstancesLines = (report: WorldReport): readonly string[] =>
-  rows([["verdict", report.verdict], ...boundsRows(report), ...coverageRows(report)]);
-
-const boundsRows = (report: WorldReport): readonly Row[] => [
-  ["bounds", worldBoundsText(report).join("; ")],
-  ["search", searchText(report)],
-];
+export const worldSummary = (report: WorldReport): Summary => ({
+  title: report.world,
+  subtitle: ", a simulated world",
+  bounds: worldBoundsText(report),
+  setting: [["search", searchText(report)]],
+  ...verdictSummary(report.verdict, wordingOf(report), assumingText(report)),
+  rows: coverageRows(report),
+});
 
 const searchText = ({ search }: WorldReport): string => {
   const { seed, runs, random, complete, singles, replayed } = search;
@@ -60,52 +50,46 @@ const coverageRows = ({ search, coverage, seconds, warnings }: WorldReport): rea
   const unused = (logs?.rules ?? []).filter(({ times }) => times === 0).map(({ rule }) => rule);
   const counts = [counted(search.runs, "run"), counted(steps, "step")];
   const times = `${secondsText(simulatedSeconds)} of virtual time in ${secondsText(seconds)}`;
-  const lists: readonly (readonly [string, readonly string[]])[] = [
-    ["ran", [...counts, times]],
-    ["faults", faults.map(({ fault, times }) => `${fault} ${counted(times, "time")}`)],
-    ["met", witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`)],
-    ["logs", logs === undefined ? [] : [`${counted(logs.lines, "line")} explained`]],
-    ["unused", unused],
-    ...warnings.map((warning) => ["warning", [warning]] as const),
-  ];
-  return lists.flatMap(([label, items]) => (items.length === 0 ? [] : [[label, items.join(", ")]]));
+  return filledRows([
+    ["ran", [...counts, times].join(", ")],
+    ["faults", faults.map(({ fault, times }) => `${fault} ${counted(times, "time")}`).join(", ")],
+    [
+      "met",
+      witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`).join(", "),
+    ],
+    ["logs", logs && `${counted(logs.lines, "line")} explained`],
+    ["unused", unused.join(", ")],
+    ...warnings.map((warning): Row => ["warning", warning]),
+  ]);
 };
 
-const verdictLines = (report: WorldReport): readonly string[] => {
-  const { verdict, property, search, vacuity } = report;
-  const say = (style: Style, headline: string, ...sentences: readonly string[]) => [
-    paint(style, wrapped("", sanitize(headline + assumingText(report)), 2)),
-    ...sentences.map((sentence) => wrapped("  ", sanitize(sentence))),
-  ];
+const wordingOf = (report: WorldReport): Wording => {
+  const { property, search, vacuity } = report;
   const isReplay = search.replayed !== null;
-  return match(verdict)
-    .with("violated", () =>
-      say("bad", `violated: ${property}`, ...(isReplay ? [] : [foundText(report)])),
-    )
-    .with("holds-within-bounds", () =>
-      say(
-        "good",
+  switch (report.verdict) {
+    case "violated":
+      return [`violated: ${property}`, ...(isReplay ? [] : [foundText(report)])];
+    case "holds-within-bounds":
+      return [
         "holds within these bounds",
         `No schedule with up to ${counted(search.complete ?? 0, "deviation")} from the calm run ` +
           "violates a property, for this seed and these delays. Other schedules were at most sampled.",
         ...gapsOf(report),
-      ),
-    )
-    .with("nothing-found", () =>
-      say(
-        "good",
+      ];
+    case "nothing-found":
+      return [
         "nothing found",
         `${isReplay ? "This schedule violates no" : "No sampled schedule violates a"} property; ` +
           "other schedules were not checked.",
         ...(isReplay ? [] : gapsOf(report)),
-      ),
-    )
-    .with("vacuous", () => say("doubtful", "vacuous", ...vacuity))
-    .with("budget-exceeded", () =>
-      say("doubtful", "budget exceeded", `Unknown, since ${worldStopText(report)}.`),
-    )
-    .with("invalid-model", () => say("bad", "cannot be simulated", worldProblemText(report)))
-    .exhaustive();
+      ];
+    case "vacuous":
+      return ["vacuous", ...vacuity];
+    case "budget-exceeded":
+      return ["budget exceeded", `Unknown, since ${worldStopText(report)}.`];
+    case "invalid-model":
+      return ["cannot be simulated", worldProblemText(report)];
+  }
 };
 
 const foundText = ({ search, schedule }: WorldReport): string => {

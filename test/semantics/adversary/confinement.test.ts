@@ -3,8 +3,7 @@ import { describe, expect, it } from "vitest";
 import { toleratedTraitors } from "../../../checks/analyses/compare/byzantine.ts";
 import { bounds, check, checkAll, scenes, simulate } from "../../../checks/index.ts";
 import { gridOf, gridTexts } from "../../../checks/reports/bounds/grid.ts";
-import { adversaryText, boundsOf } from "../../../checks/reports/check/bounds-text.ts";
-import { plain } from "../../../checks/reports/render/terminal.ts";
+import { adversaryRows, boundsOf } from "../../../checks/reports/check/bounds-text.ts";
 import { gridOfResults } from "../../../checks/reports/suite/markdown.ts";
 import { recordedOf } from "../../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
@@ -21,9 +20,7 @@ describe("traitors confined to a role", () => {
     const report = await check(oracles);
     expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 102, warnings: [] });
     expect(report.adversary?.roles).toEqual([{ role: "oracle", traitors: 1, nodes: 3 }]);
-    expect(plain(adversaryText(report).join())).toContain(
-      "1 traitor among 3 nodes of the role oracle",
-    );
+    expect(adversaryRows(report).join()).toContain("1 traitor among 3 nodes of the role oracle");
     expect(boundsOf(oracles, { scenario: "three" })).toContain("traitors only in the role oracle");
   });
 

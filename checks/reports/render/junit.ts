@@ -1,0 +1,87 @@
+/** Renders test cases as JUnit's XML, for build servers. */
+import type { Conclusion } from "../../results/conclusion.ts";
+
+export interface JunitSuite {
+  readonly name: string;
+  readonly cases: readonly JunitCase[];
+}
+
+export interface JunitCase {
+  readonly name: string;
+  readonly seconds: number;
+  readonly conclusion: Conclusion | "skipped";
+  readonly place?: { readonly file: string; readonly line: number } | null;
+  /** Why it has not passed. A skipped case has only a message. */
+  readonly reason?: { readonly message: string; readonly type?: string; readonly text?: string };
+  readonly output?: string;
+}
+
+/** A check without a verdict is an error and not a failure. */
+const ELEMENTS = {
+  passed: null,
+  failed: "failure",
+  vacuous: "failure",
+  invalid: "error",
+  incomplete: "error",
+  skipped: "skipped",
+} as const satisfies Record<JunitCase["conclusion"], string | null>;
+
+export const junitText = (name: string, suites: readonly JunitSuite[]): string =>
+  [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites${attributes({ name, ...countsOf(suites.flatMap(({ cases }) => cases)) })}>`,
+    ...suites.flatMap(suiteLines),
+    "</testsuites>",
+    "",
+  ].join("\n");
+
+const suiteLines = ({ name, cases }: JunitSuite): readonly string[] => [
+  `  <testsuite${attributes({ name, ...countsOf(cases), skipped: numberOf(cases, "skipped") })}>`,
+  ...cases.flatMap((one) => caseLines(name, one)),
+  "  </testsuite>",
+];
+
+const numberOf = (cases: readonly JunitCase[], element: string): number =>
+  cases.filter(({ conclusion }) => ELEMENTS[conclusion] === element).length;
+
+const countsOf = (cases: readonly JunitCase[]) => ({
+  tests: cases.length,
+  failures: numberOf(cases, "failure"),
+  errors: numberOf(cases, "error"),
+  time: cases.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3),
+});
+
+const caseLines = (classname: string, one: JunitCase): readonly string[] => {
+  const { name, seconds, conclusion, place, reason, output } = one;
+  const { text, ...about } = reason ?? { text: undefined };
+  const element = ELEMENTS[conclusion];
+  const content = text === undefined ? "/>" : `>${escaped(text)}</${element}>`;
+  const children = [
+    ...(element === null ? [] : [`      <${element}${attributes(about)}${content}`]),
+    ...(output ? [`      <system-out>${escaped(output)}</system-out>`] : []),
+  ];
+  const start = `    <testcase${attributes({ classname, name, time: seconds.toFixed(3), ...place })}`;
+  return children.length === 0 ? [`${start}/>`] : [`${start}>`, ...children, "    </testcase>"];
+};
+
+const attributes = (values: Readonly<Record<string, string | number>>): string =>
+  Object.entries(values)
+    .map(([name, value]) => ` ${name}="${escaped(String(value))}"`)
+    .join("");
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&quot;",
+  "'": "&apos;",
+};
+
+/** Escapes text. Characters that XML 1.0 cannot represent are shown by their code points. */
+const escaped = (text: string): string =>
+  text
+    .replaceAll(
+      /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu,
+      (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`,
+    )
+    .replaceAll(/[&<>"']/g, (mark) => ENTITIES[mark] ?? "");
