@@ -84,7 +84,7 @@ export class WorkerFailure extends Error {
   override readonly name = "WorkerFailure";
 
   constructor(reason: string) {
-    super(`a worker thread of the search failed: ${reason}; --workers 1 searches without threads`);
+    super(`a worker thread of the search failed: ${reason}; --threads 1 searches without threads`);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Other tools' names for our commands and options, used in "did you mean" suggestions. */
+import { respell } from "./options/declaration.ts";
 
 const COMMANDS: Readonly<Record<string, string>> = {
   check: "verify run model-check modelcheck mc search prove analyze analyse",
@@ -29,8 +30,9 @@ const OPTIONS: Readonly<Record<string, string>> = {
   "--scenario": "--config --cfg -c",
   "--timeout": "--time --time-limit --max-time",
   "--time-limit": "--time --timeout --duration --seconds",
-  "--nemesis": "--faults --fault --chaos",
+  "--fault": "--faults --chaos",
   "--max-states": "--states --state-limit",
+  "--max-rule-calls": "--states --state-limit",
   "--max-memory": "--memory --heap",
   "--out": "--output --out-dir --output-dir --trace -o",
   "--output-file": "--output --out -o",
@@ -50,7 +52,8 @@ export const commandAlias = (word: string): string | null =>
  * @param known the options of the current command.
  */
 export const optionAlias = (word: string, known: readonly string[]): string | null =>
-  Object.keys(OPTIONS).find((ours) => known.includes(ours) && isAmong(OPTIONS[ours]!, word)) ??
-  null;
+  [respell(word), ...Object.keys(OPTIONS).filter((ours) => isAmong(OPTIONS[ours]!, word))].find(
+    (ours) => known.includes(ours),
+  ) ?? null;
 
 export const isVersion = (word: string): boolean => isAmong(VERSION, word);

@@ -2,7 +2,6 @@
  * The sequence of every command that reports a result: check `--out`, listen for Ctrl-C, show
  * progress, write files, print the report, and choose the exit status.
  */
-import { UsageError } from "../base/errors.ts";
 import { shared } from "../base/host/watchdog.ts";
 import { discardingOnError } from "../io/files/destination.ts";
 import { type Interrupt, onInterrupt } from "../io/process/interrupt.ts";
@@ -56,7 +55,6 @@ export interface Outcome {
 
 interface OutputFlags extends OutFlags {
   readonly format?: string;
-  readonly json?: true;
 }
 
 /**
@@ -69,7 +67,7 @@ export const execute = async (
   layout: Layout | null,
   work: (session: Session) => Outcome | Promise<Outcome>,
 ): Promise<ExitStatus> => {
-  const format = formatOf(flags);
+  const { format = "text" } = flags;
   const folder = layout && prepareFolder(layout, flags);
   const { outcome, saved } = await discardingOnError(folder, async () => {
     const found = await inSession(format === "text", work);
@@ -97,12 +95,6 @@ const withDocument = (files: Files, { document, conclusion }: Outcome): Required
   ...files,
   document: withConclusion(files.document ?? document ?? {}, conclusion),
 });
-
-const formatOf = ({ format, json }: OutputFlags): string => {
-  if (json !== true) return format ?? "text";
-  if (format === undefined || format === "json") return "json";
-  throw new UsageError(`--json is --format json; drop it, or --format ${format}`);
-};
 
 /** Whether Ctrl-C has come. Only the thread that receives it can tell while the event loop is blocked. */
 export const isInterruptPending = (): boolean => Atomics.load(shared.interrupted, 0) === 1;

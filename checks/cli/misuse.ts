@@ -4,6 +4,7 @@ import { nearestOf, unknownName } from "../base/names.ts";
 import { commandLine } from "../base/text.ts";
 import { catalogueNames } from "../io/loaders/catalogue.ts";
 import { commandAlias, isVersion, optionAlias } from "./aliases.ts";
+import { respell } from "./options/declaration.ts";
 
 export const misuseText = async (
   error: CommanderError,
@@ -15,15 +16,24 @@ export const misuseText = async (
   if (error.code === "commander.unknownOption")
     return unknownOption(quoted.replace(/=[^]*$/, ""), command ?? program, program);
   if (error.code === "commander.unknownCommand") return unknownCommand(quoted, program);
-  const plain = error.message.replace(/^error: /, "").replace(/\n[^]*$/, "");
+  const plain = error.message
+    .replace(/^error: /, "")
+    .replace(/\n[^]*$/, "")
+    .replace(/(?<=option ')--[\w-]+/, (long) => shownAs(long, command));
   const help = command === undefined ? "strategos --help" : `strategos ${command.name()} --help`;
   return `${plain} (see ${help})`;
+};
+
+/** The name of an option in the help of its command, which hides older spellings. */
+const shownAs = (long: string, command?: Command): string => {
+  const name = command?.options.find((one) => one.long === long)?.attributeName();
+  return respell(command?.options.find((one) => one.attributeName() === name)?.long ?? long);
 };
 
 const unknownOption = (option: string, command: Command, program: Command): string => {
   const known = optionsOf(command);
   const of = command === program ? undefined : command.name();
-  const meant = optionAlias(option, known) ?? otherCommand(option, program);
+  const meant = optionAlias(option, known) ?? otherCommand(respell(option), program);
   const list = (): string => commandLine(...(of === undefined ? [] : [of]), "--help");
   if (meant === null)
     return unknownName("option", option, known, { ...(of !== undefined && { of }), list });
@@ -48,7 +58,7 @@ const unknownCommand = async (word: string, program: Command): Promise<string> =
   const hint =
     commandAlias(word) ?? (nearestOf(word, names) === null ? await checkHint(word) : null);
   if (hint === null)
-    return unknownName("command", word, names, { list: () => commandLine("--help") });
+    return unknownName("command", word, names, { list: () => commandLine("help") });
   return `unknown command "${word}"; did you mean "${hint}"?`;
 };
 
@@ -62,6 +72,6 @@ const checkHint = async (word: string): Promise<string | null> => {
 };
 
 const optionsOf = (command: Command): readonly string[] => [
-  ...command.options.map(({ long, flags }) => long ?? flags),
+  ...command.options.filter(({ hidden }) => !hidden).map(({ long, flags }) => long ?? flags),
   "--help",
 ];

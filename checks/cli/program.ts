@@ -1,69 +1,75 @@
-/**
- * All commands and their options. Implementations are imported when a command runs, which keeps
- * `--help` fast.
- */
+/** Builds the program from its commands, and has its help. */
 import { Command } from "commander";
-import { addBounds } from "./commands/bounds.ts";
-import { addCheck } from "./commands/check.ts";
-import { addCluster } from "./commands/cluster.ts";
-import { addCompare } from "./commands/compare.ts";
-import { addConform } from "./commands/conform.ts";
-import { addExplore } from "./commands/explore.ts";
-import { addGallery } from "./commands/gallery.ts";
-import { addInit } from "./commands/init.ts";
-import { addLinearize } from "./commands/linearize.ts";
-import { addList } from "./commands/list.ts";
-import { addMerge } from "./commands/merge.ts";
-import { addNode } from "./commands/node.ts";
-import { addReplay } from "./commands/replay.ts";
-import { addScenes } from "./commands/scenes.ts";
-import { addServe } from "./commands/serve.ts";
-import { addSimulate } from "./commands/simulate.ts";
-import { addSplitBrain } from "./commands/split-brain.ts";
-import { addTest } from "./commands/test.ts";
-import { addTransactions } from "./commands/transactions.ts";
-import { addValidate } from "./commands/validate.ts";
-import { addWitness } from "./commands/witness.ts";
-import { addWorker } from "./commands/worker.ts";
-import { exampleText } from "./options/shared.ts";
+import { UsageError } from "../base/errors.ts";
+import { COMMANDS } from "./dispatch.ts";
+import { addCommand } from "./options/declaration.ts";
 
-/** The commands by purpose, under their headings and in the order of `--help`. */
-const GROUPS = {
-  "Checking a model:": [addCheck, addSimulate, addBounds],
-  "Understanding a result:": [addExplore, addReplay, addWitness, addScenes],
-  "Real code and recorded histories:": [
-    addConform,
-    addValidate,
-    addTest,
-    addLinearize,
-    addTransactions,
-  ],
-  "Running a protocol:": [addCluster, addServe, addNode],
-  "The catalogue:": [addList, addGallery, addCompare, addSplitBrain],
-  "Projects and CI:": [addInit, addMerge, addWorker],
-};
+const DESCRIPTION = "A model checker, simulator and test harness for distributed protocols.";
 
-/** @param done receives the exit status of the command. */
-export const programOf = (version: string, done: (status: number) => void): Command => {
-  const program = new Command("strategos")
-    .description("A model checker and test harness for distributed protocols.")
-    .version(version)
-    .showSuggestionAfterError(false)
-    .configureOutput({ outputError: () => {} })
-    .exitOverride()
-    .addHelpText("after", exampleText("strategos check two-phase-commit", statuses));
-  for (const [heading, commands] of Object.entries(GROUPS)) {
-    program.commandsGroup(heading);
-    for (const add of commands) add(program, done);
-  }
-  // The implicit `help` command joins a group only if it is enabled explicitly.
-  program.commandsGroup("Help:").helpCommand("help [COMMAND]", "show the options of a command");
-  return program;
-};
+/** What `--help` prints: one screen of 24 lines and 80 columns. */
+const OVERVIEW = `Usage: strategos COMMAND [options]
+${DESCRIPTION}
 
-const statuses = `
+Check a model:
+  check         explore all states; print a shortest counterexample
+Simulate async code:
+  simulate      run ordinary code, or a large model, under delays and faults
+Test a real program under faults:
+  test          run it as a cluster, in any language; check what clients saw
+Check a recorded history or log:
+  linearize     check a history of calls for linearizability
+  transactions  check a database history against isolation levels
+  validate      check that a model explains the logs of a system
+
+Other commands:
+  bounds, explore, replay, witness, scenes, conform, cluster, serve, node,
+  list, gallery, compare, split-brain, init, merge, worker
+
+Example:
+  $ strategos check two-phase-commit
+
+"strategos help" describes all commands and exit statuses, and
+"strategos help COMMAND" the options of one. --version prints the version.
+`;
+
+const STATUSES = `
 Exit status:
   0  the result is as expected
   1  the result is unexpected, or the check is vacuous
   2  wrong usage, unreadable input, or an invalid model
-  3  a limit stopped the search before it finished`;
+  3  a limit stopped the search before it finished
+`;
+
+/** @param done receives the exit status of the command. */
+export const programOf = (version: string, done: (status: number) => void): Command => {
+  const program = new Command("strategos")
+    .description(DESCRIPTION)
+    .version(version)
+    .showSuggestionAfterError(false)
+    .configureOutput({ outputError: () => {} })
+    .exitOverride();
+  for (const [heading, commands] of Object.entries(COMMANDS)) {
+    program.commandsGroup(heading);
+    for (const { declared, run } of commands) {
+      const command = addCommand(program, declared);
+      command.action(async () => {
+        const parsed = [withFormat(command.opts()), ...command.processedArgs, command];
+        done(await run(...(parsed as never[])));
+      });
+    }
+  }
+  // The implicit `help` command joins a group only if it is enabled explicitly.
+  program.commandsGroup("Help:").helpCommand("help [COMMAND]", "show the options of a command");
+  const fullList = program.helpInformation.bind(program);
+  program.helpInformation = (context) =>
+    program.args[0] === "help" ? fullList(context) + STATUSES : OVERVIEW;
+  return program;
+};
+
+/** Makes `--json` and `--format json` the same. @throws UsageError if the two contradict. */
+const withFormat = (flags: { readonly format?: string; readonly json?: true }): object => {
+  const { json, format = json && "json" } = flags;
+  if (format === "json") return { ...flags, format, json: true };
+  if (json) throw new UsageError(`--json is --format json; drop it, or --format ${format}`);
+  return flags;
+};

@@ -2,15 +2,9 @@
 import { UsageError } from "../base/errors.ts";
 import { problemLine } from "../reports/check/stop-text.ts";
 import type { ValidateReport } from "../results/validate-report.ts";
-import type { ValidateFlags } from "./actions/validate.ts";
+import type { TestFlags, ValidateFlags } from "./commands/real-code.ts";
+import { logs } from "./options/shared.ts";
 import type { RunSetting } from "./test-runs.ts";
-
-export interface ModelFlags extends Pick<
-  ValidateFlags,
-  "mapping" | "scenario" | "param" | "unlogged"
-> {
-  readonly model?: string;
-}
 
 interface TestedNodes {
   readonly names: readonly string[];
@@ -19,15 +13,13 @@ interface TestedNodes {
 
 type Validator = (setting: RunSetting) => () => Promise<ValidateReport>;
 
-const LOG_FLAGS = new Set(["mapping", "scenario", "param", "unlogged"]);
-
 /** The flags that `test` shares with `validate`. */
-export const logFlagsOf = (flags: ModelFlags): ValidateFlags =>
-  Object.fromEntries(Object.entries(flags).filter(([name]) => LOG_FLAGS.has(name)));
+export const logFlagsOf = (flags: TestFlags): ValidateFlags =>
+  Object.fromEntries(Object.entries(flags).filter(([name]) => name in logs));
 
 /** @throws UsageError for a mistake in the flags or the model, before any time is spent on a run */
 export const validatorOf = async (
-  flags: ModelFlags,
+  flags: TestFlags,
   { names: nodes, checkSeconds: timeout = 60 }: TestedNodes,
 ): Promise<Validator | undefined> => {
   const shared = logFlagsOf(flags);

@@ -12,18 +12,11 @@ import { htmlOf } from "../reports/render/html.ts";
 import { progressLine } from "../reports/render/progress.ts";
 import { sanitize } from "../reports/render/terminal.ts";
 import { conclusionOf } from "../results/conclusion.ts";
+import type { RunFlags } from "./options/program-options.ts";
 import { execute, type ExitStatus, withConclusion } from "./execute.ts";
-import { reporterIn } from "./options/reporter-flags.ts";
-import { flagOf } from "./options/run-options.ts";
-import { jsonFileText, type OutFlags } from "./output/out-folder.ts";
+import { flagOf } from "./options/declaration.ts";
+import { jsonFileText } from "./output/out-folder.ts";
 import { clearRun, REPORT_FILES, runFolder } from "./output/run-folder.ts";
-
-export interface ReportFlags extends OutFlags {
-  readonly testCount?: number;
-  readonly reporter?: "text" | "json" | "junit";
-  readonly json?: true;
-  readonly logStderr?: true;
-}
 
 /** What differs from run to run, and where a run reports to. */
 export interface RunSetting {
@@ -55,14 +48,13 @@ const LOG_PERIOD = 10;
 /** CI services cancel a job with SIGTERM; as after Ctrl-C, what was recorded is still checked. */
 const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
 
-export const runTests = (flags: ReportFlags, test: Test): Promise<ExitStatus> => {
-  const format = reporterIn(flags) ?? "text";
+export const runTests = (flags: RunFlags, test: Test): Promise<ExitStatus> => {
   const { testCount = 1 } = flags;
-  if (test.seed + testCount > 2 ** 31) throw new UsageError("--test-count: too many seeds");
+  if (test.seed + testCount > 2 ** 31) throw new UsageError("--runs: too many seeds");
   const folder = runFolder(test.name, flags);
   for (const warning of test.warnings) printError(warning);
   process.once("SIGTERM", interrupt);
-  return execute({ format }, null, async (session) => {
+  return execute(flags, null, async (session) => {
     const { signal } = session;
     for (let count = 1; ; count++) {
       const seed = test.seed + count - 1;
@@ -90,7 +82,7 @@ export const runTests = (flags: ReportFlags, test: Test): Promise<ExitStatus> =>
 /** Shows progress on standard error, and the logs if the flags ask for them. */
 const runWithProgress = async (
   what: string,
-  { logStderr }: ReportFlags,
+  { logStderr }: RunFlags,
   test: Test,
   setting: Omit<RunSetting, "onLog" | "onProgress">,
 ): Promise<ProgramRun> => {
@@ -122,7 +114,7 @@ const footerText = ({ report }: ProgramRun, folder: string, command: string, tes
 };
 
 /** Flags that only choose the output, which a command that repeats a run leaves out. */
-const OF_OUTPUT = /^(?:out|force|reporter|json|testCount|log.*)$/;
+const OF_OUTPUT = /^(?:out|force|format|json|testCount|log.*)$/;
 
 /** Turns parsed flags back into the words of a command line. */
 export const flagWords = (flags: object): readonly string[] =>

@@ -1,4 +1,4 @@
-/** The option `--workers`: the threads within one search. */
+/** The option `--threads`: the threads within one search. */
 import { usableCores } from "../base/host/cores.ts";
 import type { CheckOptions } from "../results/report.ts";
 

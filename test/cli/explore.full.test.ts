@@ -27,6 +27,14 @@ describe("explore --out", () => {
     expect((await strategos([...args, "--force"], { cwd })).status).toBe(0);
   });
 
+  it.each([
+    ["--out", "folder", "folder/explore.html"],
+    ["--output-file", "one.html", "one.html"],
+  ])("takes %s %s", async (option, value, file) => {
+    expect((await strategos(["explore", option, value], { cwd })).out).toBe(`wrote ${file}\n`);
+    expect(existsSync(join(cwd, file))).toBe(true);
+  });
+
   write(cwd, "reads.ts", `import { existsSync } from "node:fs";`, `existsSync("x");`, LOCK);
   write(cwd, "waits.ts", `await 0;`, LOCK);
   it.each(

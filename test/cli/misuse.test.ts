@@ -23,6 +23,8 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["two-phase-commit", "--depth=4"], '"--depth" of check; did you mean "--max-depth"?'],
     [["simulate", "x", "--depth", "4"], '"--depth" of simulate; did you mean "--steps"?'],
     [["check", "x", "--seed", "4"], 'of check; did you mean "strategos simulate --seed"?'],
+    [["simulate", "x", "--nemesis", "crash"], 'of simulate; did you mean "--fault"?'],
+    [["test", "--nemesis"], "option '--fault <NAME>' argument missing"],
     [["check", "x", "-v"], 'unknown option "-v" of check; did you mean "--coverage"?'],
     [["list", "-v"], 'unknown option "-v" of list; did you mean "strategos --version"?'],
     [["check", "--hlp"], 'unknown option "--hlp" of check; did you mean "--help"?'],
@@ -106,7 +108,7 @@ describe("wrong usage exits with 2 and a one-line error", () => {
   it("lists the commands if none is given", async () => {
     const { status, out, err } = await strategos([]);
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err).toContain("Checking a model:");
+    expect(err).toContain("Check a model:");
   });
 });
 
@@ -119,7 +121,7 @@ describe("an unknown name gets the nearest match, and a command that lists all n
     [["check", "paxos", "--scenario", "two-balots"], "; npx strategos list paxos shows all "],
     [["gallery", "paxos"], "; npx strategos gallery shows all "],
     [["check", "x", "--bugg", "y"], "; npx strategos check --help shows all "],
-    [["lisst"], "; npx strategos --help shows all "],
+    [["lisst"], "; npx strategos help shows all "],
   ])("%j", async (args, message) => {
     const { status, err } = await strategos(args);
     expect(status).toBe(2);
@@ -161,9 +163,9 @@ describe("a command line without a command", () => {
 
 describe("help", () => {
   it("lists each command once, under a heading for its purpose", async () => {
-    const { out } = await strategos(["--help"]);
+    const { out } = await strategos(["help"]);
     const groups = out
-      .slice(out.indexOf("\n\n", out.indexOf("Options:")), out.indexOf("Example:"))
+      .slice(out.indexOf("\n\n", out.indexOf("Options:")), out.indexOf("Exit status:"))
       .trim()
       .split("\n\n")
       .map((group) => group.match(/^\S.*|(?<=^ {2})\S+/gm));

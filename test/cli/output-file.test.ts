@@ -64,16 +64,16 @@ describe("--output-file", () => {
   });
 
   it.each([
-    [["--json", "--reporter", "dot"], "--json is --reporter json; drop it, or --reporter dot"],
+    [["--json", "--reporter", "dot"], "--json is --format json; drop it, or --format dot"],
     [
       ["--reporter", "html"],
-      "--reporter: expected one of text, dot, github, junit, junit-strict, markdown, json",
+      "--format: expected one of text, json, dot, github, junit, junit-strict, markdown",
     ],
     [["--output-file", ""], "--output-file: expected a file, actual nothing"],
     [["--output-file", "."], "--output-file: . exists, and is not a file"],
     [["--output-file", "king.ts/x"], "is a file, not a folder"],
     [["--force"], "--force needs --output-file with check --all or merge"],
-    [["--update", "--reporter", "dot"], "--update needs the reporter text or json, not"],
+    [["--update", "--reporter", "dot"], "--update needs the format text or json, not"],
   ])("is rejected if misused: %j", async (args, message) => {
     const { status, out, err } = await run("counter", ...args);
     expect({ status, out, lines: err.split("\n").length }).toEqual({
@@ -84,14 +84,13 @@ describe("--output-file", () => {
     expect(err).toContain(message);
   });
 
-  it("needs --all, as --reporter does", async () => {
-    for (const option of [
-      ["--output-file", "x"],
-      ["--reporter", "dot"],
-      ["--shard", "1/2"],
-    ]) {
+  it("needs --all, as a format for suites does", async () => {
+    for (const option of [["--output-file", "x"], ["--format=dot"], ["--shard", "1/2"]]) {
       const { status, err } = await strategos(["check", "king.ts", ...option], { cwd: folder });
-      expect([status, err]).toEqual([2, `strategos: ${option[0]} is for --all only\n`]);
+      expect([status, err]).toEqual([
+        2,
+        `strategos: ${option[0]!.replace("=", " ")} is for --all only\n`,
+      ]);
     }
   });
 });

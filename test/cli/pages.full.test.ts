@@ -96,7 +96,7 @@ describe.each([
     const { out } = await strategosHere([name, "--help"]);
     expect(out.replaceAll(/\s+/g, " ")).toContain(
       `--out <DIR> write the result to DIR: ${name}.json, and ${name}.html for a browser ` +
-        "--force let --out replace files",
+        "--force replace existing files",
     );
   });
 });

@@ -168,7 +168,7 @@ describe("a summary that is too long for GitHub", () => {
       const [end] = out.trimEnd().split("\n").slice(-1);
       expect(end).toBe(
         "The rest is left out, since GitHub drops a summary above 1 MiB. " +
-          "`--reporter json` has all.",
+          "`--format json` has all.",
       );
     },
   );

@@ -119,7 +119,7 @@ describe("misuse with a world", () => {
   it.each([
     [["--bug", "x"], "--bug is for models only, and counter.ts exports a world"],
     [["--max-memory", "9"], "--max-memory is for models only"],
-    [["--fault", "crash"], '--fault: expected NAME=N or NAME.HOST=N, actual "crash"'],
+    [["--fault", "crash=x"], '--fault: expected NAME[=N] or NAME.HOST[=N], actual "crash=x"'],
     [["--fault", "crahs=1"], '--fault: unknown fault "crahs"; did you mean "crash"?'],
     [["--fault", "crash=1", "--fault", "crash.a=1"], "--fault: crash is given twice for a"],
     [["--fault", "crash.c=1"], 'unknown host "c"'],
@@ -155,13 +155,7 @@ describe("--fault", () => {
   it("overrides only the budgets that it names", () => {
     const sides = [["a"]];
     const own = { crash: { a: 1, b: 1 }, pause: 1, partition: { times: 1, sides }, oneWay: 1 };
-    const flags = [
-      "crash.b=0",
-      "crash.db.local=2",
-      "partition=3",
-      "oneWay.a=1",
-      "restart=unlimited",
-    ];
+    const flags = ["crash.b=0", "crash.db.local=2", "partition=3", "oneWay.a", "restart=unlimited"];
     expect(withFaults(own, flags)).toEqual({
       crash: { a: 1, b: 0, "db.local": 2 },
       pause: 1,

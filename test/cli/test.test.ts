@@ -9,14 +9,15 @@ describe("test", () => {
   it.for([
     ["-w raft", "--workload: expected one of echo, unique-ids"],
     ["--nemesis partition,crsh", 'unknown fault "crsh"; did you mean "crash"?'],
-    ["--nemesis partition crash", '"crash" would go to the program: list it in --nemesis'],
+    ["--nemesis partition crash", '"crash" would go to the program: list it in --fault'],
     ["--nemesis drop kill,pause -- x", '"kill,pause" would go to the program'],
-    ["-w txn-rw-register --consistency-models pl-2 serializable", "in --consistency-models"],
+    ["-w txn-rw-register --consistency-models pl-2 serializable", "in --consistency,"],
     ["--force stale-reads serializable -- crash", "--force is for --out only"],
+    ["--fault crash=2", '--fault: write crash without "=2": only a world has budgets'],
     ["--concurrency 2x", "--concurrency: expected a number of clients"],
     ["--concurrency 9999n", "--concurrency: expected at most 10000"],
-    ["--node-count 0", "--node-count: expected a whole number of at least 1"],
-    ["--node-count 5000", "--node-count: expected at most 200"],
+    ["--node-count 0", "--nodes: expected a whole number of at least 1"],
+    ["--node-count 5000", "--nodes: expected at most 200"],
     ["--nodes n1,../n2", "--nodes: expected distinct names that begin with n"],
     ["--nodes n1,n1", "--nodes: expected distinct names"],
     ["--rate -1", "--rate: expected a number of at least 0"],
@@ -25,7 +26,7 @@ describe("test", () => {
     ["--consistency-models serializable", "is for workloads of transactions, not lin-kv"],
     ["-w txn-list-append --consistency-models causal", 'the level "causal" is not supported'],
     ["--seed 4294967296", "--seed: expected a whole number up to"],
-    ["--json --reporter junit", "--json is --reporter json"],
+    ["--json --reporter junit", "--json is --format json"],
     ["--unlogged Tick", "--unlogged needs --model"],
     ["--model two-phase-commit --unlogged Tick", 'unlogged: unknown event "Tick"'],
     ["--force", "--force is for --out only"],
@@ -62,7 +63,7 @@ describe("test", () => {
     const flags = { topology: "line", keyCount: 2, nemesisInterval: 1 } as const;
     expect(idleFlags({ ...flags, workload: "kafka" })).toEqual([
       "--topology has no effect in the workload kafka",
-      "--nemesis-interval has no effect without --nemesis",
+      "--nemesis-interval has no effect without --fault",
     ]);
     expect(idleFlags({ ...flags, workload: "broadcast", nemesis: ["drop"] })).toEqual([
       "--key-count has no effect in the workload broadcast",

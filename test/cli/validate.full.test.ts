@@ -58,7 +58,7 @@ describe("validate", () => {
     [0, "explained", ['{"node":7,"on":"Begin"}'], ["--nodes", "7,8", "--param", "participants=1"]],
     [1, "not-explained", [PREPARE], []],
     [1, "vacuous", ["no JSON"], []],
-    [3, "budget-exceeded", [COMMIT], [...unlogged, "--max-states", "5"]],
+    [3, "budget-exceeded", [COMMIT], [...unlogged, "--max-rule-calls", "5"]],
   ])("exits with %i for %s", async (status, verdict, lines, args) => {
     expect(resultOf(await here(lines, ...args))).toMatchObject({ status, verdict });
   });

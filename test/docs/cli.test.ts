@@ -12,7 +12,7 @@ describe("the command reference", () => {
   });
 
   it("has a section for every command, and a link to it", async () => {
-    const { out } = await strategos(["--help"]);
+    const { out } = await strategos(["help"]);
     const listed = [...out.matchAll(/^ {2}([a-z-]+) (?:\[options\]|<)/gm)].map(([, name]) => name);
     expect(listed).toContain("split-brain");
     expect([...page.matchAll(/^### ([\w-]+)$/gm)].map(([, name]) => name)).toEqual(listed);

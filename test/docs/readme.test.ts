@@ -29,7 +29,7 @@ describe("the README, with the pages that it links to,", () => {
     const commands = [...`${readme}${cli}`.matchAll(/npx strategos (\w[\w-]*)(?![.\w-])/g)].map(
       ([, name = ""]) => name,
     );
-    const { out } = await strategos(["--help"]);
+    const { out } = await strategos(["help"]);
     expect(commands.length).toBeGreaterThan(4);
     for (const command of commands) expect(out).toContain(`\n  ${command} `);
   });

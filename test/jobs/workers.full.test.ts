@@ -57,6 +57,6 @@ describe("the built program", () => {
       "2",
     ]);
     expect(status).toBe(2);
-    expect(err).toMatch(/^strategos: a worker thread of the search failed: .*--workers 1.*\n$/);
+    expect(err).toMatch(/^strategos: a worker thread of the search failed: .*--threads 1.*\n$/);
   });
 });

@@ -7,7 +7,7 @@ import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import { type CoreFlags, runnerFor } from "../../jobs/pool.ts";
+import { runnerFor } from "../../jobs/pool.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { print } from "../../model/schema/print.ts";
@@ -21,25 +21,13 @@ import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { conclusionOfCell, worstConclusion } from "../../results/conclusion.ts";
-import type { CheckReport, LimitOptions } from "../../results/report.ts";
+import type { CheckReport } from "../../results/report.ts";
+import type { BoundsFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus, type Session } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
-import type { QueueFlags } from "../options/queue-option.ts";
-import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
+import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { progressOfChecks } from "../run-checks.ts";
-
-type Format = "text" | "json" | "markdown";
-
-/** The flags of `bounds`, as parsed by `commander`. */
-export interface BoundsFlags extends LimitOptions, OutFlags, QueueFlags, CoreFlags {
-  readonly nodes?: string;
-  readonly traitors?: string;
-  readonly param?: readonly Assignment[];
-  readonly bug?: string;
-  readonly format?: Format;
-  readonly json?: true;
-}
 
 export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitStatus> => {
   const loaded = await loadModel(name);

@@ -5,37 +5,24 @@ import {
   type RunningCheck,
 } from "../../analyses/suite/check-all.ts";
 import { nameOf } from "../../analyses/suite/names.ts";
-import type { ShardChoice } from "../../analyses/suite/shards.ts";
 import { UsageError } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { updatesOf } from "../../io/pins/updates.ts";
-import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
-import { type CoreFlags, runnerFor } from "../../jobs/pool.ts";
+import { runnerFor } from "../../jobs/pool.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import type { LimitOptions } from "../../results/report.ts";
+import type { CheckFlags } from "../commands/checking.ts";
 import type { ExitStatus, Session } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
-import type { QueueFlags } from "../options/queue-option.ts";
-import { type ReporterFlags, reporterIn } from "../options/reporter-flags.ts";
 import { executeSuite, type SuiteOutput } from "../output/suite-output.ts";
 import { progressOfChecks } from "../run-checks.ts";
 
-/** The flags of `check --all`. Search limits apply to each check separately. */
-export interface AllFlags
-  extends ReporterFlags, CheckpointFlags, LimitOptions, QueueFlags, CoreFlags {
-  readonly update?: true;
-  readonly shard?: ShardChoice;
-  readonly nightly?: true;
-  readonly cache?: string;
-}
-
 /** @param name the model to check; null for the whole catalogue. */
-export const runAll = (name: string | null, flags: AllFlags): Promise<ExitStatus> => {
+export const runAll = (name: string | null, flags: CheckFlags): Promise<ExitStatus> => {
   assertUpdateFlags(flags);
   const again: RerunCommand = (check) => checkCommand(name ?? check.model, check);
   return executeSuite(flags, again, (session, output) => checkAll(name, flags, session, output));
@@ -43,7 +30,7 @@ export const runAll = (name: string | null, flags: AllFlags): Promise<ExitStatus
 
 const checkAll = async (
   name: string | null,
-  flags: AllFlags,
+  flags: CheckFlags,
   session: Session,
   { reporter, hasLines }: SuiteOutput,
 ): Promise<CheckAllReport> => {
@@ -89,13 +76,13 @@ const checkAll = async (
  * reporter that can show the changes.
  * @throws UsageError
  */
-const assertUpdateFlags = (flags: AllFlags): void => {
+const assertUpdateFlags = (flags: CheckFlags): void => {
   if (flags.update !== true) return;
   if (flags.shard !== undefined)
     throw new UsageError("--update cannot be combined with --shard: it needs all results");
-  const reporter = reporterIn(flags) ?? "text";
+  const reporter = flags.format ?? "text";
   if (reporter !== "text" && reporter !== "json")
-    throw new UsageError(`--update needs the reporter text or json, not ${reporter}`);
+    throw new UsageError(`--update needs the format text or json, not ${reporter}`);
 };
 
 const loadedBy = async (name: string | null): Promise<readonly Loaded[]> =>

@@ -14,26 +14,14 @@ import { commandLine } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
-import type { CheckpointFlags } from "../../jobs/checkpoint/checkpoints.ts";
 import { withThreads } from "../../jobs/workers.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
-import {
-  assignmentsOf,
-  choiceWords,
-  type ParameterFlags,
-  pathLines,
-} from "../../reports/render/command-lines.ts";
+import { assignmentsOf, choiceWords, pathLines } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOfCheck } from "../../results/conclusion.ts";
-import type {
-  CheckOptions,
-  CheckReport,
-  Counterexample,
-  LimitOptions,
-  Method,
-  Verdict,
-} from "../../results/report.ts";
+import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
+import type { CheckFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { parametersOf } from "../options/parameters.ts";
@@ -41,28 +29,6 @@ import { drawingIn } from "../output/drawing.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts";
-
-/** The flags of `check`, as parsed by `commander`. */
-export interface CheckFlags extends ParameterFlags, CheckpointFlags, LimitOptions {
-  readonly scenario?: string;
-  readonly bug?: string;
-  readonly property?: readonly string[];
-  readonly continue?: true;
-  readonly verifyReductions?: true;
-  readonly reduce?: boolean;
-  readonly workers?: number;
-  readonly from?: string;
-  readonly dump?: string;
-  readonly coverage?: true;
-  readonly counterexamples?: number;
-  /** The number of sample traces; `true` if `--samples` is given without a number. */
-  readonly samples?: number | true;
-  readonly method?: Method;
-  readonly expect?: Verdict;
-  readonly out?: string;
-  readonly force?: true;
-  readonly json?: true;
-}
 
 /** The default number of sample traces. */
 const SAMPLES = 3;

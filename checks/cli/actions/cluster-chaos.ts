@@ -5,41 +5,43 @@ import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
 import { testCluster } from "../../harness/cluster/chaos/chaos.ts";
 import { isBundled } from "../../harness/cluster/load-service.ts";
-import { clusterSize, type Service, type SizeOptions } from "../../harness/cluster/service.ts";
+import { clusterSize, type Service } from "../../harness/cluster/service.ts";
 import { faultNames, type FaultOf } from "../../results/faults.ts";
+import { randomSeed } from "../../harness/run/run-workload.ts";
 import type { ExitStatus } from "../execute.ts";
-import { atMost, faultNamed, type RunFlags, runOptions } from "../options/program-options.ts";
-import { CHAOS_LOAD } from "../options/run-options.ts";
-import { flagWords, type ReportFlags, runTests } from "../test-runs.ts";
-
-export interface ChaosFlags extends SizeOptions, RunFlags, ReportFlags {}
+import { atMost, runOptions } from "../options/program-options.ts";
+import { CHAOS_LOAD, type ClusterFlags } from "../commands/running.ts";
+import { flagWords, runTests } from "../test-runs.ts";
 
 type ChaosFault = FaultOf<"cluster">;
 
 export const runChaos = (
   argument: string,
   service: Service,
-  seed: number,
-  flags: ChaosFlags,
+  flags: ClusterFlags,
 ): Promise<ExitStatus> => {
   const { kind } = service;
   if (kind !== "store" && kind !== "bank")
     throw new UsageError(
       `--chaos has no workload for ${argument}, which is no replicated log; runWorkload of strategos/harness takes any`,
     );
+  if (typeof flags.chaos === "number" && flags.seed !== undefined)
+    throw new UsageError("the seed is given twice: with --chaos, and with --seed");
+  const seed = typeof flags.chaos === "number" ? flags.chaos : (flags.seed ?? randomSeed());
   const faults = faultsOf(argument, service, flags);
   const size = clusterSize(service, { spares: Number(faults.includes("membership")), ...flags });
   if (faults.includes("membership") && size.all === 1)
-    throw new UsageError("--nemesis: membership needs a second node or a spare");
+    throw new UsageError("--fault: membership needs a second node or a spare");
   const options = runOptions({ ...CHAOS_LOAD, ...flags }, size.founders);
   const hasKeys = (flags.keyCount ?? flags.maxWritesPerKey) !== undefined;
   return runTests(flags, {
     name: service.name.replaceAll(/[^\w-]/g, "-"),
-    seed: atMost("--chaos", seed, 2 ** 31 - 1),
+    seed: atMost(flags.seed === undefined ? "--chaos" : "--seed", seed, 2 ** 31 - 1),
     warnings: kind === "bank" && hasKeys ? ["the options about keys have no effect on banks"] : [],
     evidence: "the history, logs, traces and data",
     validation: validationOf(service),
-    commandOf: (chaos) => commandLine("cluster", argument, ...flagWords({ ...flags, chaos })),
+    commandOf: (chaos) =>
+      commandLine("cluster", argument, ...flagWords({ ...flags, chaos, seed: undefined })),
     run: (setting) => testCluster({ ...options, ...setting, argument, service, size, faults }),
   });
 };
@@ -51,7 +53,11 @@ const validationOf = ({ name }: Service) => {
     commandLine("validate", MAPPINGS[mapping]!.model, join(folder, "traces"));
 };
 
-const faultsOf = (argument: string, service: Service, flags: ChaosFlags): readonly ChaosFault[] => {
+const faultsOf = (
+  argument: string,
+  service: Service,
+  flags: ClusterFlags,
+): readonly ChaosFault[] => {
   const isAdmin = (name: ChaosFault) => name === "membership" || name === "transfer";
   const obstacleTo = (name: ChaosFault): string | null => {
     if (isAdmin(name) && !service.changesMembers) return `${argument} does not support it`;
@@ -62,10 +68,9 @@ const faultsOf = (argument: string, service: Service, flags: ChaosFlags): readon
   const isUsual = (name: ChaosFault) =>
     !obstacleTo(name) && (isBundled(argument) || !isAdmin(name));
   if (flags.nemesis === undefined) return faultNames("cluster").filter(isUsual);
-  return flags.nemesis.map((typed) => {
-    const name = faultNamed(typed, "cluster");
+  return flags.nemesis.map((name) => {
     const obstacle = obstacleTo(name);
-    if (obstacle !== null) throw new UsageError(`--nemesis: cannot inject ${name}: ${obstacle}`);
+    if (obstacle !== null) throw new UsageError(`--fault: cannot inject ${name}: ${obstacle}`);
     return name;
   });
 };

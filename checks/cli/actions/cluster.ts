@@ -4,23 +4,16 @@ import { counted } from "../../base/text.ts";
 import { parseAddresses, urlOf } from "../../harness/cluster/addresses.ts";
 import { createFolders, nodeFolder } from "../../harness/cluster/folders.ts";
 import { loadService, serveCommand } from "../../harness/cluster/load-service.ts";
-import { type LocalOptions, runLocalCluster } from "../../harness/cluster/local-cluster.ts";
+import { runLocalCluster } from "../../harness/cluster/local-cluster.ts";
 import { clusterSize } from "../../harness/cluster/service.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
 import { eventText, writtenNodesText } from "../../reports/harness/cluster-text.ts";
 import { jsonText, sanitize } from "../../reports/render/terminal.ts";
+import type { ClusterFlags } from "../commands/running.ts";
 import type { ExitStatus } from "../execute.ts";
-import { flagOf } from "../options/run-options.ts";
-import type { ChaosFlags } from "./cluster-chaos.ts";
+import { flagOf } from "../options/declaration.ts";
 
-/** The flags of `cluster`, as parsed by `commander`. */
-export interface ClusterFlags
-  extends Pick<LocalOptions, "data" | "port" | "trace" | "replace">, ChaosFlags {
-  readonly init?: string;
-  readonly chaos?: number;
-}
-
-const COMMON = ["nodes", "spares", "json"];
+const COMMON = ["nodes", "spares", "json", "format"];
 const OF_LOCAL = new Set([...COMMON, "data", "port", "trace", "logStderr", "replace"]);
 const OF_INIT = new Set([...COMMON, "data", "init"]);
 
@@ -33,8 +26,9 @@ export const runCluster = async (protocol: string, flags: ClusterFlags): Promise
       "with --chaos",
     );
     const { runChaos } = await import("./cluster-chaos.ts");
-    return runChaos(protocol, await loadService(protocol), chaos, flags);
+    return runChaos(protocol, await loadService(protocol), flags);
   }
+  if (flags.format === "junit") throw new UsageError("--format junit needs --chaos");
   if (init === undefined) {
     refuse(flags, (name) => !OF_LOCAL.has(name), "without --chaos");
     if (flags.replace !== undefined && flags.data === undefined)

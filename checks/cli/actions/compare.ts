@@ -35,14 +35,11 @@ import {
 import { dividedElectionText, splitBrainText } from "../../reports/compare/split-brain-text.ts";
 import type { ComparisonPage } from "../../reports/render/page-document.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
+import type { ComparisonFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus, type Session } from "../execute.ts";
-import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
-
-/** The flags of both commands, as parsed by `commander`. */
-export interface ComparisonFlags extends OutFlags {
-  readonly json?: true;
-}
 
 export const runCompare = (
   names: readonly string[],
@@ -190,7 +187,7 @@ const reportEach = <Result>(
   formsOf: (all: readonly Analysed<Result>[]) => Forms,
 ): Promise<ExitStatus> =>
   execute(flags, pageLayout(kind), async (session) => {
-    const all = await analyseEach(session, analyses);
+    const all = await analyseEach(session, analyses, flags);
     const { isComplete, document, text, page, unchecked = [] } = formsOf(all);
     const assumptions = assumedBy(all.flatMap(({ checks }) => checks));
     const gaps = uncheckedText(unchecked);
@@ -228,13 +225,15 @@ const ownBoundsText = (
 const analyseEach = async <Result>(
   session: Session,
   analyses: readonly Analysis<Result>[],
+  flags: ComparisonFlags,
 ): Promise<readonly Analysed<Result>[]> => {
   const all: Analysed<Result>[] = [];
   for (const { name, run } of analyses) {
     const checks: Checked[] = [];
     const result = await run(async (model, options) => {
       const scenario = options.scenario ?? Object.keys(model.scenarios)[0];
-      const report = await checkWithProgress(session, model, options, `${name}, ${scenario}`);
+      const limited = { ...options, ...limitsGiven(flags) };
+      const report = await checkWithProgress(session, model, limited, `${name}, ${scenario}`);
       checks.push({ model, report });
       return report;
     });

@@ -16,33 +16,16 @@ import {
   type ConformTextOptions,
   skippedText,
 } from "../../reports/conform/conform-text.ts";
-import {
-  assignmentsOf,
-  assignmentWords,
-  type ParameterFlags,
-} from "../../reports/render/command-lines.ts";
+import { assignmentsOf, assignmentWords } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/report.ts";
+import type { ConformFlags } from "../commands/real-code.ts";
 import { execute, type ExitStatus, type Session } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { randomGiven } from "../options/random-flags.ts";
-
-/** The flags of `conform`, as parsed by `commander`. */
-export interface ConformFlags extends ParameterFlags {
-  readonly impl?: string;
-  readonly scenario?: string;
-  readonly maxStates?: number;
-  readonly maxMemory?: number;
-  readonly timeout?: number;
-  readonly runs?: number;
-  readonly seed?: number;
-  readonly steps?: number;
-  readonly nightly?: true;
-  readonly json?: true;
-}
 
 interface ConformRequest {
   /** The model's name or path, as the user typed it. */
@@ -58,7 +41,7 @@ export const runConform = async (name: string, flags: ConformFlags): Promise<Exi
   const request = { name, model, loaded: await loadAdapter(model.name, flags.impl), flags };
   const { compared, nightly } = scenariosOf(request);
   const options = optionsOf(request);
-  return execute(flags, null, async (session) => {
+  return execute(flags, { stem: "conform", extensions: ["json"] }, async (session) => {
     const { impl } = request.loaded;
     const results: ConformResult[] = [];
     // The text of each scenario is printed as soon as it is ready.
@@ -80,6 +63,7 @@ export const runConform = async (name: string, flags: ConformFlags): Promise<Exi
         results,
       },
       text: () => skipped.join("") + conformEnd(results),
+      files: () => ({ schema: "conform", texts: {} }),
       errors: results.flatMap(({ scenario, problem }) =>
         problem === null ? [] : [`${model.name}, ${scenario}: ${problemLine(problem)}`],
       ),

@@ -13,21 +13,18 @@ import {
 } from "../../reports/gallery/found-bug.ts";
 import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
+import type { GalleryFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus, type Session } from "../execute.ts";
-import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
+import { limitsGiven } from "../options/limit-flags.ts";
+import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
-
-/** The flags of `gallery`, as parsed by `commander`. */
-export interface GalleryFlags extends OutFlags {
-  readonly json?: true;
-}
 
 export const runGallery = (name: string | undefined, flags: GalleryFlags): Promise<ExitStatus> => {
   const bugs = name === undefined ? gallery : [famousBugNamed(name)];
   return execute(flags, pageLayout("gallery"), async (session) => {
     // Merely listing the bugs needs no search.
     const isReproduced = name !== undefined || flags.out !== undefined;
-    const found = isReproduced ? await reproduceAll(session, bugs) : [];
+    const found = isReproduced ? await reproduceAll(session, bugs, flags) : [];
     if (found === null)
       return { conclusion: "incomplete", errors: ["stopped before all bugs were reproduced"] };
     return {
@@ -46,16 +43,18 @@ const famousBugNamed = (name: string): FamousBug => {
   throw new UsageError(unknownName("bug", name, known, { of: "the gallery", list }));
 };
 
-/** Reproduces each bug by checking its model; null if Ctrl-C stopped a search. */
+/** Reproduces each bug by checking its model; null if Ctrl-C or `--timeout` stopped a search. */
 const reproduceAll = async (
   session: Session,
   bugs: readonly FamousBug[],
+  flags: GalleryFlags,
 ): Promise<readonly FoundBug[] | null> => {
   const all: FoundBug[] = [];
   for (const famous of bugs) {
     const { model } = await loadModel(famous.model);
     const { model: sound } = await loadModel(fixedModelOf(famous));
-    const report = await checkWithProgress(session, model, choiceOf(famous), famous.name);
+    const options = { ...choiceOf(famous), ...limitsGiven(flags) };
+    const report = await checkWithProgress(session, model, options, famous.name);
     const found = foundBug({ model, sound }, famous, report);
     if (found === null) return null;
     all.push(found);

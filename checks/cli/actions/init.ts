@@ -7,16 +7,10 @@ import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { attempt } from "../../io/files/attempt.ts";
 import { quote } from "../../model/schema/print.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
+import type { InitFlags } from "../commands/projects.ts";
 import { execute, type ExitStatus, type Outcome } from "../execute.ts";
 import { isInstalled, type Project, projectHere, withScripts } from "../project/project.ts";
 import { MODEL_STARTER, type Template, templatesFor, WORLD_STARTER } from "../project/templates.ts";
-
-export interface InitFlags {
-  readonly sim?: true;
-  readonly ts?: true;
-  readonly js?: true;
-  readonly json?: true;
-}
 
 export const runInit = (given: string | undefined, flags: InitFlags): Promise<ExitStatus> =>
   execute(flags, null, () => createStarter(given, flags));

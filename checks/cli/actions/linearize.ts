@@ -2,13 +2,11 @@
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
 import { isRecord, withoutUndefined } from "../../base/values.ts";
-import type { AmbiguityPolicy } from "../../histories/formats/operations.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkValidHistory } from "../../histories/linearizability/check-history.ts";
 import {
   type CheckHistoryOptions,
-  type Guarantee,
   GUARANTEES,
   OBJECTS,
   takesInitial,
@@ -23,22 +21,10 @@ import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
+import type { LinearizeFlags } from "../commands/histories.ts";
 import { execute, EXIT_STATUSES, type ExitStatus, type Session } from "../execute.ts";
 import { initialOf } from "../options/initial-value.ts";
-import { type OutFlags, pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
-
-/** The flags of `linearize`, as parsed by `commander`. */
-export interface LinearizeFlags extends OutFlags, AmbiguityPolicy {
-  /** The name of an object, or the path of a module. */
-  readonly object?: string;
-  readonly initial?: string;
-  readonly guarantee?: Guarantee;
-  readonly negativeBalances?: true;
-  readonly encoding?: string;
-  readonly timeout?: number;
-  readonly maxMemory?: number;
-  readonly json?: true;
-}
+import { pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
 
 export const runLinearize = async (
   files: readonly string[],
@@ -162,7 +148,7 @@ const choiceWords = (flags: LinearizeFlags): readonly string[] =>
   Object.entries({
     "--object": flags.object,
     "--initial": flags.initial,
-    "--guarantee": flags.guarantee,
+    "--consistency": flags.guarantee,
     "--failed-cas": flags.failedCas,
     "--reads-of-nil": flags.readsOfNil,
     "--encoding": flags.encoding,

@@ -7,12 +7,10 @@ import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { allEntries, describe } from "../../io/loaders/entries.ts";
 import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";
 import { catalogueText, type ModelEntry, modelText } from "../../reports/catalogue/list-text.ts";
+import type { ListFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 
-export const runList = async (
-  word: string | undefined,
-  flags: { readonly json?: true },
-): Promise<ExitStatus> => {
+export const runList = async (word: string | undefined, flags: ListFlags): Promise<ExitStatus> => {
   const { models, text } = await listingOf(word);
   return execute(flags, null, () => ({
     document: { version: 1, models },

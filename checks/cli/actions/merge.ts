@@ -8,7 +8,7 @@ import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import type { ExitStatus } from "../execute.ts";
-import type { ReporterFlags } from "../options/reporter-flags.ts";
+import type { ReporterFlags } from "../commands/projects.ts";
 import { executeSuite } from "../output/suite-output.ts";
 
 export const runMerge = (files: readonly string[], flags: ReporterFlags): Promise<ExitStatus> => {

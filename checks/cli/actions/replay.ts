@@ -18,25 +18,17 @@ import { replay, type Replay } from "../../replay.ts";
 import { boundsOf, parametersText } from "../../reports/check/bounds-text.ts";
 import { stopText } from "../../reports/check/stop-text.ts";
 import { pathText } from "../../reports/check/witness-text.ts";
-import { choiceWords, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { choiceWords } from "../../reports/render/command-lines.ts";
 import { paint, sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { TOO_MANY_FOLLOW } from "../../semantics/traces/lasso-check.ts";
 import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
+import type { ReplayFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus, isInterruptPending } from "../execute.ts";
 import { parametersOf } from "../options/parameters.ts";
-import { type Files, type OutFlags, TRACES } from "../output/out-folder.ts";
+import { type Files, TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
-
-interface ReplayLimits {
-  readonly timeout?: number;
-}
-
-export interface ReplayFlags extends OutFlags, ReplayLimits {
-  readonly model?: string;
-  readonly json?: true;
-}
 
 export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
   const read = readJson(file);
@@ -160,18 +152,10 @@ const replayText = (
   return [...lines, `after ${counted(length, unit)}: ${summary}`, ...storyLines, ""].join("\n");
 };
 
-/** The flags of `replay --path`, as parsed by `commander`. */
-export interface PathFlags extends ParameterFlags, OutFlags, ReplayLimits {
-  readonly scenario?: string;
-  readonly bug?: string;
-  readonly property?: readonly string[];
-  readonly json?: true;
-}
-
 export const runPath = async (
   name: string,
   path: string,
-  flags: PathFlags,
+  flags: ReplayFlags,
 ): Promise<ExitStatus> => {
   const loaded = await loadModel(name);
   const { model } = loaded;
@@ -186,7 +170,7 @@ export const runPath = async (
 export const runLink = async (
   url: string,
   file: string | undefined,
-  flags: Pick<PathFlags, "json" | "out" | "force" | "timeout">,
+  flags: Pick<ReplayFlags, "json" | "out" | "force" | "timeout">,
 ): Promise<ExitStatus> => {
   const link = linkIn(url);
   const model = file === undefined ? await modelNamed(link.model) : null;
@@ -208,7 +192,7 @@ export const runLink = async (
 const runMoves = (
   loaded: Loaded,
   found: string,
-  flags: PathFlags,
+  flags: ReplayFlags,
   take: () => Followed,
 ): Promise<ExitStatus> =>
   execute(flags, TRACES, async ({ signal }) => {
@@ -231,7 +215,7 @@ const filesOfMoves = (
   followed: Followed,
   loaded: Loaded,
   found: string,
-  { property: selected }: PathFlags,
+  { property: selected }: ReplayFlags,
   folder: string,
 ): Files | string => {
   const { outcome, property, trace } = followed;
@@ -266,7 +250,7 @@ type Stop = NonNullable<Followed["stopped"]>;
  */
 const withinLimits = async <T>(
   signal: AbortSignal,
-  { timeout = Infinity }: ReplayLimits,
+  { timeout = Infinity }: ReplayFlags,
   work: (whyStopped: () => Stop) => T,
 ): Promise<T> => {
   const since = host.now();
@@ -280,7 +264,7 @@ const withinLimits = async <T>(
   return withDeadline(isLate, () => work(() => stopped));
 };
 
-const gaveUpText = (stopped: Stop, limits: ReplayLimits): string =>
+const gaveUpText = (stopped: Stop, limits: ReplayFlags): string =>
   stopped === "states"
     ? `the search for the goal gave up: ${TOO_MANY_FOLLOW}`
     : `the search for the goal was stopped by ${stopText({ stopped, memoryLimit: null }, limits)}`;

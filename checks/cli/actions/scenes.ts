@@ -6,24 +6,15 @@ import { assertScenes, scenes } from "../../analyses/scenes/scenes.ts";
 import { commandLine } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import {
-  assignmentsOf,
-  choiceWords,
-  type ParameterFlags,
-} from "../../reports/render/command-lines.ts";
+import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { scenesText } from "../../reports/scenes/scenes-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
-import type { LimitOptions } from "../../results/report.ts";
+import type { ScenesFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
-import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
-
-/** The flags of `scenes`, as parsed by `commander`. */
-export interface ScenesFlags extends ParameterFlags, LimitOptions, OutFlags {
-  readonly json?: true;
-}
+import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {
   const { model } = await loadModel(name);

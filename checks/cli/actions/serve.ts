@@ -2,14 +2,12 @@
 import { isIP } from "node:net";
 import { UsageError } from "../../base/errors.ts";
 import { isLoss, NEVER_RESTORE } from "../../harness/cluster/replacements.ts";
-import { serveNode, type ServeOptions } from "../../harness/cluster/serve-node.ts";
+import { serveNode } from "../../harness/cluster/serve-node.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
+import type { ServeFlags } from "../commands/running.ts";
 import type { ExitStatus } from "../execute.ts";
-
-/** The flags of `serve`, as parsed by `commander`. */
-export type ServeFlags = Pick<ServeOptions, "listen" | "allowHost" | "module" | "trace">;
 
 export const runServe = async (folder: string, flags: ServeFlags): Promise<ExitStatus> => {
   const { listen } = flags;

@@ -14,27 +14,12 @@ import { worldProblemText, worldText } from "../../reports/world/world-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { simulateWith } from "../../sim/search/simulate.ts";
+import type { SimulateFlags } from "../commands/checking.ts";
+import type { ReplayFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus, type Outcome, type Session } from "../execute.ts";
+import { flagOf } from "../options/declaration.ts";
 import { withFaults } from "../options/fault-flags.ts";
-import type { QueueFlags } from "../options/queue-option.ts";
-import { type OutFlags, specifierOf, TRACES } from "../output/out-folder.ts";
-
-/** The flags of `simulate` for a world, as parsed by `commander`. */
-export interface WorldFlags extends OutFlags, QueueFlags {
-  readonly world?: string;
-  readonly fault?: readonly string[];
-  readonly property?: readonly string[];
-  readonly duration?: number;
-  readonly steps?: number;
-  readonly stepTimeout?: number;
-  readonly seed?: number;
-  readonly runs?: number;
-  readonly deviations?: number;
-  readonly replay?: string;
-  readonly timeout?: number;
-  readonly jobs?: number;
-  readonly json?: true;
-}
+import { specifierOf, TRACES } from "../output/out-folder.ts";
 
 /** Ten times the default of a test, since the command line has all cores and a progress line. */
 const RUNS = 10_000;
@@ -44,7 +29,7 @@ const MAX_RUNS = 10_000_000;
 export const runSimulateWorld = (
   name: string,
   loaded: LoadedWorld,
-  flags: WorldFlags,
+  flags: SimulateFlags,
 ): Promise<ExitStatus> => {
   const options = optionsOf(loaded, flags);
   return execute(flags, TRACES, async (session) => {
@@ -74,7 +59,7 @@ export const runSimulateWorld = (
 export const runReplayWorld = async (
   file: string,
   recorded: typeof WorldDocument.Type,
-  flags: OutFlags & { readonly model?: string; readonly timeout?: number; readonly json?: true },
+  flags: ReplayFlags,
 ): Promise<ExitStatus> => {
   const { property, schedule, verdict, module, exported } = recorded;
   if (property === null || schedule === null)
@@ -110,7 +95,7 @@ const search = async (
   { signal, progress }: Session,
   loaded: LoadedWorld,
   options: WorldOptions,
-  { jobs, queue }: WorldFlags = {},
+  { jobs, queue }: SimulateFlags = {},
 ): Promise<WorldReport> => {
   const { world } = loaded;
   const { showText } = progress(world.name);
@@ -173,7 +158,7 @@ const recordedOptions = ({ bounds, properties }: typeof WorldDocument.Type): Wor
   };
 };
 
-const optionsOf = ({ world }: LoadedWorld, flags: WorldFlags): WorldOptions => {
+const optionsOf = ({ world }: LoadedWorld, flags: SimulateFlags): WorldOptions => {
   const { fault, property, duration, steps, stepTimeout, seed, deviations, replay, timeout } =
     flags;
   if (flags.runs !== undefined && flags.runs > MAX_RUNS)
@@ -196,17 +181,15 @@ const optionsOf = ({ world }: LoadedWorld, flags: WorldFlags): WorldOptions => {
 const OF_A_RUN = ["world", "fault", "property", "duration", "steps", "stepTimeout"] as const;
 const OF_A_SEARCH = ["seed", "deviations", "runs"] as const;
 
-const flagOf = (option: string): string => `--${option.replace(/[A-Z]/, "-$&").toLowerCase()}`;
-
 type Repeated = (typeof OF_A_RUN | typeof OF_A_SEARCH)[number];
 
-const wordsOf = (flags: WorldFlags, names: readonly Repeated[]): readonly string[] =>
+const wordsOf = (flags: SimulateFlags, names: readonly Repeated[]): readonly string[] =>
   names.flatMap((name) =>
     [flags[name] ?? []].flat().flatMap((value) => [flagOf(name), String(value)]),
   );
 
 /** Names an invalid option by its flag, if the user typed one. */
-const inTermsOfFlags = (error: unknown, flags: WorldFlags): unknown => {
+const inTermsOfFlags = (error: unknown, flags: SimulateFlags): unknown => {
   if (!(error instanceof UsageError)) return error;
   const [, option = "", rest] = /^(\w+)(: [^]*)$/.exec(error.message) ?? [];
   return Object.hasOwn(flags, option) ? new UsageError(`${flagOf(option)}${rest}`) : error;

@@ -7,38 +7,18 @@ import type { Loaded } from "../../io/loaders/load-model.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
-import {
-  assignmentsOf,
-  choiceWords,
-  type ParameterFlags,
-  pathLines,
-} from "../../reports/render/command-lines.ts";
+import { assignmentsOf, choiceWords, pathLines } from "../../reports/render/command-lines.ts";
 import { simulateText } from "../../reports/simulate/simulate-text.ts";
 import { conclusionOfSimulation } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
+import type { SimulateFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus, type Session } from "../execute.ts";
 import { parametersOf } from "../options/parameters.ts";
-import type { QueueFlags } from "../options/queue-option.ts";
 import { randomGiven } from "../options/random-flags.ts";
-import { type OutFlags, TRACES } from "../output/out-folder.ts";
+import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { problemErrors } from "../run-checks.ts";
-
-/** The flags of `simulate`, as parsed by `commander`. */
-export interface SimulateFlags extends ParameterFlags, OutFlags, QueueFlags {
-  readonly scenario?: string;
-  readonly bug?: string;
-  readonly property?: readonly string[];
-  readonly guided?: true;
-  readonly runs?: number;
-  readonly seed?: number;
-  readonly steps?: number;
-  readonly timeout?: number;
-  readonly maxMemory?: number;
-  readonly jobs?: number;
-  readonly json?: true;
-}
 
 export const runSimulate = async (
   name: string,
@@ -131,7 +111,7 @@ const choicesOf = (
   const { seed, steps, done, guided } = random;
   const runs = verdict === "budget-exceeded" && done > 0 ? done : random.runs;
   const words = ["--seed", seed, "--runs", runs, "--steps", steps].map(String);
-  return choiceWords(flags, guided ? ["--guided", ...words] : words);
+  return choiceWords(flags, [guided ? "--guided" : "--no-guided", ...words]);
 };
 
 const search = async (

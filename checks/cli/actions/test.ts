@@ -2,21 +2,11 @@
 import { commandLine } from "../../base/text.ts";
 import type { JournalEntry } from "../../harness/maelstrom/report.ts";
 import { testProgram } from "../../harness/maelstrom/test-program.ts";
+import type { TestFlags } from "../commands/real-code.ts";
 import type { ExitStatus } from "../execute.ts";
-import {
-  idleFlags,
-  programOptions,
-  refuseStrayNames,
-  type ProgramFlags,
-} from "../options/program-options.ts";
-import { logFlagsOf, type ModelFlags, validatorOf } from "../test-model.ts";
-import { flagWords, runTests, type ReportFlags } from "../test-runs.ts";
-
-/** The flags of `test`, as parsed by `commander`. */
-export interface TestFlags extends ProgramFlags, ReportFlags, ModelFlags {
-  readonly logNetSend?: true;
-  readonly logNetRecv?: true;
-}
+import { idleFlags, programOptions, refuseStrayNames } from "../options/program-options.ts";
+import { logFlagsOf, validatorOf } from "../test-model.ts";
+import { flagWords, runTests } from "../test-runs.ts";
 
 /** @param bare the arguments that do not follow `--`. */
 export const runTest = async (
@@ -27,6 +17,8 @@ export const runTest = async (
   const options = programOptions(args, flags);
   refuseStrayNames(bare, flags);
   const { logNetSend, logNetRecv, model } = flags;
+  // `--node-count` overrides `--nodes`, and both are printed as the latter.
+  const nodes = flags.nodeCount && { nodes: undefined };
   const validate = await validatorOf(flags, options);
   return runTests(flags, {
     name: options.workload,
@@ -38,7 +30,7 @@ export const runTest = async (
         ? undefined
         : (folder) => commandLine("validate", model, folder, ...flagWords(logFlagsOf(flags))),
     commandOf: (seed) =>
-      commandLine("test", ...flagWords({ ...flags, seed }), ...argumentWords(args)),
+      commandLine("test", ...flagWords({ ...flags, ...nodes, seed }), ...argumentWords(args)),
     run: (setting, log) => {
       const logMessage = ({ from, to, body, receivedAt }: JournalEntry): void => {
         if (receivedAt === null && !logNetSend) return;

@@ -15,19 +15,10 @@ import { pageOfTransactions } from "../../reports/histories/histories-page.ts";
 import { type FileReport, transactionsText } from "../../reports/transactions/transactions-text.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
+import type { TransactionsFlags } from "../commands/histories.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { initialOf } from "../options/initial-value.ts";
-import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
-
-/** The flags of `transactions`, as parsed by `commander`. */
-export interface TransactionsFlags extends OutFlags {
-  readonly level?: string;
-  readonly initial?: string;
-  readonly encoding?: string;
-  readonly timeout?: number;
-  readonly maxMemory?: number;
-  readonly json?: true;
-}
+import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runTransactions = async (
   files: readonly string[],
@@ -43,7 +34,7 @@ export const runTransactions = async (
     const command = commandLine(
       "transactions",
       ...files,
-      "--level",
+      "--consistency",
       histories[0]!.level,
       ...(flags.initial === undefined ? [] : ["--initial", flags.initial]),
       ...encoding,

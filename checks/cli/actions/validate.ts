@@ -11,7 +11,7 @@ import { namesFor, nodesOfRun, sizeFor } from "../../io/logs/log-nodes.ts";
 import { logSourceOf } from "../../io/logs/log-source.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { limitWords, problemLine } from "../../reports/check/stop-text.ts";
-import { assignmentsOf, type Choices, choiceWords } from "../../reports/render/command-lines.ts";
+import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { pageOfValidation } from "../../reports/validate/validate-page.ts";
@@ -19,25 +19,11 @@ import { validateText } from "../../reports/validate/validate-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import type { ValidateFlags } from "../commands/real-code.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
-import { type OutFlags, pageFiles, pageLayout } from "../output/out-folder.ts";
-
-/** The flags of `validate`, as parsed by `commander`. */
-export interface ValidateFlags extends OutFlags, Omit<Choices, "nodes" | "traitors"> {
-  readonly mapping?: string;
-  readonly nodes?: number | readonly string[];
-  readonly unlogged?: readonly string[];
-  readonly maxUnlogged?: number;
-  readonly window?: number;
-  readonly follow?: true;
-  readonly encoding?: string;
-  readonly maxStates?: number;
-  readonly maxMemory?: number;
-  readonly timeout?: number;
-  readonly json?: true;
-}
+import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runValidate = async (
   name: string,
@@ -67,7 +53,9 @@ const commandOf = (name: string, paths: readonly string[], flags: ValidateFlags)
   const options = Object.entries(given).flatMap(([option, value]) =>
     value === undefined ? [] : [`--${option}`, String(value)],
   );
-  const limits = flags.follow ? [] : limitWords(limitsGiven(flags));
+  const { maxStates, ...others } = limitsGiven(flags);
+  const calls = maxStates === undefined ? [] : ["--max-rule-calls", String(maxStates)];
+  const limits = flags.follow ? [] : [...calls, ...limitWords(others)];
   return commandLine("validate", name, ...paths, ...choiceWords(choices, options), ...limits);
 };
 

@@ -8,24 +8,17 @@ import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { witnessText } from "../../reports/check/witness-text.ts";
-import { choiceWords, type ParameterFlags, pathLines } from "../../reports/render/command-lines.ts";
+import { choiceWords, pathLines } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
-import type { LimitOptions } from "../../results/report.ts";
 import { witnessOf } from "../../results/witness-report.ts";
+import type { WitnessFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { parametersOf } from "../options/parameters.ts";
-import { type OutFlags, TRACES } from "../output/out-folder.ts";
+import { TRACES } from "../output/out-folder.ts";
 import { witnessFiles } from "../output/trace-files.ts";
 import { checkWithProgress, problemErrors } from "../run-checks.ts";
-
-/** The flags of `witness`, as parsed by `commander`. */
-export interface WitnessFlags extends ParameterFlags, LimitOptions, OutFlags {
-  readonly scenario?: string;
-  readonly bug?: string;
-  readonly json?: true;
-}
 
 export const runWitness = async (
   name: string,

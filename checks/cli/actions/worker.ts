@@ -1,22 +1,24 @@
 /** `strategos worker`: runs jobs from a queue until it is stopped. */
+import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
 import { Checkout } from "../../jobs/queue/checkout.ts";
-import { connect, type QueueAddress } from "../../jobs/queue/connection.ts";
+import { connect } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
 import { jobsOf } from "../../jobs/start-worker.ts";
+import type { WorkerFlags } from "../commands/projects.ts";
 import type { ExitStatus } from "../execute.ts";
-
-/** The flags of `worker`, as parsed by `commander`. */
-export interface WorkerFlags {
-  readonly queue: QueueAddress;
-  readonly jobs?: number;
-}
 
 export const runWorker = async (
   modules: readonly string[],
-  { queue, jobs }: WorkerFlags,
+  flags: WorkerFlags,
 ): Promise<ExitStatus> => {
+  const { jobs } = flags;
+  const queue = flags.queue!;
+  if (queue.hasSettings)
+    throw new UsageError(
+      "--queue: size, lease and expiry are set by the command that hands out jobs",
+    );
   const checkout = await Checkout.of(modules);
   const connection = await connect(queue);
   const [processes, { signal }] = [jobsOf(jobs), stopSignal()];

@@ -1,14 +1,14 @@
 /** Parses `--fault NAME=N` and `--fault NAME.HOST=N`, and applies them to a world's budgets. */
 import { UsageError } from "../../base/errors.ts";
-import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
 import { quote } from "../../model/schema/print.ts";
 import { UNLIMITED } from "../../reports/render/terminal.ts";
-import { WORLD_FAULTS, type WorldFaults } from "../../results/world-report.ts";
+import { type FaultOf, FAULTS, findFault } from "../../results/faults.ts";
+import type { WorldFaults } from "../../results/world-report.ts";
 import { isSides } from "../../sim/kernel/budgets.ts";
 
 interface FaultFlag {
-  readonly fault: keyof WorldFaults;
+  readonly fault: FaultOf<"simulator">;
   /** A host or a role; null for all hosts together. */
   readonly host: string | null;
   readonly times: number;
@@ -28,22 +28,20 @@ export const withFaults = (own: WorldFaults, texts: readonly string[]): WorldFau
       throw new UsageError(
         `--fault: ${fault} is given twice${host === null ? "" : ` for ${host}`}`,
       );
-    const budget = faults[fault];
-    if (host === null) faults[fault] = isSides(budget) ? { ...budget, times } : times;
-    else faults[fault] = { ...(isRecord(budget) && !isSides(budget) && budget), [host]: times };
+    const { key } = FAULTS[fault];
+    const budget = faults[key];
+    if (host === null) faults[key] = isSides(budget) ? { ...budget, times } : times;
+    else faults[key] = { ...(isRecord(budget) && !isSides(budget) && budget), [host]: times };
   }
   return faults;
 };
 
-const FLAG = new RegExp(`^([^.=]+)(?:\\.([^=]+))?=(\\d{1,9}|${UNLIMITED})$`);
+const FLAG = new RegExp(`^([^.=]+)(?:\\.([^=]+))?(?:=(\\d{1,9}|${UNLIMITED}))?$`);
 
 const faultFlag = (text: string): FaultFlag => {
-  const [, name, host = null, times] = FLAG.exec(text) ?? [];
-  if (name === undefined)
-    throw new UsageError(`--fault: expected NAME=N or NAME.HOST=N, actual ${quote(text)}`);
-  const camelCase = name.replace(/-(.)/, (_, letter: string) => letter.toUpperCase());
-  const fault = WORLD_FAULTS.find((known) => known === camelCase);
+  const [, name = "", host = null, times = "1"] = FLAG.exec(text) ?? [];
+  const fault = findFault(name, "simulator");
   if (fault === undefined)
-    throw new UsageError(`--fault: ${unknownName("fault", name, WORLD_FAULTS)}`);
+    throw new UsageError(`--fault: expected NAME[=N] or NAME.HOST[=N], actual ${quote(text)}`);
   return { fault, host, times: times === UNLIMITED ? Infinity : Number(times) };
 };

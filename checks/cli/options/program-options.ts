@@ -1,41 +1,17 @@
 /** Turns the flags of `test` into the options of a run. */
 import { UsageError } from "../../base/errors.ts";
-import { unknownName } from "../../base/names.ts";
-import { faultNames, type FaultOf, findFault } from "../../results/faults.ts";
-import type { LatencyDist, TopologyName, WorkloadName } from "../../harness/maelstrom/names.ts";
 import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
 import { levelNamed } from "../../histories/transactions/level-names.ts";
 import { LEVELS } from "../../histories/transactions/levels.ts";
 import { quote } from "../../model/schema/print.ts";
+import { faultNames } from "../../results/faults.ts";
+import type { TestFlags } from "../commands/real-code.ts";
+import type { ClusterFlags } from "../commands/running.ts";
 import { randomGiven } from "./random-flags.ts";
 
-/** The flags that define any run under faults, as parsed by `commander`. */
-export interface RunFlags {
-  readonly timeLimit?: number;
-  readonly rate?: number;
-  readonly concurrency?: string;
-  readonly keyCount?: number;
-  readonly maxWritesPerKey?: number;
-  readonly nemesis?: readonly string[];
-  readonly nemesisInterval?: number;
-  readonly recovery?: number;
-  readonly availability?: number;
-  readonly checkTimeout?: number;
-}
-
-export interface ProgramFlags extends RunFlags {
-  readonly bin?: string;
-  readonly nodeCount?: number;
-  readonly nodes?: string;
-  readonly workload?: WorkloadName;
-  readonly topology?: TopologyName;
-  readonly maxTxnLength?: number;
-  readonly latency?: number;
-  readonly latencyDist?: LatencyDist;
-  readonly seed?: number;
-  readonly consistencyModels?: readonly string[];
-}
+/** The flags that define any run under faults. */
+export type RunFlags = TestFlags | ClusterFlags;
 
 const FAULTS = [...faultNames("harness"), "kill"];
 
@@ -45,7 +21,7 @@ const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 8
 /** @throws UsageError */
 export const programOptions = (
   args: readonly string[],
-  flags: ProgramFlags,
+  flags: TestFlags,
 ): Omit<ProgramOptions, "folder"> & {
   readonly seed: number;
   readonly names: readonly string[];
@@ -54,7 +30,7 @@ export const programOptions = (
   if (bin === undefined || bin === "")
     throw new UsageError("name the program to test, as in --bin ./my-node");
   if (flags.consistencyModels !== undefined && !workload.startsWith("txn-"))
-    throw new UsageError(`--consistency-models is for workloads of transactions, not ${workload}`);
+    throw new UsageError(`--consistency is for workloads of transactions, not ${workload}`);
   randomGiven({ seed });
   const names = namesOf(flags);
   return {
@@ -67,7 +43,7 @@ export const programOptions = (
     maxTxnLength: atMost("--max-txn-length", flags.maxTxnLength, MAX.steps),
     latency: atMost("--latency", flags.latency, MAX.seconds * 1000),
     latencyDist: flags.latencyDist,
-    faults: flags.nemesis?.map((name) => faultNamed(name, "harness")),
+    faults: flags.nemesis,
     seed,
     levels: flags.consistencyModels?.map(levelNamed),
   };
@@ -87,10 +63,10 @@ export const runOptions = (flags: RunFlags, nodeCount: number) => ({
 });
 
 /** After a space in place of a comma, a fault or a level would go to the program, and not be tested. */
-export const refuseStrayNames = (args: readonly string[], flags: ProgramFlags): void => {
+export const refuseStrayNames = (args: readonly string[], flags: TestFlags): void => {
   const lists: readonly (readonly [string, readonly string[]])[] = [
-    ["--nemesis", FAULTS],
-    ["--consistency-models", flags.consistencyModels === undefined ? [] : LEVELS],
+    ["--fault", FAULTS],
+    ["--consistency", flags.consistencyModels === undefined ? [] : LEVELS],
   ];
   for (const [option, names] of lists) {
     const stray = args.find((arg) =>
@@ -104,7 +80,7 @@ export const refuseStrayNames = (args: readonly string[], flags: ProgramFlags): 
 };
 
 /** Warnings about flags that this run has no use for. Maelstrom accepts them, so they are no errors. */
-export const idleFlags = (flags: ProgramFlags): readonly string[] => {
+export const idleFlags = (flags: TestFlags): readonly string[] => {
   const { workload = "lin-kv", latency = 0, nemesis } = flags;
   const isTxn = workload.startsWith("txn-");
   const hasKeys = isTxn || workload === "lin-kv" || workload === "kafka";
@@ -116,7 +92,7 @@ export const idleFlags = (flags: ProgramFlags): readonly string[] => {
     ["--max-writes-per-key", flags.maxWritesPerKey, hasKeys, here],
     ["--max-txn-length", flags.maxTxnLength, isTxn, here],
     ["--latency-dist", flags.latencyDist, latency > 0, "without --latency"],
-    ["--nemesis-interval", flags.nemesisInterval, nemesis !== undefined, "without --nemesis"],
+    ["--nemesis-interval", flags.nemesisInterval, nemesis !== undefined, "without --fault"],
   ] as const;
   return uses.flatMap(([flag, value, isUsed, when]) =>
     value === undefined || isUsed ? [] : [`${flag} has no effect ${when}`],
@@ -129,10 +105,9 @@ export const atMost = <T extends number | undefined>(option: string, value: T, m
 };
 
 /** As in Maelstrom, `--node-count` overrides `--nodes`. */
-const namesOf = ({ nodeCount, nodes = "5" }: ProgramFlags): readonly string[] => {
+const namesOf = ({ nodeCount, nodes = "5" }: TestFlags): readonly string[] => {
   if (nodeCount !== undefined || /^[1-9]\d*$/.test(nodes)) {
-    const option = nodeCount === undefined ? "--nodes" : "--node-count";
-    const length = atMost(option, nodeCount ?? Number(nodes), MAX.nodes);
+    const length = atMost("--nodes", nodeCount ?? Number(nodes), MAX.nodes);
     return Array.from({ length }, (_, index) => `n${index}`);
   }
   const names = nodes.split(",").map((name) => name.trim());
@@ -151,15 +126,4 @@ const concurrencyOf = (typed: string, nodes: number): number => {
       `--concurrency: expected a number of clients, such as 10 or 2n, actual ${quote(typed)}`,
     );
   return atMost("--concurrency", Number(count) * (perNode === "" ? 1 : nodes), MAX.clients);
-};
-
-/** @throws UsageError */
-export const faultNamed = <I extends "harness" | "cluster">(
-  name: string,
-  injector: I,
-): FaultOf<I> => {
-  const fault = findFault(name, injector);
-  if (fault === undefined)
-    throw new UsageError(`--nemesis: ${unknownName("fault", name, faultNames(injector))}`);
-  return fault;
 };

@@ -1,91 +1,231 @@
-/** Options that several commands share. */
-import type { Command } from "commander";
-import type { CheckFlags } from "../actions/check.ts";
-import { asTyped, assignment, once, seconds, size, whole } from "./values.ts";
+/**
+ * The options that several commands share. Each has one name, parser and help text; a command may
+ * add a note, or narrow the values.
+ */
+import { faultNames, type Injector } from "../../results/faults.ts";
+import {
+  type DeclaredOption,
+  flag,
+  noted,
+  option,
+  type Parser,
+  repeated,
+  underHeading,
+} from "./declaration.ts";
+import {
+  asItem,
+  assignment,
+  asTyped,
+  atLeastZero,
+  commaList,
+  encodingName,
+  fraction,
+  oneOf,
+  queueAddress,
+  seconds,
+  size,
+  time,
+  whole,
+} from "./values.ts";
 
-export const wholeOnce = (option: string, least: number) => once(option, whole(option, least));
+export const MODEL = "the name of a catalogue model, or the path of a module that exports a model";
 
-export const maxMemory = [
-  "--max-memory <MiB>",
-  "stop when the process uses this much memory (default: three quarters of free memory)",
-  wholeOnce("--max-memory", 1),
-] as const;
-
-export const jobs = (before: string) =>
-  [
-    "--jobs <N>",
-    `${before}run N checks in parallel (default: the number of cores)`,
-    wholeOnce("--jobs", 1),
-  ] as const;
-
-export const workers = [
-  "--workers <N>",
-  "use N threads in a search (default: its share of the cores, at most 16, once it has lasted a second)",
-  once("--workers", whole("--workers", 1, 256)),
-] as const;
-
-export const assigned = (text: string, before: CheckFlags["param"]): CheckFlags["param"] => [
-  ...(before ?? []),
-  assignment(text),
-];
-
-export const paramOption = [
-  "--param <NAME=VALUE>",
-  "override a parameter of the scenario; may be repeated",
-  assigned,
-] as const;
-
-/** Adds the options that set model parameters, for commands that check a single configuration. */
-export const addParameters = (command: Command): Command =>
-  command
-    .option(...paramOption)
-    .option("--nodes <N>", "set the model's node-count parameter", once("--nodes", size("--nodes")))
-    .option(
-      "--traitors <T>",
-      "short for --param traitors=T",
-      once("--traitors", size("--traitors")),
-    );
-
-export const scenarioOption = [
+export const scenario = option(
   "--scenario <S>",
   "the scenario to use (default: the bug's, or else the model's first)",
-  once("--scenario", asTyped),
-] as const;
+  asTyped,
+);
+export const bug = option("--bug <B>", "enable this bug in the model", asTyped);
+export const property = repeated("--property <P>", "check only this property", asItem);
+export const param = repeated("--param <NAME=VALUE>", "override a parameter", assignment);
+export const traitors = option("--traitors <T>", "short for --param traitors=T", size);
+export const nightly = flag("--nightly", "include the slow checks marked nightly");
 
-/** Adds the search-limit options, for commands that explore states. */
-export const addLimits = (command: Command): Command =>
-  command
-    .option("--max-states <K>", "stop after K distinct states", wholeOnce("--max-states", 1))
-    .option(
-      "--max-depth <D>",
-      "stop after D levels of breadth-first search",
-      wholeOnce("--max-depth", 1),
-    )
-    .option(...maxMemory)
-    .option("--timeout <SECONDS>", "stop after this time", once("--timeout", seconds("--timeout")));
+export const nodes = <Value>(parse: Parser<Value>, note = "") =>
+  noted(option("--nodes <N>", "the number of nodes", parse), note);
 
-export const exampleText = (example: string, more = ""): string =>
-  `\nExample:\n  $ ${example}\n${more}`;
+export const parameters = { param, nodes: nodes(size), traitors };
 
-export const modelHelp =
-  "the name of a catalogue model, or the path of a module that exports a model";
+/** The options that choose one configuration of a model. */
+export const configuration = { scenario, bug, ...parameters };
 
-/** Adds `--out` and `--force`, for commands that write `NAME.json` and `NAME.html`. */
-export const addPage = (command: Command, name: string): Command =>
-  command
-    .option(
-      "--out <DIR>",
-      `write the result to DIR: ${name}.json, and ${name}.html for a browser`,
-      once("--out", asTyped),
-    )
-    .option("--force", "let --out replace files");
+export const timeout = option(
+  "--timeout <TIME>",
+  "give up after this time, such as 500ms, 20s or 5m",
+  seconds,
+);
+export const maxStates = option("--max-states <K>", "stop after K distinct states", whole(1));
+export const maxMemory = option(
+  "--max-memory <MiB>",
+  "stop when the process uses this much memory (default: three quarters of free memory)",
+  whole(1),
+);
 
-/** Adds `--out` and `--force`, for commands that can find a violation. */
-export const addTrace = (command: Command): Command =>
-  command.option(...traceOption).option("--force", "let --out replace files");
+export const limits = {
+  maxStates,
+  maxDepth: option("--max-depth <D>", "stop after D levels of breadth-first search", whole(1)),
+  maxMemory,
+  timeout,
+};
 
-export const traceOption = [
-  "--out <DIR>",
-  "write the trace to DIR: trace.html and .json, .itf.json, .mmd, .shiviz.log, .test.ts",
-  once("--out", asTyped),
-] as const;
+export const runs = option("--runs <N>", "the number of random runs", whole(1));
+export const seed = option("--seed <S>", "the seed of the random choices", whole(0));
+export const steps = option("--steps <K>", "the most steps of a run", whole(1));
+
+export const jobs = option(
+  "--jobs <N>",
+  "work in N processes (default: the number of cores)",
+  whole(1),
+);
+export const threads: DeclaredOption<number> = {
+  ...option(
+    "--threads <N>",
+    "use N threads in a search (default: its share of the cores, at most 16, once it has lasted a second)",
+    whole(1, 256),
+  ),
+  older: "--workers",
+};
+export const queue = option(
+  "--queue <URL>",
+  "share jobs with other machines (see the command worker) through the NATS server at nats://HOST[:PORT], or tls://HOST[:PORT]",
+  queueAddress,
+);
+
+/** `--queue` in a command that hands out jobs. */
+export const toWorkers: typeof queue = {
+  ...queue,
+  configure: (one) => one.conflicts(["jobs", "workers", "watch", "replay", "checkpoint"]),
+};
+
+/** `--format` and `--json`. Either sets both. */
+export const formats = <More extends string = never>(...more: readonly More[]) => {
+  const parse = oneOf(["text", "json", ...more]);
+  const format = option("--format <FORMAT>", "print text (default) or json", parse);
+  return {
+    format: noted(format, more.length === 0 ? "" : `; also ${more.join(", ")}`),
+    json: flag("--json", "short for --format json"),
+  };
+};
+
+/** The same, where `--format` was once called `--reporter`. */
+export const reporters = <More extends string>(...more: readonly More[]) => {
+  const { format, json } = formats(...more);
+  return { format: { ...format, older: "--reporter" as const }, json };
+};
+
+export const SUITE_FORMATS = ["dot", "github", "junit", "junit-strict", "markdown"] as const;
+
+export const force = flag("--force", "replace existing files");
+const out = option("--out <DIR>", "write the result to DIR", asTyped);
+export const outputFile = option("--output-file <FILE>", "write the result to FILE", asTyped);
+
+/** `--out` and `--force`. */
+export const writes = (files: string) => ({
+  out: noted(out, `: ${files}`),
+  force,
+});
+
+/** The output of a command that writes `NAME.json` and `NAME.html`. */
+export const page = (name: string) => ({
+  ...writes(`${name}.json, and ${name}.html for a browser`),
+  ...formats(),
+});
+
+export const TRACE_FILES = "trace.html and .json, .itf.json, .mmd, .shiviz.log";
+
+export const consistency = <Value>(parse: Parser<Value>) =>
+  option("--consistency <NAME>", "the consistency model to check", parse);
+
+export const initial = option(
+  "--initial <VALUE>",
+  "the value before the first write, as JSON",
+  asTyped,
+);
+export const encoding = option(
+  "--encoding <NAME>",
+  "the file encoding, such as gbk or shift_jis (default: any UTF, else Latin-1)",
+  encodingName,
+);
+
+/** How the logs of nodes are read as steps of a model. */
+export const logs = {
+  mapping: option(
+    "--mapping <FILE|NAME>",
+    "a module that translates the logs to the model's terms, or the name of a built-in one " +
+      "(default: the built-in one that recognises them, if any)",
+    asTyped,
+  ),
+  scenario,
+  param,
+  unlogged: repeated(
+    "--unlogged <EVENTS>",
+    "events that may happen without a line, such as Tick or server.Tick",
+    commaList,
+  ),
+};
+
+export const port = option("--port <N>", "listen on this port", whole(0, 65_535));
+export const trace = option(
+  "--trace <DIR>",
+  "append each node's trace to a file in DIR, for `validate`",
+  asTyped,
+);
+
+export const faults = <Fault>(injector: Injector, parse: Parser<readonly Fault[]>, more = "") =>
+  noted(
+    repeated("--fault <NAME>", "inject these faults, separated by commas", parse),
+    `: ${faultNames(injector).join(", ")}${more}`,
+  );
+
+const rate = option("--rate <N>", "calls a second, of all clients together", atLeastZero);
+const concurrency = option(
+  "--concurrency <N>",
+  "the number of clients; 3n means three for each node",
+  asTyped,
+);
+
+const OF_A_RUN = {
+  timeLimit: option("--time-limit <TIME>", "how long clients make calls (default: 60s)", seconds),
+  keyCount: option("--key-count <N>", "the number of keys in use at a time", whole(1)),
+  maxWritesPerKey: option(
+    "--max-writes-per-key <N>",
+    "the writes after which a key is retired",
+    whole(1),
+  ),
+  nemesisInterval: option(
+    "--nemesis-interval <TIME>",
+    "the mean length of a fault, and of the quiet period before it (default: up to 10s, so that each occurs)",
+    seconds,
+  ),
+  recovery: option(
+    "--recovery <TIME>",
+    "the time to recover after the last fault, for the final reads (default: 10s)",
+    time("s", "of at least 0"),
+  ),
+  availability: option(
+    "--availability <FRACTION>",
+    "the fraction of calls that must succeed, or total",
+    fraction,
+  ),
+  seed: noted(seed, "(default: random)"),
+  testCount: noted(runs, ", with consecutive seeds, until one does not pass", "--test-count"),
+  checkTimeout: noted(timeout, "; for the check after a run (default: 60s)", "--check-timeout"),
+};
+
+/** The options of real processes under faults, which `test` and `cluster --chaos` share. */
+export const underFaults = <Fault>(
+  fault: DeclaredOption<Fault>,
+  usual: { readonly rate: number; readonly concurrency: string },
+) =>
+  underHeading("The run:", {
+    nemesis: { ...fault, older: "--nemesis" as const },
+    rate: noted(rate, `(default: ${usual.rate})`),
+    concurrency: noted(concurrency, `(default: ${usual.concurrency})`),
+    ...OF_A_RUN,
+  });
+
+export const runOutput = underHeading("Output:", {
+  ...writes("the page, JSON, JUnit, history and logs (default: a new folder in .strategos)"),
+  ...reporters("junit"),
+  logStderr: flag("--log-stderr", "show the nodes' logs while they run"),
+});

@@ -1,9 +1,54 @@
 /** Parsers for the values of options. They throw `UsageError`. */
 import { UsageError } from "../../base/errors.ts";
+import { unknownName } from "../../base/names.ts";
+import type { QueueAddress } from "../../jobs/queue/connection.ts";
 import { quote } from "../../model/schema/print.ts";
+import type { Assignment } from "../../reports/render/command-lines.ts";
+import { faultNames, type FaultOf, findFault, type Injector } from "../../results/faults.ts";
+import type { Parser } from "./declaration.ts";
 
 const wrong = (option: string, expected: string, actual: string): UsageError =>
   new UsageError(`${option}: expected ${expected}, actual ${quote(actual)}`);
+
+export const asTyped: Parser<string> = (text) => text;
+
+/** The one value of an option that may be repeated. */
+export const asItem: Parser<readonly string[]> = (text) => [text];
+
+export const commaList: Parser<readonly string[]> = (text, option) => {
+  const names = text.split(",").map((name) => name.trim());
+  if (names.includes("")) throw wrong(option, "names separated by commas", text);
+  return names;
+};
+
+export const oneOf =
+  <T extends string>(choices: readonly T[]): Parser<T> =>
+  (text, option) => {
+    const chosen = choices.find((choice) => choice === text.toLowerCase());
+    if (chosen === undefined) throw wrong(option, `one of ${choices.join(", ")}`, text);
+    return chosen;
+  };
+
+/** Parses an integer that is at least `min`, and at most `max`. */
+export const whole =
+  (min: number, max = Infinity): Parser<number> =>
+  (text, option) => {
+    const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
+    if (value < min) throw wrong(option, `a whole number of at least ${min}`, text);
+    if (value > max) throw wrong(option, `at most ${max}`, text);
+    return value;
+  };
+
+export const atLeastZero: Parser<number> = (text, option) => {
+  if (!/^\d{1,9}(?:\.\d+)?$/.test(text)) throw wrong(option, "a number of at least 0", text);
+  return Number(text);
+};
+
+export const fraction: Parser<number> = (text, option) => {
+  const value = text === "total" ? 1 : /^\d*\.?\d+$/.test(text) ? Number(text) : Infinity;
+  if (value > 1) throw wrong(option, "total or a number from 0 to 1", text);
+  return value;
+};
 
 /** A hint on range syntax, for an error about a value that looks like a range; otherwise empty. */
 export const rangeHint = (text: string): string => {
@@ -16,74 +61,94 @@ export const rangeHint = (text: string): string => {
 };
 
 /** Parses a single node or traitor count, with a hint if it looks like a range for `bounds`. */
-export const size =
-  (option: string) =>
-  (text: string): number => {
-    const hint = rangeHint(text);
-    if (hint !== "") throw new UsageError(wrong(option, "one number", text).message + hint);
-    return whole(option, 0)(text);
-  };
-
-/** Parses an integer that is at least `min`, and at most `max`. */
-export const whole =
-  (option: string, min: number, max = Infinity) =>
-  (text: string): number => {
-    const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
-    if (value < min) throw wrong(option, `a whole number of at least ${min}`, text);
-    if (value > max) throw wrong(option, `at most ${max}`, text);
-    return value;
-  };
-
-export const seconds =
-  (option: string) =>
-  (text: string): number => {
-    const value = /^\d{1,9}(?:\.\d+)?$/.test(text) ? Number(text) : 0;
-    if (value <= 0) throw wrong(option, "a number of seconds above 0", text);
-    return value;
-  };
-
-export const atLeastZero =
-  (option: string) =>
-  (text: string): number => {
-    if (!/^\d{1,9}(?:\.\d+)?$/.test(text)) throw wrong(option, "a number of at least 0", text);
-    return Number(text);
-  };
-
-export const oneOf =
-  <T extends string>(option: string, choices: readonly T[]) =>
-  (text: string): T => {
-    const chosen = choices.find((choice) => choice === text);
-    if (chosen === undefined) throw wrong(option, `one of ${choices.join(", ")}`, text);
-    return chosen;
-  };
-
-/** Rejects an option that is given twice; `commander` would silently use the second value. */
-export const once =
-  <T>(option: string, read: (text: string) => T) =>
-  (text: string, before: T | undefined): T => {
-    if (before !== undefined) throw new UsageError(`${option} is given twice`);
-    return read(text);
-  };
-
-export const asTyped = (text: string): string => text;
-
-/** Collects the values of an option that can be repeated. */
-export const collected = (text: string, before: readonly string[] = []): readonly string[] => [
-  ...before,
-  text,
-];
-
-/** Splits `NAME=VALUE`. The value stays text, since only the model knows its type. */
-export const assignment = (text: string): readonly [name: string, value: string] => {
-  const at = text.indexOf("=");
-  if (at < 1) throw wrong("--param", "NAME=VALUE", text);
-  return [text.slice(0, at), text.slice(at + 1)];
+export const size: Parser<number> = (text, option) => {
+  const hint = rangeHint(text);
+  if (hint !== "") throw new UsageError(wrong(option, "one number", text).message + hint);
+  return whole(0)(text, option);
 };
 
-export const encodingNamed = (typed: string): string => {
+const MILLISECONDS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+const RANGES = {
+  "above 0": (value: number) => value > 0,
+  "of at least 0": (value: number) => value >= 0,
+  "that is whole and above 0": (value: number) => value > 0 && Number.isInteger(value),
+};
+
+/** Parses `500ms`, `20s`, `5m` or `1h`. A bare number is in `unit`, and so is the result. */
+export const time =
+  (unit: "s" | "ms", range: keyof typeof RANGES = "above 0"): Parser<number> =>
+  (text, option) => {
+    const [, number, suffix = unit] = /^(\d{1,15}(?:\.\d+)?)(ms|s|m|h)?$/.exec(text) ?? [];
+    const factor = MILLISECONDS[suffix as keyof typeof MILLISECONDS] / MILLISECONDS[unit];
+    // Rounded, since 1.1 * 1000 is not 1100 in floating point.
+    const value = factor === 1 ? Number(number) : Number((Number(number) * factor).toFixed(6));
+    if (RANGES[range](value)) return value;
+    const bare = `a number of ${unit === "s" ? "seconds" : "milliseconds"} ${range}`;
+    throw wrong(option, `${bare}, or a time such as 500ms, 20s or 5m`, text);
+  };
+
+export const seconds = time("s");
+
+/** Splits `NAME=VALUE`. The value stays text, since only the model knows its type. */
+export const assignment: Parser<readonly Assignment[]> = (text, option) => {
+  const at = text.indexOf("=");
+  if (at < 1) throw wrong(option, "NAME=VALUE", text);
+  return [[text.slice(0, at), text.slice(at + 1)]];
+};
+
+export const encodingName: Parser<string> = (text, option) => {
   try {
-    return new TextDecoder(typed).encoding;
+    return new TextDecoder(text).encoding;
   } catch {
-    throw new UsageError(`--encoding: expected a name such as gbk or shift_jis, actual ${typed}`);
+    throw new UsageError(`${option}: expected a name such as gbk or shift_jis, actual ${text}`);
   }
+};
+
+/** Splits each `NAME[.HOST][=N]` of a list into the fault's name in the table, and the rest. */
+const splitFaults = <I extends Injector>(text: string, option: string, injector: I) =>
+  commaList(text, option).map((item) => {
+    const [typed = ""] = item.split(/[.=]/);
+    const name = findFault(typed, injector) ?? findFault(typed.toLowerCase(), injector);
+    if (name === undefined)
+      throw new UsageError(`${option}: ${unknownName("fault", typed, faultNames(injector))}`);
+    return { name, budget: item.slice(typed.length) };
+  });
+
+/** The faults of a world, each with its budget as typed. */
+export const worldFaults: Parser<readonly string[]> = (text, option) =>
+  splitFaults(text, option, "simulator").map(({ name, budget }) => name + budget);
+
+/** The faults of real processes, which have no budgets. */
+export const processFaults =
+  <I extends Injector>(injector: I): Parser<readonly FaultOf<I>[]> =>
+  (text, option) =>
+    splitFaults(text, option, injector).map(({ name, budget }) => {
+      if (budget === "") return name;
+      const why = "only a world has budgets, and here faults recur until --time-limit";
+      throw new UsageError(`${option}: write ${name} without ${quote(budget)}: ${why}`);
+    });
+
+const QUEUE_SETTINGS = { lease: 30, expiry: 7 * 24 * 3_600, size: -1 };
+
+/** Its errors do not repeat the URL, which may hold a secret. */
+export const queueAddress: Parser<QueueAddress> = (text, option) => {
+  if (text.includes("@"))
+    throw new UsageError(
+      `${option}: other users can read a command line, so keep credentials out of the URL: set ` +
+        "NATS_USER and NATS_PASSWORD, NATS_TOKEN, NATS_NKEY or NATS_CREDS",
+    );
+  if (!/^(?:nats|tls):\/\/[^/?#,]+\/?(?:\?[^#]*)?$/.test(text) || !URL.canParse(text))
+    throw new UsageError(`${option}: expected nats://HOST[:PORT], or tls://HOST[:PORT]`);
+  const { protocol, host, searchParams } = new URL(text);
+  const given = [...searchParams].map(([name, value]) => {
+    if (!Object.hasOwn(QUEUE_SETTINGS, name))
+      throw new UsageError(
+        `${option}: ${unknownName("setting", name, Object.keys(QUEUE_SETTINGS))}`,
+      );
+    const parse = name === "size" ? whole(1) : time("s", "that is whole and above 0");
+    return [name, parse(value, `${option}: ${name}`)];
+  });
+  const [url, hasSettings] = [`${protocol}//${host}`, given.length > 0];
+  return { url, hasSettings, ...QUEUE_SETTINGS, ...Object.fromEntries(given) };
 };

@@ -15,12 +15,12 @@ import { dotReporter, textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
 import { conclusionOfAll } from "../../results/conclusion.ts";
 import { execute, type ExitStatus, type Session, withConclusion } from "../execute.ts";
-import {
-  isDocument,
-  type ReporterFlags,
-  reporterIn,
-  type ReporterName,
-} from "../options/reporter-flags.ts";
+import type { ReporterFlags } from "../commands/projects.ts";
+
+type ReporterName = NonNullable<ReporterFlags["format"]>;
+
+/** Whether a reporter makes one document, which can go to a file. The others stream lines. */
+const isDocument = (name: ReporterName): boolean => !["text", "dot", "github"].includes(name);
 
 export interface SuiteOutput {
   /** Whether standard output receives line-by-line results rather than one document. */
@@ -38,15 +38,14 @@ export const executeSuite = (
   again: RerunCommand,
   work: (session: Session, output: SuiteOutput) => CheckAllReport | Promise<CheckAllReport>,
 ): Promise<ExitStatus> => {
-  const { outputFile, force } = flags;
-  const requested = reporterIn(flags);
+  const { outputFile, force, format: requested = "text" } = flags;
   const destination = outputFile === undefined ? null : fileAt(outputFile, force === true);
   if (force === true && destination === null)
     throw new UsageError("--force needs --output-file with check --all or merge");
   // JSON goes to standard output even if there is a file, since scripts read it there.
   const isElsewhere = isDocument(requested) && requested !== "json" && destination !== null;
   const hasLines = !isDocument(requested) || isElsewhere;
-  const reporter = reporterOf(isElsewhere ? "text" : (requested ?? "text"), again);
+  const reporter = reporterOf(isElsewhere ? "text" : requested, again);
   return execute({}, null, async (session) => {
     const run = await discardingOnError(destination, async () =>
       work(session, { hasLines, reporter }),

@@ -57,7 +57,7 @@ export const markdownReporter = (again: RerunCommand): Reporter =>
     if (isShort(text)) return text;
     const blocks = blocksWith(0);
     return longestWithin(blocks.length, isShort, (count) =>
-      textOf([...blocks.slice(0, count), [`The rest is ${LEFT_OUT} \`--reporter json\` has all.`]]),
+      textOf([...blocks.slice(0, count), [`The rest is ${LEFT_OUT} \`--format json\` has all.`]]),
     );
   });
 

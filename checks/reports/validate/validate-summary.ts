@@ -101,7 +101,7 @@ const wordingOf = (report: ValidateReport, limits: LimitOptions): Wording => {
 const stopSentence = (report: ValidateReport, limits: LimitOptions): string => {
   if (report.stopped === "depth")
     return `No run was found, but untried choices had left --window ${report.bounds.window}.`;
-  const stopped = `Stopped by ${stopText(report, limits)}`;
+  const stopped = `Stopped by ${stopText(report, limits).replace("--max-states", "--max-rule-calls")}`;
   return report.stopped === "states"
     ? `${stopped}: that many rule calls explained no further line.`
     : `${stopped}.`;
@@ -130,7 +130,7 @@ const adviceOf = (report: ValidateReport): readonly string[] => {
 };
 
 const OPTIONS: Readonly<Record<string, string>> = {
-  states: "--max-states",
+  states: "--max-rule-calls",
   depth: "--window",
   time: "--timeout",
   memory: "--max-memory",

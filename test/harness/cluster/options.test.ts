@@ -41,6 +41,10 @@ it.each([
   ["cluster raft --chaos 1 --nodes 1 --nemesis partition", "there is only one node"],
   ["cluster raft --chaos 1 --nemesis powerloss", 'did you mean "power-loss"?'],
   ["cluster raft --chaos 9999999999", "--chaos: expected at most"],
+  ["cluster raft --seed 1", "--seed has no effect without --chaos"],
+  ["cluster raft --chaos 1 --seed 2", "the seed is given twice"],
+  ["cluster raft --chaos --seed 9999999999", "--seed: expected at most"],
+  ["cluster raft --format junit", "--format junit needs --chaos"],
   ["node zab", "zab needs ordered links"],
   ["node presumed-abort", "raft and multi-paxos run as nodes"],
 ])("%s is refused with one line, and writes nothing", async (command, message) => {

@@ -14,7 +14,10 @@ it.each([
   ["bounds paxos --queue 127.0.0.1", "--queue: expected nats://HOST[:PORT], or tls://HOST[:PORT]"],
   ["bounds paxos --queue nats://ann:secret@127.0.0.1:0", "keep credentials out of the URL"],
   [`bounds paxos --queue ${URL}?leese=5`, 'did you mean "lease"?'],
-  [`bounds paxos --queue ${URL}?lease=0`, "--queue: lease: expected a whole number of at least 1"],
+  [
+    `bounds paxos --queue ${URL}?lease=0`,
+    "--queue: lease: expected a number of seconds that is whole",
+  ],
   [`bounds paxos --queue ${URL}?size=1GB`, "--queue: size: expected a whole number of at least 1"],
   ["worker", "required option '--queue <URL>' not specified"],
   [`worker --queue ${URL}?lease=5`, "lease and expiry are set by the command that hands out jobs"],

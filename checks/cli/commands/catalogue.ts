@@ -1,0 +1,70 @@
+/** The commands that show the catalogue. */
+import { type DeclaredCommand, type FlagsOf, noted } from "../options/declaration.ts";
+import * as shared from "../options/shared.ts";
+
+const timeout = noted(shared.timeout, "; for each search");
+
+export const list = {
+  name: "list",
+  description: "list the bundled models, find those of a topic, or describe one model",
+  operands: { "[MODEL]": `${shared.MODEL}; any other word lists the models that match it` },
+  options: shared.formats(),
+  note: `
+A word may be an abbreviation, a product or a problem, in English or Chinese: 2pc, zookeeper,
+split-brain, 拜占庭. It is also looked up in each model's name, source and sentence.
+`,
+  examples: ["list two-phase-commit"],
+} satisfies DeclaredCommand;
+
+export type ListFlags = FlagsOf<typeof list>;
+
+export const gallery = {
+  name: "gallery",
+  description: "list famous bugs, or show one with its counterexample and its fix",
+  operands: { "[NAME]": "the bug to show" },
+  options: { timeout, ...shared.page("gallery") },
+  examples: ["gallery figure-8"],
+} satisfies DeclaredCommand;
+
+export type GalleryFlags = FlagsOf<typeof gallery>;
+
+export const compare = {
+  name: "compare",
+  description: "compare agreement protocols by message cost and fault tolerance",
+  operands: {
+    "[MODEL...]": "protocols of the catalogue, or files (default: all of the catalogue)",
+  },
+  options: { timeout, ...shared.page("compare") },
+  note: `
+Each protocol runs on three servers, or four if it tolerates Byzantine faults. After each step of a
+shortest run to a decision, some servers crash permanently, or one is partitioned from the others.
+With one MODEL, it shows that run, which servers can still decide after each step, and how a
+partition or Byzantine servers break agreement. Comparing all protocols takes about 20 seconds.
+
+A file exports, beside its model, the decisions of each node so far (docs/COMPARISON.md):
+  export const agreement = { decided: { server: (node) => node.applied } };
+
+"compare cap-register" shows CAP and BASE side by side: one register in two configurations.
+`,
+  examples: ["compare raft"],
+} satisfies DeclaredCommand;
+
+export const splitBrain = {
+  name: "split-brain",
+  description: "check which leader elections allow two leaders in a network partition",
+  operands: {
+    "[MODEL...]": "elections of the catalogue, or files (default: all of the catalogue)",
+  },
+  options: { timeout, ...shared.page("split-brain") },
+  note: `
+The network is partitioned in two before the election starts, and never heals. "two" means that each
+side elects its own leader: a split brain. With one MODEL, a shortest run is shown for each
+partition. The catalogue's protocols are limited to two elections, if they can repeat them.
+
+A file exports, beside its model, which nodes lead (docs/SPLIT-BRAIN.md):
+  export const election = { leads: { server: (node) => node.phase === "leader" } };
+`,
+  examples: ["split-brain raft"],
+} satisfies DeclaredCommand;
+
+export type ComparisonFlags = FlagsOf<typeof compare | typeof splitBrain>;

@@ -1,0 +1,251 @@
+/** The commands that check a model or a world. */
+import { parseShard } from "../../analyses/suite/shards.ts";
+import type { Method, Verdict } from "../../results/report.ts";
+import {
+  type DeclaredCommand,
+  flag,
+  type FlagsOf,
+  noted,
+  option,
+  toggle,
+  underHeading,
+} from "../options/declaration.ts";
+import * as shared from "../options/shared.ts";
+import { asTyped, oneOf, seconds, time, whole, worldFaults } from "../options/values.ts";
+
+const VERDICTS: readonly Verdict[] = [
+  "holds-within-bounds",
+  "violated",
+  "budget-exceeded",
+  "vacuous",
+  "invalid-model",
+];
+
+const METHODS: readonly Method[] = ["search", "composition"];
+
+export const OF_ONE_CHECK = underHeading("Options for one check:", {
+  ...shared.configuration,
+  bug: noted(shared.bug, ", and expect it to violate its property"),
+  property: shared.property,
+  method: option(
+    "--method <METHOD>",
+    `${METHODS.join(" or ")}, which solves a recursive protocol from its recursive calls; ` +
+      "the default depends on the model and its size",
+    oneOf(METHODS),
+  ),
+  from: option("--from <FILE>", "start from the last state of a saved trace", asTyped),
+  continue: flag("--continue", "continue after the first violation, to check every property"),
+  reduce: toggle(
+    "--reduce",
+    "skip interleavings that cannot change the verdict (partial-order reduction)",
+    "search in full, even if the scenario sets reduce",
+  ),
+  verifyReductions: flag(
+    "--verify-reductions",
+    "verify exhaustively that symmetry reduction and vote counting preserve the verdict",
+  ),
+  expect: option(
+    "--expect <VERDICT>",
+    `exit with 0 if the verdict is this one (${VERDICTS.join(", ")})`,
+    oneOf(VERDICTS),
+  ),
+  out: shared.writes(`${shared.TRACE_FILES}, .test.ts`).out,
+  dump: option("--dump <FILE.dot>", "write a small state graph for Graphviz", asTyped),
+  counterexamples: option(
+    "--counterexamples <K>",
+    "find up to K causally distinct counterexamples (default: 1)",
+    whole(1),
+  ),
+  samples: option<number | true>(
+    "--samples [N]",
+    "show N sample traces if all properties hold (default: 3)",
+    whole(1),
+  ),
+  coverage: flag("--coverage", "print full coverage, by rule and by state field"),
+});
+
+export const OF_ALL_CHECKS = underHeading("Options for --all:", {
+  nightly: shared.nightly,
+  update: flag("--update", "rewrite changed expected counts in the model's source"),
+  shard: option(
+    "--shard <I/N>",
+    "run only shard I of N; combine the results with merge",
+    parseShard,
+  ),
+  jobs: shared.jobs,
+  queue: shared.toWorkers,
+  cache: option(
+    "--cache <DIR>",
+    "keep results in DIR, and skip checks whose inputs are unchanged",
+    asTyped,
+  ),
+  outputFile: noted(shared.outputFile, ", by default as JSON"),
+});
+
+export const check = {
+  name: "check",
+  description: "explore all states; print the verdict and a shortest counterexample",
+  operands: { "[MODEL]": shared.MODEL },
+  options: {
+    all: flag(
+      "--all",
+      "check every scenario and bug of MODEL (default: all models) against its expected result",
+    ),
+    watch: flag(
+      "--watch",
+      "check again whenever the MODEL file, or a file that it imports by path, changes",
+    ),
+    ...shared.limits,
+    workers: shared.threads,
+    checkpoint: option(
+      "--checkpoint <DIR>",
+      "save the search in DIR as it goes, and when a limit or Ctrl-C stops it",
+      asTyped,
+    ),
+    checkpointEvery: option(
+      "--checkpoint-every <TIME>",
+      "the time between two checkpoints (default: 60s)",
+      seconds,
+    ),
+    resume: flag("--resume", "continue from the last checkpoint in DIR; without one, start"),
+    ...shared.reporters(...shared.SUITE_FORMATS),
+    force: shared.force,
+    ...OF_ONE_CHECK,
+    ...OF_ALL_CHECKS,
+  },
+  note: `
+A check that hits a limit has no verdict. It then lists what may help, such as a reduction that
+applies, and the simulate command for the same scenario. With --all, limits apply to each check.
+Formats other than text and json need --all.
+`,
+  examples: ["check two-phase-commit --bug decides-on-first-vote --out trace"],
+} satisfies DeclaredCommand;
+
+export type CheckFlags = FlagsOf<typeof check>;
+
+export const OF_MODELS = underHeading("Options for models:", {
+  ...shared.configuration,
+  guided: toggle(
+    "--guided",
+    "guide the schedules (default: unless --runs, --seed or --steps is given)",
+    "start each schedule afresh, and check no cycle",
+  ),
+  maxMemory: noted(shared.maxMemory, "; unguided schedules have no default"),
+});
+
+export const OF_WORLDS = underHeading("Options for worlds:", {
+  world: option(
+    "--world <NAME>",
+    "the export to simulate (default: the default export, or the only world)",
+    asTyped,
+  ),
+  fault: shared.faults("simulator", worldFaults, "; NAME=N sets the budget (default: 1)"),
+  duration: option(
+    "--duration <TIME>",
+    "the virtual time after which no fault or delay begins; a bare number is in ms (default: the " +
+      "world's, or 10s and 200 further steps)",
+    time("ms", "that is whole and above 0"),
+  ),
+  deviations: option(
+    "--deviations <K>",
+    "run all schedules with up to K deviations, and random ones only if --runs is given",
+    whole(0),
+  ),
+  replay: option("--replay <TOKEN>", "run only the schedule of this token", asTyped),
+  stepTimeout: option(
+    "--step-timeout <TIME>",
+    "the CPU time at which one step counts as an infinite loop (default: 10s)",
+    seconds,
+  ),
+});
+
+export const simulate = {
+  name: "simulate",
+  description: "run random schedules on a large model, or on a world of ordinary async code",
+  operands: { "<MODEL>": `${shared.MODEL} or a world` },
+  options: {
+    property: shared.property,
+    runs: noted(shared.runs, "(default: 100,000 guided, else 1,000; for a world 10,000)"),
+    seed: noted(shared.seed, "(default: 1)"),
+    steps: noted(
+      shared.steps,
+      "(default: 1,000 guided, else 200); for a world, the steps at which a run counts as an " +
+        "infinite loop (default: 1,000,000)",
+    ),
+    timeout: shared.timeout,
+    jobs: noted(shared.jobs, "; for guided schedules and worlds"),
+    queue: shared.toWorkers,
+    ...shared.writes(
+      "trace.html, .json, .mmd and .test.ts; for a model also .itf.json and .shiviz.log",
+    ),
+    ...shared.formats(),
+    ...OF_MODELS,
+    ...OF_WORLDS,
+  },
+  note: `
+For a model, the schedules are guided by default: most continue from a rare state that an earlier
+one reached, which finds deep bugs. They run on all cores, and the result depends on the seed alone.
+Liveness properties are checked where a run ends or closes a fair cycle.
+
+A counterexample is shrunk until no action can be removed. Finding none proves little, since only a
+random sample of schedules is run. The report names every property that was not checked.
+
+A world is ordinary asynchronous code on simulated hosts (see strategos init --sim). A schedule is a
+list of deviations from the fault-free run, such as a late message or a crash. Up to half of the
+runs try single deviations in turn, and the rest are random. The result does not depend on --jobs. A
+violation is shrunk, and printed with a token for --replay.
+
+--fault crash=2 allows two crashes in a run; --fault crash.server=1 allows one of the host named
+server, or of server1, server2 and so on together. N may be "unlimited".
+
+Exit status: 0 if the result is the expected one (no violation, or the violation that the scenario
+or bug declares); 1 if it is not, or if the search was vacuous; 2 if the model is invalid or the
+world cannot be simulated; 3 if time or memory ran out, or after Ctrl-C.
+`,
+  examples: [
+    "simulate raft --bug figure-8 --guided --seed 7",
+    "simulate sim/shop.world.ts --fault crash=1 --deviations 2",
+  ],
+} satisfies DeclaredCommand;
+
+export type SimulateFlags = FlagsOf<typeof simulate>;
+
+export const bounds = {
+  name: "bounds",
+  description: "check a model over ranges of nodes, traitors or other parameters; print a grid",
+  operands: { "<MODEL>": shared.MODEL },
+  options: {
+    nodes: shared.nodes(asTyped, ", or a range such as 3..5 (default: the five smallest allowed)"),
+    traitors: {
+      ...noted(shared.traitors, "; also a range (default: the three smallest, such as 0..2)"),
+      parse: asTyped,
+    },
+    param: noted(
+      shared.param,
+      "; a range (prepare=1..3) or a list (share=10,25) makes it a grid axis instead of " +
+        "traitors, and a single axis gives one row",
+    ),
+    bug: shared.bug,
+    ...shared.limits,
+    jobs: shared.jobs,
+    workers: shared.threads,
+    queue: shared.toWorkers,
+    ...shared.page("bounds"),
+    ...shared.formats("markdown"),
+  },
+  note: `
+A model with a default node count, such as ten-generals, is checked at that count over all values of
+its other parameters, unless --nodes is given.
+Metrics that the model defines in "figures", such as probabilities, are printed below the verdicts.
+Limits apply to each grid cell separately, and --max-memory to each worker process.
+
+Exit status: 0 if every verdict matches the model's prediction, or it predicts nothing; 1 if a cell
+differs or is vacuous; otherwise 3 if a limit stopped a search.
+`,
+  examples: [
+    "bounds oral-messages --nodes 3..5",
+    "bounds paxos --param prepare=1..3 --param accept=1..3",
+  ],
+} satisfies DeclaredCommand;
+
+export type BoundsFlags = FlagsOf<typeof bounds>;

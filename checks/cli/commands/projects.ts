@@ -1,0 +1,70 @@
+/** The commands for projects and CI. */
+import { type DeclaredCommand, flag, type FlagsOf, noted } from "../options/declaration.ts";
+import * as shared from "../options/shared.ts";
+
+export const init = {
+  name: "init",
+  description: "add a starter model or world, and its test, to the current project",
+  operands: {
+    "[NAME]": "the name of the files, in kebab-case (default: lock, or shop with --sim)",
+  },
+  options: {
+    sim: flag(
+      "--sim",
+      "write a world for the simulator: a service class with a race to find and fix",
+    ),
+    ts: flag("--ts", "write TypeScript (default if there is a tsconfig.json)"),
+    js: flag("--js", "write JavaScript (default otherwise)"),
+    ...shared.formats(),
+  },
+  examples: ["init", "init --sim"],
+} satisfies DeclaredCommand;
+
+export type InitFlags = FlagsOf<typeof init>;
+
+export const merge = {
+  name: "merge",
+  description: "combine JSON reports of check --all, such as the shards of a CI run",
+  operands: { "<FILE...>": "reports from check --all with --json or --output-file" },
+  options: {
+    ...shared.reporters(...shared.SUITE_FORMATS),
+    outputFile: noted(shared.outputFile, ", by default as JSON"),
+    force: shared.force,
+  },
+  note: `
+The files must be either all shards of one run, in any order, or runs without --shard. The exit
+status is the same as for an unsharded check --all.
+`,
+  examples: ["merge shards/*.json --format markdown"],
+} satisfies DeclaredCommand;
+
+export type ReporterFlags = FlagsOf<typeof merge>;
+
+export const worker = {
+  name: "worker",
+  description: "run the jobs that check --all, bounds and simulate hand to a queue",
+  operands: { "[MODULE...]": "the paths of the modules whose models and worlds it may load" },
+  options: {
+    queue: {
+      ...noted(shared.queue, "; it needs JetStream"),
+      configure: (one) => one.makeOptionMandatory(),
+    },
+    jobs: shared.jobs,
+  },
+  note: `
+It serves the catalogue and the given modules, and no other code. Start it in the same folder of the
+same checkout as the command that has --queue: it refuses jobs for other sources. Ctrl-C hands its
+jobs back (see docs/LARGE-CHECKS.md).
+
+Workers and commands with --queue read their credentials from the environment:
+  NATS_CREDS                 a credentials file, with a JWT and its seed
+  NATS_NKEY                  a file with an NKey seed
+  NATS_TOKEN                 a token
+  NATS_USER, NATS_PASSWORD   a user and the password
+  NATS_CA                    a file with the certificate of the server's authority; requires TLS
+  NATS_CERT, NATS_KEY        files with a client certificate and its key
+`,
+  examples: ["worker --queue nats://localhost models/*.ts"],
+} satisfies DeclaredCommand;
+
+export type WorkerFlags = FlagsOf<typeof worker>;

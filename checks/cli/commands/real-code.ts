@@ -1,0 +1,182 @@
+/** The commands that check real code: an implementation, its logs, or a program under faults. */
+import { LATENCY_DISTS, TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
+import {
+  type DeclaredCommand,
+  type DeclaredOption,
+  flag,
+  type FlagsOf,
+  noted,
+  option,
+  underHeading,
+} from "../options/declaration.ts";
+import * as shared from "../options/shared.ts";
+import { asTyped, commaList, oneOf, processFaults, size, time, whole } from "../options/values.ts";
+
+export const conform = {
+  name: "conform",
+  description: "check that an implementation behaves like its model",
+  operands: { "<MODEL>": shared.MODEL },
+  options: {
+    impl: option(
+      "--impl <PATH>",
+      "a module that exports an adapter for your implementation (default: the bundled one)",
+      asTyped,
+    ),
+    scenario: { ...shared.scenario, help: "compare only this scenario (default: all)" },
+    nightly: noted(shared.nightly, ", unless they set reduce"),
+    ...shared.parameters,
+    runs: noted(shared.runs, "(default: compare all states instead)"),
+    seed: noted(shared.seed, "(default: 1)"),
+    steps: noted(shared.steps, "(default: 500; 100 for synchronous models)"),
+    maxStates: shared.maxStates,
+    maxMemory: shared.maxMemory,
+    timeout: shared.timeout,
+    ...shared.writes("conform.json, with the trace of each difference"),
+    ...shared.formats(),
+  },
+  note: `
+Limits apply to each scenario separately.
+
+Exit status: 0 if the implementation conforms to its model, 1 if it differs, 3 if a limit stopped
+the comparison.
+`,
+  examples: ["conform two-phase-commit"],
+} satisfies DeclaredCommand;
+
+export type ConformFlags = FlagsOf<typeof conform>;
+
+export const validate = {
+  name: "validate",
+  description: "check that a model explains the logs of a running system",
+  operands: { "<MODEL>": shared.MODEL, "<LOG...>": "files or folders with the logs of the nodes" },
+  options: {
+    ...shared.logs,
+    nodes: shared.nodes(
+      (text, name) => (/^-?[\d.]*$/.test(text) ? size : commaList)(text, name),
+      ", or their names in the logs in the model's order, such as db1,db2,db3",
+    ),
+    bug: shared.bug,
+    property: shared.property,
+    maxUnlogged: option(
+      "--max-unlogged <N>",
+      "maximum unlogged steps of a node between two of its lines (default: 3)",
+      whole(1),
+    ),
+    window: option(
+      "--window <N>",
+      "how many lines back the check may revise its explanation, a restart may undo, and a " +
+        "message may have been sent (default: 10000)",
+      whole(1),
+    ),
+    follow: flag(
+      "--follow",
+      "keep reading as the logs grow, until a line fails, Ctrl-C or --timeout",
+    ),
+    encoding: shared.encoding,
+    maxStates: {
+      ...option(
+        "--max-rule-calls <K>",
+        "stop after K rule calls in search of one more explained line (default: 1000000)",
+        whole(1),
+      ),
+      older: "--max-states",
+    },
+    maxMemory: shared.maxMemory,
+    timeout: shared.timeout,
+    ...shared.page("validate"),
+  },
+  note: `
+A log has one JSON object for each input of a node (see docs/VALIDATION.md):
+  {"node":"server1","seq":7,"on":"Vote","from":"server2","state":{"term":2}}
+A folder stands for its *.jsonl, *.ndjson and *.log files, and the folder of a run for its traces.
+A file may be compressed with gzip, and - is standard input.
+
+Exit status: 0 if a run of the model explains the logs; 1 if none does, that run violates an
+invariant, or no rule fired; 2 if a log cannot be read; 3 if a limit left lines unexplained.
+`,
+  examples: ["validate two-phase-commit logs"],
+} satisfies DeclaredCommand;
+
+export type ValidateFlags = FlagsOf<typeof validate>;
+
+/** An older spelling with a value of its own, since Maelstrom lets it override `--nodes`. */
+const nodeCount: DeclaredOption<number> = {
+  ...option("--node-count <N>", "", whole(1)),
+  configure: (one) => one.hideHelp(),
+};
+
+/** The options of `maelstrom test` that it has mean the same, some as older spellings. */
+export const test = {
+  name: "test",
+  description: "run a program in any language under faults, and check what its clients saw",
+  operands: { "[ARGS...]": "arguments for the program" },
+  options: {
+    ...underHeading("The program and its network:", {
+      bin: option("--bin <FILE>", "the program that runs one node", asTyped),
+      nodes: shared.nodes(asTyped, ", or their names, such as n1,n2 (default: 5, from n0)"),
+      nodeCount,
+      latency: option(
+        "--latency <TIME>",
+        "the mean delay of a message between servers; a bare number is in ms (default: 0)",
+        time("ms", "of at least 0"),
+      ),
+      latencyDist: option(
+        "--latency-dist <NAME>",
+        `${LATENCY_DISTS.join(", ")} (default: constant)`,
+        oneOf(LATENCY_DISTS),
+      ),
+    }),
+    ...underHeading("The workload:", {
+      workload: option(
+        "-w, --workload <NAME>",
+        `${WORKLOAD_NAMES.join(", ")} (default: lin-kv)`,
+        oneOf(WORKLOAD_NAMES),
+      ),
+      topology: option(
+        "--topology <NAME>",
+        `for broadcast: ${TOPOLOGY_NAMES.join(", ")} (default: grid)`,
+        oneOf(TOPOLOGY_NAMES),
+      ),
+      maxTxnLength: option(
+        "--max-txn-length <N>",
+        "the most steps of a transaction (default: 4)",
+        whole(1),
+      ),
+      consistencyModels: noted(
+        {
+          ...shared.consistency((text, name) => commaList(text.toLowerCase(), name)),
+          isRepeated: true,
+        },
+        ": for transactions, isolation levels separated by commas (default: strict-serializable)",
+        "--consistency-models",
+      ),
+    }),
+    ...shared.underFaults(shared.faults("harness", processFaults("harness")), {
+      rate: 50,
+      concurrency: "2n",
+    }),
+    ...underHeading("The logs:", {
+      model: option(
+        "--model <MODEL>",
+        "a model that must explain what the nodes print to standard error, as in validate",
+        asTyped,
+      ),
+      ...shared.logs,
+    }),
+    ...underHeading("Output:", {
+      ...shared.runOutput,
+      logNetSend: flag("--log-net-send", "show every message, lost ones included"),
+      logNetRecv: flag("--log-net-recv", "show every message that is delivered"),
+    }),
+  },
+  note: `
+The program is a node: it reads and prints Maelstrom's messages as JSON lines, and logs to standard
+error (see docs/HARNESS.md). Put arguments that begin with a dash after --.
+
+Exit status: 0 if nothing was found, 1 for a violation or a vacuous run, 2 if the program cannot
+start or breaks the protocol, 3 if the run or its check did not finish.
+`,
+  examples: ["test -w lin-kv --bin ./my-node --nodes 5 --time-limit 20s --fault partition"],
+} satisfies DeclaredCommand;
+
+export type TestFlags = FlagsOf<typeof test>;

@@ -1,0 +1,117 @@
+/** The commands that run a protocol as real processes. */
+import {
+  type DeclaredCommand,
+  flag,
+  type FlagsOf,
+  noted,
+  option,
+  repeated,
+  underHeading,
+} from "../options/declaration.ts";
+import * as shared from "../options/shared.ts";
+import { asItem, asTyped, processFaults, whole } from "../options/values.ts";
+
+/**
+ * The defaults of `cluster --chaos`, which exceed those of `test`: clients that wait must not leave
+ * the cluster idle, and a key must still be in use when a delayed write arrives.
+ */
+export const CHAOS_LOAD = { rate: 200, concurrency: "5n", maxWritesPerKey: 100 } as const;
+
+export const cluster = {
+  name: "cluster",
+  description: "run a protocol as a cluster of processes, on TCP and disks, with an HTTP API",
+  operands: {
+    "<PROTOCOL>":
+      "raft, multi-paxos, zab, pbft, presumed-abort, or the path of a module that exports a protocol",
+  },
+  options: {
+    ...underHeading("The cluster:", {
+      nodes: shared.nodes(whole(1), "(default: 3; pbft: 4)"),
+      spares: option(
+        "--spares <N>",
+        "further nodes, which join when the membership is changed (default: 0)",
+        whole(0),
+      ),
+      data: option(
+        "--data <DIR>",
+        "keep the data in DIR, and continue with it at the next start (default: a temporary folder)",
+        asTyped,
+      ),
+      replace: option(
+        "--replace <NODE>",
+        "raft: put a new node in the place of one in --data, such as n1, whose files are damaged or lost",
+        asTyped,
+      ),
+      port: noted(shared.port, ", for the first node's HTTP; 0 for any free (default: 8100)"),
+      init: option(
+        "--init <ADDRESSES>",
+        "start nothing, but write a folder in --data for each of these machines, such as db1,db2,db3:9000",
+        asTyped,
+      ),
+      trace: noted(shared.trace, "; --chaos always writes them"),
+      chaos: option<number | true>(
+        "--chaos [SEED]",
+        "run a workload under faults, and check its history; SEED is short for --seed",
+        whole(0),
+      ),
+    }),
+    ...shared.underFaults(
+      shared.faults("cluster", processFaults("cluster"), " (default: all that apply)"),
+      CHAOS_LOAD,
+    ),
+    ...shared.runOutput,
+  },
+  note: `
+It runs until Ctrl-C. With presumed-abort it serves transfers between two banks, and with the other
+protocols a key-value store (see docs/CLUSTERS.md). The options of a run, --out and JUnit need
+--chaos; without it, JSON is a line for each event.
+
+Exit status of --chaos: 0 if nothing was found, 1 for a violation, a vacuous run or a cluster that
+does not recover, 2 if a node exits by itself, 3 if the run or its check did not finish.
+`,
+  examples: ["cluster raft --nodes 3", "cluster raft --chaos --fault crash,power-loss"],
+} satisfies DeclaredCommand;
+
+export type ClusterFlags = FlagsOf<typeof cluster>;
+
+export const serve = {
+  name: "serve",
+  description: "run one node of a cluster from its folder",
+  operands: { "<FOLDER>": "a node's folder, as `cluster --init` or `cluster --data` wrote it" },
+  options: {
+    listen: option(
+      "--listen <ADDRESS>",
+      "listen there, such as on 0.0.0.0; HTTP has no authentication (default: HTTP on 127.0.0.1, peers on the node's address)",
+      asTyped,
+    ),
+    allowHost: repeated(
+      "--allow-host <NAME>",
+      "a further name by which HTTP clients may address the node",
+      asItem,
+    ),
+    module: option("--module <FILE>", "the module of a protocol of your own", asTyped),
+    trace: shared.trace,
+  },
+  note: `
+It logs JSON lines to standard error, and runs until Ctrl-C or SIGTERM (see docs/CLUSTERS.md).
+
+Exit status: 0 after a graceful stop, 2 if the node cannot start or cannot go on.
+`,
+  examples: ["serve data/n0"],
+} satisfies DeclaredCommand;
+
+export type ServeFlags = FlagsOf<typeof serve>;
+
+export const node = {
+  name: "node",
+  description: "run one node of a replicated key-value store that speaks Maelstrom's protocol",
+  operands: { "<PROTOCOL>": "raft, multi-paxos, or the path of a module with a replicated log" },
+  options: {
+    trace: flag("--trace", "print a trace to standard error, for strategos test --model"),
+  },
+  note: `
+It reads and prints Maelstrom's messages for the workload lin-kv, and keeps its log in the current
+folder, so that it survives crashes (see docs/CLUSTERS.md).
+`,
+  examples: ["test --bin strategos node raft --fault partition,crash"],
+} satisfies DeclaredCommand;

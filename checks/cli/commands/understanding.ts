@@ -1,0 +1,126 @@
+/** The commands that explain a result. */
+import {
+  type DeclaredCommand,
+  type DeclaredOption,
+  flag,
+  type FlagsOf,
+  noted,
+  option,
+} from "../options/declaration.ts";
+import * as shared from "../options/shared.ts";
+import { asTyped } from "../options/values.ts";
+
+export const explore = {
+  name: "explore",
+  description: "play a model in the browser, move by move, against the checker",
+  operands: { "[MODEL]": shared.MODEL },
+  options: {
+    ...shared.configuration,
+    property: option(
+      shared.property.usage,
+      'make it the goal to violate this property, or to meet this "sometimes" property',
+      asTyped,
+    ),
+    port: noted(shared.port, "(default: any that is free)"),
+    open: flag("--no-open", "print the address, and start no browser") as DeclaredOption<boolean>,
+    ...shared.writes("explore.html, instead of serving it"),
+    outputFile: noted(shared.outputFile, ", instead of serving it; - for standard output"),
+  },
+  note: `
+Without a model, the page opens on its tours. The file of a model is watched: when it is saved, the
+page shows the same run under the changed rules. The server listens on 127.0.0.1 until Ctrl-C.
+`,
+  examples: [
+    "explore",
+    "explore two-phase-commit --scenario coordinator-crashes",
+    "explore my-model.ts --output-file my-model.html",
+  ],
+} satisfies DeclaredCommand;
+
+export type ExploreFlags = FlagsOf<typeof explore>;
+
+/** What a trace file or a link specifies itself. */
+export const OF_PATHS = { ...shared.configuration, property: shared.property };
+
+export const replay = {
+  name: "replay",
+  description: "replay a counterexample, and report whether the violation still occurs",
+  operands: {
+    "<FILE>":
+      "a trace.json from --out, or the --json output of check or simulate; a link; with --path, a model",
+  },
+  options: {
+    model: option(
+      "--model <MODEL>",
+      "replay on this model or world instead of the recorded one",
+      asTyped,
+    ),
+    path: option(
+      "--path <P>",
+      "replay these action indices, such as 4.0.2, instead of a file",
+      asTyped,
+    ),
+    ...OF_PATHS,
+    timeout: shared.timeout,
+    ...shared.writes(`${shared.TRACE_FILES}, .test.ts`),
+    ...shared.formats(),
+  },
+  note: `
+Instead of a file, --path takes the indices that a report prints: first the initial state, then each
+action's position among the enabled actions. Scenario, bug and parameters then come from the model
+and the options, not from a file.
+
+A link from the page of explore, in quotes, is replayed like a path. If it is of your own model, name
+the file with --model.
+
+The trace of a world is replayed by its token, with the recorded faults and properties.
+
+Exit status: 0 if the trace still violates its property; 1 if it does not, or the model has changed
+and no longer allows it; 2 if it is not a trace of the model. With --path or a link: 0 if the run
+ends in a violation or a witness, otherwise 1. In all cases 3 if the search for the goal of an
+alwaysPossible gave up: at its size limit, at --timeout or after Ctrl-C.
+`,
+  examples: ["replay trace/trace.json", "replay oral-messages --path 4.0.0.0.0.0.0.0.1"],
+} satisfies DeclaredCommand;
+
+export type ReplayFlags = FlagsOf<typeof replay>;
+
+export const witness = {
+  name: "witness",
+  description: 'find a shortest trace that satisfies a "sometimes" property',
+  operands: { "<MODEL>": shared.MODEL, "<PROPERTY>": 'a "sometimes" property of the model' },
+  options: {
+    ...shared.configuration,
+    ...shared.limits,
+    ...shared.writes(shared.TRACE_FILES),
+    ...shared.formats(),
+  },
+  note: `
+Exit status: 0 if a trace is found, 1 if none exists within the bounds, 3 if a limit stopped the
+search.
+`,
+  examples: ["witness two-phase-commit commits"],
+} satisfies DeclaredCommand;
+
+export type WitnessFlags = FlagsOf<typeof witness>;
+
+export const scenes = {
+  name: "scenes",
+  description: "show why no decision rule tolerates the traitors, or why the model's does",
+  operands: { "<MODEL>": shared.MODEL },
+  options: { ...shared.parameters, ...shared.limits, ...shared.page("scenes") },
+  note: `
+Searches for an indistinguishability argument: a chain of runs that nodes cannot tell apart, which
+shows that no decision rule works. If the model's rule works and the model has scenes.vote, lists
+the traitors' strategies case by case instead.
+
+Exit status: 0 for either outcome, 1 if fewer than two nodes are loyal, 3 if the state space is too
+large to explore.
+`,
+  examples: [
+    "scenes oral-messages --nodes 3 --traitors 1",
+    "scenes oral-messages --nodes 4 --traitors 1",
+  ],
+} satisfies DeclaredCommand;
+
+export type ScenesFlags = FlagsOf<typeof scenes>;

@@ -1,0 +1,231 @@
+/** Walks all commands, and compares their options with the convention of `docs/CLI.md`. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { COMMANDS } from "../../checks/cli/dispatch.ts";
+import { flagOf, longName, OLDER_SPELLINGS } from "../../checks/cli/options/declaration.ts";
+import { programOf } from "../../checks/cli/program.ts";
+import { strategosHere, temporaryFolder } from "./strategos.ts";
+
+const commands = Object.values(COMMANDS).flatMap((group) => group.map(({ declared }) => declared));
+
+const shown = commands.flatMap(({ name: command, options }) =>
+  Object.entries(options)
+    .filter(([, { help }]) => help !== "")
+    .map(([key, option]) => ({ command, key, long: longName(option), ...option })),
+);
+
+const having = (long: string) => shown.filter((one) => one.long === long).map((one) => one.command);
+const allBut = (names: string) =>
+  commands.map(({ name }) => name).filter((name) => !names.split(" ").includes(name));
+
+/** The flags of a command line, which is not run. */
+const parse = (line: string): Record<string, unknown> => {
+  const [name = "", ...words] = line.split(" ");
+  const command = programOf("0", () => {}).commands.find((one) => one.name() === name)!;
+  expect(command.parseOptions(words), line).toEqual({ operands: [], unknown: [] });
+  return command.opts();
+};
+
+describe("an option of several commands", () => {
+  /** The command in which the option means something narrower, and has a help text of its own. */
+  const EXCEPTIONS = [
+    "conform --scenario",
+    "explore --property",
+    "linearize --max-memory",
+    "transactions --max-memory",
+    "node --trace",
+    "test --model",
+  ];
+  /** Their values depend on the command: a range of nodes, or the faults that it can inject. */
+  const OWN_VALUES = ["--nodes", "--traitors", "--format", "--fault", "--consistency"];
+  const usual = shown.filter(({ command, long }) => !EXCEPTIONS.includes(`${command} ${long}`));
+
+  it("has one usage, help text and parser", () => {
+    for (const one of usual) {
+      const first = usual.find(({ long }) => long === one.long)!;
+      const where = `${one.long} of ${first.command} and ${one.command}`;
+      expect([one.usage, one.help], where).toEqual([first.usage, first.help]);
+      if (!OWN_VALUES.includes(one.long)) expect(one.parse, where).toBe(first.parse);
+    }
+  });
+
+  it("says so where --max-memory does not bound the process", () => {
+    for (const { help } of shown.filter(({ long }) => long === "--max-memory"))
+      expect(help).toMatch(/when the process uses|not .* the whole process/);
+  });
+
+  it.each([
+    ["--format", allBut("explore serve node worker")],
+    ["--json", allBut("explore serve node worker")],
+    ["--out", allBut("serve node list init merge worker")],
+    ["--force", allBut("serve node list init worker")],
+    ["--timeout", allBut("explore serve node list init merge worker")],
+    ["--output-file", ["check", "explore", "merge"]],
+    ["--seed", ["simulate", "conform", "test", "cluster"]],
+    ["--runs", ["simulate", "conform", "test", "cluster"]],
+    ["--fault", ["simulate", "test", "cluster"]],
+    ["--consistency", ["test", "linearize", "transactions"]],
+    ["--jobs", ["check", "simulate", "bounds", "worker"]],
+    ["--threads", ["check", "bounds"]],
+    ["--time-limit", ["test", "cluster"]],
+    ["--max-rule-calls", ["validate"]],
+  ])("%s is in every command that has the job", (long, expected) => {
+    expect(having(long)).toEqual(expected);
+  });
+});
+
+it("conform writes its report to --out", async () => {
+  const folder = temporaryFolder();
+  await strategosHere(["conform", "two-phase-commit", "--runs", "1", "--out", folder]);
+  expect(JSON.parse(readFileSync(join(folder, "conform.json"), "utf8"))).toMatchObject({
+    $schema: expect.stringContaining("conform.schema.json"),
+    conclusion: "passed",
+  });
+});
+
+describe("values", () => {
+  it("are times with any unit, and a bare number keeps that of its option", () => {
+    const times = shown.filter(({ usage }) => usage.endsWith("<TIME>"));
+    expect(shown.filter(({ usage }) => /SECONDS|<MS>/.test(usage))).toEqual([]);
+    for (const { long, parse: read } of times) {
+      const second = ["--duration", "--latency"].includes(long) ? 1000 : 1;
+      const values = ["500ms", "20s", "5m", "1h", "7"].map((text) => read!(text, long));
+      expect(values, long).toEqual([second / 2, 20 * second, 300 * second, 3600 * second, 7]);
+      for (const text of ["5d", "s", "-1s", "1e3", ""])
+        expect(() => read!(text, long)).toThrow(long);
+    }
+    expect(parse("simulate --duration 1.1s")).toEqual({ duration: 1100 });
+    expect(() => parse("simulate --duration 0.5ms")).toThrow("milliseconds that is whole");
+    expect(parse("bounds --queue nats://127.0.0.1:0?lease=2m").queue).toMatchObject({ lease: 120 });
+  });
+
+  it.each(["simulate", "test", "cluster"])("are faults in either case, in %s", (name) => {
+    const flags = parse(`${name} --fault oneWay,kill --fault one-way --fault Pause`);
+    expect(Object.values(flags)).toEqual([["one-way", "crash", "pause"]]);
+  });
+
+  it("turn guidance off, and leave out the seed of --chaos", () => {
+    expect(parse("simulate --no-guided")).toEqual({ guided: false });
+    expect(parse("cluster --chaos --seed 3")).toEqual({ chaos: true, seed: 3 });
+  });
+
+  it.each(["compare raft", "split-brain raft", "gallery figure-8"])(
+    "end %s at --timeout",
+    async (line) => {
+      const { status } = await strategosHere([...line.split(" "), "--timeout", "0.001ms"]);
+      expect(status).toBe(3);
+    },
+  );
+
+  it("make --format json the same as --json", async () => {
+    const short = await strategosHere(["gallery", "--json"]);
+    expect(await strategosHere(["gallery", "--format", "json"])).toEqual(short);
+  });
+});
+
+describe("older spellings", () => {
+  it.each([
+    ["check --reporter dot --workers 2", "check --format dot --threads 2"],
+    ["bounds --workers 2", "bounds --threads 2"],
+    ["merge --reporter junit", "merge --format junit"],
+    ["validate --max-states 9", "validate --max-rule-calls 9"],
+    ["linearize --guarantee sequential", "linearize --consistency sequential"],
+    ["transactions --level PL-2", "transactions --consistency PL-2"],
+    ["test --consistency-models PL-2,pl-3", "test --consistency pl-2 --consistency pl-3"],
+    ["test --nemesis Crash,drop --reporter JUnit", "test --fault crash,drop --format junit"],
+    ["test --test-count 2 --check-timeout 60", "test --runs 2 --timeout 1m"],
+    ["cluster --nemesis power-loss --reporter json", "cluster --fault powerLoss --format json"],
+    ["cluster --test-count 2 --check-timeout 60", "cluster --runs 2 --timeout 1m"],
+  ])("%s means %s", (older, newer) => {
+    expect(parse(older)).toEqual(parse(newer));
+  });
+
+  it("are in no help", async () => {
+    for (const { name } of commands) {
+      const words: readonly string[] = (await strategosHere([name, "--help"])).out.match(
+        /--[\w-]+/g,
+      )!;
+      expect(words.filter((word) => word in OLDER_SPELLINGS)).toEqual([]);
+    }
+    expect(having("--max-states")).not.toContain("validate");
+  });
+
+  it("are in no command that is printed from parsed flags", () => {
+    const others = shown.filter(({ key, long }) => flagOf(key) !== long).map(({ long }) => long);
+    expect(others).toEqual(["--no-open", "--max-rule-calls"]);
+  });
+});
+
+/** The options of release 0.1.0. Those that take a value end in `=`. */
+const RELEASED = {
+  check: `--all --nightly --update --scenario= --bug= --property= --param= --nodes=
+    --traitors= --method= --from= --continue --reduce --no-reduce --verify-reductions
+    --max-states= --max-depth= --max-memory= --timeout= --workers= --checkpoint=
+    --checkpoint-every= --resume --expect= --out= --dump= --force --counterexamples=
+    --samples= --coverage --json --reporter= --output-file= --shard= --jobs= --queue=
+    --cache= --watch`,
+  simulate: `--property= --runs= --seed= --steps= --timeout= --jobs= --queue= --out= --force
+    --json --scenario= --bug= --param= --nodes= --traitors= --guided --max-memory=
+    --world= --fault= --duration= --deviations= --replay= --step-timeout=`,
+  bounds: `--nodes= --traitors= --param= --bug= --max-states= --max-depth= --max-memory=
+    --timeout= --jobs= --workers= --queue= --out= --force --format= --json`,
+  explore: `--scenario= --bug= --property= --param= --nodes= --traitors= --port= --no-open
+    --out= --force`,
+  replay: `--model= --path= --scenario= --bug= --property= --timeout= --param= --nodes=
+    --traitors= --out= --force --json`,
+  witness: `--scenario= --bug= --param= --nodes= --traitors= --max-states= --max-depth=
+    --max-memory= --timeout= --out= --force --json`,
+  scenes: `--param= --nodes= --traitors= --max-states= --max-depth= --max-memory= --timeout=
+    --out= --force --json`,
+  conform: `--impl= --scenario= --nightly --param= --nodes= --traitors= --runs= --seed=
+    --steps= --max-states= --max-memory= --timeout= --json`,
+  validate: `--mapping= --scenario= --param= --nodes= --bug= --property= --unlogged=
+    --max-unlogged= --window= --follow --encoding= --max-states= --max-memory=
+    --timeout= --out= --force --json`,
+  test: `--bin= --node-count= --nodes= -w= --workload= --time-limit= --rate= --concurrency=
+    --topology= --key-count= --max-txn-length= --max-writes-per-key= --latency=
+    --latency-dist= --nemesis= --nemesis-interval= --seed= --recovery=
+    --consistency-models= --availability= --check-timeout= --test-count= --model=
+    --mapping= --scenario= --param= --unlogged= --out= --force --reporter= --json
+    --log-stderr --log-net-send --log-net-recv`,
+  linearize: `--object= --initial= --negative-balances --guarantee= --failed-cas=
+    --reads-of-nil= --encoding= --timeout= --max-memory= --out= --force --json`,
+  transactions: `--level= --initial= --encoding= --timeout= --max-memory= --out= --force --json`,
+  cluster: `--nodes= --spares= --data= --replace= --port= --init= --trace= --json --log-stderr
+    --chaos= --nemesis= --nemesis-interval= --time-limit= --rate= --concurrency=
+    --key-count= --max-writes-per-key= --recovery= --availability= --check-timeout=
+    --test-count= --out= --force --reporter=`,
+  serve: `--listen= --allow-host= --module= --trace=`,
+  node: `--trace`,
+  list: `--json`,
+  gallery: `--out= --force --json`,
+  compare: `--out= --force --json`,
+  "split-brain": `--out= --force --json`,
+  init: `--sim --ts --js --json`,
+  merge: `--reporter= --output-file= --force --json`,
+  worker: `--queue= --jobs=`,
+};
+
+it.each(Object.entries(RELEASED))("%s accepts all its released options", (name, released) => {
+  const { options } = programOf("0", () => {}).commands.find((one) => one.name() === name)!;
+  const accepted = options.flatMap(({ short, long, required, optional }) =>
+    [short, long].map((word) => word + (required || optional ? "=" : "")),
+  );
+  expect(accepted).toEqual(expect.arrayContaining(released.split(/\s+/)));
+});
+
+it("has a --help of one screen, which leads with four jobs and names every command", async () => {
+  const { out } = await strategosHere(["--help"]);
+  const lines = out.trimEnd().split("\n");
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+  expect(lines.filter((line) => line.endsWith(":")).slice(0, 4)).toEqual([
+    "Check a model:",
+    "Simulate async code:",
+    "Test a real program under faults:",
+    "Check a recorded history or log:",
+  ]);
+  const named = out.match(/(?<=^ {2})[a-z-]+(?= {2})|(?<=^ {2}(?:[a-z-]+, )*)[a-z-]+(?=,|$)/gm);
+  expect(named?.toSorted()).toEqual(allBut("").toSorted());
+});
