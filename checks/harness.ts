@@ -16,7 +16,7 @@ export type { RunProgress } from "./harness/run/run-workload.ts";
 export type { CallGenerator, Workload } from "./harness/run/workload.ts";
 export { bank, type BankCall, type BankOptions } from "./harness/workloads/bank.ts";
 export { counter, type CounterCall, type CounterOptions } from "./harness/workloads/counter.ts";
-export { echo, type EchoCall } from "./harness/workloads/echo.ts";
+export { echo, type EchoCall } from "./harness/workloads/stateless.ts";
 export {
   keyValue,
   type KeyValueCall,
@@ -31,7 +31,7 @@ export {
   type TransactionCall,
   type TransactionOptions,
 } from "./harness/workloads/transactions.ts";
-export { uniqueIds } from "./harness/workloads/unique-ids.ts";
+export { uniqueIds } from "./harness/workloads/stateless.ts";
 export type { Level } from "./histories/transactions/levels.ts";
 export { assertPassed, saveRun } from "./reports/harness/run-outputs.ts";
 export { runText } from "./reports/harness/run-text.ts";

@@ -5,10 +5,15 @@ import { keyValueStore } from "../../../impl/services/key-value.ts";
 import { replicated } from "../../../impl/services/replicated.ts";
 import { traced } from "../../../impl/trace.ts";
 import { UsageError } from "../../base/errors.ts";
-import { type Body, error, perform } from "../../harness/cluster/lin-kv.ts";
 import { loadService } from "../../harness/cluster/load-service.ts";
-import { type PipeNode, startPipeNode } from "../../harness/cluster/pipe-node.ts";
-import { excerptOf, type Message, parseMessage } from "../../harness/maelstrom/message.ts";
+import { perform, type PipeNode, startPipeNode } from "../../harness/cluster/pipe-node.ts";
+import {
+  type Body,
+  errorBody,
+  excerptOf,
+  type Message,
+  parseMessage,
+} from "../../harness/maelstrom/message.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { exitWith, reportError } from "../../io/process/process-exit.ts";
 import type { ExitStatus } from "../execute.ts";
@@ -41,7 +46,7 @@ export const runNode = async (argument: string, isTraced: boolean): Promise<Exit
       // Before `init`, a peer's message is as good as lost.
       if (node !== null && !names.includes(src)) throw new TypeError('"msg_id" is missing');
       node?.receive(names.indexOf(src), body);
-    } else if (node === null) reply(error("temporarily-unavailable", "init must come first"));
+    } else if (node === null) reply(errorBody("temporarily-unavailable", "init must come first"));
     else {
       const replied: Promise<unknown> = perform(body, node.ask)
         .then(reply)

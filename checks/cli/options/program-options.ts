@@ -2,8 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
-import { levelNamed } from "../../histories/transactions/level-names.ts";
-import { LEVELS } from "../../histories/transactions/levels.ts";
+import { levelNamed, LEVELS } from "../../histories/transactions/levels.ts";
 import { quote } from "../../model/schema/print.ts";
 import { faultNames } from "../../results/faults.ts";
 import type { TestFlags } from "../commands/real-code.ts";

@@ -6,7 +6,7 @@ import { serveNode } from "./serve-node.ts";
 reportUnexpectedExits();
 const { folder, module, trace, proxyPorts } = JSON.parse(process.argv[2]!) as NodeOrder;
 try {
-  const chaos = proxyPorts && (await import("./chaos/node-hooks.ts")).nodeHooks(proxyPorts);
+  const chaos = proxyPorts && (await import("./chaos/volatile-disk.ts")).nodeHooks(proxyPorts);
   await serveNode({ folder, module, trace, chaos }, () => process.stdout.write("serving\n"));
   exitWith(0);
 } catch (error) {

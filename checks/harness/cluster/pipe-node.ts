@@ -14,9 +14,10 @@ import { nodeDisk as disk } from "../../../impl/runtime/storage/disk.ts";
 import { lockFolder } from "../../../impl/runtime/storage/lock.ts";
 import { Log } from "../../../impl/runtime/storage/log.ts";
 import { Timers } from "../../../impl/runtime/timers.ts";
+import { compareAndSet, get, put, valueOf } from "../../../impl/services/key-value.ts";
 import type { ServiceRequest, ServiceTypes } from "../../../impl/services/state-machine.ts";
 import { UsageError } from "../../base/errors.ts";
-import type { Body } from "./lin-kv.ts";
+import { type Body, errorBody } from "../maelstrom/message.ts";
 
 export interface PipeNode {
   /** @throws Error if the body is no message of the protocol */
@@ -115,4 +116,59 @@ const openFolder = async ({ protocol, names, self, fail }: PipeNodeOptions) => {
   } catch (error) {
     throw inFolder(folder, error);
   }
+};
+
+// Translates Maelstrom's workload `lin-kv` to requests of the store, and their answers to replies.
+
+interface Operation {
+  readonly fields: readonly string[];
+  /** Gets the fields as JSON, since keys and values may be any. */
+  readonly request: (...fields: string[]) => ServiceRequest;
+  readonly reply: (result: string) => Body;
+}
+
+const OPERATIONS = new Map<unknown, Operation>(
+  Object.entries({
+    read: {
+      fields: ["key"],
+      request: (key) => get(key),
+      reply: (result) => {
+        const value = valueOf(result);
+        if (value === null) return errorBody("key-does-not-exist");
+        return { type: "read_ok", value: JSON.parse(value) };
+      },
+    },
+    write: {
+      fields: ["key", "value"],
+      request: (key, value) => put(key, value),
+      reply: () => ({ type: "write_ok" }),
+    },
+    cas: {
+      fields: ["key", "from", "to"],
+      request: (key, from, to) => compareAndSet(key, from, to),
+      reply: (result) =>
+        result === "ok"
+          ? { type: "cas_ok" }
+          : errorBody(result === "absent" ? "key-does-not-exist" : "precondition-failed"),
+    },
+  } satisfies Record<string, Operation>),
+);
+
+/** Performs a client's request, and returns the body of the reply. */
+export const perform = async (
+  body: Body,
+  ask: (request: ServiceRequest) => Promise<Answer<string>>,
+): Promise<Body> => {
+  const operation = OPERATIONS.get(body["type"]);
+  if (operation === undefined)
+    return errorBody("not-supported", "this node serves the workload lin-kv: read, write and cas");
+  const missing = operation.fields.find((field) => body[field] === undefined);
+  if (missing !== undefined) return errorBody("malformed-request", `"${missing}" is missing`);
+  const fields = operation.fields.map((field) => JSON.stringify(body[field]));
+  const answer = await ask(operation.request(...fields));
+  if (answer.outcome === "done") return operation.reply(answer.result);
+  return errorBody(
+    answer.outcome === "refused" ? "temporarily-unavailable" : "timeout",
+    answer.reason,
+  );
 };

@@ -18,6 +18,7 @@ import {
 import { Failed } from "../run/recorder.ts";
 import { Journal, type Envelope } from "./journal.ts";
 import {
+  type Body,
   excerptOf,
   isTooDeep,
   maskNumbers,
@@ -31,7 +32,7 @@ import { isClient, Network } from "./network.ts";
 import { ProgramNode } from "./node.ts";
 import type { JournalEntry } from "./report.ts";
 import { createServices } from "./services.ts";
-import { MalformedReply, type Body, type WireWorkload } from "./workloads.ts";
+import { MalformedReply, type WireWorkload } from "./workloads.ts";
 
 /**
  * Detects a message storm that queues inside the nodes, as it does in those that read their input

@@ -1,15 +1,37 @@
-/** Reads the messages that programs print, without rounding their numbers. */
+/** Maelstrom's messages: their error codes, and how to read them without rounding their numbers. */
 import { mapNumbers, truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { MAX_DEPTH } from "../processes/limits.ts";
 import type { JournalEntry } from "./report.ts";
 
+export type Body = JournalEntry["body"];
+
 export interface Message {
   readonly id?: unknown;
   readonly src: string;
   readonly dest: string;
-  readonly body: JournalEntry["body"];
+  readonly body: Body;
 }
+
+export const ERROR_CODES = {
+  timeout: 0,
+  "node-not-found": 1,
+  "not-supported": 10,
+  "temporarily-unavailable": 11,
+  "malformed-request": 12,
+  crash: 13,
+  abort: 14,
+  "key-does-not-exist": 20,
+  "key-already-exists": 21,
+  "precondition-failed": 22,
+  "txn-conflict": 30,
+} as const;
+
+export const errorBody = (name: keyof typeof ERROR_CODES, text: string = name): Body => ({
+  type: "error",
+  code: ERROR_CODES[name],
+  text,
+});
 
 /** Returns the message, or what is wrong with the line. */
 export const parseMessage = (line: string): Message | string => {

@@ -2,7 +2,7 @@
 import type { Random } from "../../base/random.ts";
 import { textOf } from "../../histories/linearizability/values.ts";
 import type { Json } from "../../results/trace.ts";
-import { type Body, KEY_DOES_NOT_EXIST, NOT_SUPPORTED, PRECONDITION_FAILED } from "./workloads.ts";
+import { type Body, errorBody } from "./message.ts";
 
 /** Returns the body of the reply to a request, without `in_reply_to`. */
 type Service = (src: string, body: Body) => Body;
@@ -22,10 +22,8 @@ export const createServices = (
   };
 };
 
-const error = (code: number, text: string): Body => ({ type: "error", code, text });
-
 const unsupported = (type: Json | undefined, known: string): Body =>
-  error(NOT_SUPPORTED, `this service takes ${known}, not ${textOf(type ?? null)}`);
+  errorBody("not-supported", `this service takes ${known}, not ${textOf(type ?? null)}`);
 
 const keyOf = ({ key = null }: Body): string => textOf(key);
 
@@ -40,11 +38,11 @@ const apply = (body: Body, current: Json | undefined): readonly [Body, Json?] =>
   if (current === undefined)
     return type === "cas" && body["create_if_not_exists"] === true
       ? [{ type: "cas_ok" }, to]
-      : [error(KEY_DOES_NOT_EXIST, "key does not exist")];
+      : [errorBody("key-does-not-exist", "key does not exist")];
   if (type === "read") return [{ type: "read_ok", value: current }];
   return textOf(current) === textOf(from)
     ? [{ type: "cas_ok" }, to]
-    : [error(PRECONDITION_FAILED, "the key has another value")];
+    : [errorBody("precondition-failed", "the key has another value")];
 };
 
 const linearizable = (): Service => {

@@ -1,18 +1,18 @@
 /** Tests a program that speaks Maelstrom's protocol: runs a workload on a cluster of it. */
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
-import { stableLatencies } from "../../histories/invariants/stable-latencies.ts";
+import { stableLatencies } from "../../histories/invariants/elements.ts";
 import { faultNames, type FaultOf } from "../../results/faults.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { isLinkFault } from "../nemesis/faults.ts";
 import { suspicionsOf } from "../processes/command.ts";
 import { MAX_VALIDATED_LOG } from "../processes/limits.ts";
 import { assumptionsOfRun, withoutIdleAssumptions } from "../run/assumptions.ts";
+import { withValidation, worsened } from "../run/check-run.ts";
 import { Recorder, writeHistory } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
 import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
-import { withValidation, worsened } from "../run/validation.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { messagesBehind } from "./evidence.ts";
 import type { WorkloadName } from "./names.ts";

@@ -6,17 +6,13 @@ import type { Json } from "../../results/trace.ts";
 import { Failed, type RecordedCall, type Request } from "../run/recorder.ts";
 import type { Workload } from "../run/workload.ts";
 import { counter } from "../workloads/counter.ts";
-import { echo } from "../workloads/echo.ts";
 import { keyValue } from "../workloads/key-value.ts";
 import { log } from "../workloads/log.ts";
 import { set } from "../workloads/set.ts";
+import { echo, uniqueIds } from "../workloads/stateless.ts";
 import { listAppend, rwRegister, type TransactionOptions } from "../workloads/transactions.ts";
-import { uniqueIds } from "../workloads/unique-ids.ts";
+import { type Body, ERROR_CODES } from "./message.ts";
 import type { TopologyName, WorkloadName } from "./names.ts";
-
-export interface Body {
-  readonly [field: string]: Json;
-}
 
 /** By default, `levels` is strict-serializable. */
 export interface WorkloadOptions extends TransactionOptions {
@@ -44,42 +40,26 @@ export class MalformedReply extends Error {
   override readonly name = "MalformedReply";
 }
 
-export const NOT_SUPPORTED = 10;
-export const KEY_DOES_NOT_EXIST = 20;
-const KEY_ALREADY_EXISTS = 21;
-export const PRECONDITION_FAILED = 22;
-
-/** After these errors a request has had no effect, and never will. All others are indefinite. */
-const DEFINITE = new Map([
-  [1, "node-not-found"],
-  [NOT_SUPPORTED, "not-supported"],
-  [11, "temporarily-unavailable"],
-  [12, "malformed-request"],
-  [14, "abort"],
-  [KEY_DOES_NOT_EXIST, "key-does-not-exist"],
-  [KEY_ALREADY_EXISTS, "key-already-exists"],
-  [PRECONDITION_FAILED, "precondition-failed"],
-  [30, "txn-conflict"],
-]);
-const INDEFINITE = new Map([
-  [0, "timeout"],
-  [13, "crash"],
-]);
+const ERROR_NAMES = new Map(
+  Object.entries<number>(ERROR_CODES).map(([name, code]) => [code, name]),
+);
 
 /**
  * What a pass assumes of failed calls whose error describes a key. Only where a workload defines such
  * an error is it an observation; elsewhere a node may have passed it on from a service.
  */
 export const assumptionsOfErrors = (calls: readonly RecordedCall[]): readonly string[] =>
-  [KEY_DOES_NOT_EXIST, KEY_ALREADY_EXISTS, PRECONDITION_FAILED].flatMap((code) => {
-    const name = `${DEFINITE.get(code)} (${code})`;
-    const kinds = calls.flatMap(({ request, completion }) =>
-      completion?.outcome === "failed" && completion.error.startsWith(name) ? [request.do] : [],
-    );
-    return kinds.length === 0
-      ? []
-      : [`the error ${name} of ${listed([...new Set(kinds)])} says nothing about the key`];
-  });
+  (["key-does-not-exist", "key-already-exists", "precondition-failed"] as const).flatMap(
+    (error) => {
+      const name = `${error} (${ERROR_CODES[error]})`;
+      const kinds = calls.flatMap(({ request, completion }) =>
+        completion?.outcome === "failed" && completion.error.startsWith(name) ? [request.do] : [],
+      );
+      return kinds.length === 0
+        ? []
+        : [`the error ${name} of ${listed([...new Set(kinds)])} says nothing about the key`];
+    },
+  );
 
 /** What the field of a reply must hold. */
 interface Shape {
@@ -139,8 +119,8 @@ interface Rpc {
   readonly renamed?: Readonly<Record<string, string>>;
   /** The field of the reply that has the answer. Without it, the answer is `true`. */
   readonly answer?: readonly [field: string, shape: Shape];
-  /** The error codes that are observations of the state, with the answer that each stands for. */
-  readonly observations?: Readonly<Record<number, Json>>;
+  /** The errors that are observations of the state, with the answer that each stands for. */
+  readonly observations?: Readonly<Record<string, Json>>;
 }
 
 const wire = (workload: Workload, rpcs: Readonly<Record<string, Rpc>>): WireWorkload => ({
@@ -159,10 +139,12 @@ const answerOf = ({ type, answer, observations }: Rpc, request: Request, reply: 
   if (reply["type"] === "error") {
     const { code, text } = reply;
     if (typeof code !== "number") throw malformed("error", "code", "an integer", code);
-    if (observations?.[code] !== undefined) return observations[code];
-    const name = DEFINITE.get(code) ?? INDEFINITE.get(code) ?? "error";
+    const name = ERROR_NAMES.get(code) ?? "error";
+    if (observations?.[name] !== undefined) return observations[name];
+    // After a definite error, a request has had no effect, and never will.
+    const isDefinite = name !== "error" && name !== "timeout" && name !== "crash";
     const detail = typeof text === "string" && text !== "" ? `: ${truncated(text, 200)}` : "";
-    throw new (DEFINITE.has(code) ? Failed : Error)(`${name} (${code})${detail}`);
+    throw new (isDefinite ? Failed : Error)(`${name} (${code})${detail}`);
   }
   if (reply["type"] !== `${type}_ok`)
     throw malformed(`the reply to ${type}`, "type", `"${type}_ok" or "error"`, reply["type"]);
@@ -236,14 +218,14 @@ export const MAELSTROM_WORKLOADS: Readonly<
     ...wire(
       { ...keyValue({ keyCount, maxWritesPerKey }), name: "lin-kv" },
       {
-        get: { type: "read", answer: ["value", ANY], observations: { [KEY_DOES_NOT_EXIST]: null } },
+        get: { type: "read", answer: ["value", ANY], observations: { "key-does-not-exist": null } },
         put: { type: "write" },
         "compare-and-set": {
           type: "cas",
           observations: {
-            [KEY_DOES_NOT_EXIST]: "absent",
-            [PRECONDITION_FAILED]: "mismatch",
-          } satisfies Record<number, Refusal>,
+            "key-does-not-exist": "absent",
+            "precondition-failed": "mismatch",
+          } satisfies Record<string, Refusal>,
         },
       },
     ),
@@ -276,8 +258,7 @@ export const MAELSTROM_WORKLOADS: Readonly<
     ),
 };
 
-// The neighbours that the broadcast workload suggests to each node. Links are symmetric.
-
+/** The neighbours that the broadcast workload suggests to each node. Links are symmetric. */
 type Topology = (nodes: readonly string[]) => Record<string, string[]>;
 
 /** @param around the indices of a node's neighbours; those out of range are ignored. */

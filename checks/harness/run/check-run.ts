@@ -1,11 +1,13 @@
-/** Checks the history of a finished run, and decides its verdict. */
+/** Checks the history of a finished run, and decides its verdict, with that of the nodes' logs. */
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { readTransactionRecords } from "../../histories/formats/read-events.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import { LimitedCheck } from "../../histories/transactions/check-transactions.ts";
 import type { Level } from "../../histories/transactions/levels.ts";
-import { LimitedCheck } from "../../histories/transactions/limited-check.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
+import { withoutIdleAssumptions } from "./assumptions.ts";
 import { operationOf, type Recorder } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
 import { readsAnothersWrite } from "./responses.ts";
@@ -134,4 +136,39 @@ const checkTransactions = async (
     transactions,
     conflict: calls.map(({ start }) => start),
   };
+};
+
+type Verdict = RunReport["verdict"];
+
+/** The first of these that the history or the logs get is the verdict of the run. */
+const PRECEDENCE = ["violated", "invalid-model", "budget-exceeded", "vacuous"] as const;
+
+const VERDICTS_OF_LOGS = {
+  explained: "nothing-found",
+  "not-explained": "violated",
+  violated: "violated",
+  vacuous: "vacuous",
+  "budget-exceeded": "budget-exceeded",
+  "invalid-model": "invalid-model",
+} as const;
+
+export const worsened = (run: RunReport, verdict: Verdict, ...reasons: string[]): RunReport =>
+  withoutIdleAssumptions({
+    ...run,
+    verdict: PRECEDENCE.find((one) => one === run.verdict || one === verdict) ?? run.verdict,
+    reasons: [...run.reasons, ...reasons],
+  });
+
+/** A log that cannot be read becomes a verdict too, so that the result of the history is not lost. */
+export const withValidation = async (
+  run: RunReport,
+  validate: () => Promise<ValidateReport>,
+): Promise<RunReport> => {
+  try {
+    const validation = await validate();
+    return { ...worsened(run, VERDICTS_OF_LOGS[validation.verdict]), validation };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return worsened(run, "invalid-model", `the logs cannot be validated: ${error.message}`);
+  }
 };

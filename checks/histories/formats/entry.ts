@@ -1,4 +1,4 @@
-/** One record of a history, with the line on which it starts. */
+/** One record of a history, with the line on which it starts; and the names and numbers in it. */
 import { UsageError } from "../../base/errors.ts";
 import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
@@ -49,9 +49,9 @@ export const nameOf = (value: Json): string =>
 /** Normalizes a word of a format, such as `:OK`. */
 export const wordOf = (value: Json): string => nameOf(value).replace(/^:/, "").toLowerCase();
 
-/** Caches a function of the names and words that a history repeats. */
-export const cached = <T>(compute: (value: Json) => T): ((value: Json) => T) => {
-  const known = new Map<Json, T>();
+/** Memoises a function, such as one of the names and words that a history repeats. */
+export const cached = <T, V = Json>(compute: (value: V) => T): ((value: V) => T) => {
+  const known = new Map<V, T>();
   return (value) => known.get(value) ?? known.set(value, compute(value)).get(value)!;
 };
 
@@ -69,3 +69,26 @@ export const isList = (value: unknown): value is readonly Json[] => Array.isArra
 
 export const isPair = (value: Json): value is readonly [Json, Json] =>
   isList(value) && value.length === 2;
+
+// Numbers that are read as strings, so that they stay distinct from others.
+
+/** Whether a text is a number that a double cannot hold. */
+export const isTooLarge = (text: string): boolean =>
+  /^-?\d+$/.test(text) ? !Number.isSafeInteger(Number(text)) : Math.abs(Number(text)) === Infinity;
+
+const WHOLE_FLOAT = /^-?\d{1,15}\.0$/;
+
+export const isNumeric = (value: Json): boolean =>
+  typeof value === "string"
+    ? WHOLE_FLOAT.test(value) || isTooLarge(value)
+    : typeof value === "number";
+
+/**
+ * A value for arithmetic, which does not tell `1.0` from `1`.
+ * @throws UsageError if it is a number that a double cannot hold
+ */
+export const computable = (value: Json, line: number): Json => {
+  if (typeof value !== "string" || !isNumeric(value)) return value;
+  if (!isTooLarge(value)) return Number(value);
+  throw new UsageError(`${line}: the number ${briefly(value)} is too large: the limit is 2^53 - 1`);
+};

@@ -1,9 +1,8 @@
 /** Reads a sequence of JSON objects: one per line, pretty-printed, or inside an array. */
 import { UsageError } from "../../base/errors.ts";
 import { mapNumbers } from "../../base/text.ts";
-import { briefly, entryOf, type Entry, type Fields } from "./entry.ts";
+import { briefly, type Entry, entryOf, type Fields, isTooLarge } from "./entry.ts";
 import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
-import { isTooLarge } from "./numbers.ts";
 import type { Pass } from "./reading.ts";
 import type { TextWindow } from "./text-window.ts";
 

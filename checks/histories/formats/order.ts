@@ -1,9 +1,8 @@
 /** Puts the records of a history in order, if `index` or `time` contradicts that of the lines. */
 import type { Json } from "../../results/trace.ts";
 import type { Entry } from "./entry.ts";
-import type { Event } from "./event.ts";
+import { type Event, Reread } from "./event.ts";
 import type { Layout, Pass } from "./reading.ts";
-import { Reread } from "./reread.ts";
 
 export const rereadBy = (layout: Layout, order: Layout["order"]): never => {
   layout.order = order;

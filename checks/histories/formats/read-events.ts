@@ -5,15 +5,19 @@
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
-import { textOf } from "../linearizability/values.ts";
-import { noHistory, type Records, recordsOf } from "./detect.ts";
-import { cached, type Entry, entryOf, type Fields, syntaxError, wordOf } from "./entry.ts";
-import type { Consumed, Consumer, Event } from "./event.ts";
+import { keyText } from "../linearizability/values.ts";
+import { EdnParser } from "./edn-parser.ts";
+import { briefly, cached, type Entry, entryOf, type Fields, syntaxError, wordOf } from "./entry.ts";
+import { type Consumed, type Consumer, type Event, Reread } from "./event.ts";
+import { entriesOfLog, LOGGED_CALL } from "./jepsen-log.ts";
 import { JepsenReader } from "./jepsen.ts";
+import { entriesOfJson } from "./json.ts";
 import { isNative, NativeReader } from "./native.ts";
 import { byIndex, byTime, indexWatch, type Timed, timeOf, TimeWatch } from "./order.ts";
 import { type Layout, type Pass, type Purpose, type Remarks, unknownLayout } from "./reading.ts";
-import { Reread } from "./reread.ts";
+import type { Spellings } from "./spellings.ts";
+import { TextWindow } from "./text-window.ts";
+import { entriesOfTimeline } from "./timeline.ts";
 
 /**
  * Reads the events of a text in any format.
@@ -71,7 +75,7 @@ const readPasses = <T>(
     try {
       const records = open(layout, { ignore, warn });
       const usually = records.format === "log" ? "observed" : "skipped";
-      const keyOf = records.format === "json" ? keyInJson : (key: Json) => spellings.keyOf(key);
+      const keyOf = records.format === "json" ? keyText : (key: Json) => spellings.keyOf(key);
       const events = eventsOf(records, { purpose, layout, usually, keyOf, ignore, warn });
       if (!spellings.isSurveying) {
         const result = consumed(events, consume);
@@ -84,9 +88,6 @@ const readPasses = <T>(
     }
   }
 };
-
-/** In JSON, `1` and `"1"` are the same key, as in an object. */
-const keyInJson = (key: Json): string => (typeof key === "string" ? key : textOf(key));
 
 /** An error of the consumer, such as a response without an invocation, may be due to the order. */
 const consumed = <T>(events: Iterator<Event>, consume: Consumer<T>): T => {
@@ -153,3 +154,55 @@ const clientFilter = (pass: Pass): ((entry: Entry) => boolean) => {
     return isOfClient;
   };
 };
+
+export interface Records {
+  readonly format: "json" | "edn" | "log" | "timeline";
+  readonly entries: Iterable<Entry>;
+  /** The error if there turn out to be no entries; null if the text is an empty sequence. */
+  readonly ifEmpty: UsageError | null;
+}
+
+/** How much of the text is looked at. */
+const HEAD = 2 ** 15;
+
+/** Detects EDN or JSON, whose strings or comments could be mistaken for lines of a log. */
+const RECORDS = /^(?:[{(;#]|\[\s*[{\];#]|\[?\s*$)/;
+const LOG = /\b(?:INFO|WARN|DEBUG)\b|jepsen\./;
+
+/** Detects the format of a history from its content. */
+const recordsOf = (
+  chunks: Iterable<string>,
+  spellings: Spellings,
+  { ignore, warn }: Remarks,
+): Records => {
+  const window = new TextWindow(chunks);
+  while (!window.isLast && window.text.trimStart().length < HEAD) window.slide(0);
+  const head = window.text.trimStart().slice(0, HEAD);
+  const parser = new EdnParser(spellings);
+  if (head.startsWith("<"))
+    return {
+      format: "timeline",
+      entries: entriesOfTimeline(window, parser),
+      ifEmpty: noHistory(head),
+    };
+  const isLog = LOG.test(head) || LOGGED_CALL.test(head);
+  if (RECORDS.test(head) || (head.startsWith("[") && !isLog))
+    // The first key of a record is a string in JSON, and a keyword in EDN.
+    return /^[^{;]*\{\s*"/.test(head)
+      ? { format: "json", entries: entriesOfJson(window, warn), ifEmpty: null }
+      : { format: "edn", entries: parser.entries(window), ifEmpty: null };
+  const ifEmpty = isLog
+    ? new UsageError("this log has no calls, which look like 0 :invoke :read nil")
+    : noHistory(head);
+  return {
+    format: "log",
+    entries: entriesOfLog(window, parser, () => ignore("other line")),
+    ifEmpty,
+  };
+};
+
+const noHistory = (text: string): UsageError =>
+  new UsageError(
+    "1: expected a history of calls: Jepsen's EDN, log or timeline, or JSON; " +
+      `actual ${briefly(text.trim())}`,
+  );

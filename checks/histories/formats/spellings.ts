@@ -8,7 +8,7 @@
  */
 import type { Json } from "../../results/trace.ts";
 import { isCompound, textOf } from "../linearizability/values.ts";
-import { Reread } from "./reread.ts";
+import { Reread } from "./event.ts";
 
 type Scalar = string | number;
 

@@ -7,12 +7,52 @@ import type {
   ObjectKind,
   Operation,
 } from "../linearizability/history.ts";
+import { byKey, identityOf } from "../linearizability/values.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
-import { Findings, type Checker } from "./findings.ts";
+import { type Checker, Findings, shown } from "./findings.ts";
 import { log } from "./log/log.ts";
-import { echo, ids } from "./responses.ts";
 import { set } from "./set.ts";
+
+const echo: Checker<"wrong-echo"> = {
+  anomalies: ["wrong-echo"],
+  vacuity: "no call succeeded",
+  check(operations, findings) {
+    for (const operation of operations) {
+      const [value, answer] = [operation.call["value"]!, operation.answer];
+      if (answer === undefined) continue;
+      findings.hasChecked = true;
+      if (identityOf(answer) !== identityOf(value))
+        findings.report("wrong-echo", () => [
+          `${shown(value)} came back as ${shown(answer)}`,
+          [operation],
+        ]);
+    }
+  },
+};
+
+/** A generator of unique ids. */
+const ids: Checker<"duplicate"> = {
+  anomalies: ["duplicate"],
+  vacuity: "fewer than two calls succeeded",
+  check(operations, findings) {
+    for (const part of byKey(operations)) {
+      const owners = new Map<unknown, Operation>();
+      for (const operation of part) {
+        const { answer } = operation;
+        if (answer === undefined) continue;
+        if (owners.size > 0) findings.hasChecked = true;
+        const owner = owners.get(identityOf(answer));
+        if (owner === undefined) owners.set(identityOf(answer), operation);
+        else
+          findings.report("duplicate", () => [
+            `the id ${shown(answer)} was generated twice`,
+            [owner, operation],
+          ]);
+      }
+    }
+  },
+};
 
 type AnyObject = CheckHistoryOptions["object"];
 type Checkers = Partial<Record<Guarantee, Checker>>;

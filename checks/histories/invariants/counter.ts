@@ -4,8 +4,7 @@ import { counted } from "../../base/text.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey } from "../linearizability/values.ts";
 import { readsOf } from "./elements.ts";
-import { hasFinalMarks, takeLastAsFinal } from "./final-reads.ts";
-import type { Checker, Findings } from "./findings.ts";
+import { type Checker, type Findings, hasFinalMarks, takeLastAsFinal } from "./findings.ts";
 import { subsetSums, type Budget } from "./subset-sums.ts";
 
 const ANOMALIES = ["impossible-sum", "out-of-range"] as const;

@@ -1,7 +1,7 @@
 /** Traces each element of a set through the adds and reads of a history. */
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
-import { identityOf, type Identity } from "./writes.ts";
+import { byKey, identityOf } from "../linearizability/values.ts";
 
 export interface Element {
   readonly value: Json;
@@ -20,7 +20,7 @@ export interface Element {
   twice: Operation | null;
 }
 
-export type Elements = ReadonlyMap<Identity, Element>;
+export type Elements = ReadonlyMap<unknown, Element>;
 
 /** The successful reads, in invocation order. */
 export const readsOf = (operations: readonly Operation[]): readonly Operation[] =>
@@ -28,7 +28,7 @@ export const readsOf = (operations: readonly Operation[]): readonly Operation[] 
 
 /** Takes time linear in the size of the history, however many elements a read lacks. */
 export const elementsOf = (part: readonly Operation[], reads: readonly Operation[]): Elements => {
-  const elements = new Map<Identity, Element>();
+  const elements = new Map<unknown, Element>();
   const elementOf = (value: Json): Element => {
     const identity = identityOf(value);
     let element = elements.get(identity);
@@ -70,3 +70,21 @@ const untraced = (value: Json): Element => ({
 
 const firstToEnd = (one: Operation | null, other: Operation | null): Operation | null =>
   one === null || (other !== null && other.end! < one.end!) ? other : one;
+
+/**
+ * Jepsen's stable latencies: for each element that the last read has, the time from its
+ * acknowledgement or first sighting to the start of the last read that lacks it, or 0.
+ * @param timeOf the time of a position in the history, such as an operation's `start`.
+ */
+export const stableLatencies = (
+  operations: readonly Operation[],
+  timeOf: (position: number) => number,
+): readonly number[] =>
+  byKey(operations).flatMap((part) => {
+    const reads = readsOf(part);
+    return [...elementsOf(part, reads).values()]
+      .filter(({ lastPresent }) => lastPresent !== null && lastPresent === reads.at(-1))
+      .map(({ known, lastAbsent }) =>
+        lastAbsent === null ? 0 : Math.max(0, timeOf(lastAbsent.start) - timeOf(known!.end!)),
+      );
+  });

@@ -1,4 +1,4 @@
-/** Collects what a check without search finds, and turns it into a verdict. */
+/** What the checks without search share: their findings and verdict, failed writes, final reads. */
 import { counted, truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 import {
@@ -8,6 +8,7 @@ import {
   type HistoryAnomaly,
   type Operation,
 } from "../linearizability/history.ts";
+import { textOf } from "../linearizability/values.ts";
 
 export interface Checker<Name extends string = string> {
   /** The kinds of violation, the gravest first. */
@@ -80,3 +81,38 @@ export class Findings<Name extends string> {
 
 /** A value as an explanation quotes it. */
 export const shown = (value: Json): string => truncated(JSON.stringify(value), 40);
+
+/** Looks up the failed call that tried to write a value. */
+export type FailedWriteOf = (key: string | null, value: Json) => Operation | undefined;
+
+export const failedWriteOf = ({ failed = [] }: CheckHistoryOptions): FailedWriteOf => {
+  const writes = new Map<string, Operation>();
+  for (const operation of failed) {
+    const { value } = operation.call;
+    if (value !== undefined) writes.set(textOf([operation.key, value]), operation);
+  }
+  return (key, value) => writes.get(textOf([key, value]));
+};
+
+/**
+ * Whether the history says which reads are final: made after the replicas have converged. If so, a
+ * node that answered none of its final reads leaves the verdict open: it may never have converged.
+ */
+export const hasFinalMarks = <Name extends string>(
+  operations: readonly Operation[],
+  findings: Findings<Name>,
+  { failed = [], marksFinalReads = false }: CheckHistoryOptions,
+): boolean => {
+  const finals = [...operations, ...failed].filter(({ isFinal }) => isFinal);
+  const answered = finals.filter(({ answer }) => answer !== undefined);
+  const nodes = new Set(answered.map(({ node }) => node));
+  const silent = finals.find(({ node }) => !nodes.has(node));
+  if (silent !== undefined)
+    findings.undecided = `a final read got no response from ${silent.node ?? "any node"}`;
+  return marksFinalReads || finals.length > 0;
+};
+
+export const takeLastAsFinal = <Name extends string>(findings: Findings<Name>): void => {
+  findings.note("no read is marked as final, so the last one was taken as final");
+  findings.assume("all replicas agree with the last read");
+};

@@ -1,11 +1,17 @@
 /** Checks a grow-only set, as Jepsen's `set-full` does: no element is lost or invented. */
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
-import { byKey } from "../linearizability/values.ts";
+import { byKey, identityOf } from "../linearizability/values.ts";
 import { elementsOf, readsOf, type Element, type Elements } from "./elements.ts";
-import { hasFinalMarks, takeLastAsFinal } from "./final-reads.ts";
-import { shown, type Checker, type Findings } from "./findings.ts";
-import { failedWriteOf, identityOf, type FailedWriteOf } from "./writes.ts";
+import {
+  type Checker,
+  failedWriteOf,
+  type FailedWriteOf,
+  type Findings,
+  hasFinalMarks,
+  shown,
+  takeLastAsFinal,
+} from "./findings.ts";
 
 const ANOMALIES = [
   "lost",

@@ -2,27 +2,28 @@
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
-import { assumptionsOfReading } from "../assumptions.ts";
+import type { Json } from "../../results/trace.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
-import { validateOperations } from "./validate.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
 import { decide, type Limits, takeTurn } from "./decide.ts";
+import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
 import {
-  GUARANTEES,
+  assumptionsOfReading,
   byInvocation,
-  type CheckHistoryResult,
   type CheckHistoryOptions,
+  type CheckHistoryResult,
+  GUARANTEES,
+  type HistorySpec,
   OBJECTS,
   type Operation,
-  type HistorySpec,
   takesInitial,
 } from "./history.ts";
-import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
-import { defaultInitial, observes } from "./initial-value.ts";
+import type { Step } from "./multi-register.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
-import { byKey, findGarbageRead } from "./values.ts";
+import { validateOperations } from "./validate.ts";
+import { byKey, findGarbageRead, observedBy } from "./values.ts";
 
 /** The default time limit in seconds and memory limit in MiB. */
 const SECONDS = 60;
@@ -183,4 +184,22 @@ const areClientsSequential = (operations: readonly Operation[]): boolean => {
 const expectOne = (option: string, value: string, known: readonly string[]): void => {
   if (!known.includes(value))
     throw new UsageError(`there is no ${option} "${value}": expected ${known.join(", ")}`);
+};
+
+/**
+ * Guesses the value that registers start with: null, unless no call observes it and the calls suggest
+ * that a missing value reads as "" or 0.
+ */
+const defaultInitial = (operations: readonly Operation[]): Json => {
+  const has = (name: string): boolean => operations.some(({ call }) => call.do === name);
+  if (operations.some((one) => one.answer !== undefined && observes(one, null))) return null;
+  if (has("append")) return "";
+  return has("increment") || has("txn") ? 0 : null;
+};
+
+/** Whether an operation, if it took effect, found a value that is no list or record. */
+const observes = (operation: Operation, value: Json): boolean => {
+  if (operation.call.do !== "txn") return observedBy(operation) === value;
+  const steps = (operation.answer ?? []) as readonly Step[];
+  return steps.some(([kind, , read]) => kind === "r" && read === value);
 };

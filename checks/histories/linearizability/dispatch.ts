@@ -1,15 +1,14 @@
 /** Selects the checking algorithm for a history: a fast path, or the general search. */
-import { programOrder, realTimeOrder, type IsOptional } from "./precedence.ts";
 import type { Refuted, ResumableSearch } from "./decide.ts";
-import { isQueueLinearizable } from "./queue-fast-path.ts";
+import { isQueueLinearizable, isRegisterLinearizable } from "./fast-paths.ts";
 import { type Guarantee, type HistorySpec, type Operation, takesInitial } from "./history.ts";
 import { findLostData } from "./lost-data.ts";
 import { Machine } from "./machine.ts";
 import { projectionsOf } from "./multi-register.ts";
+import { programOrder, realTimeOrder, type IsOptional } from "./precedence.ts";
 import { OrderSearch } from "./search.ts";
 import { sessionSearch } from "./sessions.ts";
 import { textOf } from "./values.ts";
-import { isRegisterLinearizable } from "./zones.ts";
 
 export const isSessionGuarantee = (guarantee: Guarantee): boolean =>
   guarantee !== "linearizable" && guarantee !== "sequential";

@@ -1,6 +1,5 @@
 /** Adds an "unknown" state to sequential objects, so that the search can skip part of a history. */
-import type { AnyObject } from "./any-object.ts";
-import type { Call, HistorySpec, Operation } from "./history.ts";
+import type { AnyObject, Call, HistorySpec, Operation } from "./history.ts";
 import { observedBy } from "./values.ts";
 
 /** A synthetic havoc operation: it leaves a single-key object in an arbitrary state. */

@@ -1,5 +1,6 @@
 /** Types for histories of client operations, and for the options and result of checking them. */
 import type { SharedObject } from "../../../models/language/objects.ts";
+import { counted } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 
 /** An operation in a history: a client's invocation and its response. */
@@ -160,3 +161,20 @@ export interface HistoryAnomaly {
   /** The calls of the example, in invocation order. */
   readonly calls: readonly Operation[];
 }
+
+/** The type of the sequential specifications that the search applies. */
+export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
+  /** Whether the object's states are arrays, which must be compared by content. */
+  readonly isList: boolean;
+  /** Pending operations for which this is equal are interchangeable. Default: the call. */
+  readonly effectOf?: (operation: Operation) => Json;
+}
+
+/** What a pass assumes because of how its file was read. Each text completes "assuming that". */
+export const assumptionsOfReading = ({
+  skipped = 0,
+  warnings = [],
+}: Pick<CheckHistoryOptions, "skipped" | "warnings">): readonly string[] => [
+  ...(skipped > 0 ? [`skipping ${counted(skipped, "ambiguous response")} hides no violation`] : []),
+  ...warnings.map((warning) => `the warning hides no violation (line ${warning})`),
+];

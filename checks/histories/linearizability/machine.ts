@@ -3,9 +3,8 @@
  * history, and checks that the result matches the recorded response.
  */
 import type { Json } from "../../results/trace.ts";
-import type { AnyObject } from "./any-object.ts";
 import { HAVOC, withHavoc } from "./havoc.ts";
-import type { Operation, HistorySpec } from "./history.ts";
+import type { AnyObject, HistorySpec, Operation } from "./history.ts";
 import { objectOf } from "./objects.ts";
 import { isCompound, textOf } from "./values.ts";
 

@@ -1,7 +1,6 @@
 /** Knossos's multi-register: registers that a transaction reads and writes atomically. */
 import type { Json } from "../../results/trace.ts";
-import type { AnyObject } from "./any-object.ts";
-import type { Call, Operation } from "./history.ts";
+import type { AnyObject, Call, Operation } from "./history.ts";
 import { textOf } from "./values.ts";
 
 export type Step = readonly [kind: "r" | "w", register: Json, value: Json];

@@ -5,15 +5,13 @@ import {
   register,
   type SharedObject,
 } from "../../../models/language/objects.ts";
-import { isPendingDequeue } from "./validate.ts";
 import { firstIndex } from "../../base/sorted.ts";
 import type { Json } from "../../results/trace.ts";
-import type { AnyObject } from "./any-object.ts";
-import type { Call, Operation, HistorySpec } from "./history.ts";
+import type { AnyObject, Call, HistorySpec, Operation } from "./history.ts";
 import { multiRegisterOf } from "./multi-register.ts";
 import { absentValue } from "./normal-form.ts";
 import { ownObjectOf } from "./own-object.ts";
-import { partlyOrderedQueue } from "./partly-ordered-queue.ts";
+import { isPendingDequeue } from "./validate.ts";
 import { byKey, isRelative, writtenBy } from "./values.ts";
 
 /** @param operations must have interned values, so that `===` compares by value. */
@@ -155,4 +153,52 @@ const storeOf = (parts: readonly (readonly Operation[])[], spec: HistorySpec): A
     },
     isList: true,
   };
+};
+
+/**
+ * A queue specification that leaves concurrent enqueues unordered until a dequeue orders them, so
+ * that the search need not try every permutation. Its state is the set of enqueues whose elements
+ * are still queued. An element may be dequeued unless another's enqueue precedes its own.
+ * A state is a string of ascending enqueue ranks (by completion time), so it is its own map key.
+ * @param operations ordered by real time; no dequeue may be pending.
+ */
+const partlyOrderedQueue = (
+  operations: readonly Operation[],
+): SharedObject<string, Operation, unknown> => {
+  const enqueues = operations
+    .filter(({ call }) => call.do === "enqueue")
+    .toSorted((one, other) => endOf(one) - endOf(other));
+  const ranks = new Map(enqueues.map((enqueue, rank) => [enqueue, rank]));
+  return {
+    initial: "",
+    apply: (state, operation) => {
+      const { call, answer } = operation;
+      if (call.do === "enqueue")
+        return { state: withRank(state, ranks.get(operation)!), answer: null };
+      if (state === "") return { state, answer: null };
+      const firstEnd = endOf(enqueues[rankAt(state, 0)]!);
+      // Among equal elements, dequeue the one whose enqueue completed first: FIFO order makes the
+      // most other elements wait for it.
+      for (let at = 0; at < state.length; at += WIDTH) {
+        const { start, call: entered } = enqueues[rankAt(state, at)]!;
+        if (start <= firstEnd && entered["value"] === answer)
+          return { state: state.slice(0, at) + state.slice(at + WIDTH), answer };
+      }
+      return null;
+    },
+  };
+};
+
+const endOf = ({ end }: Operation): number => end ?? Number.MAX_VALUE;
+
+/** Each 32-bit rank is stored as two UTF-16 code units. */
+const WIDTH = 2;
+
+const rankAt = (state: string, at: number): number =>
+  (state.charCodeAt(at) << 16) | state.charCodeAt(at + 1);
+
+const withRank = (state: string, rank: number): string => {
+  let at = state.length;
+  while (at > 0 && rankAt(state, at - WIDTH) > rank) at -= WIDTH;
+  return state.slice(0, at) + String.fromCharCode(rank >>> 16, rank & 0xffff) + state.slice(at);
 };

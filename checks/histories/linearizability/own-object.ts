@@ -3,8 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
-import type { AnyObject } from "./any-object.ts";
-import type { Call, Operation, OwnObject } from "./history.ts";
+import type { AnyObject, Call, Operation, OwnObject } from "./history.ts";
 import { isCompound, textOf } from "./values.ts";
 
 /** @throws UsageError unless it has the shape of an object of the user's own. */

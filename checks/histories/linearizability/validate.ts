@@ -1,11 +1,11 @@
 /** Validates a history's operations against the object's interface before checking starts. */
 import { UsageError } from "../../base/errors.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
-import { isShape, SHAPES, type Shape } from "../invariants/shapes.ts";
 import type { ObjectKind, Operation, OwnObject } from "./history.ts";
 import { isRead, textOf } from "./values.ts";
 
-type Kind = "value" | "text" | "number" | "success" | "null" | Shape;
+type Kind = keyof typeof KINDS;
 
 interface Form {
   readonly fields: Readonly<Record<string, Kind>>;
@@ -149,12 +149,30 @@ const adviceOn = (answer: Json, expected: Kind): string => {
     : 'write "answer": null if it is done';
 };
 
-const fits = (value: Json | undefined, kind: Kind): boolean => {
-  if (value === undefined) return false;
-  if (kind === "value") return true;
-  if (kind === "null") return value === null;
-  if (kind === "success")
-    return typeof value === "boolean" || value === "absent" || value === "mismatch";
-  if (isShape(kind)) return SHAPES[kind](value);
-  return typeof value === (kind === "text" ? "string" : kind);
-};
+const fits = (value: Json | undefined, kind: Kind): boolean =>
+  value !== undefined && (KINDS[kind] as Test)(value);
+
+type Test = (value: unknown) => boolean;
+
+const mapOf =
+  (test: Test): Test =>
+  (value) =>
+    isRecord(value) && Object.values(value).every(test);
+
+const isMessage: Test = (pair) =>
+  Array.isArray(pair) && pair.length === 2 && Number.isSafeInteger(pair[0]);
+
+/** The kinds of arguments and responses, by their names in messages. */
+const KINDS = {
+  value: () => true,
+  null: (value) => value === null,
+  text: (value) => typeof value === "string",
+  number: (value) => typeof value === "number",
+  success: (value) => typeof value === "boolean" || value === "absent" || value === "mismatch",
+  list: Array.isArray,
+  "whole number": Number.isSafeInteger,
+  // A balance of null is an anomaly of the bank, not a mistake in the history.
+  "map of balances": mapOf((balance) => balance === null || typeof balance === "number"),
+  "map of offsets": mapOf(Number.isSafeInteger),
+  "map of [offset, value] lists": mapOf((list) => Array.isArray(list) && list.every(isMessage)),
+} satisfies Record<string, Test>;

@@ -7,6 +7,9 @@ import type { Operation } from "./history.ts";
 export const textOf = (value: Json): string =>
   isCompound(value) ? JSON.stringify(value, withSortedFields) : JSON.stringify(value);
 
+/** A value as the key of a JSON object, in which `1` and `"1"` are the same. */
+export const keyText = (key: Json): string => (typeof key === "string" ? key : textOf(key));
+
 /** A key for a `Map`, the same for equal values. Faster than `textOf`: most values are their own. */
 export const identityOf = (value: Json): unknown =>
   isCompound(value) || (typeof value === "string" && value.startsWith("\0"))

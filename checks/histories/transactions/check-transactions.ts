@@ -1,11 +1,17 @@
 /** Checks histories of list appends or register writes for isolation anomalies, as Elle does. */
+import { Interrupted, OutOfMemory, UsageError } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
 import type { Json } from "../../results/trace.ts";
+import type { Consumed, Consumer } from "../formats/event.ts";
 import { readTransactionRecords } from "../formats/read-events.ts";
-import { analyse } from "./analysis.ts";
+import { findCycles } from "./cycle-anomalies.ts";
+import { Dependencies, type Work } from "./dependencies.ts";
 import { Findings } from "./finding.ts";
 import { History } from "./history.ts";
-import { levelNamed } from "./level-names.ts";
-import type { Level } from "./levels.ts";
+import { type Level, levelNamed } from "./levels.ts";
+import { analyseLists } from "./list-dependencies.ts";
+import { analyseRegisters } from "./register-dependencies.ts";
 import { reportOf, type TransactionsReport } from "./report.ts";
 
 export type { Anomaly, TransactionsReport } from "./report.ts";
@@ -41,3 +47,119 @@ export const transactions = (
   for (const _ of analyse(history, findings));
   return reportOf({ history, findings, ignored, warnings, stopped: null }, checked);
 };
+
+/**
+ * Looks for all anomalies of a history, whichever level is checked.
+ * @param findings receives anomalies as they are found, so that they outlast a limit.
+ * @throws UsageError if the history is empty, or writes a value twice
+ */
+export function* analyse(history: History, findings: Findings): Work {
+  if (history.size === 0) throw new UsageError("no transactions in this history");
+  const graph = new Dependencies(history);
+  const analyseKeys = history.hasRegisters ? analyseRegisters : analyseLists;
+  const { explain, conclude } = yield* analyseKeys(history, graph, findings);
+  graph.addProcessOrder();
+  graph.addRealTimeOrder();
+  yield;
+  yield* findCycles(graph, { history, explain, findings });
+  conclude?.();
+}
+
+export interface Limits {
+  /** For reading and checking together. Default: unlimited. */
+  readonly seconds?: number | undefined;
+  /** The MiB by which the process may grow. Default: the memory that is free. */
+  readonly memory?: number | undefined;
+  /** Called often, with the number of transactions that were read and the seconds so far. */
+  readonly onProgress?: (phase: "read" | "checking", transactions: number, seconds: number) => void;
+}
+
+/** The number of small steps of work between two looks at the limits. */
+const POLL_INTERVAL = 2 ** 12;
+
+/** Checks a history of transactions within limits of time and memory, once for all levels. */
+export class LimitedCheck {
+  readonly #limits: Limits;
+  readonly #pacer: Pacer;
+  readonly #findings = new Findings();
+  #history = new History(() => this.#poll());
+  #phase: "read" | "checking" = "read";
+  #reading: Omit<Consumed<unknown>, "result"> = { ignored: {}, warnings: [] };
+  #stopped: string | null = null;
+  #polls = 0;
+
+  constructor(limits: Limits) {
+    const { seconds: timeout = Infinity, memory } = limits;
+    const maxMemory = host.memory() + (memory === undefined ? host.freeMemory() : memory * 2 ** 20);
+    this.#limits = limits;
+    this.#pacer = new Pacer(host, { timeout, maxMemory });
+  }
+
+  /**
+   * @param initial the value of each register before its first write, if it is stated.
+   * @throws UsageError if the history is malformed
+   */
+  async read(
+    source: (consume: Consumer<unknown>) => Consumed<unknown> | Promise<Consumed<unknown>>,
+    initial?: Json,
+  ): Promise<void> {
+    await this.#untilLimit(async () => {
+      const { ignored, warnings } = await source((events) =>
+        (this.#history = new History(() => this.#poll(), initial)).read(events),
+      );
+      this.#reading = { ignored, warnings };
+    });
+  }
+
+  /** @throws UsageError if the history is empty, or writes a value twice */
+  async analyse(signal?: AbortSignal): Promise<void> {
+    this.#phase = "checking";
+    await this.#untilLimit(async () => {
+      for (const _ of analyse(this.#history, this.#findings)) {
+        if (!this.#pacer.shouldYield) continue;
+        await host.pause();
+        this.#pacer.begin();
+        if (signal?.aborted) throw new Interrupted(INTERRUPTED);
+        this.#assertWithinLimits();
+      }
+    });
+  }
+
+  /** An anomaly that was found before a limit still excludes its levels. */
+  reportFor(level: Level): TransactionsReport {
+    const [history, findings] = [this.#history, this.#findings];
+    return reportOf({ history, findings, ...this.#reading, stopped: this.#stopped }, level);
+  }
+
+  async #untilLimit(work: () => Promise<void>): Promise<void> {
+    try {
+      if (this.#stopped === null) await work();
+    } catch (error) {
+      if (!(error instanceof Interrupted || error instanceof OutOfMemory)) throw error;
+      const reason = error instanceof Interrupted ? error.message : OUT_OF_MEMORY;
+      this.#stopped =
+        this.#phase === "read" ? `${reason} (the history was read only in part)` : reason;
+    }
+  }
+
+  #poll(): void {
+    if (++this.#polls % POLL_INTERVAL === 0) this.#assertWithinLimits();
+  }
+
+  #assertWithinLimits(): void {
+    const { seconds, memory, onProgress } = this.#limits;
+    onProgress?.(this.#phase, this.#history.size, this.#pacer.seconds);
+    const exhausted = this.#pacer.exhausted(true);
+    if (exhausted === null) return;
+    const reasons = {
+      time: `the time limit of ${seconds} s was reached`,
+      memory:
+        memory === undefined ? OUT_OF_MEMORY : `the memory limit of ${memory} MiB was reached`,
+      heap: "Node's heap is full; NODE_OPTIONS=--max-old-space-size=MiB enlarges it",
+    };
+    throw new Interrupted(reasons[exhausted]);
+  }
+}
+
+export const INTERRUPTED = "the check was interrupted";
+const OUT_OF_MEMORY = "out of memory";

@@ -1,11 +1,17 @@
 /** Finds anomalies that are dependency cycles: G0, G1c, G-single, G2 and their variants. */
-import { type Cycle, type Pattern, shortestCycle } from "./cycles.ts";
-import type { Dependencies, Edge, Explain, Kind } from "./dependencies.ts";
+import {
+  type Cycle,
+  cyclicPart,
+  type Move,
+  type Pattern,
+  shortestCycle,
+  type Subgraph,
+  wholeOf,
+} from "./cycles.ts";
+import type { Dependencies, Edge, Explain, Kind, Work } from "./dependencies.ts";
 import type { Dependency, Finding, Findings } from "./finding.ts";
 import { type History, NONE } from "./history.ts";
-import { cyclicPart, type Move, type Subgraph, wholeOf } from "./layers.ts";
 import { type AnomalyName, type Isolation, levelsFrom, type Order } from "./levels.ts";
-import type { Work } from "./work.ts";
 
 const moves = (from: number, to: number, ...kinds: readonly Kind[]): readonly Move[] =>
   kinds.map((kind) => ({ from, kind, to }));

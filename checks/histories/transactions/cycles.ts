@@ -1,8 +1,7 @@
 /** Finds a shortest dependency cycle that matches a pattern of edge kinds. */
-import { componentsOf } from "../../base/scc.ts";
-import { type Dependencies, type Edge, KINDS } from "./dependencies.ts";
-import { type Layers, layersOf, type Move, type Subgraph } from "./layers.ts";
-import type { Work } from "./work.ts";
+import { componentsOf, type Graph } from "../../base/scc.ts";
+import { type Dependencies, type Edge, type Kind, KINDS, type Work } from "./dependencies.ts";
+import { type Order, ORDERS } from "./levels.ts";
 
 /** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {
@@ -141,3 +140,81 @@ class CycleSearch {
     return edges.toReversed();
   }
 }
+
+// The product of the dependency graph with a cycle pattern's automaton. Each automaton state is a
+// layer with a copy of every vertex; edges connect layers as the pattern allows.
+
+/** A transition of a cycle pattern's automaton, taken on dependency edges of one kind. */
+export interface Move {
+  readonly from: number;
+  readonly kind: Kind;
+  readonly to: number;
+}
+
+/** Some edges of a dependency graph, by their indices. */
+export interface Subgraph {
+  readonly graph: Dependencies;
+  readonly edges: Int32Array;
+}
+
+export interface Layers extends Graph {
+  /**
+   * The number of vertices per layer (copy of the dependency graph); vertex `v` of layer `l` has
+   * index `l * width + v`.
+   */
+  readonly width: number;
+  readonly size: number;
+  /** For each edge of the product graph, the index of its edge in the dependency graph. */
+  readonly origins: Int32Array;
+}
+
+const layersOf = ({ graph, edges }: Subgraph, moves: readonly Move[]): Layers => {
+  const { size: width, froms, tos } = graph;
+  const count = 1 + Math.max(...moves.map(({ from, to }) => Math.max(from, to)));
+  const stay = Array.from({ length: count }, (_, layer) => ({ from: layer, to: layer }));
+  const allowed = KINDS.map((kind) =>
+    kind === "junction" ? stay : moves.filter((move) => move.kind === kind),
+  );
+
+  const size = count * width;
+  const begins = new Int32Array(size + 1);
+  for (const edge of edges)
+    for (const move of allowed[graph.kindAt(edge)]!)
+      begins[move.from * width + froms.get(edge) + 1]!++;
+  for (let vertex = 0; vertex < size; vertex++) begins[vertex + 1]! += begins[vertex]!;
+
+  const free = begins.slice();
+  const targets = new Int32Array(begins[size]!);
+  const origins = new Int32Array(begins[size]!);
+  for (const edge of edges)
+    for (const move of allowed[graph.kindAt(edge)]!) {
+      const place = free[move.from * width + froms.get(edge)]!++;
+      targets[place] = move.to * width + tos.get(edge);
+      origins[place] = edge;
+    }
+  return { width, size, begins, to: targets, origins };
+};
+
+export const wholeOf = (graph: Dependencies): Subgraph => ({
+  graph,
+  edges: new Int32Array(graph.froms.length).map((_, edge) => edge),
+});
+
+/** Keeps the edges that hold under an order, and lie on a cycle of such edges. */
+export const cyclicPart = ({ graph, edges: all }: Subgraph, order: Order): Subgraph => {
+  const most = ORDERS.indexOf(order);
+  const edges = filtered(all, (edge) => graph.orderAt(edge) <= most);
+  const moves = KINDS.map((kind) => ({ from: 0, kind, to: 0 }));
+  const components = componentsOf(layersOf({ graph, edges }, moves));
+  const isInside = (edge: number): boolean =>
+    components[graph.froms.get(edge)] === components[graph.tos.get(edge)];
+  return { graph, edges: filtered(edges, isInside) };
+};
+
+/** `Int32Array.filter` would first collect its result on the heap, at twice the size. */
+const filtered = (edges: Int32Array, isKept: (edge: number) => boolean): Int32Array => {
+  const kept = new Int32Array(edges.length);
+  let count = 0;
+  for (const edge of edges) if (isKept(edge)) kept[count++] = edge;
+  return kept.subarray(0, count);
+};

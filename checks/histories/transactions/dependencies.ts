@@ -5,8 +5,7 @@
  * of edges linear where many transactions all precede many others.
  */
 import { firstIndex } from "../../base/sorted.ts";
-import { Column } from "./column.ts";
-import { type History, NONE } from "./history.ts";
+import { Column, type History, NONE } from "./history.ts";
 import { type Order, ORDERS } from "./levels.ts";
 
 /**
@@ -172,3 +171,6 @@ export class Dependencies {
     });
   }
 }
+
+/** A computation that yields wherever it can pause, so that its caller can handle signals. */
+export type Work<T = void> = Generator<void, T, void>;

@@ -1,12 +1,34 @@
 /** A history of transactions, stored in columns so that millions of them fit in memory. */
 import { UsageError } from "../../base/errors.ts";
+import { resized, withCapacity } from "../../base/memory/capacity.ts";
 import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 import { hasSteps } from "../formats/calls.ts";
 import type { Event } from "../formats/event.ts";
 import { forEachPair, type Pair } from "../pairing.ts";
-import { Column } from "./column.ts";
 import { jsonOf, listText, type Name, nameOf, nameText, type Step } from "./steps.ts";
+
+/** A growing list of 32-bit integers, outside the JavaScript heap. */
+export class Column {
+  length = 0;
+  #numbers: Int32Array = new Int32Array(16);
+
+  get(at: number): number {
+    return this.#numbers[at]!;
+  }
+
+  set(at: number, value: number): void {
+    this.#numbers[at] = value;
+  }
+
+  /** @throws OutOfMemory */
+  push(value: number): void {
+    const { length } = this;
+    if (length === this.#numbers.length)
+      this.#numbers = withCapacity(length, length + 1, (to) => resized(this.#numbers, length, to));
+    this.#numbers[this.length++] = value;
+  }
+}
 
 /** `unknown` is Jepsen's `info`: the transaction may or may not have committed. */
 type Outcome = "committed" | "aborted" | "unknown";

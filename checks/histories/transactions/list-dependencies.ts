@@ -1,13 +1,17 @@
 /** Analyses a list-append history: the anomalies within each list, and the edges that it causes. */
-import type { Dependencies, Edge, KeyAnalysis, Kind } from "./dependencies.ts";
+import { cached } from "../formats/entry.ts";
+import {
+  type Dependencies,
+  type Edge,
+  type KeyAnalysis,
+  type Kind,
+  type Work,
+} from "./dependencies.ts";
 import type { Findings } from "./finding.ts";
 import type { History } from "./history.ts";
-import { internalFindings } from "./internal.ts";
 import { LEVELS, strengthOf } from "./levels.ts";
-import { type List, listOf } from "./lists.ts";
-import { findingsInReads } from "./reads.ts";
+import { findingsInReads, internalFindings, type List, listOf } from "./lists.ts";
 import { listText, nameText, whole } from "./steps.ts";
-import { memoised, type Work } from "./work.ts";
 
 /** Holds the index of only one list at a time. */
 export function* analyseLists(
@@ -32,7 +36,7 @@ export function* analyseLists(
     addEdges(graph, list, key, unseen);
     yield;
   }
-  const listAt = memoised((key) => listOf(history, key));
+  const listAt = cached((key: number) => listOf(history, key));
   return {
     explain: (edge, call) => reasonOf(edge, listAt(edge.key), call(edge.from), call(edge.to)),
   };

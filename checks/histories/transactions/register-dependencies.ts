@@ -1,5 +1,6 @@
 /** Analyses a history of registers: the anomalies within each, and the edges that it causes. */
-import type { Dependencies, Edge, KeyAnalysis } from "./dependencies.ts";
+import { cached } from "../formats/entry.ts";
+import { type Dependencies, type Edge, type KeyAnalysis, type Work } from "./dependencies.ts";
 import type { Findings } from "./finding.ts";
 import { type History, NONE } from "./history.ts";
 import { levelsFrom, type Order, ORDERS } from "./levels.ts";
@@ -7,7 +8,6 @@ import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
 import { type Name, nameText } from "./steps.ts";
 import { INITIAL, type Succession, type VersionOrder, versionOrderOf } from "./version-order.ts";
-import { memoised, type Work } from "./work.ts";
 import { writesOf } from "./writes.ts";
 
 /** Holds the index of only one register at a time. */
@@ -42,8 +42,8 @@ export function* analyseRegisters(
     findings.assume("the values that were read are initial, or come from unrecorded writes");
     return { explain: (edge, call) => reasonOfReads(edge, history, call) };
   }
-  const indexed = memoised(registerAt);
-  const ordered = memoised((key) => versionOrderOf(indexed(key), evidence));
+  const indexed = cached(registerAt);
+  const ordered = cached((key: number) => versionOrderOf(indexed(key), evidence));
   return {
     explain: (edge, call) => reasonOf(edge, indexed(edge.key), ordered(edge.key), call),
     conclude: () => {

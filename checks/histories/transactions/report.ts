@@ -1,7 +1,7 @@
 /** The result of checking a history of transactions against one isolation level. */
 import { counted } from "../../base/text.ts";
-import { assumptionsOfReading } from "../assumptions.ts";
 import type { Ignored } from "../formats/event.ts";
+import { assumptionsOfReading } from "../linearizability/history.ts";
 import { type Dependency, type Finding, type Findings, forbiddenBy } from "./finding.ts";
 import { type History, NONE } from "./history.ts";
 import {

@@ -1,7 +1,7 @@
 /** `validateRun` of the harness. It loads the engine only when it is called. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { withValidation } from "../../harness/run/check-run.ts";
 import type { WorkloadRun } from "../../harness/run/library.ts";
-import { withValidation } from "../../harness/run/validation.ts";
 import type { LogsOptions, LogsOrPaths } from "./validate-any.ts";
 
 /**

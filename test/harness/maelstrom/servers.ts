@@ -1,8 +1,8 @@
 /** A correct server for each workload, whose nodes share their state, and a run without processes. */
+import type { Body } from "../../../checks/harness/maelstrom/message.ts";
 import type { WorkloadName } from "../../../checks/harness/maelstrom/names.ts";
 import {
   assumptionsOfErrors,
-  type Body,
   MAELSTROM_WORKLOADS,
 } from "../../../checks/harness/maelstrom/workloads.ts";
 import { historyLines } from "../../../checks/harness/run/recorder.ts";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { Body } from "../../../checks/harness/maelstrom/message.ts";
 import { Random } from "../../../checks/base/random.ts";
 import { createServices } from "../../../checks/harness/maelstrom/services.ts";
-import { type Body, MAELSTROM_WORKLOADS } from "../../../checks/harness/maelstrom/workloads.ts";
+import { MAELSTROM_WORKLOADS } from "../../../checks/harness/maelstrom/workloads.ts";
 import { Recorder } from "../../../checks/harness/run/recorder.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { Body } from "../../../checks/harness/maelstrom/message.ts";
 import { Random } from "../../../checks/base/random.ts";
 import { WORKLOAD_NAMES, type WorkloadName } from "../../../checks/harness/maelstrom/names.ts";
 import {
-  type Body,
   MAELSTROM_WORKLOADS,
   MalformedReply,
 } from "../../../checks/harness/maelstrom/workloads.ts";

@@ -2,8 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { readEvents } from "../../../checks/histories/formats/read-events.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
-import { LimitedCheck } from "../../../checks/histories/transactions/limited-check.ts";
-import { transactions } from "../../../checks/histories/transactions/check-transactions.ts";
+import {
+  LimitedCheck,
+  transactions,
+} from "../../../checks/histories/transactions/check-transactions.ts";
 import { edn, log, type Op, table, timeline, verdictOf } from "./read.ts";
 
 const FORMATS = [edn, table, log, timeline];

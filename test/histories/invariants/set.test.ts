@@ -1,7 +1,7 @@
 /** Tests the checker of sets: by example, on simulated replicas, and against a search. */
 import { describe, expect, it } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
-import { stableLatencies } from "../../../checks/histories/invariants/stable-latencies.ts";
+import { stableLatencies } from "../../../checks/histories/invariants/elements.ts";
 import type { Operation } from "../../../checks/histories/linearizability/history.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import {

@@ -1,14 +1,16 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { isQueueLinearizable } from "../../../checks/histories/linearizability/queue-fast-path.ts";
+import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
+import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
+import {
+  isQueueLinearizable,
+  isRegisterLinearizable,
+} from "../../../checks/histories/linearizability/fast-paths.ts";
 import {
   type Call,
   ORDER_GUARANTEES,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
-import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
-import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
-import { isRegisterLinearizable } from "../../../checks/histories/linearizability/zones.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import { sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, isLinearizable, specOf, STEPS, verdictOf } from "./orders.ts";

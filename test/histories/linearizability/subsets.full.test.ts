@@ -4,15 +4,17 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { withoutLongGaps } from "../../../checks/histories/linearizability/conflicts/gaps.ts";
 import { writesIn } from "../../../checks/histories/linearizability/conflicts/sources.ts";
-import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
+import {
+  Subsets,
+  withoutLongGaps,
+} from "../../../checks/histories/linearizability/conflicts/subsets.ts";
+import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
+import { HAVOC } from "../../../checks/histories/linearizability/havoc.ts";
 import {
   type HistorySpec,
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
-import { HAVOC } from "../../../checks/histories/linearizability/havoc.ts";
-import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
 import { sized } from "../../support/tiers.ts";
 import {

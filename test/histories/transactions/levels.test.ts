@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { levelNamed } from "../../../checks/histories/transactions/level-names.ts";
+import { levelNamed } from "../../../checks/histories/transactions/levels.ts";
 import { transactions } from "../../../checks/index.ts";
 import { committed, inSession, inTurn, operation } from "./notation.ts";
 

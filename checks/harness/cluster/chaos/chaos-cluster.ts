@@ -8,8 +8,8 @@ import type { FaultRandom, Injected } from "../../nemesis/schedule.ts";
 import { TestSupervisor, type TestSupervisorOptions } from "../../processes/supervisor.ts";
 import { nodeFolder } from "../folders.ts";
 import { endingText, type NodeProcess, startNodeProcess } from "../node-process.ts";
-import type { DiskOrder } from "./node-hooks.ts";
 import { Proxies } from "./proxies.ts";
+import type { DiskOrder } from "./volatile-disk.ts";
 
 /** The folder's `nodes` has the nodes' folders. */
 interface ChaosClusterOptions extends Omit<TestSupervisorOptions, "names"> {

@@ -4,9 +4,12 @@
  */
 import { existsSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Disk, type DiskFile, nodeDisk } from "../../../../impl/runtime.ts";
-import type { Random } from "../../../base/random.ts";
+import { LOOPBACK } from "../../../../impl/runtime/config.ts";
+import { Random } from "../../../base/random.ts";
+import type { ServeOptions } from "../serve-node.ts";
 
 /** A write, or without bytes a truncation. */
 interface Change {
@@ -141,4 +144,26 @@ const persist = (file: File, changes: readonly Change[]): void => {
     if (size !== length) file.durable = Buffer.concat([file.durable], size);
     bytes?.copy(file.durable, position);
   }
+};
+
+/** A line on the node's standard input. `losePower` is the seed that chooses what survives. */
+export type DiskOrder = { readonly syncDelay: number } | { readonly losePower: number };
+
+/** Many for each snapshot, whose sync of the folder would hide that a new segment lacks one. */
+const SEGMENT_BYTES = 2 ** 10;
+
+/** What a test under faults changes in a node's process: its disk, and the way to its peers. */
+export const nodeHooks = (proxyPorts: readonly number[]): ServeOptions["chaos"] => {
+  const disk = new VolatileDisk();
+  createInterface({ input: process.stdin }).on("line", (line) => {
+    const order = JSON.parse(line) as DiskOrder;
+    if ("syncDelay" in order) return void (disk.syncDelay = order.syncDelay);
+    disk.losePower(new Random(order.losePower));
+    process.kill(process.pid, "SIGKILL");
+  });
+  return {
+    disk,
+    segmentBytes: SEGMENT_BYTES,
+    dial: (peer) => ({ host: LOOPBACK, port: proxyPorts[peer]! }),
+  };
 };

@@ -5,8 +5,13 @@
 import { runningBest } from "../../../base/sorted.ts";
 import { groupedBy } from "../../../base/values.ts";
 import type { Operation } from "../../linearizability/history.ts";
-import type { LogFindings } from "./anomalies.ts";
-import { isCommit, placeText, type OffsetCall, type Partition } from "./partitions.ts";
+import {
+  isCommit,
+  type LogFindings,
+  type OffsetCall,
+  type Partition,
+  placeText,
+} from "./partitions.ts";
 
 /** The highest offset whose commit had begun at a position of the history, or `-Infinity`. */
 export type CommittedBy = (position: number) => number;

@@ -2,11 +2,9 @@
 import { groupedBy } from "../../../base/values.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { Operation } from "../../linearizability/history.ts";
-import { textOf } from "../../linearizability/values.ts";
-import { shown } from "../findings.ts";
-import { identityOf, type FailedWriteOf } from "../writes.ts";
-import type { LogFindings } from "./anomalies.ts";
-import { placeText, type Partition } from "./partitions.ts";
+import { identityOf, textOf } from "../../linearizability/values.ts";
+import { type FailedWriteOf, shown } from "../findings.ts";
+import { type LogFindings, type Partition, placeText } from "./partitions.ts";
 
 /** A message that is known to be at an offset. */
 export interface Entry {

@@ -1,13 +1,18 @@
 /** Checks Kafka-style logs: one append-only log of messages for each key. */
+import { firstIndex, runningBest } from "../../../base/sorted.ts";
 import type { Operation } from "../../linearizability/history.ts";
-import { hasFinalMarks } from "../final-reads.ts";
-import type { Checker } from "../findings.ts";
-import { failedWriteOf } from "../writes.ts";
-import { ANOMALIES, type LogAnomaly } from "./anomalies.ts";
-import { checkCommits, committedOffsets } from "./commits.ts";
-import { checkOrigins, checkSendOrder, contentsOf } from "./contents.ts";
-import { partitionsOf } from "./partitions.ts";
-import { checkDelivery, checkPolls } from "./polls.ts";
+import { type Checker, failedWriteOf, hasFinalMarks, shown } from "../findings.ts";
+import { checkCommits, type CommittedBy, committedOffsets } from "./commits.ts";
+import { checkOrigins, checkSendOrder, contentsOf, type Entry } from "./contents.ts";
+import {
+  ANOMALIES,
+  type LogAnomaly,
+  type LogFindings,
+  type Partition,
+  partitionsOf,
+  placeText,
+  type Poll,
+} from "./partitions.ts";
 
 export const log: Checker<LogAnomaly> = {
   anomalies: ANOMALIES,
@@ -33,3 +38,98 @@ const lastFinalStart = (operations: readonly Operation[]): number =>
     (last, { isFinal, start }) => (isFinal ? Math.max(last, start) : last),
     -Infinity,
   );
+
+const RETENTION = "the committed messages that polls left out were discarded on purpose";
+
+/** A poll may lag and may stop early, but what it returns starts where it asked, without gaps. */
+const checkPolls = (
+  partition: Partition,
+  entries: readonly Entry[],
+  committedBy: CommittedBy,
+  findings: LogFindings,
+): void => {
+  const positions = new Map<string, number>();
+  for (const { operation, from, messages } of partition.polls) {
+    if (messages.length === 0) continue;
+    findings.hasChecked = true;
+    const first = messages[0]![0];
+    let next = from ?? first;
+    // A log may discard what was committed, except under a consumer that is still reading it.
+    if (positions.get(operation.client) !== from)
+      next = Math.max(next, Math.min(first, committedBy(operation.end!) + 1));
+    positions.set(operation.client, messages.at(-1)![0] + 1);
+    let at = firstIndex(entries, ({ offset }) => offset >= next);
+    if (from !== null && (entries[at - 1]?.offset ?? -Infinity) >= from) findings.assume(RETENTION);
+    for (const [index, [offset]] of messages.entries()) {
+      const expected = entries[at++];
+      if (offset === expected?.offset) continue;
+      const returned = `a poll returned ${placeText(partition, offset)}`;
+      const before = index === 0 ? null : messages[index - 1]![0];
+      if (offset < (before === null ? next : before + 1))
+        findings.report("nonmonotonic-poll", () => [
+          `${returned} ${before === null ? `when asked to start at ${from}` : `after ${before}`}`,
+          [operation],
+        ]);
+      else
+        findings.report("poll-skip", () => [
+          `${returned}, but skipped ${shown(expected!.value)} at ${expected!.offset}`,
+          [expected!.witness, operation],
+        ]);
+      break;
+    }
+  }
+};
+
+/**
+ * Checks that every message was polled, unless no poll could have returned it.
+ * @param finalStart when the last final poll of any key began; null if the history does not say
+ * which polls are final. Then the last one may be.
+ */
+const checkDelivery = (
+  partition: Partition,
+  entries: readonly Entry[],
+  committedBy: CommittedBy,
+  finalStart: number | null,
+  findings: LogFindings,
+): void => {
+  const [{ polls }, isMarked] = [partition, finalStart !== null];
+  const fromOf = ({ from }: Poll): number => from ?? -Infinity;
+  const lastOf = ({ messages }: Poll): number => messages.at(-1)?.[0] ?? -Infinity;
+  const furthest = runningBest(polls, fromOf, lastOf);
+  const finals = isMarked ? polls.filter(({ operation }) => operation.isFinal) : polls.slice(-1);
+  const drained = finals.filter(({ from, messages }) => from !== null && messages.length === 0);
+  const latestEmpty = runningBest(drained, fromOf, ({ operation }) => operation.start);
+  const end = entries.findLast(({ isInFinalPoll }) => isInFinalPoll)?.offset ?? -Infinity;
+  if (isMarked && drained.some((poll) => fromOf(poll) <= end))
+    findings.assume("a node whose final poll lacks a message only lags");
+  for (const { offset, value, witness, poll, isInFinalPoll } of entries) {
+    if (isMarked ? isInFinalPoll : poll !== null) continue;
+    const message = (): string => `${shown(value)} at ${placeText(partition, offset)}`;
+    const [passing, empty] = [furthest(offset), latestEmpty(offset)?.operation];
+    if (poll === null && passing !== undefined && lastOf(passing) > offset)
+      findings.report("lost-write", () => [
+        `${message()} was acknowledged, but never polled, although later offsets were`,
+        [witness, passing.operation],
+      ]);
+    else if (empty === undefined || empty.start <= witness.end!) {
+      if (poll !== null) continue;
+      if (witness.end! < (finalStart ?? -Infinity))
+        findings.undecided ??= `${message()} was never polled, and no final poll reached it`;
+      else {
+        findings.tally("message", "not checked: no poll reached that far");
+        findings.assume("the messages that no poll reached are not lost");
+      }
+    } else if (!isMarked)
+      findings.undecided ??=
+        `${message()} was never polled; the last poll came back empty, ` +
+        "but it may lag, since it is not marked as final";
+    else if (poll !== null && offset <= committedBy(empty.end!)) {
+      findings.tally("committed message", "in no final poll, which a log with retention allows");
+      findings.assume(RETENTION);
+    } else
+      findings.report("unseen", () => [
+        `${message()} is in no final poll, although one that asked for it came back empty`,
+        [witness, empty],
+      ]);
+  }
+};

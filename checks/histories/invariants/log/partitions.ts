@@ -1,7 +1,7 @@
 /** Splits the history of Kafka-style logs by key: one call may poll or commit several keys. */
 import type { Json } from "../../../results/trace.ts";
 import { byInvocation, type Operation } from "../../linearizability/history.ts";
-import { shown } from "../findings.ts";
+import { type Findings, shown } from "../findings.ts";
 
 type Message = readonly [offset: number, value: Json];
 
@@ -67,3 +67,22 @@ export const partitionsOf = (operations: readonly Operation[]): Iterable<Partiti
 };
 
 const nameOf = (key: Json): string => (typeof key === "string" ? key : JSON.stringify(key));
+
+/** The kinds of violation of a log, named as in Jepsen's Kafka test where it has them. */
+export const ANOMALIES = [
+  "inconsistent-offsets",
+  "lost-write",
+  "aborted-read",
+  "garbage-read",
+  "duplicate",
+  "unseen",
+  "poll-skip",
+  "nonmonotonic-poll",
+  "nonmonotonic-send",
+  "uncommitted-offset",
+  "nonmonotonic-commit",
+  "lost-commit",
+] as const;
+
+export type LogAnomaly = (typeof ANOMALIES)[number];
+export type LogFindings = Findings<LogAnomaly>;

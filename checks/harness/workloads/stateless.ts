@@ -1,8 +1,9 @@
-/** The echo workload: every response must equal its request. */
+/** The workloads of services without state. */
 import type { Workload } from "../run/workload.ts";
 
 export type EchoCall = { readonly do: "echo"; readonly value: string };
 
+/** Every response must equal its request. */
 export const echo = (): Workload<EchoCall> => ({
   name: "echo",
   check: { object: "echo" },
@@ -11,4 +12,11 @@ export const echo = (): Workload<EchoCall> => ({
     const next = (): EchoCall => ({ do: "echo", value: `hello ${++count}` });
     return { next, finalReads: () => [[next()]] };
   },
+});
+
+/** No id may be returned twice. */
+export const uniqueIds = (): Workload<{ readonly do: "generate" }> => ({
+  name: "unique-ids",
+  check: { object: "ids" },
+  start: () => ({ next: () => ({ do: "generate" }), finalReads: () => [[{ do: "generate" }]] }),
 });
