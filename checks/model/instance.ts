@@ -415,3 +415,7 @@ const kindOf = (parts: Parts, role: string) => {
     ids,
   };
 };
+
+/** Returns a state as rules receive it: a frozen copy, with sets and maps in canonical order. */
+export const canonicalState = (node: Node, state: object): object =>
+  deepFreeze(node.state.decode(node.state.encode(state)) as object);

@@ -13,8 +13,8 @@
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { Instance } from "../model/instance.ts";
 import { faultStep, isFaultAction, strikes } from "../results/faults.ts";
+import { type Action, actionOf, isOptionalAction, type Kind } from "./actions.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
-import { actionOf, isOptionalAction, type Action, type Kind } from "./actions.ts";
 
 type Described = Pick<Action, "node" | "subject"> & { readonly kind: Kind };
 
@@ -202,3 +202,24 @@ export class Fairness {
     return isMessage ? nodes[node]!.receives[this.#envelopes.tag(subject)]!.tag : kind;
   }
 }
+
+// Distinguishes a quiescent state of a lossy network from a state in which a node retransmits
+// forever.
+
+/**
+ * Whether a node retransmits a message whose delivery would change the state. Loss is modelled by
+ * leaving a message in flight undelivered, so resending it looks like a stuttering step.
+ * @param transitions all transitions of a state that only deliveries and faults can change.
+ */
+export const retransmits = (transitions: readonly Transition[]): boolean => {
+  const own = transitions.filter(({ action }) => !isOptionalAction(action, { isLossy: true }));
+  const repeated = new Set(own.flatMap(({ sends }) => sends));
+  for (const envelope of repeated)
+    for (const { action, changesState, sends } of transitions) {
+      if (action.kind !== "deliver" || action.subject !== envelope || action.leaving !== undefined)
+        continue;
+      if (changesState) return true;
+      for (const response of sends) repeated.add(response);
+    }
+  return false;
+};

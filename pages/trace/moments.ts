@@ -11,7 +11,7 @@ import {
 import { faultStep, isFaultAction, strikes } from "../../checks/results/faults.ts";
 import type { Json, Step } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
-import type { Flight } from "../../checks/semantics/explanation/flight.ts";
+import type { Flight } from "../../checks/semantics/explanation/in-flight.ts";
 import type { Cast, Moment, Partition, StageMessage, StageNode } from "../stage/moment.ts";
 import { signOf } from "./diagram/label.ts";
 import type { Situation } from "./situations.ts";

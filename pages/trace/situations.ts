@@ -3,7 +3,7 @@ import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { isExcerptStep } from "../../checks/results/log-excerpt.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
-import type { Flight } from "../../checks/semantics/explanation/flight.ts";
+import type { Flight } from "../../checks/semantics/explanation/in-flight.ts";
 import { changedBy, downBy, pausedBy } from "../../checks/semantics/explanation/step-effects.ts";
 
 export interface Situation {

@@ -101,7 +101,7 @@ export const ANALYSES: readonly Mutant[] = [
   {
     name: "composition-has-no-limit-of-states",
     class: "limit not enforced",
-    file: "checks/engine/composition/limited-run.ts",
+    file: "checks/engine/composition/compose.ts",
     find: "this.#outcomes.examined > this.#maxStates",
     replace: "this.#maxStates < 0",
     tests: ["test/engine/composition/compose.test.ts"],

@@ -43,7 +43,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "node-ids-count-as-values",
     class: "cost ignored",
-    file: "checks/engine/shortest/action-multisets.ts",
+    file: "checks/engine/shortest/partial-paths.ts",
     find: "scalars.filter((value) => !ids.has(value))",
     replace: "scalars",
     tests: MINIMAL,

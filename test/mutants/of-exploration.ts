@@ -69,7 +69,7 @@ export const EXPLORATION: readonly Mutant[] = [
   {
     name: "escaped-parent-deltas-are-ignored",
     class: "wrong parent link",
-    file: "checks/engine/store/parents.ts",
+    file: "checks/engine/store/store.ts",
     find: "if (step === ESCAPE) return sum + this.#escaped.get(at)!;",
     replace: "",
     tests: ["test/engine/store/store.test.ts"],

@@ -128,7 +128,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "self-loop-is-a-deadlock",
     class: "quiescence counts faults",
-    file: "checks/engine/states/deadlock.ts",
+    file: "checks/engine/states/quiescence.ts",
     find: "if (words[at]! >= 0 && isLasting(words[at]!)) return false;",
     replace: "continue;",
     tests: ["test/analyses/check/step-properties.test.ts"],
@@ -168,7 +168,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "cap-is-one-too-low",
     class: "limit not enforced",
-    file: "checks/engine/evaluation/in-flight-limits.ts",
+    file: "checks/engine/evaluation/bounds.ts",
     find: "return inFlight <= this.#inFlight && inFlight < Infinity;",
     replace: "return inFlight < this.#inFlight;",
     tests: ["test/semantics/joint.test.ts"],

@@ -48,7 +48,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "draft-key-omits-open-slots",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/drafts.ts",
+    file: "checks/engine/rounds/reading.ts",
     find: "${anyRuleFired ? 1 : 0}|${openKey(lieCount)}`",
     replace: "${anyRuleFired ? 1 : 0}`",
     tests: ["test/engine/search/costs.test.ts"],
@@ -56,7 +56,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "draft-key-omits-whether-a-rule-fired",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/drafts.ts",
+    file: "checks/engine/rounds/reading.ts",
     find: "|${anyRuleFired ? 1 : 0}|",
     replace: "|",
     tests: ["test/engine/search/costs.test.ts"],
@@ -64,7 +64,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "draft-key-omits-sends",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/drafts.ts",
+    file: "checks/engine/rounds/reading.ts",
     find: "`${local}|${sent}|",
     replace: "`${local}|",
     tests: ["test/semantics/adversary/relays.test.ts"],
@@ -185,7 +185,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "menus-are-keyed-by-their-first-message",
     class: "distinct cases merged",
-    file: "checks/engine/rounds/menu-effects.ts",
+    file: "checks/engine/rounds/memos.ts",
     find: "this.#known[index]!.get(local, key);",
     replace: "this.#known[index]!.get(local, (key = offers[0]!.envelope));",
     tests: ["test/semantics/adversary/menus.test.ts"],

@@ -189,7 +189,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "counted-runs-are-taken-for-real",
     class: "unsound verdict",
-    file: "checks/engine/reductions/counted-paths.ts",
+    file: "checks/engine/reductions/counted-votes.ts",
     find: "if (isConfirmed(tables, property, path, loop)) return;",
     replace: "return;",
     tests: reductions,
@@ -285,7 +285,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "time-may-stand-still",
     class: "unsound verdict",
-    file: "checks/engine/reductions/stopped-steps.ts",
+    file: "checks/engine/reductions/assumptions.ts",
     find: "holds(steps) && scenario.unused?.includes(tag) !== true ? [tag] : [],",
     replace: "[],",
     tests: language,

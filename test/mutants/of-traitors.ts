@@ -33,7 +33,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "shadow-step-prevents-a-deadlock",
     class: "quiescence counts faults",
-    file: "checks/engine/states/deadlock.ts",
+    file: "checks/engine/states/quiescence.ts",
     find: " && !isOfTraitor({ kind, node, subject })",
     replace: "",
     tests: AND_FAULTS,

@@ -2,14 +2,9 @@
  * Verifies state-space reductions after a search. Each must preserve the verdict of the unreduced
  * search; otherwise it is dropped, or reported as an assumption.
  */
-import { NotReducible } from "../../model/reductions.ts";
 import { runOf } from "../../engine/liveness/counterexample.ts";
-import type { Message } from "../../model/instance.ts";
-import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
-import { warn } from "../../model/warnings.ts";
 import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../engine/reductions/assumptions.ts";
-import { confirmPath } from "../../engine/reductions/counted-paths.ts";
-import { verifyCountedVotes } from "../../engine/reductions/counted-votes.ts";
+import { confirmPath, verifyCountedVotes } from "../../engine/reductions/counted-votes.ts";
 import { verifyLossy } from "../../engine/reductions/lossy.ts";
 import {
   guardAdvice,
@@ -18,6 +13,10 @@ import {
 } from "../../engine/reductions/vote-guards.ts";
 import { needProgress } from "../../engine/reductions/vote-simulation.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { Message } from "../../model/instance.ts";
+import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
+import { NotReducible } from "../../model/reductions.ts";
+import { warn } from "../../model/warnings.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 

@@ -1,10 +1,10 @@
 /** Detects vacuous checks: unmet witnesses, unused fault budgets, properties never evaluated. */
-import { lowerBound } from "../../engine/search/levels.ts";
+import { stoppedSteps } from "../../engine/reductions/assumptions.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { lowerBound } from "../../engine/search/levels.ts";
 import type { Instance } from "../../model/instance.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { missedWitnesses } from "./statuses.ts";
-import { stoppedSteps } from "../../engine/reductions/stopped-steps.ts";
 
 /** Lists the reasons why a check is vacuous; empty if the search was incomplete. */
 export const vacuityOf = (

@@ -12,7 +12,7 @@ import { toJson } from "../../model/schema/to-json.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Difference, Reaction } from "../../results/conform-report.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import { areSameSends } from "../../semantics/network/same-sends.ts";
+import { areSameSends } from "../../semantics/network/inbox.ts";
 import { messageOf } from "../../semantics/traces/counterexample.ts";
 import {
   callImplementation,

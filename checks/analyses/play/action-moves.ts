@@ -3,10 +3,10 @@ import { toJson } from "../../model/schema/to-json.ts";
 import { strikes } from "../../results/faults.ts";
 import { actsOnMessage } from "../../results/trace.ts";
 import { isSlowDrift, type Action } from "../../semantics/actions.ts";
+import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import { eventOf, lateOf, messageOf } from "../../semantics/traces/counterexample.ts";
 import type { World } from "../../semantics/interpreter/world.ts";
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import { eventOf, lateOf, messageOf } from "../../semantics/traces/counterexample.ts";
 import { messageName, part, type Move } from "./moves.ts";
 
 export const moveOf = (interpreter: Interpreter, action: Action, world: World): Move => {

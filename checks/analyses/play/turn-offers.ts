@@ -2,13 +2,12 @@
 import { groupedBy, isRecord } from "../../base/values.ts";
 import { applyRule, insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import type { Node } from "../../model/instance.ts";
+import { canonicalState, type Node } from "../../model/instance.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
 import { sameJson } from "../../model/schema/to-json.ts";
 import type { Message } from "../../results/trace.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import type { Said } from "../../semantics/adversary/strategy.ts";
-import { canonical } from "../../semantics/canonical.ts";
 import type { RoundRun } from "../../semantics/rounds/run.ts";
 import { messageOf } from "../../semantics/traces/counterexample.ts";
 import { byName, messageName, part, type Choice } from "./moves.ts";
@@ -71,7 +70,7 @@ const acceptedOf = (
       const outcome = applyRule(rule, state, event, node.context, place);
       if (outcome === null) continue;
       accepted.add(envelope);
-      reached.push(insideSchema("state", place, () => canonical(node, outcome.state)));
+      reached.push(insideSchema("state", place, () => canonicalState(node, outcome.state)));
     }
     // The state before the turn is always kept: a turn is skipped if nothing is accepted in it.
     reached.splice(1, Math.max(0, reached.length - MAX_STATES));

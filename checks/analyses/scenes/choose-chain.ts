@@ -4,12 +4,12 @@
  * uniform-cost search by number of lies finds the runs, so runs with more lies are never explored.
  */
 import { unlessInterrupted } from "../../base/errors.ts";
-import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";
-import { strategyOf } from "../../engine/states/strategies.ts";
+import { StateChecker, type StateStatus } from "../../engine/evaluation/state-checker.ts";
 import { firstByCost, pathTo, type SearchNode } from "../../engine/search/cheapest.ts";
 import type { Search } from "../../engine/search/search.ts";
+import { strategyOf } from "../../engine/states/path-replayer.ts";
 import { countingTables } from "../../engine/states/tables.ts";
-import { StateChecker, type StateStatus } from "../../engine/evaluation/state-checker.ts";
+import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";
 import { cheapestChain, type Layers } from "./chains.ts";
 import { SceneReader, type SceneTable } from "./scene-table.ts";
 

@@ -4,7 +4,7 @@
  */
 import { actsOnMessage } from "../../results/trace.ts";
 import type { Action } from "../../semantics/actions.ts";
-import { stretchesOfTime } from "../../semantics/time/stretches.ts";
+import { stretchesOfTime } from "../../semantics/explanation/step-effects.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 
 /**

@@ -9,9 +9,8 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
 import type { Limits } from "../search/limits.ts";
-import type { Position, Saver } from "../search/saver.ts";
-import { disagreementOf } from "./agreement.ts";
-import { changedSince } from "./changed-semantics.ts";
+import type { Position, Saver } from "../search/search.ts";
+import { changedSince, disagreementOf } from "./agreement.ts";
 import { findingsOf, restoreFindings, type Findings } from "./findings.ts";
 import { internTablesOf, type InternTable } from "./intern-tables.ts";
 import { Journal } from "./journal.ts";

@@ -2,21 +2,25 @@
  * Compositional checking of recursive protocols such as OM(m): computes every reachable combination
  * of decisions, with its minimal number of lies, from those of the recursive calls.
  */
+import type { Observed } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import type { Host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import { evaluatePredicate, observedBy, type ObserveFunction } from "../../model/observed.ts";
+import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
+import { guardedContext } from "../../model/warnings.ts";
+import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { Limits } from "../search/limits.ts";
 import type { Watching } from "../search/search.ts";
-import type { Host } from "../../base/host/host.ts";
-import type { Instance } from "../../model/instance.ts";
-import { isViolation, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { CheckReport } from "../../results/report.ts";
-import { numbers } from "./vote-automaton.ts";
-import { rejectUnsupported, settles } from "./evaluate.ts";
-import { LimitedRun } from "./limited-run.ts";
 import { Outcomes, type Part, type ReachableOutcomes } from "./outcomes.ts";
-import { rolesOf, votingOf, type Roles } from "./recursion.ts";
-import { startsOf, type Starts } from "./starts.ts";
+import { type Roles, rolesOf, type Starts, startsOf, votingOf } from "./recursion.ts";
 import { readsOf } from "./strategies.ts";
-import { strategyOf, type Setup } from "./strategy.ts";
+import { type Setup, strategyOf } from "./strategy.ts";
+import { numbers } from "./vote-automaton.ts";
 
 export interface Composition {
   /** One status for each checked property, in the same order. */
@@ -163,4 +167,105 @@ const minimalViolationOf = (
   if (worst === undefined) return null;
   const { property, lies, length, part, outcome } = worst;
   return { property, lies, length, strategy: strategyOf(setup, part, outcome) };
+};
+
+/** Runs a compositional check within the limits on states, time and memory. */
+class LimitedRun {
+  stopped: CheckReport["stopped"] = null;
+  readonly #outcomes: Outcomes;
+  readonly #maxStates: number;
+  readonly #pacer: Pacer;
+
+  constructor(
+    outcomes: Outcomes,
+    { maxStates, maxMemory, timeout }: Omit<Limits, "maxDepth">,
+    host: Host,
+    { signal, onProgress }: Watching,
+  ) {
+    this.#outcomes = outcomes;
+    this.#maxStates = maxStates;
+    const onPause = (seconds: number): void => {
+      const { examined } = outcomes;
+      const counts = { states: examined, generated: examined, depth: 0, frontier: 0 };
+      onProgress?.({ ...counts, seconds, memory: host.memory() });
+    };
+    this.#pacer = new Pacer(host, { timeout, maxMemory, signal, onPause });
+  }
+
+  get seconds(): number {
+    return this.#pacer.seconds;
+  }
+
+  /** Runs a generator to completion; returns null if a limit or an abort signal stops it. */
+  async finish<T>(steps: Generator<undefined, T>): Promise<T | null> {
+    for (;;) {
+      const step = steps.next();
+      if (this.#outcomes.examined > this.#maxStates) this.stopped ??= "states";
+      else this.stopped ??= this.#pacer.exhausted();
+      if (this.#pacer.shouldYield && (await this.#pacer.isOver()))
+        this.stopped ??= this.#pacer.stopped;
+      if (this.stopped !== null) return null;
+      if (step.done === true) return step.value;
+    }
+  }
+}
+
+// Evaluates properties on the nodes' final decisions, as computed by compositional checking.
+
+/**
+ * Rejects properties that cannot be evaluated on final states alone.
+ * @throws UsageError
+ */
+const rejectUnsupported = (properties: readonly CheckedProperty[]): void => {
+  for (const { name, definition } of properties)
+    if (definition.forEach !== undefined)
+      throw new UsageError(`property "${name}" cannot be checked by composition: it names a node`);
+    else if (
+      !IS_SUPPORTED[KINDS[definition.kind].scope] ||
+      definition.observation["history"] !== undefined
+    )
+      throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
+};
+
+/** The kinds of property that compositional checking supports: it computes only final states. */
+const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
+  state: true,
+  final: true,
+  deadlock: false,
+  step: false,
+  run: false,
+};
+
+/**
+ * Whether the nodes' final decisions violate a property or meet a witness. Nodes of one role are
+ * symmetric, so one assignment of decisions to nodes represents all.
+ */
+const settles = (
+  setup: Pick<Setup, "roles" | "starts">,
+  { definition, name }: CheckedProperty,
+  part: Part,
+  outcome: readonly number[],
+): boolean => {
+  const { commander, lieutenants } = setup.roles;
+  const { starts } = setup;
+  const loyal = lieutenants.slice(0, part.loyal);
+  const states = new Map<Node, object>(
+    loyal.map((node, at) => [node, starts.lieutenant[outcome[at]!]!]),
+  );
+  if (part.commander === "loyal") states.set(commander, starts.commander[part.order]!);
+  const seen = Object.entries(definition.observation).map(([role, look]) => {
+    const nodes = [...states].filter(([node]) => node.role === role);
+    return [role, nodes.map(([node, state]) => observed(look as ObserveFunction, node, state))];
+  });
+  const holds = evaluatePredicate(
+    (...it) => definition.holds(...it),
+    [Object.fromEntries(seen) as object],
+    `property ${name}`,
+  );
+  return holds === KINDS[definition.kind].isWitness;
+};
+
+const observed = (look: ObserveFunction, { role, context }: Node, state: object): Observed => {
+  const observerContext = deepFreeze(guardedContext({ ...context, up: true, inboxEmpty: true }));
+  return observedBy(() => look(state, observerContext), { rule: `observation of ${role}` });
 };

@@ -1,8 +1,10 @@
 /** Reads and validates the recursive structure that a model declares for compositional checking. */
-import type { Recursion } from "../../../models/language/protocol.ts";
+import type { Outcome, Recursion } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { callModel } from "../../model/apply.ts";
+import { callModel, insideSchema } from "../../model/apply.ts";
 import { mayBetray } from "../../model/byzantine/traitors.ts";
+import { deepFreeze } from "../../model/freeze.ts";
+import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import { numbers, type Voting } from "./vote-automaton.ts";
@@ -109,3 +111,53 @@ export const placeOf = (field: string) => ({ rule: "recursion", field });
 
 const mismatch = (field: string, expected: string, actual: string): InvalidModel =>
   new InvalidModel(`expected ${expected}, actual ${actual}`, placeOf(field));
+
+/**
+ * For each order, such as "attack": the commander's initial state, and the node states that
+ * represent that order when properties are evaluated.
+ */
+export interface Starts {
+  /**
+   * The commander's initial state and sends for each command (attack, retreat); null for one that
+   * it never gives.
+   */
+  readonly outcomes: readonly (Outcome<object> | null)[];
+  readonly commander: readonly object[];
+  readonly lieutenant: readonly object[];
+}
+
+/**
+ * Derives the commander's initial states, and the node states that represent each order.
+ * @throws InvalidModel if an initial state of the commander represents no order.
+ */
+export const startsOf = (instance: Instance, roles: Roles): Starts => {
+  const { commander, lieutenants } = roles;
+  const shown = statesOf(roles, commander);
+  const keys = shown.map((state) => keyOf(commander, state));
+  const starts = initialOutcomes(instance)[commander.index]!;
+  const startKeys = starts.map(({ state }) =>
+    insideSchema("state", { rule: `initial.${commander.role}` }, () => keyOf(commander, state)),
+  );
+  if (startKeys.some((key) => !keys.includes(key)))
+    throw new InvalidModel(
+      "expected every state in which the commander may start, actual not all of them",
+      placeOf(`shows.${commander.role}`),
+    );
+  return {
+    outcomes: keys.map((key) => starts[startKeys.indexOf(key)] ?? null),
+    commander: shown,
+    lieutenant: lieutenants[0] === undefined ? [] : statesOf(roles, lieutenants[0]),
+  };
+};
+
+/** Returns, for each order such as "attack", the canonical node state that represents it. */
+const statesOf = ({ recursion }: Roles, { role, state }: Node): readonly object[] => {
+  const place = placeOf(`shows.${role}`);
+  return recursion.orders.map((order) => {
+    const shown = callRecursion(`shows.${role}`, () => recursion.shows[role]!(order));
+    const bytes = insideSchema(`shows.${role}`, place, () => state.encode(shown));
+    return deepFreeze(state.decode(bytes) as object);
+  });
+};
+
+const keyOf = (node: Node, state: object): string => node.state.encode(state).join();

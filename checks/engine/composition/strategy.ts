@@ -7,10 +7,17 @@ import { insideSchema } from "../../model/apply.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
-import type { Outcomes, Part } from "./outcomes.ts";
-import { rebuild, type TraitorMessage } from "./rebuild.ts";
-import { callRecursion, placeOf, type Roles } from "./recursion.ts";
-import type { Starts } from "./starts.ts";
+import {
+  keyOf,
+  type Outcomes,
+  type Part,
+  type ReachableOutcome,
+  receiverStatesAfter,
+  smallerOfLoyal,
+  smallerOfTraitor,
+  type Tally,
+} from "./outcomes.ts";
+import { callRecursion, placeOf, type Roles, type Starts } from "./recursion.ts";
 
 /** A model instance, with the decisions that compositional checking has found reachable in it. */
 export interface Setup {
@@ -59,4 +66,116 @@ const saidOf = ({ instance, roles }: Setup, { path, to, order }: TraitorMessage)
   insideSchema("tells", place, () => payload.encode(send.payload));
   const from = path.at(-1) ?? commander.index;
   return { round: path.length + 1, from, to, tag, payload: send.payload };
+};
+
+// Reconstructs the traitors' messages in OM(m) by backtracking through the dynamic-programming
+// table.
+
+/** A message from a traitor to a loyal node. */
+export interface TraitorMessage {
+  /** The lieutenants that relayed the order, the sender last; empty if the commander sends it. */
+  readonly path: readonly number[];
+  readonly to: number;
+  readonly order: number;
+}
+
+/** A recursive call of OM(m), with the concrete nodes that take part in it. */
+export interface NamedPart {
+  readonly part: Part;
+  readonly path: readonly number[];
+  readonly loyal: readonly number[];
+  readonly traitors: readonly number[];
+}
+
+/**
+ * Returns the traitors' messages that lead each loyal node to its decision in `target`, with the
+ * minimal number of lies. Throws if this call of OM(m) was never solved.
+ */
+export const rebuild = (
+  outcomes: Outcomes,
+  { part, path, loyal, traitors }: NamedPart,
+  target: readonly number[],
+): readonly TraitorMessage[] => {
+  const reached = outcomes.known(part)?.get(keyOf(target));
+  if (reached === undefined) throw new Error("the target outcome was never reached");
+  const { own, turns } = assigned(outcomes, part, reached, target);
+  const sent = own.map((order, at) => ({ path, to: loyal[at]!, order }));
+  const passedOn = turns.flatMap(({ speaker, said }, turn) => {
+    const traitor = traitors[turn - loyal.length];
+    const smaller: NamedPart = {
+      part: speaker === -1 ? smallerOfTraitor(part) : smallerOfLoyal(part, own[speaker]!),
+      path: [...path, speaker === -1 ? traitor! : loyal[speaker]!],
+      loyal: loyal.filter((_, at) => at !== speaker),
+      traitors: traitors.filter((id) => speaker !== -1 || id !== traitor),
+    };
+    return rebuild(
+      outcomes,
+      smaller,
+      said.filter((_, at) => at !== speaker),
+    );
+  });
+  return [...(part.commander === "traitor" ? sent : []), ...passedOn];
+};
+
+/** One lieutenant's relay of the commander's order, and what each receiver obtains from it. */
+interface RelayTurn {
+  /** The index of the relaying node among the loyal receivers; -1 for a traitor. */
+  readonly speaker: number;
+  readonly said: readonly number[];
+}
+
+/**
+ * The OM(m) solver treats receivers as interchangeable; this assigns concrete nodes to them, so
+ * that each ends with its decision in `target`. Returns the order that each receives from the
+ * commander, and the orders that lieutenants relay.
+ */
+const assigned = (
+  outcomes: Outcomes,
+  part: Part,
+  { sent, tally }: ReachableOutcome,
+  target: readonly number[],
+): { readonly own: readonly number[]; readonly turns: readonly RelayTurn[] } => {
+  if (tally === null) return { own: target, turns: [] };
+  const { own, turns, outcome } = replay(outcomes, part, sent, tally);
+  const free = outcome.map((_, at) => at);
+  const places = target.map((order) => {
+    const at = free.findIndex((place) => outcome[place] === order);
+    return free.splice(at, 1)[0]!;
+  });
+  return {
+    own: places.map((place) => own[place]!),
+    turns: turns.map(({ speaker, said }) => ({
+      speaker: places.indexOf(speaker),
+      said: places.map((place) => said[place]!),
+    })),
+  };
+};
+
+/**
+ * Replays the relay steps of OM(m) and tracks each receiver's position in the list of vote counts,
+ * which is re-sorted after every step. Receivers are numbered by their initial position.
+ */
+const replay = (
+  outcomes: Outcomes,
+  { loyal, traitors }: Part,
+  sent: readonly number[],
+  last: Tally,
+) => {
+  const receiverStates = outcomes.receiverStatesAmong(loyal + traitors);
+  const tallies: Tally[] = [];
+  for (let tally: Tally | null = last; tally !== null; tally = tally.before) tallies.unshift(tally);
+  let places = sent.map((_, place) => place);
+  let before = tallies[0]!.receiverStates;
+  const own = before.map((receiverState) => receiverStates.own(receiverState));
+  const turns = tallies.slice(1).map(({ said }): RelayTurn => {
+    const byPlace = said.map((_, place) => said[places.indexOf(place)]!);
+    const speaker = byPlace.indexOf(-1);
+    const after = receiverStatesAfter(receiverStates, before, said);
+    const order = after.map((_, at) => at).toSorted((a, b) => after[a]! - after[b]!);
+    places = order.map((at) => places[at]!);
+    before = order.map((at) => after[at]!);
+    return { speaker, said: byPlace };
+  });
+  const outcome = places.map((_, place) => receiverStates.outcome(before[places.indexOf(place)]!));
+  return { own, turns, outcome };
 };

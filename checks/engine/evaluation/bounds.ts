@@ -1,8 +1,8 @@
 /** The state constraint (`within` and `caps`): states that violate it are not expanded. */
+import type { Scenario } from "../../../models/language/protocol.ts";
 import { OutOfMemory } from "../../base/errors.ts";
-import type { Store } from "../store/store.ts";
 import type { Tables } from "../states/tables.ts";
-import { InFlightLimits } from "./in-flight-limits.ts";
+import type { Store } from "../store/store.ts";
 import { View } from "./view.ts";
 
 /** V8 aborts the process when an array grows much beyond this length. */
@@ -40,5 +40,57 @@ export class Bounds {
   #isInside(store: Store, row: number, known: number): boolean {
     if (this.#caps?.holds((node) => store.read(row, node)) === false) return false;
     return this.#within === null || (known >= 0 ? known : this.#within.holding(store, row)) !== 0;
+  }
+}
+
+/** A scenario's caps on the number of messages in flight, and on the copies of one message. */
+export class InFlightLimits {
+  readonly #tables: Tables;
+  readonly #inFlight: number;
+  readonly #copies: number;
+  /** Memo of message counts by node and inbox id; Infinity if a message has too many copies. */
+  readonly #counts: readonly number[][];
+
+  constructor(tables: Tables, { inFlight, copies }: NonNullable<Scenario["caps"]>) {
+    this.#tables = tables;
+    this.#inFlight = inFlight ?? Infinity;
+    this.#copies = copies ?? Infinity;
+    this.#counts = tables.cells.map(() => []);
+  }
+
+  /** Whether a state respects the caps on messages in flight. */
+  holds(cellOf: (node: number) => number): boolean {
+    let inFlight = 0;
+    for (const [node, cells] of this.#tables.cells.entries())
+      inFlight += this.#tables.turns.counting
+        ? this.#countAmongLoyal(node, cellOf(node))
+        : this.#countIn(node, cells.inbox(cellOf(node)));
+    return inFlight <= this.#inFlight && inFlight < Infinity;
+  }
+
+  #countIn(node: number, inbox: number): number {
+    return (this.#counts[node]![inbox] ??= this.#count(
+      this.#tables.cells[node]!.envelopesIn(inbox),
+    ));
+  }
+
+  /** Messages to and from traitors' loyal copies serve only to count lies, and are not in flight. */
+  #countAmongLoyal(node: number, cell: number): number {
+    const { cells, coalitions, envelopes } = this.#tables;
+    const traitors = coalitions[cells[node]!.coalition(cell)]!;
+    if (traitors.has(node)) return 0;
+    const all = cells[node]!.envelopesIn(cells[node]!.inbox(cell));
+    return this.#count(all.filter((envelope) => !traitors.has(envelopes.sender(envelope))));
+  }
+
+  /** Copies of a message may differ in age. What came on a broken connection does not count. */
+  #count(inbox: Int32Array): number {
+    const table = this.#tables.envelopes;
+    const envelopes = inbox
+      .filter((one) => table.isOrdinary(one))
+      .map((one) => (table.age(one) === 0 ? one : table.aged(one, 0)));
+    const copies = new Map<number, number>();
+    for (const envelope of envelopes) copies.set(envelope, (copies.get(envelope) ?? 0) + 1);
+    return Math.max(0, ...copies.values()) > this.#copies ? Infinity : envelopes.length;
   }
 }

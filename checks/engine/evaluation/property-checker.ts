@@ -1,11 +1,13 @@
 /** Evaluates one property on single states and transitions, which need not be stored. */
-import { isDeadlock } from "../states/deadlock.ts";
-import type { Tables } from "../states/tables.ts";
 import { KINDS } from "../../model/kinds.ts";
-import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import { seesLostMessages } from "./lost-messages.ts";
+import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
+import type { Snapshot } from "../../model/properties/evaluate.ts";
+import { holdsAfterLoss } from "../../semantics/traces/lost-messages.ts";
+import { successors } from "../states/path.ts";
+import { isDeadlock, isRetransmitting, isSame } from "../states/quiescence.ts";
+import type { Tables } from "../states/tables.ts";
+import { standingOf, TRAITOR } from "./projections.ts";
 import { StatePredicate } from "./state-predicate.ts";
-import { isRetransmitting } from "../states/quiescence.ts";
 
 export class PropertyChecker {
   readonly property: CheckedProperty;
@@ -66,3 +68,51 @@ export class PropertyChecker {
     return this.isActionProperty && !this.#predicate.holds(before, after);
   }
 }
+
+// Detects violations that `lossy` may have made spurious, on state vectors.
+
+/**
+ * `holdsAfterLoss` for a state in which a run ends, or through which it cycles. The property must
+ * have been evaluated there, which shows whether it reads `inboxEmpty`.
+ */
+export const seesLostMessages = (
+  tables: Tables,
+  columns: readonly number[],
+  property: CheckedProperty,
+): boolean => {
+  const { cells, envelopes, observed } = tables;
+  if (!envelopes.isLossy || !observed.dependsOnInbox) return false;
+  const steps = Array.from(successors(tables, columns), ({ action, columns: after }) => ({
+    action,
+    changesState: !isSame(columns, after),
+  }));
+  return holdsAfterLoss(finalSnapshot(tables, columns, property), property, (node) => {
+    const inbox = cells[node]!.envelopesIn(cells[node]!.inbox(columns[node]!));
+    return {
+      tags: Array.from(inbox, (sent) => envelopes.type(sent).tag),
+      steps: steps.filter(({ action }) => action.node === node),
+    };
+  });
+};
+
+const finalSnapshot = (
+  tables: Tables,
+  columns: readonly number[],
+  { definition }: CheckedProperty,
+): Snapshot => {
+  const { instance, cells, steps, history } = tables;
+  const standing = (node: number): number => standingOf(tables, node, columns[node]!);
+  const isLoyal = (node: number): boolean => standing(node) !== TRAITOR;
+  return {
+    instance,
+    states: cells.map((of, node) =>
+      isLoyal(node) ? steps.state(node, of.local(columns[node]!)) : {},
+    ),
+    history: definition.observation["history"] && history.value(columns[cells.length + 1]!),
+    isUp: (node) => cells[node]!.isUp(columns[node]!),
+    isLoyal,
+    isInboxEmpty: (node) => (standing(node) & 1) !== 0,
+    isQuiescent: () => true,
+    isDeadlocked: () => true,
+  };
+};

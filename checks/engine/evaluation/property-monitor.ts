@@ -1,21 +1,20 @@
 /** Evaluates properties during the search, and records the first violation or witness of each. */
 import type { Observation } from "../../../models/language/protocol.ts";
-import { BATCH } from "../store/batch.ts";
-import { columnsAt } from "../store/layout.ts";
-import type { Observer, SharedProjection } from "../memos/observer.ts";
-import type { Arrivals, Store } from "../store/store.ts";
-import { isDeadlock } from "../states/deadlock.ts";
-import type { Tables } from "../states/tables.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
 import {
   propertyScope,
   isViolation,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
+import type { Observer, SharedProjection } from "../memos/observer.ts";
+import { isDeadlock } from "../states/quiescence.ts";
+import type { Tables } from "../states/tables.ts";
+import { BATCH } from "../store/batch.ts";
+import { columnsAt } from "../store/layout.ts";
+import type { Arrivals, Store } from "../store/store.ts";
 import type { Predicate } from "./projections.ts";
 import { PropertyChecker } from "./property-checker.ts";
-import { StepView } from "./step-view.ts";
-import { MAX_PREDICATES, View } from "./view.ts";
+import { MAX_PREDICATES, StepView, View } from "./view.ts";
 
 /** The first state that violates a property or reaches a `sometimes` goal. */
 export interface Settlement {

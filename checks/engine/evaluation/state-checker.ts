@@ -1,10 +1,10 @@
 /** Evaluates properties and the state constraint on unstored states, as in random simulation. */
+import { isViolation, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Successor } from "../states/path.ts";
 import { mayEndIn } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
-import { isViolation, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { InFlightLimits } from "./bounds.ts";
 import { PropertyChecker } from "./property-checker.ts";
-import { InFlightLimits } from "./in-flight-limits.ts";
 import { StatePredicate } from "./state-predicate.ts";
 
 /** One state of a run, with its predecessor and its enabled actions. */

@@ -2,17 +2,17 @@
  * Expands stored states in BFS order, and inserts their successors in batches. Repacks all states
  * when a state component outgrows its bit width, and stops at limits.
  */
-import { BATCH, type Batch } from "../store/batch.ts";
-import { Columns } from "../states/columns.ts";
 import { hashRow } from "../../base/memory/hash.ts";
-import { packInto, type Layout } from "../store/layout.ts";
-import type { Lookahead } from "./lookahead.ts";
 import type { Observer } from "../memos/observer.ts";
+import { Columns } from "../states/columns.ts";
+import type { Tables } from "../states/tables.ts";
+import { BATCH, type Batch } from "../store/batch.ts";
+import { packInto, type Layout } from "../store/layout.ts";
+import { Store } from "../store/store.ts";
 import type { RowCounts } from "./row-counts.ts";
 import type { RowStepper } from "./row-stepper.ts";
-import { Store } from "../store/store.ts";
-import type { Tables } from "../states/tables.ts";
 import { RowWalker } from "./row-walker.ts";
+import type { Lookahead } from "./walk.ts";
 
 /** The maximum number of states expanded between two clock checks. */
 const ROWS_APART = 1 << 12;

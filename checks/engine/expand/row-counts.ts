@@ -4,9 +4,9 @@
  * coverage statistics when lists are evicted, and when the search pauses or ends.
  */
 import { grown } from "../../base/memory/byte-table.ts";
-import { isEnabled } from "../states/enabled.ts";
-import { COUNTER, entriesOf, GATE_COUNTER } from "../store/entries.ts";
+import { isEnabled } from "../states/path.ts";
 import type { Tables } from "../states/tables.ts";
+import { COUNTER, entriesOf, GATE_COUNTER } from "../store/entries.ts";
 import { Counters } from "./counters.ts";
 
 export class RowCounts extends Counters {

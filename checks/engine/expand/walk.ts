@@ -8,12 +8,12 @@
  * There are two equivalent implementations: `walk-two.ts` for states of two 32-bit words, which
  * nearly all models have, and `walk-any.ts` for any width, and for traitors with signatures.
  */
-import type { Batch } from "../store/batch.ts";
 import type { GateMemo } from "../memos/gate-memo.ts";
-import type { Counters } from "./counters.ts";
-import type { Stepper } from "./stepper.ts";
+import type { Batch } from "../store/batch.ts";
 import type { ListPool } from "../store/list-pool.ts";
 import type { Store } from "../store/store.ts";
+import type { Counters } from "./counters.ts";
+import type { Stepper } from "./stepper.ts";
 
 export interface Walk {
   /**
@@ -48,4 +48,23 @@ export interface Pace {
   readonly isInterrupted: () => boolean;
   /** Whether to pause after the current state. Set by `flush` and `isInterrupted`. */
   readonly shouldPause: boolean;
+}
+
+/** What an `Expander` needs of the threads that expand states ahead of it. */
+export interface Lookahead {
+  /**
+   * Returns the end of the states from `row` on that the caller has to expand; `row` itself if it can
+   * `take` that one. Calls ascend, and come between the expansions of two states.
+   */
+  ownUntil(row: number): number;
+  /**
+   * Appends to the batch the successors of some states from `row` on and below `to`, but for those
+   * known to have no effect. Returns the next state; `row` itself if the batch is too full.
+   */
+  take(row: number, to: number, batch: Batch, pace: Pace): number;
+  /**
+   * Stops the threads, drops what was not taken, and adds their coverage counts to the caller's. Call
+   * it before stored states or transition lists change in place.
+   */
+  recall(): void;
 }

@@ -1,15 +1,15 @@
 /** Builds the counterexample to a liveness property, and validates it in the interpreter. */
-import { follow, timingIn, withoutIn } from "../../semantics/traces/counterexample.ts";
-import { violatesLiveness, canReach, livenessTrace } from "../../semantics/traces/lasso-check.ts";
-import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import { withoutShadows, withShadows } from "../states/shadows.ts";
-import { continued, pathText, type Path } from "../states/path.ts";
-import { stepBetween } from "../states/taken.ts";
 import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/trace.ts";
+import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { follow, timingIn, withoutIn } from "../../semantics/traces/counterexample.ts";
+import { violatesLiveness, canReach, livenessTrace } from "../../semantics/traces/lasso-check.ts";
+import { stepBetween } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
-import type { Lasso, LivenessViolation } from "./result.ts";
+import { continued, pathText, type Path } from "../states/path.ts";
+import { withoutShadows, withShadows } from "../states/shadows.ts";
 import { explainUnreachableGoal, type Explored } from "./explain-unreachable.ts";
+import type { Lasso, LivenessViolation } from "./result.ts";
 
 /**
  * The maximum number of states that the interpreter explores to confirm that a goal is unreachable.

@@ -1,13 +1,13 @@
 /** The result of checking one liveness property on the state graph. */
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { NumberedAction } from "../states/path.ts";
-import type { FoundStates } from "../search/found.ts";
-import type { LimitBlockedActions } from "./limit-blocked.ts";
-import { firedBy } from "../../semantics/traces/counterexample.ts";
 import type { Fallback } from "../../results/report.ts";
-import type { StateGraph } from "../search/search.ts";
-import { stepsFrom } from "./steps.ts";
 import type { Reduction } from "../../results/trace.ts";
+import { firedBy } from "../../semantics/traces/counterexample.ts";
+import type { FoundStates } from "../search/found.ts";
+import type { StateGraph } from "../search/search.ts";
+import type { NumberedAction } from "../states/path.ts";
+import { stepsFrom } from "./fair-cycles.ts";
+import type { LimitBlockedActions } from "./limit-blocked.ts";
 
 export type LivenessResult =
   /** The property holds vacuously: no reachable state triggers it. */

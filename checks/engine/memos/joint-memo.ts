@@ -2,16 +2,16 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Entry, Journalled } from "../../base/journal.ts";
+import { grown } from "../../base/memory/byte-table.ts";
 import { ProjectionMap } from "../../base/memory/projection-map.ts";
 import { insideSchema } from "../../model/apply.ts";
 import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
-import { applyJointRule } from "../../model/joint-rule.ts";
+import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { CellTable } from "./cells.ts";
-import { JointGuards } from "./joint-guards.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
 import { SAMPLE_SIZE, Sample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
@@ -199,3 +199,53 @@ const expectSame = (
 
 const isEqual = (one: readonly number[], other: readonly number[]): boolean =>
   one.length === other.length && one.every((id, at) => id === other[at]);
+
+const OPEN = 1;
+const SHUT = 2;
+
+/**
+ * Memoises the local states in which a node cannot initiate a joint (multi-node) step with any
+ * partners: its guard is false, or the rule returns null before reading the partners' states.
+ */
+class JointGuards {
+  /** Called whenever a multi-node step's guard is evaluated on a new local state. */
+  onInput: ((number: number, local: number) => void) | null = null;
+  readonly #instance: Instance;
+  readonly #steps: StepMemo;
+  /**
+   * Memo of whether a node can initiate each multi-node step, by its local state: 0 (unknown),
+   * `OPEN` or `SHUT`. Steps that differ only in their partners share an entry.
+   */
+  readonly #known: { results: Int32Array }[] = [];
+
+  constructor(instance: Instance, steps: StepMemo) {
+    this.#instance = instance;
+    this.#steps = steps;
+    for (const [at, { tag, node, payload }] of instance.joint.entries()) {
+      const last = instance.joint[at - 1];
+      const isSame = last?.tag === tag && last.node === node && last.payload === payload;
+      this.#known.push(isSame ? this.#known[at - 1]! : { results: new Int32Array(64) });
+    }
+  }
+
+  /**
+   * @param number index of the multi-node step in `instance.joint`.
+   * @throws InvalidModel
+   */
+  isShut(number: number, local: number): boolean {
+    const { results } = this.#known[number]!;
+    const known = local < results.length ? results[local]! : 0;
+    return (known === 0 ? this.#evaluate(number, local) : known) === SHUT;
+  }
+
+  #evaluate(number: number, local: number): number {
+    const step = this.#instance.joint[number]!;
+    const state = this.#steps.state(step.node, local);
+    const known = this.#known[number]!;
+    if (local >= known.results.length) known.results = grown(known.results, local + 1);
+    const result = mayInitiate(this.#instance, step, state) ? OPEN : SHUT;
+    known.results[local] = result;
+    this.onInput?.(number, local);
+    return result;
+  }
+}

@@ -12,8 +12,7 @@ import { Store } from "../store/store.ts";
 import { VisitedSet } from "../store/visited.ts";
 import { Outcome, type Chunk } from "./board.ts";
 import { FILTER_BITS, Prefilter } from "./prefilter.ts";
-import { ReadingStepper } from "./reading-stepper.ts";
-import { ReadingSymmetry } from "./reading-symmetry.ts";
+import { ReadingStepper, ReadingSymmetry } from "./readers.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** The batch is flushed only between states, once fewer than this many places are free. */

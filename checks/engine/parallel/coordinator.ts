@@ -4,16 +4,15 @@
  * it stores what remains, and expands the states that workers handed back at a memo miss, and any
  * chunk that none has claimed. So states are numbered, interned and checked as without threads.
  */
-import { borrowThread, type Thread } from "../../base/host/host.ts";
-import type { WorkerUsage } from "../../results/report.ts";
+import { borrowThread, onTermination, type Thread } from "../../base/host/host.ts";
+import { firstIndex } from "../../base/sorted.ts";
+import type { CheckOptions, WorkerUsage } from "../../results/report.ts";
 import type { Expander } from "../expand/expander.ts";
-import type { Lookahead } from "../expand/lookahead.ts";
-import type { Pace } from "../expand/walk.ts";
+import type { Lookahead, Pace } from "../expand/walk.ts";
 import type { Observer } from "../memos/observer.ts";
 import { Columns } from "../states/columns.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH, type Batch } from "../store/batch.ts";
-import { firstIndex } from "../../base/sorted.ts";
 import {
   boardOf,
   claim,
@@ -55,7 +54,7 @@ export interface SearchParts {
   readonly outside: readonly number[];
 }
 
-export class Coordinator implements Lookahead {
+class Coordinator implements Lookahead {
   readonly #parts: SearchParts;
   readonly #columns: Columns;
   readonly #board: Board;
@@ -265,5 +264,64 @@ export class Coordinator implements Lookahead {
     const patience = tuning.patience + store.size * REHASH_SECONDS;
     this.#workers.waitFor(control, Word.partsUnfinished, 0, patience);
     return true;
+  }
+}
+
+/**
+ * Whether workers can expand any state. Synchronous rounds have no memo of sends; lists of forgeries
+ * and urgent steps are looked up by code that reads the model.
+ */
+const isDivisible = ({ tables, observers }: SearchParts): boolean =>
+  !tables.instance.inRounds &&
+  !tables.lists.hasForgeryLists &&
+  tables.urgent === null &&
+  observers.every((one) => !one.stepping || one.shareSteps !== undefined);
+
+/** Decides when a search starts and releases its worker threads. */
+export class Threading {
+  readonly #parts: SearchParts;
+  /** The number of threads that are yet to be started, and after how many seconds. */
+  #wanted = 0;
+  #after = 0;
+  #coordinator: Coordinator | null = null;
+
+  constructor(parts: SearchParts) {
+    this.#parts = parts;
+  }
+
+  /** Null unless worker threads have been started. */
+  get usage(): WorkerUsage | null {
+    return this.#coordinator?.usage ?? null;
+  }
+
+  /** Runs a part of the search, in which `startIfDue` may start threads, and releases them. */
+  async during(
+    { workers = 1, workersAfter = 0 }: Pick<CheckOptions, "workers" | "workersAfter">,
+    search: () => Promise<void>,
+  ): Promise<void> {
+    const { expander } = this.#parts;
+    this.#wanted = isDivisible(this.#parts) ? workers - 1 : 0;
+    this.#after = workersAfter;
+    // The largest arrays move to shared memory while they are small.
+    if (this.#wanted > 0) expander.store.share();
+    const release = (): void => {
+      forget();
+      if (expander.lookahead !== null) this.#coordinator!.close();
+    };
+    const forget = onTermination(release);
+    try {
+      await search();
+      expander.lookahead?.recall();
+    } finally {
+      release();
+    }
+  }
+
+  /** Call it between the expansions of two states. */
+  startIfDue(seconds: number): void {
+    const { size } = this.#parts.expander.store;
+    if (this.#wanted < 1 || seconds < this.#after || size >> tuning.chunkBits === 0) return;
+    this.#coordinator = Coordinator.start(this.#parts, this.#wanted);
+    this.#wanted = 0;
   }
 }

@@ -1,11 +1,17 @@
 /** The unverified assumptions behind a verdict. Each text completes the phrase "assuming that". */
-import type { Instance } from "../../model/instance.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
+import { groupedBy } from "../../base/values.ts";
+import { outcomesOf } from "../../model/apply.ts";
+import { mayBetray } from "../../model/byzantine/traitors.ts";
+import { callsTo, haveSameFiles, isInterruptible } from "../../model/faults/file-crashes.ts";
+import { type Instance, mayBeDown } from "../../model/instance.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { passingText } from "../../model/instance/time.ts";
+import { applyJointRule } from "../../model/joint-rule.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import type { Tables } from "../states/tables.ts";
-import { assumptionsOfAnyFiles, assumptionsOfFiles } from "./file-assumptions.ts";
-import { stoppableSteps, stoppedSteps } from "./stopped-steps.ts";
 
 export const RECURSION = "the rules follow the recursion that the model declares";
 
@@ -140,3 +146,110 @@ const maySendInVain = ({ steps, envelopes, joint }: Tables): boolean => {
   }
   return [...joint.bareSends].some(mayBeObsolete);
 };
+
+/** The changes that some file systems make in parts (Pillai et al., OSDI 2014). */
+const SPLIT = ["rename", "unlink", "truncate"];
+
+const atomicText = (calls: readonly string[]): string =>
+  `${calls.join(" and ")} ${calls.length === 1 ? "is" : "are"} atomic in a power loss`;
+
+const wholeText = (rule: string): string => `no crash falls between the file changes of ${rule}`;
+
+/** For random runs, which do not keep what their rules did. */
+const assumptionsOfAnyFiles = ({ nodes }: Instance): readonly string[] =>
+  nodes.some(({ interruptedBy }) => interruptedBy.includes("powerLoss"))
+    ? ["each change to a file's name or size is atomic in a power loss"]
+    : [];
+
+const assumptionsOfFiles = (tables: Tables): readonly string[] => {
+  const { instance, steps, history } = tables;
+  if (!instance.nodes.some(isInterruptible)) return [];
+  const changes = new Set<string>();
+  const whole = new Set([...initialRules(instance), ...jointRules(tables)]);
+  const unrecorded = new Set<string>();
+  for (let step = 0; step < steps.size; step++) {
+    const node = instance.nodes[steps.node(step)]!;
+    const use = attempt(() => steps.fileUse(step));
+    // The search would have reported the error, had a crash been possible in this step.
+    if (use instanceof InvalidModel) continue;
+    const { name } = steps.handler(node, steps.event(step));
+    if (node.interruptedBy.includes("powerLoss"))
+      for (const one of use.changes) changes.add(one === "shorten" ? "truncate" : one);
+    if (use.isOpaque) whole.add(name);
+    if (use.crashes.length > 0 && history.records(step)) unrecorded.add(name);
+  }
+  const split = SPLIT.filter((one) => changes.has(one));
+  return [
+    ...(split.length === 0 ? [] : [atomicText(split)]),
+    ...[...whole].toSorted().map(wholeText),
+    ...[...unrecorded]
+      .toSorted()
+      .map((rule) => `the history records nothing of ${rule} if a crash interrupts it`),
+  ];
+};
+
+const initialRules = ({ model, nodes }: Instance): readonly string[] =>
+  nodes
+    .filter(isInterruptible)
+    .filter(({ role, context }) =>
+      outcomesOf(model, role, context).some(({ state }) => callsTo(state).length > 0),
+    )
+    .map(({ role }) => `initial.${role}`);
+
+const jointRules = ({ instance, steps, joint }: Tables): ReadonlySet<string> => {
+  const names = new Set<string>();
+  for (const { step, before } of joint.withFiles) {
+    if (names.has(step.name)) continue;
+    const states = step.nodes.map((node, at) => steps.state(node, before[at]!));
+    const changesFiles = applyJointRule(instance, step, states)!.some(
+      ({ state }, at) =>
+        isInterruptible(instance.nodes[step.nodes[at]!]!) &&
+        (callsTo(state).length > 0 || !haveSameFiles(state, states[at]!)),
+    );
+    if (changesFiles) names.add(step.name);
+  }
+  return names;
+};
+
+// Finds joint (multi-node) steps that a crashed, partitioned or Byzantine node blocks. A model's
+// clock tick is such a step, and blocking it can hide bugs: a lease that never expires is safe.
+
+/** Names the multi-node steps that are never enabled, except those declared as `unused`. */
+export const stoppedSteps = (instance: Instance): readonly string[] => {
+  const { nodes, apart, partitions } = instance;
+  const isStopped = (traitors: ReadonlySet<number>) => (step: JointStep) =>
+    step.nodes.some(
+      (at) => traitors.has(at) || (nodes[at]!.startsDown && nodes[at]!.faults.restart < 0),
+    ) ||
+    (partitions.length === 0 && step.links.some((link) => apart.links.includes(link)));
+  return tagsOf(instance, (steps) =>
+    coalitionsOf(instance).every((traitors) => steps.every(isStopped(traitors))),
+  );
+};
+
+/**
+ * Names the atomic multi-node steps that a crash, a partition or a Byzantine participant can block.
+ */
+const stoppableSteps = (instance: Instance): readonly string[] => {
+  const { nodes, apart, partitions } = instance;
+
+  const cuts = new Set([apart, ...partitions].flatMap(({ links }) => links));
+  const mayStop = (step: JointStep): boolean =>
+    step.nodes.some((at) => mayBetray(instance, nodes[at]!.role)) ||
+    step.nodes.some((at) => mayBeDown(nodes[at]!)) ||
+    step.links.some((link) => cuts.has(link));
+  const isOfAll = ({ tag }: JointStep): boolean =>
+    (instance.bug?.joint?.[tag]?.partners ?? instance.model.joint![tag]!.partners) === "all";
+  const stopped = stoppedSteps(instance);
+  return tagsOf(instance, (steps) => steps.some((step) => isOfAll(step) && mayStop(step))).filter(
+    (tag) => !stopped.includes(tag),
+  );
+};
+
+const tagsOf = (
+  { joint, scenario }: Instance,
+  holds: (steps: readonly JointStep[]) => boolean,
+): readonly string[] =>
+  [...groupedBy(joint, ({ tag }) => tag)].flatMap(([tag, steps]) =>
+    holds(steps) && scenario.unused?.includes(tag) !== true ? [tag] : [],
+  );

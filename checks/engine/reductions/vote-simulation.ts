@@ -3,18 +3,18 @@
  * of votes one by one, in any order. Each reduced local state is paired with the concrete states it
  * represents; each concrete step must be invisible, or match a sequence of reduced steps.
  */
-import type { Counted } from "../transitions/counted-votes.ts";
-import type { Tables } from "../states/tables.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Node } from "../../model/instance.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
-import { areSameSends } from "../../semantics/network/same-sends.ts";
-import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { areSameSends } from "../../semantics/network/inbox.ts";
+import type { Tables } from "../states/tables.ts";
+import type { Counted } from "../transitions/counted-votes.ts";
+import type { ExclusiveVotes } from "./exclusive-votes.ts";
 import { type SentVotes, VoteContexts } from "./vote-contexts.ts";
 import { VoteViews } from "./vote-views.ts";
-import type { ExclusiveVotes } from "./exclusive-votes.ts";
 
 export interface Pair {
   readonly coalition: number;

@@ -3,15 +3,18 @@
  * fixed; each traitor may send any subset of the messages that it can forge. Messages without
  * effect are skipped, and choices with equal results are merged.
  */
-import { LieCounter, type LieCount } from "../../semantics/adversary/lie-counter.ts";
-import type { Adversary, Menu, Speaker } from "../../semantics/adversary/menus.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { Drafts, type Draft } from "./drafts.ts";
+import {
+  isCheaper,
+  type LieCount,
+  LieCounter,
+  openKey,
+} from "../../semantics/adversary/lie-counter.ts";
+import type { Adversary, Menu, Speaker } from "../../semantics/adversary/menus.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
-import type { MenuEffects } from "./menu-effects.ts";
-import type { Learning, Steps } from "./tables.ts";
 import { charge } from "../memos/work-meter.ts";
+import type { Learning, MenuEffects, Steps } from "./memos.ts";
 
 export interface ReadingSources {
   readonly instance: Instance;
@@ -180,5 +183,47 @@ export class Reader {
         sends: [...draft.sends, ...learning.from(traitors, draft.sends)].filter(heard),
       });
     return found.all;
+  }
+}
+
+/**
+ * A node's state and sends part-way through a synchronous round, after the messages read so far.
+ */
+export interface Draft {
+  readonly local: number;
+  readonly sends: readonly number[];
+  readonly fires: readonly number[];
+  readonly said: readonly number[];
+  /** Whether a rule has fired in this synchronous round, at this or an earlier loyal node. */
+  readonly anyRuleFired: boolean;
+  readonly lieCount: LieCount;
+}
+
+export const draftOf = (local: number, anyRuleFired: boolean): Draft => ({
+  local,
+  sends: [],
+  fires: [],
+  said: [],
+  anyRuleFired,
+  lieCount: { lies: 0, events: 0, open: [] },
+});
+
+/**
+ * A set of partial results of one node's step in a synchronous round. Among equivalent ones it
+ * keeps the cheapest: by number of lies, then number of events, then insertion order.
+ */
+class Drafts {
+  readonly #found = new Map<string, Draft>();
+
+  get all(): readonly Draft[] {
+    return [...this.#found.values()];
+  }
+
+  add(draft: Draft): void {
+    const { local, sends, anyRuleFired, lieCount } = draft;
+    const sent = sends.length < 2 ? sends.join() : sends.toSorted((a, b) => a - b).join();
+    const key = `${local}|${sent}|${anyRuleFired ? 1 : 0}|${openKey(lieCount)}`;
+    const known = this.#found.get(key);
+    if (known === undefined || isCheaper(lieCount, known.lieCount)) this.#found.set(key, draft);
   }
 }

@@ -6,10 +6,9 @@
  * of a round are explored in a single order.
  */
 import type { Node } from "../../model/instance.ts";
-import { draftOf } from "./drafts.ts";
-import { Reader, type ReadingSources } from "./reading.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import type { Cells } from "./tables.ts";
+import type { Cells } from "./memos.ts";
+import { draftOf, Reader, type ReadingSources } from "./reading.ts";
 
 /** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {

@@ -3,16 +3,56 @@
  * recomputed on demand. The first edges read are cached, so that the many passes of liveness
  * checking compute a small graph only once.
  */
-import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
-import type { Expander } from "../expand/expander.ts";
-import { pathFrom, type Path } from "../states/path.ts";
-import { takenTo } from "../states/taken.ts";
+import { grown } from "../../base/memory/byte-table.ts";
 import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { View } from "../evaluation/view.ts";
+import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
+import type { Expander } from "../expand/expander.ts";
+import { type NumberedAction, type Path, pathFrom, successors } from "../states/path.ts";
+import { isSame } from "../states/quiescence.ts";
 import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
-import { EdgeCache } from "./edge-cache.ts";
+import type { Store } from "../store/store.ts";
 import { lastInside, levelOf, lowerBound } from "./levels.ts";
+
+/** The capacity of the cache, in edges of five bytes each. */
+const MAX_KEPT = 2 ** 20;
+
+/** Keeps the outgoing edges of the first states that are read, in flat arrays of bounded size. */
+class EdgeCache {
+  #to = new Int32Array(0);
+  #flags = new Uint8Array(0);
+  /** The end of the edges kept so far. Offset 0 is left unused, so that it can mean "not kept". */
+  #size = 1;
+  /** For each state, the offsets at which its edges begin and end. */
+  #bounds = new Int32Array(0);
+
+  /** Returns a state's edges; null if they are not kept. */
+  get(row: number): Edges | null {
+    if (2 * row >= this.#bounds.length || this.#bounds[2 * row] === 0) return null;
+    const begin = this.#bounds[2 * row]!;
+    return { to: this.#to, flags: this.#flags, begin, end: this.#bounds[2 * row + 1]! };
+  }
+
+  /** Copies a state's edges if there is room, and returns the copy or else the given edges. */
+  keep(row: number, edges: Edges): Edges {
+    const { to, flags, begin, end } = edges;
+    const size = this.#size + end - begin;
+    if (size > MAX_KEPT) return edges;
+    if (size > this.#to.length) {
+      this.#to = grown(this.#to, size);
+      this.#flags = grown(this.#flags, size);
+    }
+    if (2 * row >= this.#bounds.length) this.#bounds = grown(this.#bounds, 2 * row + 2);
+    this.#bounds[2 * row] = this.#size;
+    this.#bounds[2 * row + 1] = size;
+    for (let at = begin; at < end; at++) {
+      this.#to[this.#size] = to[at]!;
+      this.#flags[this.#size++] = flags[at]!;
+    }
+    return this.get(row)!;
+  }
+}
 
 const NO_EDGES: Edges = { to: new Int32Array(0), flags: new Uint8Array(0), begin: 0, end: 0 };
 
@@ -170,3 +210,58 @@ export class FoundStates {
     return pathFrom(this.starts[initial]!, initial, taken);
   }
 }
+
+type Vector = readonly number[];
+
+interface Taken {
+  /** The index of the path's initial state. */
+  readonly initial: number;
+  readonly taken: readonly NumberedAction[];
+}
+
+/**
+ * Reconstructs the actions on the BFS path to a state. Under symmetry reduction a stored state is
+ * only a permutation of its parent's successor, so the path is built forwards, and each stored step
+ * is permuted to continue the concrete path.
+ * @param after a successor of the state, to append as the last step; or null.
+ * @param start returns the concrete initial state with a given index.
+ */
+const takenTo = (
+  store: Store,
+  tables: Tables,
+  row: number,
+  after: Vector | null,
+  start: (row: number) => Vector,
+): Taken => {
+  const { symmetry } = tables;
+  const rows = store.parents.chainTo(row);
+  const taken: NumberedAction[] = [];
+  let here = start(rows[0]!);
+  for (const [at, parent] of rows.entries()) {
+    const stored = store.columns(parent);
+    const child = rows[at + 1];
+    const next = child === undefined ? after : successorInto(tables, stored, store.columns(child));
+    if (next === null) break;
+    const there = symmetry === null ? next : symmetry.image(next, symmetry.between(stored, here));
+    taken.push(stepBetween(tables, here, there));
+    here = there;
+  }
+  return { initial: rows[0]!, taken };
+};
+
+/** Returns the successor of a stored state that is its stored child, or in that child's orbit. */
+const successorInto = (tables: Tables, parent: Vector, child: Vector): Vector => {
+  for (const { columns } of successors(tables, parent))
+    if (isSame(tables.symmetry?.canonical(columns) ?? columns, child)) return columns;
+  throw new Error("a stored state does not follow from its parent");
+};
+
+/** The first action that leads from one state to another. */
+export const stepBetween = (tables: Tables, from: Vector, to: Vector): NumberedAction => {
+  let number = 0;
+  for (const { action, columns } of successors(tables, from)) {
+    if (isSame(columns, to)) return { action, number };
+    number++;
+  }
+  throw new Error("a stored state is not a successor of its parent");
+};

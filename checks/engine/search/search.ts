@@ -5,22 +5,21 @@
 import { Interrupted, InvalidModel, OutOfMemory } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
 import { MEMORY_INTERVAL, Pacer, unlessExhausted } from "../../base/pacer.ts";
-import { Bounds } from "../evaluation/bounds.ts";
 import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
-import { BATCH } from "../store/batch.ts";
+import { Bounds } from "../evaluation/bounds.ts";
 import { Expander } from "../expand/expander.ts";
 import type { Observer } from "../memos/observer.ts";
-import { ESTIMATED_FROM, estimateSize } from "./estimate.ts";
-import { FoundStates } from "./found.ts";
-import type { Position, Saver } from "./saver.ts";
-import { lowerBound, statesByLevel } from "./levels.ts";
-import type { Limits } from "./limits.ts";
 import { metered, type WorkMeter } from "../memos/work-meter.ts";
-import { Threading } from "../parallel/threading.ts";
-import { MAX_STATES, type Store } from "../store/store.ts";
+import { Threading } from "../parallel/coordinator.ts";
+import type { Path } from "../states/path.ts";
 import { inOrder, startsOf, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
-import type { Path } from "../states/path.ts";
+import { BATCH } from "../store/batch.ts";
+import type { Layout } from "../store/layout.ts";
+import { MAX_STATES, type Store } from "../store/store.ts";
+import { FoundStates } from "./found.ts";
+import { ESTIMATED_FROM, estimateSize, lowerBound, statesByLevel } from "./levels.ts";
+import type { Limits } from "./limits.ts";
 
 export type Watching = Pick<
   CheckOptions,
@@ -402,4 +401,33 @@ export class Search {
       });
     this.found.starts = inOrder(found.values());
   }
+}
+
+/** How far a search has come. No state is half expanded, and no successor waits to be stored. */
+export interface Position {
+  readonly layout: Layout;
+  /** The number of transitions generated from expanded states. */
+  readonly generated: number;
+  /** The index of the first state of each BFS level, up to the one that is being expanded. */
+  readonly levels: readonly number[];
+  /** The index after the last state of that level. */
+  readonly levelEnd: number;
+  readonly expanded: number;
+  readonly seconds: number;
+}
+
+/** What a search and the writer of its checkpoints know of each other. */
+export interface Saver {
+  /** Whether the search was restored from a checkpoint, apart from its states. */
+  readonly isResumed: boolean;
+  /** Stores the states of that checkpoint. @throws UsageError */
+  restoreStates(): Promise<void>;
+  /** Whether it is time for the next checkpoint. */
+  readonly isDue: boolean;
+  /** Polled after a limit is reached: whether there is still time to finish the current state. */
+  mayFinishState(): boolean;
+  /** @param isFinished whether the search has ended, and not at a limit. @throws UsageError */
+  save(position: Position, isFinished: boolean): void;
+  /** Compares a restored search with the model, once its initial states are known. @throws UsageError */
+  verify(): void;
 }

@@ -4,24 +4,24 @@
  * memo is closed under the group, and the check is exact. It calls rules as often as an unreduced
  * search would, which for joint steps of five nodes can cost ten times as much as the search.
  *
- * The image of a step may be that of another rule of its group (`interchangeable.ts`). It is enough
+ * The image of a step may be that of another rule of its group (`inputGroupsOf`). It is enough
  * that every enabled step has an image: a permutation has finite order, so the sets are then equal.
  */
 import { equal, type Observed } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { groupedBy } from "../../base/values.ts";
-import type { Node } from "../../model/instance.ts";
+import type { Instance, Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { textOf } from "../../model/observed.ts";
+import { recorderOf } from "../../model/recorders.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
-import { areSameSends } from "../../semantics/network/same-sends.ts";
+import { areSameSends } from "../../semantics/network/inbox.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
 import type { TimeMemo } from "../memos/time-memo.ts";
 import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
 import type { ImageSources, Images } from "./images.ts";
-import { type Groups, inputGroupsOf, jointGroupsOf } from "./interchangeable.ts";
 import type { Symmetry } from "./symmetry.ts";
 
 type Sources = ImageSources & {
@@ -355,3 +355,52 @@ class GroupGenerator {
 }
 
 const keyOf = (tag: string, value: unknown): string => `${tag} ${textOf(value as Observed)}`;
+
+// Groups the actions that differ in nothing but their rules and payloads. A permutation of nodes
+// may map an action to any other of its group, such as `ProposeA` to `ProposeB`: symmetry needs only
+// the set of successors to be permuted. Whatever a scenario says by name separates groups.
+
+/** For each action, the indices of all in its group, in ascending order. */
+export type Groups = readonly (readonly number[])[];
+
+const groupsOf = (keys: readonly string[]): Groups => {
+  const byKey = groupedBy([...keys.keys()], (at) => keys[at]!);
+  return keys.map((key) => byKey.get(key)!);
+};
+
+/** Groups a node's timers and requests. Restarts, detectors and deadlines each stay alone. */
+const inputGroupsOf = (
+  { model, scenario: { unfair = [] } }: Instance,
+  { role, inputs }: Node,
+  keepsHistory: boolean,
+): Groups =>
+  groupsOf(
+    inputs.map(({ kind, tag, budget, detects, left }, at) => {
+      if (kind === "restart" || detects !== null || left !== undefined) return String(at);
+      const isRecorded = keepsHistory && recorderOf(model, role, tag) !== undefined;
+      return [kind, budget, unfair.includes(tag), isRecorded].join();
+    }),
+  );
+
+/**
+ * Groups the joint steps of the same nodes. Their tags must allow the same sets of partners, since
+ * a guard is evaluated once for all of these.
+ */
+const jointGroupsOf = ({ joint, scenario: { unfair = [] } }: Instance): Groups => {
+  const numbers = new Map<string, number>();
+  const partnerSets = new Map(
+    Array.from(
+      groupedBy(joint, ({ tag }) => tag),
+      ([tag, steps]) => {
+        const sets = [...new Set(steps.map(({ nodes }) => nodes.join()))].join(" ");
+        if (!numbers.has(sets)) numbers.set(sets, numbers.size);
+        return [tag, numbers.get(sets)];
+      },
+    ),
+  );
+  return groupsOf(
+    joint.map(({ tag, nodes, budget }) =>
+      [partnerSets.get(tag), budget, unfair.includes(tag), ...nodes].join(),
+    ),
+  );
+};

@@ -11,8 +11,8 @@ import { outlineOf } from "../../model/schema/outline.ts";
 import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { membersOf } from "../memos/environment.ts";
-import { addArcs } from "./arcs.ts";
 import type { ImageSources } from "./images.ts";
+import { addArcs } from "./labelling.ts";
 
 /** A value's hash, and how it relates nodes: triples of two node indices and a hash. */
 interface Invariant {

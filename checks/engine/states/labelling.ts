@@ -8,9 +8,8 @@
  * Every choice depends only on the orbit, so equal orbits get equal results. The result is always
  * an image of the state, so different orbits never do.
  */
+import { mix } from "../../base/memory/hash.ts";
 import type { Group, Mapping } from "./group.ts";
-import type { Invariants } from "./invariants.ts";
-import { Partition } from "./partition.ts";
 
 /** The search among orders of tied nodes. A branch is a list of the nodes that were put first. */
 interface TieBreak {
@@ -19,7 +18,10 @@ interface TieBreak {
   best: { readonly images: Mapping; readonly image: Int32Array } | null;
 }
 
-export type NodeHashes = Pick<Invariants, "keyOf" | "addRelations">;
+export interface NodeHashes {
+  keyOf(node: number, cell: number): number;
+  addRelations(column: number, id: number, colours: Int32Array, sums: Int32Array): void;
+}
 
 export class Labelling {
   /** After `of`, the representative; until then, the state with its nodes in the current order. */
@@ -163,5 +165,88 @@ export class Labelling {
     const ranks = this.ranks[at]!;
     for (const id of [other[at]!, one[at]!]) if (!ranks.has(id)) ranks.set(id, ranks.size);
     return ranks.get(one[at]!)! < ranks.get(other[at]!)!;
+  }
+}
+
+/**
+ * Adds to each node's sum a hash of how a list of arcs relates it to nodes of each colour. The list
+ * has its end offset, then for each arc `from << 16 | to` and a hash.
+ */
+export const addArcs = (
+  arcs: Int32Array,
+  start: number,
+  colours: Int32Array,
+  sums: Int32Array,
+): void => {
+  for (let at = start + 1, end = arcs[start]!; at < end; at += 2) {
+    const from = arcs[at]! >>> 16;
+    const to = arcs[at]! & 0xffff;
+    sums[from]! += mix(arcs[at + 1]!, colours[to]!);
+    sums[to]! += mix(arcs[at + 1]!, ~colours[from]!);
+  }
+};
+
+/** An ordered partition of the nodes into blocks, as used to label a graph canonically. */
+class Partition {
+  /** The nodes, block by block. */
+  readonly order: Int32Array;
+  /** For each node, the position in `order` at which its block begins. */
+  readonly colours: Int32Array;
+  /** The number of blocks. */
+  size = 0;
+
+  /** @param colours must be ascending, and each the index of the first node that has it. */
+  constructor(colours: readonly number[]) {
+    this.order = Int32Array.from(colours.keys());
+    this.colours = Int32Array.from(colours);
+    this.size = new Set(colours).size;
+  }
+
+  /** Whether each node has a block to itself. */
+  get isDiscrete(): boolean {
+    return this.size === this.order.length;
+  }
+
+  assign({ order, colours, size }: Partition): void {
+    for (let at = 0; at < order.length; at++) {
+      this.order[at] = order[at]!;
+      this.colours[at] = colours[at]!;
+    }
+    this.size = size;
+  }
+
+  /** Returns the position after the block that begins at `start`. */
+  endOf(start: number): number {
+    const { order, colours } = this;
+    let end = start + 1;
+    while (end < order.length && colours[order[end]!] === start) end++;
+    return end;
+  }
+
+  /**
+   * Sorts each block by the nodes' keys, and splits it where they differ. Returns whether any block
+   * was split. Insertion sort suits it, since a successor of a sorted state is almost sorted.
+   */
+  split(keys: Int32Array): boolean {
+    // phase: symmetry
+    const { order, colours, size } = this;
+    for (let at = 1; at < order.length; at++) {
+      const node = order[at]!;
+      const start = colours[node]!;
+      let to = at;
+      for (; to > start && keys[order[to - 1]!]! > keys[node]!; to--) order[to] = order[to - 1]!;
+      order[to] = node;
+    }
+    for (let at = 1; at < order.length; at++) {
+      const node = order[at]!;
+      const before = order[at - 1]!;
+      if (colours[node] === at) continue;
+      if (keys[node] === keys[before]) colours[node] = colours[before]!;
+      else {
+        colours[node] = at;
+        this.size++;
+      }
+    }
+    return this.size > size;
   }
 }

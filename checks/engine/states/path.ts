@@ -1,11 +1,11 @@
 /** Paths: an initial state, and the actions that lead from it to a state. */
-import { driftingNode, subjectOf, type Action } from "../../semantics/actions.ts";
+import { type Action, driftingNode, subjectOf } from "../../semantics/actions.ts";
+import type { JointEffect } from "../memos/joint-memo.ts";
+import type { TurnOutcome } from "../rounds/turns.ts";
+import { entriesOf, type ReadEntry } from "../store/entries.ts";
 import { isGlobalStepEnabled, takeGlobalStep } from "./global-steps.ts";
 import type { Start } from "./starts.ts";
 import { type Tables, traitorsOf } from "./tables.ts";
-import { entriesOf, type ReadEntry } from "../store/entries.ts";
-import type { TurnOutcome } from "../rounds/turns.ts";
-import type { JointEffect } from "../memos/joint-memo.ts";
 
 export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
   /** The index of the path's initial state. */
@@ -141,7 +141,7 @@ export const sendsOf = (
     : sends.map(({ envelope }) => envelope);
 
 /** Returns a multi-node step's effect, ignoring budgets and links; null if its nodes refuse it. */
-export const jointEffectIn = (
+const jointEffectIn = (
   { cells, joint }: Tables,
   columns: readonly number[],
   number: number,
@@ -168,4 +168,16 @@ export const afterJoint = (tables: Tables, columns: number[], number: number): b
   }
   columns[columns.length - 1] = history.afterJoint(columns.at(-1)!, effect);
   return true;
+};
+
+/** Whether an action from a memoised transition list is enabled in a given global state. */
+export const isEnabled = (
+  tables: Tables,
+  columns: readonly number[],
+  { action, gate, isJoint, isGlobal }: ReadEntry,
+): boolean => {
+  if (gate !== null && !tables.environment.isOpen(columns[tables.cells.length]!, gate))
+    return false;
+  if (isGlobal) return isGlobalStepEnabled(tables, columns, action);
+  return !isJoint || jointEffectIn(tables, columns, subjectOf(action)) !== null;
 };

@@ -1,8 +1,19 @@
-/** Quiescence: no action changes the state, except faults, lossy deliveries and traitors' steps. */
-import { isOptionalAction, type Action, type Kind } from "../../semantics/actions.ts";
-import { sendsOf, successors, type Successor } from "./path.ts";
-import { traitorsOf, type Tables } from "./tables.ts";
-import { retransmits } from "../../semantics/retransmission.ts";
+/**
+ * Quiescence and deadlock: no action changes the state, or none is enabled, except faults, lossy
+ * deliveries and traitors' steps.
+ */
+import {
+  type Action,
+  isOptional,
+  isOptionalAction,
+  type Kind,
+  kindOf,
+  subjectOf,
+} from "../../semantics/actions.ts";
+import { retransmits } from "../../semantics/fairness.ts";
+import { entriesOf } from "../store/entries.ts";
+import { isEnabled, sendsOf, type Successor, successors } from "./path.ts";
+import { type Tables, traitorsOf } from "./tables.ts";
 
 type Sources = Pick<Tables, "envelopes" | "cells" | "coalitions">;
 
@@ -57,3 +68,24 @@ export const traitorsAct = (
 
 export const isSame = (a: readonly number[], b: readonly number[]): boolean =>
   a.every((number, column) => number === b[column]);
+
+/** @param columns the state vector: ids of each node's state, shared state and history variable. */
+export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean => {
+  const { lists, envelopes } = tables;
+  const isOfTraitor = traitorsAct(tables, columns);
+  for (let place = 0; place < lists.pool.firsts.length; place++) {
+    const node = lists.columnOf(place);
+    const isLasting = (action: number): boolean => {
+      const [kind, subject] = [kindOf(action), subjectOf(action)];
+      return !isOptional(kind, subject, envelopes) && !isOfTraitor({ kind, node, subject });
+    };
+    const start = lists.listAt(place, columns);
+    const { words } = lists.pool;
+    for (const entry of entriesOf(words, start))
+      if (isLasting(entry.action) && isEnabled(tables, columns, entry)) return false;
+    // Actions that change nothing are stored after the other transitions, and count as enabled too.
+    for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
+      if (words[at]! >= 0 && isLasting(words[at]!)) return false;
+  }
+  return true;
+};

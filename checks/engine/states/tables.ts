@@ -1,28 +1,28 @@
 /** The intern tables and memos of one search. They refer to each other by id. */
-import { bits, Environment } from "../memos/environment.ts";
-import { Fairness } from "../../semantics/fairness.ts";
-import { History } from "../memos/ghost-state.ts";
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import { type Adversary, Menus } from "../../semantics/adversary/menus.ts";
 import type { Instance } from "../../model/instance.ts";
-import { Lies } from "../memos/lies.ts";
-import { Learning } from "../memos/learning.ts";
 import { MidSteps } from "../../semantics/actions.ts";
-import { CellTable, type Loyalty } from "../memos/cells.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { Forwarding } from "../../semantics/adversary/forwarding.ts";
+import { type Adversary, Menus } from "../../semantics/adversary/menus.ts";
+import { Fairness } from "../../semantics/fairness.ts";
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { SignatureLearner } from "../../semantics/network/known-signatures.ts";
 import { VoteGroups } from "../../semantics/network/votes.ts";
+import { CellTable, type Loyalty } from "../memos/cells.ts";
+import { bits, Environment } from "../memos/environment.ts";
+import { History } from "../memos/ghost-state.ts";
 import { JointMemo } from "../memos/joint-memo.ts";
+import { Learning } from "../memos/learning.ts";
+import { Lies } from "../memos/lies.ts";
 import { ObsoleteMessages } from "../memos/obsolete.ts";
 import { SendMemo } from "../memos/send-memo.ts";
 import { StepMemo } from "../memos/steps.ts";
 import { TimeMemo } from "../memos/time-memo.ts";
-import { Symmetry } from "./symmetry.ts";
-import { TransitionMemo } from "../transitions/transitions.ts";
-import { MenuEffects } from "../rounds/menu-effects.ts";
+import { MenuEffects } from "../rounds/memos.ts";
 import { Turns } from "../rounds/turns.ts";
+import { TransitionMemo } from "../transitions/transitions.ts";
 import { verifyEquivariance } from "./equivariance.ts";
-import { Forwarding } from "../../semantics/adversary/forwarding.ts";
+import { Symmetry } from "./symmetry.ts";
 
 export interface Tables {
   readonly instance: Instance;

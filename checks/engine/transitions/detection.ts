@@ -2,9 +2,9 @@
  * Failure detectors: timers that expire only if a peer is down or partitioned away, apart from
  * false suspicions.
  */
-import { NO_GATE, type Gate } from "../memos/environment.ts";
 import type { Node } from "../../model/instance.ts";
-import type { ListSources } from "./list-sources.ts";
+import { NO_GATE, type Gate } from "../memos/environment.ts";
+import type { ListSources } from "./list-writer.ts";
 import type { OfferWriter } from "./offers.ts";
 
 type Detection = NonNullable<Node["inputs"][number]["detects"]>;

@@ -1,15 +1,15 @@
 /** Adds the faults that can occur at a running node to its memoised list of transitions. */
-import type { FaultKey } from "../../results/faults.ts";
-import { signalsOf } from "../../semantics/network/connections.ts";
-import { isDeliverable } from "../../semantics/network/inbox.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
+import type { FaultKey } from "../../results/faults.ts";
 import { actionOf, kindOf } from "../../semantics/actions.ts";
+import { signalsOf } from "../../semantics/network/connections.ts";
+import { inputEvent, NONE } from "../../semantics/network/events.ts";
+import { isDeliverable } from "../../semantics/network/inbox.ts";
 import { NO_GATE, type Gate } from "../memos/environment.ts";
 import { Detector } from "./detection.ts";
+import type { ListSources } from "./list-writer.ts";
 import type { Offer, OfferWriter } from "./offers.ts";
-import { inputEvent, NONE } from "../../semantics/network/events.ts";
-import type { ListSources } from "./list-sources.ts";
 
 /**
  * The maximum number of sends in a step that may crash half-way, since all subsets are explored.

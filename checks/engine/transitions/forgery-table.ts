@@ -3,13 +3,13 @@
  * signatures collected so far, but most signatures make no difference to a given receiver. So each
  * (state, inbox) pair needs only a few lists of forged deliveries, besides its regular transitions.
  */
-import type { Menu } from "../../semantics/adversary/menus.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
-import type { VoteSteps, CountedVotes } from "./counted-votes.ts";
+import type { Menu } from "../../semantics/adversary/menus.ts";
 import { distinct, type Lie } from "../memos/lies.ts";
-import type { ListSources } from "./list-sources.ts";
+import type { VoteSteps, CountedVotes } from "./counted-votes.ts";
+import type { ListSources } from "./list-writer.ts";
 
 /** The messages that traitors can forge for a node in one local state. */
 export interface Forgeries {

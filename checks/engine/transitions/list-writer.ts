@@ -1,8 +1,27 @@
 /** Encodes lists of transitions into the integer array that memoises them, one list at a time. */
-import type { History } from "../memos/ghost-state.ts";
-import { FAULT_KINDS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
-import { NO_GATE } from "../memos/environment.ts";
+import type { Instance } from "../../model/instance.ts";
+import {
+  FAULT_KINDS,
+  isOptional,
+  kindOf,
+  type MidSteps,
+  subjectOf,
+} from "../../semantics/actions.ts";
+import type { Forwarding } from "../../semantics/adversary/forwarding.ts";
+import type { Adversary } from "../../semantics/adversary/menus.ts";
+import type { Fairness } from "../../semantics/fairness.ts";
+import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { VoteGroups } from "../../semantics/network/votes.ts";
+import type { CellTable } from "../memos/cells.ts";
 import type { Coverage } from "../memos/coverage.ts";
+import { type Environment, NO_GATE } from "../memos/environment.ts";
+import type { History } from "../memos/ghost-state.ts";
+import type { Learning } from "../memos/learning.ts";
+import type { Lies } from "../memos/lies.ts";
+import type { ObsoleteMessages } from "../memos/obsolete.ts";
+import type { StepMemo } from "../memos/steps.ts";
+import type { Turns } from "../rounds/turns.ts";
 import {
   COUNTER,
   entryLength,
@@ -15,11 +34,7 @@ import {
   SENDS_SHIFT,
   UNFAIR,
 } from "../store/entries.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import type { Fairness } from "../../semantics/fairness.ts";
 import type { ListPool } from "../store/list-pool.ts";
-import { NONE } from "../../semantics/network/events.ts";
-import type { StepMemo } from "../memos/steps.ts";
 
 const NOTHING: readonly number[] = [];
 
@@ -165,4 +180,20 @@ export class ListWriter {
       words[at++] = envelope;
     }
   }
+}
+
+/** The intern tables and memos from which each node's list of transitions is derived. */
+export interface ListSources extends WriterSources {
+  readonly instance: Instance;
+  readonly voteGroups: VoteGroups;
+  readonly cells: readonly CellTable[];
+  readonly coalitions: readonly ReadonlySet<number>[];
+  readonly environment: Environment;
+  readonly turns: Turns;
+  readonly midSteps: MidSteps;
+  readonly adversary: Adversary;
+  readonly lies: Lies;
+  readonly learning: Learning;
+  readonly forwarding: Forwarding;
+  readonly obsolete: ObsoleteMessages;
 }

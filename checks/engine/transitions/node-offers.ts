@@ -8,7 +8,7 @@ import { NO_GATE } from "../memos/environment.ts";
 import type { CountedVotes, VoteSteps } from "./counted-votes.ts";
 import { Detector } from "./detection.ts";
 import type { Forgeries } from "./forgery-table.ts";
-import type { ListSources } from "./list-sources.ts";
+import type { ListSources } from "./list-writer.ts";
 import type { OfferWriter } from "./offers.ts";
 
 /** A timer or request of the node. */

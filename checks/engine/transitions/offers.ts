@@ -8,8 +8,7 @@ import { causeOf, connectedSends, signalsOf } from "../../semantics/network/conn
 import { NONE } from "../../semantics/network/events.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { NO_GATE } from "../memos/environment.ts";
-import type { ListSources } from "./list-sources.ts";
-import type { ListWriter } from "./list-writer.ts";
+import type { ListSources, ListWriter } from "./list-writer.ts";
 
 /** Stands for the step of a guarded rule that has thrown. */
 const FAILED = -2;

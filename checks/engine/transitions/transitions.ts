@@ -8,17 +8,16 @@
  */
 import type { Node } from "../../model/instance.ts";
 import { actionOf } from "../../semantics/actions.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import { NO_GATE } from "../memos/environment.ts";
+import { ListPool } from "../store/list-pool.ts";
+import { CountedVotes } from "./counted-votes.ts";
 import { writeEnvironment } from "./environment-lists.ts";
 import { NodeFaults } from "./fault-lists.ts";
-import { ListPool } from "../store/list-pool.ts";
-import type { ListSources } from "./list-sources.ts";
-import { CountedVotes } from "./counted-votes.ts";
-import { ListWriter } from "./list-writer.ts";
-import { NodeOffers } from "./node-offers.ts";
-import { NO_GATE } from "../memos/environment.ts";
-import { OfferWriter } from "./offers.ts";
-import { NONE } from "../../semantics/network/events.ts";
 import { ForgeryTable } from "./forgery-table.ts";
+import { type ListSources, ListWriter } from "./list-writer.ts";
+import { NodeOffers } from "./node-offers.ts";
+import { OfferWriter } from "./offers.ts";
 
 /** The parts that write the lists of one node. */
 interface NodeWriters {

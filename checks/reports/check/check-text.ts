@@ -1,6 +1,6 @@
 /** Renders the report of `check` for a terminal. */
 import { counted, grouped } from "../../base/text.ts";
-import { estimateSize } from "../../engine/search/estimate.ts";
+import { estimateSize } from "../../engine/search/levels.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type {

@@ -6,7 +6,7 @@ import type { Completion } from "../../harness/run/recorder.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { Scene } from "../../results/scenes-report.ts";
 import type { Counterexample } from "../../results/trace.ts";
-import type { Flight } from "../../semantics/explanation/flight.ts";
+import type { Flight } from "../../semantics/explanation/in-flight.ts";
 import type { GridLayout, MetricTable } from "../bounds/layout.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";

@@ -8,7 +8,7 @@ import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, strikes } from "../../results/faults.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace, type WorldStep } from "../../results/world-trace.ts";
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { sanitize, breakable } from "../render/terminal.ts";
 import { observedChanges, leftOutText, timeText } from "../world/world-steps.ts";
 import { clientTexts } from "./client-text.ts";

@@ -4,9 +4,11 @@ import { groupedBy } from "../../base/values.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, type StepWords } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
-import { finalStates } from "../../semantics/explanation/step-effects.ts";
-import { stretchesOfTime } from "../../semantics/time/stretches.ts";
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import {
+  finalStates,
+  interruptedText,
+  stretchesOfTime,
+} from "../../semantics/explanation/step-effects.ts";
 import { NO_BREAK_SPACE, widthMax, wrapped } from "../render/terminal.ts";
 import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";

@@ -4,7 +4,7 @@ import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
 import { FAULT_KINDS } from "../../semantics/actions.ts";
 import { actorsOf, isSilent } from "../../semantics/explanation/causality.ts";
-import { interruptedText } from "../../semantics/traces/interrupted.ts";
+import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { messageText, truthText } from "./message-text.ts";
 import { sentenceOf } from "./steps-text.ts";
 

@@ -2,7 +2,7 @@
 import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
-import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";
+import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import type { TraceStepView, TraceView, ValidatePage } from "../render/page-document.ts";
 import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";

@@ -2,7 +2,7 @@
 import { capitalised } from "../../base/text.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isFault, type WorldTrace } from "../../results/world-trace.ts";
-import { type Flight, PLAIN } from "../../semantics/explanation/flight.ts";
+import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { replayOptions } from "../render/command-lines.ts";

@@ -28,10 +28,15 @@ import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { strikes } from "../../results/faults.ts";
 import type { Counterexample, Read, Step } from "../../results/trace.ts";
-import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
-import { InFlightMessages, type Ended, type InFlightMessage } from "./in-flight.ts";
+import {
+  type Ended,
+  type Flight,
+  type InFlightMessage,
+  InFlightMessages,
+  NO_ORIGIN,
+  PLAIN,
+} from "./in-flight.ts";
 import { Links } from "./links.ts";
-import { SignatureSources } from "./signature-sources.ts";
 import { isCrashStep } from "./step-effects.ts";
 
 /** Facts about the model and its scenario that the steps of a trace do not contain. */
@@ -395,3 +400,34 @@ const applyStep = (now: TraceState, step: Step, number: number): void => {
   for (const peer of (isCrash && circumstances.peersOf?.(node)) || [])
     inFlight.moveTo(now.late, node, peer);
 };
+
+/**
+ * Causal predecessors of traitors' messages in models with signatures. Traitors relay signatures,
+ * so any step that sent a message to a traitor may be a cause. This over-approximates: it ignores
+ * which signatures are used.
+ */
+class SignatureSources {
+  readonly #traitors: ReadonlySet<string>;
+  /** The steps that sent a message to a traitor, with their rounds. */
+  readonly #sentToTraitors: { readonly step: number; readonly round: number }[] = [];
+
+  /** @param traitors the traitors' ids; empty if messages are not signed. */
+  constructor(traitors: readonly string[]) {
+    this.#traitors = new Set(traitors);
+  }
+
+  note({ sends, round }: Step, step: number): void {
+    if (!sends.some(({ to }) => this.#traitors.has(to))) return;
+    this.#sentToTraitors.push({ step, round: round ?? 0 });
+  }
+
+  /**
+   * Returns the steps that a traitor's message may depend on. In synchronous models, the traitor
+   * must have received their messages in an earlier round.
+   */
+  by(from: string, { round }: Step): readonly number[] {
+    if (!this.#traitors.has(from)) return [];
+    const latest = round === null ? 0 : round - 2;
+    return this.#sentToTraitors.flatMap((sent) => (sent.round <= latest ? [sent.step] : []));
+  }
+}

@@ -12,7 +12,6 @@ import {
   type ObservedValue,
   type Snapshot,
 } from "../../model/properties/evaluate.ts";
-import { watched, type ListReads } from "./watched-lists.ts";
 
 /**
  * The maximum number of earlier global states tried when testing which nodes a violation depends
@@ -123,4 +122,48 @@ const evaluateWatched = (
     if (error instanceof InvalidModel) return { ...reads, result: null };
     throw error;
   }
+};
+
+// Records how a property's predicate reads its input, which has one list of node values per role.
+
+export interface ListReads {
+  /** The roles whose nodes a property's predicate read. */
+  readonly read: Set<string>;
+  /**
+   * The roles for which a property's predicate tried to read more nodes than it was given, by index
+   * or by iterator.
+   */
+  readonly overrun: Set<string>;
+}
+
+/**
+ * Wraps the per-role lists of node values passed to a property's predicate in proxies that record
+ * accesses in `reads`.
+ */
+const watched = (input: object, reads: ListReads): object =>
+  Object.fromEntries(
+    Object.entries(input).map(([role, list]) => [
+      role,
+      role === "history" ? list : watchedList(role, list as readonly unknown[], reads),
+    ]),
+  );
+
+const watchedList = (role: string, list: readonly unknown[], { read, overrun }: ListReads) => {
+  const at = (index: number): unknown => {
+    if (list.at(index) === undefined) overrun.add(role);
+    return list.at(index);
+  };
+  function* values(): Generator {
+    yield* list;
+    overrun.add(role);
+  }
+  return new Proxy(list, {
+    get: (target, key) => {
+      read.add(role);
+      if (key === "at") return at;
+      if (key === Symbol.iterator) return values;
+      if (typeof key === "string" && Number(key) >= list.length) overrun.add(role);
+      return Reflect.get(target, key) as unknown;
+    },
+  });
 };

@@ -7,7 +7,7 @@ import {
   type TraceState,
   type TraceEvents,
 } from "./causality.ts";
-import { NO_ORIGIN, PLAIN, type Flight } from "./flight.ts";
+import { NO_ORIGIN, PLAIN, type Flight } from "./in-flight.ts";
 
 /**
  * Returns all messages of a trace: first those delivered or lost, in that order of events, then

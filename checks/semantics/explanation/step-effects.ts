@@ -1,6 +1,10 @@
-/** The cumulative effects of a trace's steps: node states, stopped nodes and partitioned links. */
+/**
+ * Reads a trace's steps without its model: node states, stopped nodes, partitioned links, stretches
+ * of time and interrupted rules.
+ */
 import { stopsNode } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
+import type { ActionKind, Interrupted } from "../../results/trace.ts";
 
 /** The nodes that take part in a step, with their states after it. */
 export const changedBy = ({
@@ -61,4 +65,26 @@ export const isPartitionedAfter = ({
 }: Pick<Counterexample, "apart" | "steps">): boolean => {
   const last = steps.findLast(({ side, action }) => side.length > 0 || action === "heal");
   return last === undefined ? apart.length > 0 : last.action !== "heal";
+};
+
+/** The maximal stretches of consecutive elapses, each from its first index to just past its last. */
+export const stretchesOfTime = (
+  kinds: readonly ActionKind[],
+): readonly (readonly [from: number, to: number])[] => {
+  const stretches: [number, number][] = [];
+  for (const [at, kind] of kinds.entries()) {
+    if (kind !== "elapse") continue;
+    if (kinds[at - 1] === "elapse") stretches.at(-1)![1] = at + 1;
+    else stretches.push([at, at + 1]);
+  }
+  return stretches;
+};
+
+/** Such as `loses power after call 1 (rename temp config) and before call 2 (fsync config)`. */
+export const interruptedText = ({ fault, done, next }: Interrupted): string => {
+  const places = [
+    ...(done.length === 0 ? [] : [`after call ${done.length} (${done.at(-1)})`]),
+    ...(next === null ? [] : [`before call ${done.length + 1} (${next})`]),
+  ];
+  return `${fault === "powerLoss" ? "loses power" : "crashes"} ${places.join(" and ")}`;
 };

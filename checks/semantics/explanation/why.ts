@@ -5,9 +5,14 @@
 import { locateProperty } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
 import { declaredName, unmarked } from "../../model/instance/for-each.ts";
-import type { PropertyScope } from "../../model/kinds.ts";
-import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts";
+import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
+import {
+  isTriggered,
+  type ObservedValue,
+  settles,
+  type Snapshot,
+} from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
 import { abstractRunOf } from "./abstract-run.ts";
@@ -15,7 +20,6 @@ import { finalClocks, lastStepsOf, pastOf } from "./causal-past.ts";
 import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { culpritsOf } from "./culprits.ts";
-import { truthsOf, type UnreachableGoal } from "./truths.ts";
 
 export interface Ending {
   /** All checked properties, and the one that the trace violates or shows to be reachable. */
@@ -87,3 +91,54 @@ const changesOfHistory = (snapshots: readonly Snapshot[]): readonly number[] => 
 
 const textOf = ({ history: codec }: Instance, history: object | undefined): string =>
   codec === null || history === undefined ? "" : codec.encode(history).join();
+
+// Evaluates all properties after every step of a trace.
+
+/**
+ * The `alwaysPossible` property that a trace violates, and the step at which its goal becomes
+ * unreachable.
+ */
+export interface UnreachableGoal {
+  readonly property: CheckedProperty;
+  /** The number of steps after which the property's goal is unreachable. */
+  readonly since: number;
+}
+
+/**
+ * Returns each property's truth value after every step. Omits `alwaysPossible` properties other
+ * than the violated one, since a single trace cannot decide them.
+ * @param snapshots the states that properties observe after 0, 1, 2, ... steps.
+ */
+export const truthsOf = (
+  properties: readonly CheckedProperty[],
+  snapshots: readonly Snapshot[],
+  outOfReach?: UnreachableGoal,
+): Why["truths"] =>
+  properties.flatMap((property) => {
+    const { kind } = property.definition;
+    const truth = (holds: readonly boolean[]) => [{ property: property.name, kind, holds }];
+    if (property === outOfReach?.property)
+      return truth(snapshots.map((_, at) => at < outOfReach.since));
+    if (kind === "alwaysPossible") return [];
+    const { isWitness, scope } = KINDS[kind];
+    if (scope === "run")
+      return truth(pendingIn(snapshots, property).map((isPending) => !isPending));
+    // A witness (reachability property) is true where it is satisfied; any other property is true
+    // unless violated.
+    return truth(
+      snapshots.map((now, at) => settles(now, property, snapshots[at - 1]) === isWitness),
+    );
+  });
+
+/** Per state, whether a liveness property has been triggered and its goal is still pending. */
+const pendingIn = (
+  snapshots: readonly Snapshot[],
+  property: CheckedProperty,
+): readonly boolean[] => {
+  let isPending = false;
+  return snapshots.map((snapshot, at) => {
+    isPending =
+      settles(snapshot, property) && (isPending || isTriggered(snapshot, property, at === 0));
+    return isPending;
+  });
+};

@@ -6,13 +6,12 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { insideSchema } from "../../model/apply.ts";
 import type { FileCrash } from "../../model/faults/file-crashes.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { FAULTS, strikes } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
-import { canonical } from "../canonical.ts";
-import type { Transition } from "../fairness.ts";
+import { retransmits, type Transition } from "../fairness.ts";
 import {
   afterDelivery,
   causeOf,
@@ -22,7 +21,6 @@ import {
 } from "../network/connections.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
 import { discardsDeclined, isDeliverable } from "../network/inbox.ts";
-import { retransmits } from "../retransmission.ts";
 import { EnabledActions } from "./enabled.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
 import {
@@ -84,7 +82,7 @@ export class Interpreter {
         : this.#rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
     );
     const quiet: World = {
-      states: nodes.map((node) => canonical(node, outcomes[node.index]!.state)),
+      states: nodes.map((node) => canonicalState(node, outcomes[node.index]!.state)),
       up: nodes.map(({ startsDown }) => !startsDown),
       inboxes: nodes.map(() => []),
       left: budgets.pools.map(({ amount }) => amount),
@@ -155,7 +153,7 @@ export class Interpreter {
     const crash = this.fileCrashes(before, action)[action.fileCrash];
     if (crash === undefined) throw new Impossible(`${node.id} cannot crash there`);
     const { state, fault, done, next } = crash;
-    const states = before.states.with(node.index, canonical(node, state));
+    const states = before.states.with(node.index, canonicalState(node, state));
     const left = { ...fired.world, states, history: before.history };
     const spent = spend(left, node.faults[fault], `${fault} of ${node.id}`);
     const world = this.#down(spent, node);
@@ -213,7 +211,7 @@ export class Interpreter {
     if (kind === "crash") return down;
     const place = { rule: `unsynced fields of ${node.role}` };
     const state = insideSchema("state", place, () =>
-      canonical(node, node.afterPowerLoss(world.states[node.index]!)),
+      canonicalState(node, node.afterPowerLoss(world.states[node.index]!)),
     );
     return { ...down, states: down.states.with(node.index, state) };
   }

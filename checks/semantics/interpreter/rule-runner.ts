@@ -5,7 +5,7 @@ import { isRecord } from "../../base/values.ts";
 import { type AnyRule, applyRule, callModel, insideSchema } from "../../model/apply.ts";
 import { type FileCrash, fileUseOf, isInterruptible } from "../../model/faults/file-crashes.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/instance/votes.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
@@ -17,7 +17,6 @@ import {
 } from "../../model/recorders.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Action } from "../actions.ts";
-import { canonical } from "../canonical.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { inputEvent } from "../network/events.ts";
 import { VoteGroups } from "../network/votes.ts";
@@ -68,7 +67,7 @@ export class RuleRunner {
     const outcome = applyRule(rule, before, event, node.context, place);
     if (outcome === null) return null;
     const sends = this.sends(node.index, outcome, place);
-    const after = insideSchema("state", place, () => canonical(node, outcome.state));
+    const after = insideSchema("state", place, () => canonicalState(node, outcome.state));
     const recorder = recorderOf(this.#instance.model, node.role, tag);
     const history =
       recorder === undefined || world.history === undefined
@@ -105,11 +104,11 @@ export class RuleRunner {
     const all = this.#voteGroups.matching(envelope, world.inboxes[index]!, world.traitors);
     if (!all.includes(envelope)) return new Impossible(`no node has sent this ${message.tag}`);
     const heard = this.#voteGroups.before(all, envelope);
-    const before = canonical(node, withVotes(world.states[index]!, votes, heard));
+    const before = canonicalState(node, withVotes(world.states[index]!, votes, heard));
     const hearing = { ...world, states: world.states.with(index, before) };
     const fired = this.fire(hearing, node, message, this.#envelopes.event(envelope));
     if (fired === null) return new NotEnabled(message.name, "not enabled");
-    const after = canonical(node, withoutVotes(node, fired.world.states[index]!));
+    const after = canonicalState(node, withoutVotes(node, fired.world.states[index]!));
     const isIdle = equal(after, world.states[index]) && fired.sends.length === 0;
     if (isIdle && fired.world.history === world.history)
       return new NotEnabled(message.name, "without effect, as there are too few votes");
@@ -126,7 +125,7 @@ export class RuleRunner {
     if (outcomes === null) return null;
     const place = { rule: step.name };
     const after = nodes.map((node, at) =>
-      insideSchema("state", place, () => canonical(node, outcomes[at]!.state)),
+      insideSchema("state", place, () => canonicalState(node, outcomes[at]!.state)),
     );
     const sends = nodes.flatMap(({ index }, at) => this.sends(index, outcomes[at]!, place));
     const states = nodes.reduce((all, { index }, at) => all.with(index, after[at]!), world.states);

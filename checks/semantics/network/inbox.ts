@@ -195,3 +195,34 @@ export const without = (inbox: Inbox, at: number): Inbox => spliced(inbox, at, a
 
 /** Returns the inbox after a message is duplicated, with the copy directly behind the original. */
 export const twice = (inbox: Inbox, at: number): Inbox => spliced(inbox, at, at, inbox[at]!);
+
+/**
+ * Whether two lists of sent messages are equal up to reorderings that the network does not
+ * preserve.
+ */
+export const areSameSends = (
+  some: readonly number[],
+  others: readonly number[],
+  envelopes: Envelopes,
+): boolean => {
+  if (some.length !== others.length) return false;
+  if (isEqual(some, others)) return true;
+  const byReceiver = (a: number, b: number): number =>
+    envelopes.receiver(a) - envelopes.receiver(b);
+  if (isEqual(some.toSorted(byReceiver), others.toSorted(byReceiver))) return true;
+  return effectOf(some, envelopes) === effectOf(others, envelopes);
+};
+
+const isEqual = (some: readonly number[], others: readonly number[]): boolean =>
+  some.every((envelope, at) => envelope === others[at]);
+
+const effectOf = (sends: readonly number[], envelopes: Envelopes): string => {
+  const inboxes: Inbox[] = [];
+  for (const envelope of sends) {
+    const to = envelopes.receiver(envelope);
+    inboxes[to] = enter(inboxes[to] ?? [], envelope, envelopes);
+  }
+  // Compare all sent messages, even one that a later message would overwrite: if the node crashes
+  // mid-step, any subset may be sent.
+  return `${inboxes.join(";")} ${sends.toSorted((a, b) => a - b).join()}`;
+};

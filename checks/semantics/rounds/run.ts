@@ -4,17 +4,16 @@
  * lie is any difference from what the shadow sends. Among themselves, traitors follow the protocol.
  */
 import { groupedBy } from "../../base/values.ts";
-import { applyRule, insideSchema } from "../../model/apply.ts";
+import { type AnyRule, applyRule, insideSchema } from "../../model/apply.ts";
+import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { combinations, initialOutcomes } from "../../model/initial.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { envelopesOf } from "../../model/sends.ts";
+import { HeardSignatures } from "../adversary/knowledge.ts";
 import type { Said, Strategy } from "../adversary/strategy.ts";
-import { canonical } from "../canonical.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
-import { HeardSignatures } from "./heard-signatures.ts";
-import type { Received, NamedRule, NextTurn, Turn } from "./turn.ts";
 
 export class RoundRun {
   readonly instance: Instance;
@@ -57,7 +56,7 @@ export class RoundRun {
     this.#inboxes = instance.nodes.map(() => []);
     this.#nextInboxes = instance.nodes.map(() => []);
     this.states = instance.nodes.map((node) =>
-      canonical(node, strategy.outcomes[node.index]!.state),
+      canonicalState(node, strategy.outcomes[node.index]!.state),
     );
     for (const { index, role } of instance.nodes) {
       const outcome = strategy.outcomes[index]!;
@@ -250,7 +249,7 @@ export class RoundRun {
     const place = { rule: named.name };
     const outcome = applyRule(named.rule, before, deepFreeze(event), node.context, place);
     if (outcome === null) return null;
-    const after = insideSchema("state", place, () => canonical(node, outcome.state));
+    const after = insideSchema("state", place, () => canonicalState(node, outcome.state));
     const intern = this.envelopes.internIn(this.#round + 1);
     const sends = envelopesOf(this.instance, intern, node.index, outcome, place);
     this.states[node.index] = after;
@@ -302,3 +301,47 @@ const sameState = ({ state }: Node, a: object, b: object): boolean =>
  */
 export const readsIn = (turns: readonly Turn[]): number =>
   turns.reduce((sum, { heard }) => sum + heard.length, 0);
+
+/** A message that a node received, or an expected message that a traitor omitted. */
+export interface Received {
+  readonly from: number;
+  readonly envelope: number | null;
+  /** The rule that handled the message, if one was enabled. */
+  readonly rule: NamedRule | null;
+  readonly lie: boolean;
+  /**
+   * The message that an honest node would have sent instead of this lie; null if it would have sent
+   * none.
+   */
+  readonly truth: number | null;
+}
+
+export interface NamedRule {
+  readonly name: string;
+  readonly rule: AnyRule;
+}
+
+/**
+ * One loyal node's part of a synchronous round: the messages it receives and sends, and its state
+ * change.
+ */
+export interface Turn {
+  readonly round: number;
+  readonly node: number;
+  readonly heard: readonly Received[];
+  /** The node's end-of-round rule (`Round`), if it fired. */
+  readonly ended: NamedRule | null;
+  readonly before: object;
+  readonly after: object;
+  readonly sends: readonly number[];
+}
+
+/** A turn that has yet to be taken. */
+export interface NextTurn extends Pick<Turn, "round" | "node"> {
+  /** Whether a rule of a loyal node has fired earlier in the round. */
+  readonly anyRuleFired: boolean;
+  /** What the node reads if no traitor lies, in the order of delivery. */
+  readonly inbox: readonly number[];
+  /** The signatures that traitors can use. */
+  readonly known: readonly SignedValue[];
+}

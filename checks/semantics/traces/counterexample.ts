@@ -1,20 +1,31 @@
 /** Builds the reported trace of a path by replaying the path in the reference interpreter. */
-import { equal, type Outcome } from "../../../models/language/protocol.ts";
+import {
+  ClientEventsId,
+  equal,
+  type Outcome,
+  type RecordedEvent,
+} from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import type { Instance } from "../../model/instance.ts";
 import { locateRules } from "../../base/host/host.ts";
-import { strikes } from "../../results/faults.ts";
-import type { Counterexample, Message, Step } from "../../results/report.ts";
+import { isRecord } from "../../base/values.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance } from "../../model/instance.ts";
 import { arrayKindsOf } from "../../model/schema/arrays.ts";
-import { toJson } from "../../model/schema/to-json.ts";
-import { actsOnMessage } from "../../results/trace.ts";
-import { clientEventsIn } from "./client-events.ts";
-import { chosenIn } from "./initial-choices.ts";
+import { sameJson, toJson } from "../../model/schema/to-json.ts";
+import { strikes } from "../../results/faults.ts";
+import {
+  actsOnMessage,
+  type ClientEvent,
+  type Counterexample,
+  type Json,
+  type Message,
+  type Step,
+} from "../../results/trace.ts";
+import { type Action, isFault, isSlowDrift } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { inFlight, NotEnabled, type ActionResult, type World } from "../interpreter/world.ts";
-import { isFault, isSlowDrift, type Action } from "../actions.ts";
-import { VoteGroups } from "../network/votes.ts";
+import { type ActionResult, inFlight, NotEnabled, type World } from "../interpreter/world.ts";
 import { earlierInQueue } from "../network/inbox.ts";
+import { VoteGroups } from "../network/votes.ts";
 import type { Replayer } from "./replayer.ts";
 import { vanishedIn } from "./vanished.ts";
 
@@ -320,4 +331,82 @@ const countedBefore = (
 const sentAs = (interpreter: Interpreter, envelope: number): Step["sends"][number] => {
   const { to, tag, payload } = messageOf(interpreter, envelope);
   return { to, tag, payload };
+};
+
+// Finds the calls and answers of clients that each step of a trace records.
+
+/** @param taken the initial state, followed by the result of each action. */
+const clientEventsIn = (
+  interpreter: Interpreter,
+  actions: readonly Action[],
+  taken: readonly ActionResult[],
+): readonly Pick<Step, "clients">[] => {
+  const pending = new Map<string, Json>();
+  return actions.map((action, at) => {
+    const recorded = recordedBy(interpreter, taken[at]!.world, action);
+    const clients = recorded.flatMap((one) => withCall(toJson(one) as never, pending));
+    return clients.length === 0 ? {} : { clients };
+  });
+};
+
+/** Repeats an action on a history variable that collects the events. */
+const recordedBy = (
+  interpreter: Interpreter,
+  world: World,
+  action: Action,
+): readonly RecordedEvent[] => {
+  const { history } = world;
+  if (!isRecord(history) || !("unexplained" in history || "outdated" in history)) return [];
+  const collecting = { ...world, history: { ...history, [ClientEventsId]: [] } };
+  const after: { [ClientEventsId]?: RecordedEvent[] } | undefined = interpreter.take(
+    collecting,
+    action,
+  ).world.history;
+  return after?.[ClientEventsId] ?? [];
+};
+
+/** Names the call that an event ends, and updates each client's pending call. */
+const withCall = (one: ClientEvent, pending: Map<string, Json>): readonly ClientEvent[] => {
+  const { client, event } = one;
+  if (event === "read" || event === "write") return [one];
+  const call = pending.get(client);
+  if (event === "call") {
+    pending.set(client, one.call ?? null);
+    return call === undefined ? [one] : [{ client, event: "abandon", call }, one];
+  }
+  pending.delete(client);
+  if (call !== undefined) return [{ ...one, call }];
+  // Without a pending call, only an answer means anything: it violates linearizability.
+  return event === "answer" ? [one] : [];
+};
+
+// Reports which initial state a trace chose, for nodes that have several.
+
+/**
+ * Returns, per loyal node, the fields of its initial state that were chosen nondeterministically.
+ */
+export const chosenIn = (
+  instance: Instance,
+  initial: Counterexample["initial"],
+  traitors: readonly number[],
+): Pick<Counterexample, "chosen"> => {
+  const chosen = initialOutcomes(instance).flatMap((outcomes, index) => {
+    const { id } = instance.nodes[index]!;
+    const state = initial[id]!;
+    const others = outcomes.map((one) => toJson(one.state)).filter((one) => !sameJson(one, state));
+    return others.length === 0 || traitors.includes(index) ? [] : [[id, differing(state, others)]];
+  });
+  return chosen.length === 0 ? {} : { chosen: Object.fromEntries(chosen) };
+};
+
+/**
+ * Returns the fields in which a state differs from any of the other states, or the whole state if
+ * it differs only by missing fields.
+ */
+export const differing = (state: Json, others: readonly Json[]): Json => {
+  if (!isRecord(state)) return state;
+  const fields = Object.entries(state).filter(([name, value]) =>
+    others.some((other) => !isRecord(other) || !(name in other) || !sameJson(other[name]!, value)),
+  );
+  return fields.length === 0 ? state : Object.fromEntries(fields);
 };

@@ -2,18 +2,17 @@
  * Replays a recorded trace of a synchronous model. The traitors, their messages and the initial
  * states are taken from the trace; all other messages are recomputed and must match the recording.
  */
-import type { Said, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import { CannotHappen, MalformedStep } from "../../base/errors.ts";
 import { combinations } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { print } from "../../model/schema/print.ts";
-import { messageOf } from "./counterexample.ts";
-import { readsIn, RoundRun } from "../rounds/run.ts";
-import type { Turn } from "../rounds/turn.ts";
-import type { Recorded, RecordedStep } from "./recorded.ts";
 import type { Message } from "../../results/report.ts";
+import type { Said, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
+import { readsIn, RoundRun, type Turn } from "../rounds/run.ts";
+import { messageOf } from "./counterexample.ts";
+import type { Recorded, RecordedStep } from "./recorded.ts";
 import {
   atStep,
   matchingFirst,

@@ -1,16 +1,14 @@
 /** Builds the reported trace of a synchronous run by replaying the adversary's strategy. */
-import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
+import { locateRules } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
-import { locateRules } from "../../base/host/host.ts";
-import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import { chosenIn } from "./initial-choices.ts";
-import { arraysOf, messageOf } from "./counterexample.ts";
+import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
+import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
+import { readsIn, type Received, RoundRun, type Turn } from "../rounds/run.ts";
+import { arraysOf, chosenIn, messageOf } from "./counterexample.ts";
 import type { Replayer } from "./replayer.ts";
-import { readsIn, RoundRun } from "../rounds/run.ts";
-import type { Received, Turn } from "../rounds/turn.ts";
 
 /**
  * Returns a replayer for adversary strategies. Its traces are not marked `minimal`, since fewer

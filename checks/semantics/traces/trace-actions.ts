@@ -1,20 +1,19 @@
 /** Converts the steps of a recorded trace to actions. */
 import { equal } from "../../../models/language/protocol.ts";
 import { MalformedStep, UsageError } from "../../base/errors.ts";
-import { strikes } from "../../results/faults.ts";
-import { actsOnMessage } from "../../results/trace.ts";
-import { driftOf, type Action } from "../actions.ts";
-import { canonical } from "../canonical.ts";
-import type { Instance, Node } from "../../model/instance.ts";
-import type { Sent } from "../../results/report.ts";
+import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import { messageOf } from "./counterexample.ts";
+import { strikes } from "../../results/faults.ts";
+import type { Sent } from "../../results/report.ts";
+import { actsOnMessage } from "../../results/trace.ts";
+import { driftOf, type Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
+import { Impossible, type World } from "../interpreter/world.ts";
 import { deliverable } from "../network/inbox.ts";
+import { messageOf } from "./counterexample.ts";
 import type { RecordedMessage, RecordedStep } from "./recorded.ts";
 import { nodeNamed, readMessage } from "./trace-parts.ts";
-import { Impossible, type World } from "../interpreter/world.ts";
 
 /**
  * Converts a recorded step to an action, without checking that the action is enabled.
@@ -146,7 +145,7 @@ const fileCrashOf = (
       .fileCrashes(world, action)
       .findIndex(
         (one) =>
-          one.fault === interrupted?.fault && equal(toJson(canonical(node, one.state)), state),
+          one.fault === interrupted?.fault && equal(toJson(canonicalState(node, one.state)), state),
       );
     if (fileCrash >= 0) return { ...action, leaving: 0, fileCrash };
   }

@@ -2,7 +2,7 @@
  * Lays out messages as arrows. If a node receives several in one step, the arrowheads are stacked.
  */
 import type { TraceView } from "../../../checks/reports/render/page-document.ts";
-import type { Flight } from "../../../checks/semantics/explanation/flight.ts";
+import type { Flight } from "../../../checks/semantics/explanation/in-flight.ts";
 import { labelOf } from "./label.ts";
 import { xOf, type Places, type Point } from "./places.ts";
 

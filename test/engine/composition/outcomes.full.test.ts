@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { multisets } from "../../../checks/engine/composition/vote-automaton.ts";
 import { keyOf, Outcomes } from "../../../checks/engine/composition/outcomes.ts";
-import { rebuild } from "../../../checks/engine/composition/rebuild.ts";
 import { slotsOf as slotCount } from "../../../checks/engine/composition/strategies.ts";
+import { rebuild } from "../../../checks/engine/composition/strategy.ts";
+import { multisets } from "../../../checks/engine/composition/vote-automaton.ts";
+import { sized } from "../../support/tiers.ts";
 import {
   fewestLies,
   liesOf,
@@ -12,7 +13,6 @@ import {
   slotsOf,
   type Tree,
 } from "./brute-force.ts";
-import { sized } from "../../support/tiers.ts";
 import {
   finished,
   majority,

@@ -3,10 +3,9 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { layoutFor } from "../../../checks/engine/store/layout.ts";
 import { hashRow, hashTwo } from "../../../checks/base/memory/hash.ts";
-import { Parents } from "../../../checks/engine/store/parents.ts";
-import { Store } from "../../../checks/engine/store/store.ts";
+import { layoutFor } from "../../../checks/engine/store/layout.ts";
+import { Parents, Store } from "../../../checks/engine/store/store.ts";
 
 type Columns = readonly number[];
 

@@ -1,12 +1,11 @@
 /** Samples rule calls from random runs in synchronous rounds, with arbitrary Byzantine messages. */
-import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
-import { forgeriesBy } from "../../../checks/semantics/adversary/signing.ts";
-import type { Said, Strategy } from "../../../checks/semantics/adversary/strategy.ts";
-import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
-import type { Turn } from "../../../checks/semantics/rounds/turn.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import type { Instance } from "../../../checks/model/instance.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";
+import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
+import { forgeriesBy } from "../../../checks/semantics/adversary/signing.ts";
+import type { Said, Strategy } from "../../../checks/semantics/adversary/strategy.ts";
+import { RoundRun, type Turn } from "../../../checks/semantics/rounds/run.ts";
 import type { RuleCall } from "./rule-call.ts";
 
 type Random = (sides: number) => number;

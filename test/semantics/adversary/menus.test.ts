@@ -3,18 +3,18 @@
  * treated as crashed nodes.
  */
 import { describe, expect, it } from "vitest";
-import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";
-import { host } from "../../../checks/base/host/host.ts";
 import { ActionsWalk } from "../../../checks/analyses/conform/actions-walk.ts";
 import { noEvents } from "../../../checks/analyses/conform/test-case-runner.ts";
 import { TurnTestCases } from "../../../checks/analyses/conform/turn-test-cases.ts";
+import { host } from "../../../checks/base/host/host.ts";
+import { MenuEffects } from "../../../checks/engine/rounds/memos.ts";
+import { Turns } from "../../../checks/engine/rounds/turns.ts";
+import { Search } from "../../../checks/engine/search/search.ts";
 import { successors } from "../../../checks/engine/states/path.ts";
 import { distinctStarts } from "../../../checks/engine/states/starts.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import { MenuEffects } from "../../../checks/engine/rounds/menu-effects.ts";
-import { Turns } from "../../../checks/engine/rounds/turns.ts";
-import { Search } from "../../../checks/engine/search/search.ts";
+import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";
 import presumedAbort from "../../../models/commit/presumed-abort.ts";
 import { calls } from "../round-toys.ts";
 

@@ -3,9 +3,8 @@
  * step.
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
-import { InFlightLimits } from "../../../engine/evaluation/in-flight-limits.ts";
-import { seesLostMessages } from "../../../engine/evaluation/lost-messages.ts";
-import { PropertyChecker } from "../../../engine/evaluation/property-checker.ts";
+import { InFlightLimits } from "../../../engine/evaluation/bounds.ts";
+import { PropertyChecker, seesLostMessages } from "../../../engine/evaluation/property-checker.ts";
 import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";

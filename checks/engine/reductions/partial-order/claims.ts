@@ -2,7 +2,7 @@
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import type { Message } from "../../../model/instance.ts";
 import type { Tables } from "../../states/tables.ts";
-import type { Inference } from "./inference.ts";
+import type { Pair } from "./fixpoint.ts";
 
 /**
  * A message type is left alone once its refuted claims have cost this many times the states of
@@ -65,3 +65,26 @@ export class Claims {
     this.#used = new PairMap();
   }
 }
+
+/**
+ * A claim about a message in a local state of its receiver, made from what the search has seen so
+ * far. More knowledge can refute a claim, and never establishes one that was denied.
+ */
+export interface Inference {
+  holds(local: number, envelope: number): boolean;
+  /** Forgets the claims made so far, so that `holds` decides them from current knowledge. */
+  refresh(): void;
+}
+
+/**
+ * Returns a function that applies each generator of the symmetry group to a pair. A stored state
+ * stands for its whole orbit, so a claim must hold for these images too.
+ */
+export const imagesIn = ({ symmetry, envelopes }: Tables) => {
+  const generators = symmetry?.generators ?? [];
+  return (local: number, envelope: number): readonly Pair[] =>
+    generators.map((images) => [
+      images.localOf(envelopes.receiver(envelope), local),
+      images.envelopeOf(envelope),
+    ]);
+};

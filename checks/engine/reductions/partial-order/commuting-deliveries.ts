@@ -6,11 +6,10 @@
  */
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
-import { discardsDeclined } from "../../../semantics/network/inbox.ts";
-import { areSameSends } from "../../../semantics/network/same-sends.ts";
+import { areSameSends, discardsDeclined } from "../../../semantics/network/inbox.ts";
 import type { Tables } from "../../states/tables.ts";
+import { imagesIn, type Inference } from "./claims.ts";
 import { GreatestFixpoint, type Pair } from "./fixpoint.ts";
-import { imagesIn, type Inference } from "./inference.ts";
 import { FAILS, type Probe } from "./probe.ts";
 
 /** A delivery does not count as confluent if more local states than this would have to be tested. */

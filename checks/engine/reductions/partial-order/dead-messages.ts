@@ -5,8 +5,8 @@
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import type { Tables } from "../../states/tables.ts";
+import { imagesIn, type Inference } from "./claims.ts";
 import { GreatestFixpoint, type Pair } from "./fixpoint.ts";
-import { imagesIn, type Inference } from "./inference.ts";
 import { FAILS, type Probe } from "./probe.ts";
 
 export class DeadMessages implements Inference {
