@@ -102,7 +102,7 @@ const dispatchSimulate = async (flags: SimulateFlags, name: string): Promise<num
   const loaded = await loadModelOrWorld(name, flags.world);
   if ("world" in loaded) {
     refuse(flags, OF_MODELS, (one) => `${one} is for models only, and ${name} exports a world`);
-    return (await import("./actions/simulate-world.ts")).runSimulateWorld(name, loaded, flags);
+    return (await import("./actions/world.ts")).runSimulateWorld(name, loaded, flags);
   }
   refuse(flags, OF_WORLDS, (one) => `${one} is for worlds only, and ${name} is a model`);
   return (await import("./actions/simulate.ts")).runSimulate(name, loaded, flags);

@@ -9,7 +9,12 @@ import { printError } from "../io/process/print-error.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import { jsonText } from "../reports/render/terminal.ts";
 import type { Conclusion } from "../results/conclusion.ts";
-import { type Files, type Layout, type OutFlags, prepareFolder } from "./output/out-folder.ts";
+import {
+  type OutFiles,
+  type OutFlags,
+  type OutLayout,
+  prepareFolder,
+} from "./output/out-folder.ts";
 
 export type ExitStatus = 0 | 1 | 2 | 3;
 
@@ -22,7 +27,7 @@ export const EXIT_STATUSES: Readonly<Record<Conclusion, ExitStatus>> = {
 };
 
 /** What a command may use while it works. */
-export interface Session {
+export interface CommandSession {
   /** Aborted by Ctrl-C. Until a command reads this field, Ctrl-C ends the process. */
   readonly signal: AbortSignal;
   /** Whether the report is printed as text, so that parts of it may be printed early. */
@@ -36,7 +41,7 @@ export interface Session {
 }
 
 /** A command's result in each of its forms. Only those that the flags ask for are built. */
-export interface Outcome {
+export interface CommandOutcome {
   /** Absent if the command checks nothing: it then exits with 0. */
   readonly conclusion?: Conclusion;
   /** The JSON report; absent if the command ends with an error and no report. */
@@ -46,7 +51,7 @@ export interface Outcome {
   /** The report in other formats than text and JSON. */
   readonly formats?: Readonly<Record<string, () => string>>;
   /** The files of `--out`, or why there are none, such as "no counterexample". */
-  readonly files?: (folder: string) => Files | string;
+  readonly files?: (folder: string) => OutFiles | string;
   /** Messages for standard error, which follow the report. */
   readonly errors?: readonly string[];
   /** Runs last, so that its failure does not lose the report. */
@@ -64,8 +69,8 @@ interface OutputFlags extends OutFlags {
  */
 export const execute = async (
   flags: OutputFlags,
-  layout: Layout | null,
-  work: (session: Session) => Outcome | Promise<Outcome>,
+  layout: OutLayout | null,
+  work: (session: CommandSession) => CommandOutcome | Promise<CommandOutcome>,
 ): Promise<ExitStatus> => {
   const { format = "text" } = flags;
   const folder = layout && prepareFolder(layout, flags);
@@ -91,18 +96,21 @@ export const execute = async (
 export const withConclusion = <T extends object>(document: T, conclusion?: Conclusion): T =>
   conclusion === undefined || "conclusion" in document ? document : { ...document, conclusion };
 
-const withDocument = (files: Files, { document, conclusion }: Outcome): Required<Files> => ({
+const withDocument = (
+  files: OutFiles,
+  { document, conclusion }: CommandOutcome,
+): Required<OutFiles> => ({
   ...files,
   document: withConclusion(files.document ?? document ?? {}, conclusion),
 });
 
-/** Whether Ctrl-C has come. Only the thread that receives it can tell while the event loop is blocked. */
+/** Whether the watchdog thread has received Ctrl-C, which a blocked event loop has yet to see. */
 export const isInterruptPending = (): boolean => Atomics.load(shared.interrupted, 0) === 1;
 
 const inSession = async (
   isText: boolean,
-  work: (session: Session) => Outcome | Promise<Outcome>,
-): Promise<Outcome> => {
+  work: (session: CommandSession) => CommandOutcome | Promise<CommandOutcome>,
+): Promise<CommandOutcome> => {
   let interrupt: Interrupt | undefined;
   let line: ProgressLine | undefined;
   try {

@@ -4,7 +4,7 @@ import { warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import { problemLine } from "../reports/check/stop-text.ts";
 import type { ProgressLine } from "../reports/render/progress.ts";
 import type { CheckOptions, CheckReport, Progress, UnboundedChannel } from "../results/report.ts";
-import type { Session } from "./execute.ts";
+import type { CommandSession } from "./execute.ts";
 
 /**
  * Runs one check until it ends or Ctrl-C stops it.
@@ -12,7 +12,7 @@ import type { Session } from "./execute.ts";
  * @param onStart see `progressOfChecks`.
  */
 export const checkWithProgress = async (
-  session: Session,
+  session: CommandSession,
   model: Model,
   options: CheckOptions,
   what: string,
@@ -38,7 +38,7 @@ export const checkWithProgress = async (
  * @param onStart called once, as the first search starts, and so after any usage error.
  */
 export const progressOfChecks = <Check = void>(
-  { signal, progress }: Session,
+  { signal, progress }: CommandSession,
   nameOf: (one: Check) => string,
   onStart?: () => void,
 ) => {

@@ -1,15 +1,15 @@
 /** Runs one command line, and returns its exit status. Every error is reported in one line. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { CommanderError } from "commander";
+import { type Command, CommanderError } from "commander";
 import { InvalidParameter } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
-import { printError } from "../io/process/print-error.ts";
-import { reportError } from "../io/process/process-exit.ts";
+import { type StuckCall, watchCalls } from "../base/host/watchdog.ts";
+import { errorLine, printError } from "../io/process/print-error.ts";
+import { INTERRUPTED, reportError } from "../io/process/process-exit.ts";
 import { withCommand } from "./implicit-command.ts";
 import { misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";
-import { watchingCalls } from "./stuck-calls.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {
   let status = 0;
@@ -21,7 +21,7 @@ export const run = async (typed: readonly string[]): Promise<number> => {
   }
   const args = await withCommand(typed, program);
   try {
-    return await watchingCalls(program, async () => {
+    return await runWatchingCalls(program, async () => {
       await program.parseAsync(args, { from: "user" });
       return status;
     });
@@ -60,4 +60,41 @@ const flagOfParameter = (parameter: string, args: readonly string[]): string => 
   const short = `--${parameter}`;
   const isShort = args.some((word) => word === short || word.startsWith(`${short}=`));
   return isShort ? short : `parameter ${parameter}`;
+};
+
+/**
+ * Runs the command, and ends it if user code never returns outside of an analysis that could report
+ * it: while a module loads, for example, or in a replay. That call is named in one line.
+ */
+const runWatchingCalls = async (program: Command, work: () => Promise<number>): Promise<number> => {
+  let endWatch: (() => void) | undefined;
+  try {
+    return await new Promise((resolve, reject) => {
+      program.hook("preAction", (_, command) => {
+        endWatch = watchCalls({
+          timeout: command.opts<{ timeout?: number }>().timeout,
+          isFallback: true,
+          onStuck: (call) => resolve(reportStuckCall(call)),
+          onDelay,
+        });
+      });
+      work().then(resolve, reject);
+    });
+  } finally {
+    endWatch?.();
+  }
+};
+
+const reportStuckCall = async (call: StuckCall): Promise<number> => {
+  const { Stuck } = await import("../model/stuck.ts");
+  const { problemLine } = await import("../reports/check/stop-text.ts");
+  printError(problemLine(new Stuck(call)));
+  return call.stopped === "interrupt" ? INTERRUPTED : 3;
+};
+
+/** Names the call early, since a second Ctrl-C kills the process without a report. */
+const onDelay = ({ place, source }: StuckCall): void => {
+  const where = source === null ? "" : ` (${source})`;
+  const start = process.stderr.isTTY ? "\n" : "";
+  writeSync(2, start + errorLine(`waiting for ${place.rule}${where} to return`));
 };

@@ -1,8 +1,18 @@
 /** Repeats a run under faults with consecutive seeds: shows progress, keeps and prints the report. */
-import { join } from "node:path";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, join } from "node:path";
 import { UsageError } from "../base/errors.ts";
 import type { ProgramRun } from "../harness/maelstrom/report.ts";
 import type { RunProgress } from "../harness/run/run-workload.ts";
+import { attempt } from "../io/files/attempt.ts";
 import { destinationIn } from "../io/files/destination.ts";
 import { printError } from "../io/process/print-error.ts";
 import { pageOfRun } from "../reports/harness/run-page.ts";
@@ -12,11 +22,10 @@ import { htmlOf } from "../reports/render/html.ts";
 import { progressLine } from "../reports/render/progress.ts";
 import { sanitize } from "../reports/render/terminal.ts";
 import { conclusionOf } from "../results/conclusion.ts";
-import type { RunFlags } from "./options/program-options.ts";
 import { execute, type ExitStatus, withConclusion } from "./execute.ts";
 import { flagOf } from "./options/declaration.ts";
-import { jsonFileText } from "./output/out-folder.ts";
-import { clearRun, REPORT_FILES, runFolder } from "./output/run-folder.ts";
+import type { RunFlags } from "./options/program-options.ts";
+import { assertForceHasOut, jsonFileText, type OutFlags } from "./output/out-folder.ts";
 
 /** What differs from run to run, and where a run reports to. */
 export interface RunSetting {
@@ -51,7 +60,7 @@ const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
 export const runTests = (flags: RunFlags, test: Test): Promise<ExitStatus> => {
   const { testCount = 1 } = flags;
   if (test.seed + testCount > 2 ** 31) throw new UsageError("--runs: too many seeds");
-  const folder = runFolder(test.name, flags);
+  const folder = createRunFolder(test.name, flags);
   for (const warning of test.warnings) printError(warning);
   process.once("SIGTERM", interrupt);
   return execute(flags, null, async (session) => {
@@ -122,3 +131,54 @@ export const flagWords = (flags: object): readonly string[] =>
     if (OF_OUTPUT.test(name) || value === undefined) return [];
     return name === "param" ? assignmentWords(value) : [flagOf(name), String(value)];
   });
+
+/** Holds the runs for which no `--out` is given. */
+const STORE = ".strategos";
+
+const REPORT_FILES = ["test.json", "test.html", "junit.xml"] as const;
+const RUN_FILES: readonly string[] = [
+  ...REPORT_FILES,
+  "history.jsonl",
+  "messages.jsonl",
+  "node-logs",
+  "nodes",
+  "traces",
+];
+
+/** Creates an empty folder for the evidence of a run. @throws UsageError */
+const createRunFolder = (workload: string, flags: OutFlags): string => {
+  assertForceHasOut(flags);
+  if (flags.out === undefined) return createInStore(workload);
+  const { folder } = destinationIn(flags.out, [], false);
+  const names = readdirSync(folder).filter((name) => !name.startsWith("."));
+  if (names.length === 0) return folder;
+  if (!names.includes("node-logs") || names.some((name) => !RUN_FILES.includes(name)))
+    throw new UsageError(`--out: ${folder} holds other files than those of a run`);
+  if (!flags.force) throw new UsageError(`--out: ${folder} holds a run; --force replaces it`);
+  clearRun(folder);
+  return folder;
+};
+
+const clearRun = (folder: string): void =>
+  attempt("--out", () => {
+    for (const name of RUN_FILES) rmSync(join(folder, name), { recursive: true, force: true });
+  });
+
+const createInStore = (workload: string): string => {
+  const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
+  let folder = "";
+  attempt("without --out", () => {
+    if (!existsSync(STORE)) {
+      mkdirSync(STORE, { recursive: true });
+      writeFileSync(join(STORE, ".gitignore"), "*\n");
+    }
+    folder = mkdtempSync(join(STORE, `${workload}-${time}-`));
+  });
+  try {
+    rmSync(join(STORE, "latest"), { force: true });
+    symlinkSync(basename(folder), join(STORE, "latest"));
+  } catch {
+    // The link is a convenience: a concurrent run may have set it, or the file system has no links.
+  }
+  return folder;
+};

@@ -23,7 +23,7 @@ import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { conclusionOfCell, worstConclusion } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { BoundsFlags } from "../commands/checking.ts";
-import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
@@ -107,7 +107,7 @@ interface CheckedGrid {
 
 /** Checks every parameter combination. If the model is invalid, prints the error and returns null. */
 const checkGrid = async (
-  session: Session,
+  session: CommandSession,
   runner: CheckRunner,
   model: Model,
   options: BoundsOptions,

@@ -16,7 +16,7 @@ import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { CheckFlags } from "../commands/checking.ts";
-import type { ExitStatus, Session } from "../execute.ts";
+import type { ExitStatus, CommandSession } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { executeSuite, type SuiteOutput } from "../output/suite-output.ts";
 import { progressOfChecks } from "../run-checks.ts";
@@ -31,7 +31,7 @@ export const runAll = (name: string | null, flags: CheckFlags): Promise<ExitStat
 const checkAll = async (
   name: string | null,
   flags: CheckFlags,
-  session: Session,
+  session: CommandSession,
   { reporter, hasLines }: SuiteOutput,
 ): Promise<CheckAllReport> => {
   const cache =

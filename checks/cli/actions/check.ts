@@ -25,7 +25,7 @@ import type { CheckFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { parametersOf } from "../options/parameters.ts";
-import { drawingIn } from "../output/drawing.ts";
+import { prepareDrawing } from "../output/drawing.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts";
@@ -39,7 +39,7 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
     throw new UsageError("--force is for --out and --dump only");
   const loaded = await loadModel(name);
   const { model } = loaded;
-  const drawing = flags.dump === undefined ? null : drawingIn(flags.dump, !!force);
+  const drawing = flags.dump === undefined ? null : prepareDrawing(flags.dump, !!force);
   let options: CheckOptions = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
   return execute(flags.out === undefined ? unforced : flags, TRACES, async (session) => {
     if (flags.checkpoint !== undefined)

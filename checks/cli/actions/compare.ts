@@ -36,7 +36,7 @@ import { dividedElectionText, splitBrainText } from "../../reports/compare/split
 import type { ComparisonPage } from "../../reports/render/page-document.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { ComparisonFlags } from "../commands/catalogue.ts";
-import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
@@ -223,7 +223,7 @@ const ownBoundsText = (
 
 /** Ctrl-C stops all remaining searches. */
 const analyseEach = async <Result>(
-  session: Session,
+  session: CommandSession,
   analyses: readonly Analysis<Result>[],
   flags: ComparisonFlags,
 ): Promise<readonly Analysed<Result>[]> => {

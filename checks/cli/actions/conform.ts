@@ -22,7 +22,7 @@ import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/report.ts";
 import type { ConformFlags } from "../commands/real-code.ts";
-import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { randomGiven } from "../options/random-flags.ts";
@@ -120,7 +120,7 @@ const optionsOf = ({ model, flags }: ConformRequest): ConformOptions => {
 };
 
 const compareScenario = async (
-  session: Session,
+  session: CommandSession,
   request: ConformRequest,
   options: ConformOptions & { readonly scenario: string },
 ): Promise<ConformResult> => {

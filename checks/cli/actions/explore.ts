@@ -1,10 +1,12 @@
 /** `strategos explore`: serves the playground, or writes it to a file. */
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { UsageError } from "../../base/errors.ts";
 import { destinationIn, discardingOnError } from "../../io/files/destination.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
-import { sourcesOf } from "../../io/modules/module-files.ts";
+import { savedOf, sourcesOf } from "../../io/modules/module-files.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import { htmlOf } from "../../reports/render/html.ts";
@@ -12,10 +14,8 @@ import { sanitize } from "../../reports/render/terminal.ts";
 import type { ExploreFlags } from "../commands/understanding.ts";
 import type { ExitStatus } from "../execute.ts";
 import { assertForceHasOut, type OutFlags } from "../output/out-folder.ts";
-import { openInBrowser } from "../playground/browser.ts";
 import { explorePage } from "../playground/page.ts";
-import { rebuildOnSave, type Watched } from "../playground/rebuild.ts";
-import { servePage } from "../playground/server.ts";
+import { type PageServer, servePage } from "../playground/server.ts";
 
 export const runExplore = async (
   name: string | undefined,
@@ -72,4 +72,72 @@ const serve = async (html: string, watched: Watched | null, flags: ExploreFlags)
   if (watched !== null) await rebuildOnSave(watched, server, signal);
   else if (!signal.aborted) await once(signal, "abort");
   await server.close();
+};
+
+const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: "open", win32: "explorer" };
+
+/** A failure is ignored: the address has been printed. */
+const openInBrowser = (url: string): void => {
+  const opener = OPENERS[process.platform] ?? "xdg-open";
+  spawn(opener, [url], { stdio: "ignore", detached: true })
+    .on("error", () => {})
+    .unref();
+};
+
+interface Watched {
+  readonly file: string;
+  /** The options of `explore` that choose what is played. */
+  readonly options: readonly string[];
+  /** The model's files, as the served page has them. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/**
+ * Builds the playground again whenever a file of the model is saved, until the signal is aborted.
+ * Each build runs in a child process, since Node never unloads a module.
+ */
+const rebuildOnSave = async (
+  watched: Watched,
+  server: PageServer,
+  signal: AbortSignal,
+): Promise<void> => {
+  let building = new AbortController();
+  for (let { sources } = watched; (await savedOf(sources, signal)) !== null;) {
+    sources = sourcesOf(watched.file);
+    building.abort();
+    building = new AbortController();
+    void rebuild(watched, server, building.signal);
+  }
+  building.abort();
+};
+
+const rebuild = async (
+  { file, options }: Watched,
+  server: PageServer,
+  signal: AbortSignal,
+): Promise<void> => {
+  const [, program = ""] = process.argv;
+  const args = [
+    ...process.execArgv,
+    program,
+    "explore",
+    "--output-file",
+    "-",
+    ...options,
+    "--",
+    file,
+  ];
+  const limits = { signal, maxBuffer: Infinity, killSignal: "SIGKILL" } as const;
+  try {
+    server.fail(`${sanitize(file)} has changed, and is loading…`);
+    const { stdout } = await promisify(execFile)(process.execPath, args, limits);
+    // The model may have printed something first.
+    server.replace(stdout.slice(stdout.indexOf("<!doctype html>")));
+    process.stderr.write(`${sanitize(file)} changed\n`);
+  } catch (error) {
+    if (signal.aborted) return;
+    const { stderr = "" } = error as { readonly stderr?: string };
+    process.stderr.write(stderr);
+    server.fail(stderr.trim().split("\n").map(sanitize).join("\n") || "The build failed.");
+  }
 };

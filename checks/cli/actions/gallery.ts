@@ -14,7 +14,7 @@ import {
 import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
 import type { GalleryFlags } from "../commands/catalogue.ts";
-import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { limitsGiven } from "../options/limit-flags.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
@@ -45,7 +45,7 @@ const famousBugNamed = (name: string): FamousBug => {
 
 /** Reproduces each bug by checking its model; null if Ctrl-C or `--timeout` stopped a search. */
 const reproduceAll = async (
-  session: Session,
+  session: CommandSession,
   bugs: readonly FamousBug[],
   flags: GalleryFlags,
 ): Promise<readonly FoundBug[] | null> => {

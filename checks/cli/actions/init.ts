@@ -8,14 +8,22 @@ import { attempt } from "../../io/files/attempt.ts";
 import { quote } from "../../model/schema/print.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
 import type { InitFlags } from "../commands/projects.ts";
-import { execute, type ExitStatus, type Outcome } from "../execute.ts";
-import { isInstalled, type Project, projectHere, withScripts } from "../project/project.ts";
-import { MODEL_STARTER, type Template, templatesFor, WORLD_STARTER } from "../project/templates.ts";
+import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
+import {
+  isInNodeModules,
+  MODEL_STARTER,
+  type Project,
+  projectHere,
+  type Template,
+  templatesFor,
+  withScripts,
+  WORLD_STARTER,
+} from "../project.ts";
 
 export const runInit = (given: string | undefined, flags: InitFlags): Promise<ExitStatus> =>
   execute(flags, null, () => createStarter(given, flags));
 
-const createStarter = (given: string | undefined, flags: InitFlags): Outcome => {
+const createStarter = (given: string | undefined, flags: InitFlags): CommandOutcome => {
   const starter = flags.sim ? WORLD_STARTER : MODEL_STARTER;
   const name = given ?? starter.name;
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
@@ -34,7 +42,7 @@ const createStarter = (given: string | undefined, flags: InitFlags): Outcome => 
   const scripts = script in project.scripts ? {} : { [script]: command };
   write(templates, project, scripts);
   const files = templates.map(({ file }) => file);
-  const missing = ["strategos", "vitest"].filter((dependency) => !isInstalled(dependency));
+  const missing = ["strategos", "vitest"].filter((dependency) => !isInNodeModules(dependency));
   const { isModule, manifest, folder } = project;
   return {
     document: { version: 1, files, scripts },

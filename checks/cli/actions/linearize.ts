@@ -22,7 +22,7 @@ import { secondsText } from "../../reports/render/numbers.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
 import type { LinearizeFlags } from "../commands/histories.ts";
-import { execute, EXIT_STATUSES, type ExitStatus, type Session } from "../execute.ts";
+import { execute, EXIT_STATUSES, type ExitStatus, type CommandSession } from "../execute.ts";
 import { initialOf } from "../options/initial-value.ts";
 import { pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
 
@@ -93,11 +93,11 @@ const choicesOfRun = (argument: string, chosen: Choices): Choices => {
   const { history } = runReportOf(argument);
   const {
     object: named,
-    guarantee: promised,
+    guarantee: recorded,
     initial,
   } = isRecord(history) ? history : ({} as Choices);
   const object = OBJECTS.find((name) => name === named);
-  const guarantee = GUARANTEES.find((name) => name === promised);
+  const guarantee = GUARANTEES.find((name) => name === recorded);
   if (object === undefined || object !== (chosen.object ?? object)) return {};
   return {
     object,
@@ -158,7 +158,7 @@ const choiceWords = (flags: LinearizeFlags): readonly string[] =>
 
 /** Checks one history, and shows the elapsed time. */
 const checkFile = async (
-  { signal, progress }: Session,
+  { signal, progress }: CommandSession,
   { file, operations, skipped, ignored, warnings, options }: HistoryFile,
   flags: LinearizeFlags,
 ): Promise<HistoryReport> => {

@@ -27,14 +27,14 @@ import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
 import type { ReplayFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus, isInterruptPending } from "../execute.ts";
 import { parametersOf } from "../options/parameters.ts";
-import { type Files, TRACES } from "../output/out-folder.ts";
+import { type OutFiles, TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
 
 export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
   const read = readJson(file);
   if (isOfWorld(read)) {
     const { WorldDocument } = await import("../../reports/documents/world-document.ts");
-    const { runReplayWorld } = await import("./simulate-world.ts");
+    const { runReplayWorld } = await import("./world.ts");
     return runReplayWorld(file, decodedAs(WorldDocument, read), flags);
   }
   const trace = traceIn(read);
@@ -112,12 +112,12 @@ const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<
  * @throws UsageError
  */
 const replayFile = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
-  const result = attempted(model, trace, file, sameModel);
+  const result = tryReplay(model, trace, file, sameModel);
   if (!sameModel || result.reason === null) return result;
   throw new UsageError(`${file}: ${result.reason}`);
 };
 
-const attempted = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
+const tryReplay = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
   try {
     return replay(model, trace);
   } catch (error) {
@@ -217,7 +217,7 @@ const filesOfMoves = (
   found: string,
   { property: selected }: ReplayFlags,
   folder: string,
-): Files | string => {
+): OutFiles | string => {
   const { outcome, property, trace } = followed;
   const { model } = loaded;
   const json = { schema: "replay-path", document: withModule(followed, loaded, folder) };

@@ -13,7 +13,7 @@ import { conclusionOfSimulation } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import type { SimulateFlags } from "../commands/checking.ts";
-import { execute, type ExitStatus, type Session } from "../execute.ts";
+import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { parametersOf } from "../options/parameters.ts";
 import { randomGiven } from "../options/random-flags.ts";
 import { TRACES } from "../output/out-folder.ts";
@@ -115,7 +115,7 @@ const choicesOf = (
 };
 
 const search = async (
-  session: Session,
+  session: CommandSession,
   loaded: Loaded,
   options: SimulateOptions,
   { jobs, queue }: SimulateFlags,

@@ -16,7 +16,7 @@ interface Drawing {
 }
 
 /** Checks that the file can be written, before the search starts. @throws UsageError */
-export const drawingIn = (file: string, force: boolean): Drawing => {
+export const prepareDrawing = (file: string, force: boolean): Drawing => {
   if (!file.endsWith(".dot")) throw new UsageError(`--dump: expected FILE.dot, actual "${file}"`);
   if (existsSync(file) && !force)
     throw new UsageError(`--dump: ${file} exists; --force replaces it`);

@@ -24,23 +24,23 @@ export const assertForceHasOut = ({ out, force }: OutFlags): void => {
 };
 
 /** The files that a command may write: `STEM.EXTENSION` for each extension. */
-export interface Layout {
+export interface OutLayout {
   readonly stem: string;
   readonly extensions: readonly string[];
 }
 
-export const TRACES: Layout = {
+export const TRACES: OutLayout = {
   stem: "trace",
   extensions: ["json", "itf.json", "mmd", "shiviz.log", "test.ts", "html"],
 };
 
 /** The layout of a JSON document and its page. */
-export const pageLayout = (stem: string, ...more: readonly string[]): Layout => ({
+export const pageLayout = (stem: string, ...more: readonly string[]): OutLayout => ({
   stem,
   extensions: ["json", "html", ...more],
 });
 
-export interface Files {
+export interface OutFiles {
   /** The name of the JSON Schema in `docs/schemas`. */
   readonly schema: string;
   /** The content of the JSON file; by default the document that the command prints. */
@@ -51,8 +51,8 @@ export interface Files {
 
 export const pageFiles = (
   page: Exclude<PageDocument, { readonly kind: "trace" }>,
-  more: Files["texts"] = {},
-): Files => ({ schema: page.kind, texts: { html: htmlOf(page), ...more } });
+  more: OutFiles["texts"] = {},
+): OutFiles => ({ schema: page.kind, texts: { html: htmlOf(page), ...more } });
 
 interface Saved {
   /** The JSON file, new or existing; null if there was nothing to save. */
@@ -64,18 +64,18 @@ interface Saved {
 interface OutFolder extends Pick<Destination, "discard"> {
   readonly path: string;
   /** @param files a string says why there is nothing to write. */
-  readonly save: (files: Required<Files> | string) => Saved;
+  readonly save: (files: Required<OutFiles> | string) => Saved;
 }
 
 /** Checks that `--out` can be written, before a search; null without it. @throws UsageError */
-export const prepareFolder = (layout: Layout, flags: OutFlags): OutFolder | null => {
+export const prepareFolder = (layout: OutLayout, flags: OutFlags): OutFolder | null => {
   const { out: path, force = false } = flags;
   assertForceHasOut(flags);
   if (path === undefined) return null;
   const isNumbered = layout === TRACES && !force;
   const names = isNumbered ? [] : namesOf(layout.stem, layout.extensions);
   const { discard } = destinationIn(path, names, force);
-  const save = (files: Required<Files> | string): Saved => {
+  const save = (files: Required<OutFiles> | string): Saved => {
     if (typeof files === "string") {
       discard();
       return { file: null, text: `\n${files}, so --out had nothing to write\n` };
@@ -94,7 +94,7 @@ const namesOf = (stem: string, extensions: readonly string[]): readonly string[]
   extensions.map((extension) => `${stem}.${extension}`);
 
 /** Finds the stem of an earlier trace with the same test or diagram, or else the first free one. */
-const traceStem = (folder: string, texts: Files["texts"]) => {
+const traceStem = (folder: string, texts: OutFiles["texts"]) => {
   const identifying = "test.ts" in texts ? "test.ts" : "mmd";
   for (let number = 1; ; number++) {
     const stem = number === 1 ? "trace" : `trace-${number}`;
@@ -105,7 +105,7 @@ const traceStem = (folder: string, texts: Files["texts"]) => {
 };
 
 /** Returns the paths written. */
-const writeAll = (folder: string, stem: string, texts: Files["texts"], force: boolean) => {
+const writeAll = (folder: string, stem: string, texts: OutFiles["texts"], force: boolean) => {
   const extensions = Object.keys(texts).filter((extension) => texts[extension] !== null);
   const { files, write } = destinationIn(folder, namesOf(stem, extensions), force);
   write(extensions.map((extension) => texts[extension]!));

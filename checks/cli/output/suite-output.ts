@@ -14,7 +14,7 @@ import { jsonReporter, type Reporter, type RerunCommand } from "../../reports/su
 import { dotReporter, textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
 import { conclusionOfAll } from "../../results/conclusion.ts";
-import { execute, type ExitStatus, type Session, withConclusion } from "../execute.ts";
+import { execute, type ExitStatus, type CommandSession, withConclusion } from "../execute.ts";
 import type { ReporterFlags } from "../commands/projects.ts";
 
 type ReporterName = NonNullable<ReporterFlags["format"]>;
@@ -36,7 +36,7 @@ export interface SuiteOutput {
 export const executeSuite = (
   flags: ReporterFlags,
   again: RerunCommand,
-  work: (session: Session, output: SuiteOutput) => CheckAllReport | Promise<CheckAllReport>,
+  work: (session: CommandSession, output: SuiteOutput) => CheckAllReport | Promise<CheckAllReport>,
 ): Promise<ExitStatus> => {
   const { outputFile, force, format: requested = "text" } = flags;
   const destination = outputFile === undefined ? null : fileAt(outputFile, force === true);

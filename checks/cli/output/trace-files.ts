@@ -13,7 +13,7 @@ import { testFileText } from "../../reports/trace/test-file.ts";
 import { pageOfCheck, pageOfTrace, type TraceSubject } from "../../reports/trace/trace-page.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { recordedOf, type Violation } from "../../semantics/traces/recorded.ts";
-import { type Files, specifierOf } from "./out-folder.ts";
+import { type OutFiles, specifierOf } from "./out-folder.ts";
 
 /** Adds the model's path to a report, relative to the document's folder, if it is a file. */
 export const withModule = (report: object, { module }: Loaded, folder = ""): object =>
@@ -28,11 +28,11 @@ export const violationFiles =
   (
     report: Violation,
     loaded: Loaded,
-    { schema, document = report }: Omit<Files, "texts">,
+    { schema, document = report }: Omit<OutFiles, "texts">,
     found: string,
     again: (trace: Counterexample) => readonly string[] = () => [],
   ) =>
-  (folder: string): Files | string => {
+  (folder: string): OutFiles | string => {
     const { counterexample, property } = report;
     const { model, module } = loaded;
     const trace = recordedOf(report, Object.keys(model.properties));
@@ -64,13 +64,13 @@ export const witnessFiles = (
   trace: Counterexample,
   words: Parameters<typeof pageOfTrace>[3],
   end: string,
-): Files["texts"] => {
+): OutFiles["texts"] => {
   const instance = instanceIn(model, subject, trace);
   const html = htmlOf(pageOfTrace(subject, trace, instance, words));
   return { ...exportsOf(instance, trace, end), html };
 };
 
-const exportsOf = (instance: Instance, trace: Counterexample, end: string): Files["texts"] => ({
+const exportsOf = (instance: Instance, trace: Counterexample, end: string): OutFiles["texts"] => ({
   "itf.json": itfText(instance, trace, `${titleOf(instance)}: ${end}`),
   mmd: mermaidText(trace, titleOf(instance), end),
   "shiviz.log": shivizText(instance, trace, end),

@@ -1,4 +1,4 @@
-/** Serves the playground on loopback, and tells open pages when it has changed. */
+/** Serves the playground on loopback, and notifies open pages when it has changed. */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
@@ -31,25 +31,25 @@ export const servePage = async (
   const listeners = new Set<ServerResponse>();
   let html = first;
   let build: Build = { id: idOf(first), failure: null };
-  const tell = (response: ServerResponse) => response.write(`data: ${JSON.stringify(build)}\n\n`);
+  const notify = (response: ServerResponse) => response.write(`data: ${JSON.stringify(build)}\n\n`);
   const announce = (next: Build): void => {
     build = next;
-    listeners.forEach(tell);
+    listeners.forEach(notify);
   };
   const server = createServer(({ method, url = "", headers, socket }, response) => {
-    const answer = (status: number, type: string) =>
+    const respond = (status: number, type: string) =>
       response.writeHead(status, { ...HEADERS, "content-type": `text/${type}; charset=utf-8` });
     const [path] = url.split("?");
     // The page holds the user's source. A site that rebinds its DNS name to loopback sends that name.
     if (!hostsOf(socket.localPort!).includes(headers.host?.toLowerCase() ?? ""))
-      answer(403, "plain").end("the Host header does not name this server\n");
+      respond(403, "plain").end("the Host header does not name this server\n");
     else if (method !== "GET" && method !== "HEAD")
-      answer(405, "plain").end("only GET is allowed\n");
-    else if (path === "/") answer(200, "html").end(mayChange ? watching(html, build) : html);
-    else if (path !== CHANGES) answer(404, "plain").end("not found\n");
+      respond(405, "plain").end("only GET is allowed\n");
+    else if (path === "/") respond(200, "html").end(mayChange ? watching(html, build) : html);
+    else if (path !== CHANGES) respond(404, "plain").end("not found\n");
     else {
-      listeners.add(answer(200, "event-stream").on("close", () => listeners.delete(response)));
-      tell(response);
+      listeners.add(respond(200, "event-stream").on("close", () => listeners.delete(response)));
+      notify(response);
     }
   });
   try {

@@ -16,7 +16,7 @@ import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { simulateWith } from "../../sim/search/simulate.ts";
 import type { SimulateFlags } from "../commands/checking.ts";
 import type { ReplayFlags } from "../commands/understanding.ts";
-import { execute, type ExitStatus, type Outcome, type Session } from "../execute.ts";
+import { execute, type ExitStatus, type CommandOutcome, type CommandSession } from "../execute.ts";
 import { flagOf } from "../options/declaration.ts";
 import { withFaults } from "../options/fault-flags.ts";
 import { specifierOf, TRACES } from "../output/out-folder.ts";
@@ -92,7 +92,7 @@ export const runReplayWorld = async (
 
 /** Searches on all cores, unless `jobs` gives the number of processes. */
 const search = async (
-  { signal, progress }: Session,
+  { signal, progress }: CommandSession,
   loaded: LoadedWorld,
   options: WorldOptions,
   { jobs, queue }: SimulateFlags = {},
@@ -120,7 +120,7 @@ const outcomeOf = (
   options: WorldOptions,
   report: WorldReport,
   commands: readonly string[],
-): Outcome => {
+): CommandOutcome => {
   // The document says where the world is, so that `replay` finds it.
   const documentIn = (folder: string) => ({
     ...report,
