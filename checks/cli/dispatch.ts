@@ -6,30 +6,21 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { isLink } from "../analyses/play/link.ts";
 import { UsageError } from "../base/errors.ts";
-import { compare, gallery, list, splitBrain } from "./commands/catalogue.ts";
+import { catalogueCommands } from "./commands/catalogue.ts";
 import {
-  bounds,
-  check,
+  checkingCommands,
   type CheckFlags,
   OF_ALL_CHECKS,
   OF_MODELS,
   OF_ONE_CHECK,
   OF_WORLDS,
-  simulate,
   type SimulateFlags,
 } from "./commands/checking.ts";
-import { linearize, transactions } from "./commands/histories.ts";
-import { init, merge, worker } from "./commands/projects.ts";
-import { conform, test, validate } from "./commands/real-code.ts";
-import { cluster, node, serve } from "./commands/running.ts";
-import {
-  explore,
-  OF_PATHS,
-  replay,
-  type ReplayFlags,
-  scenes,
-  witness,
-} from "./commands/understanding.ts";
+import { historiesCommands } from "./commands/histories.ts";
+import { projectsCommands } from "./commands/projects.ts";
+import { realCodeCommands } from "./commands/real-code.ts";
+import { runningCommands } from "./commands/running.ts";
+import { understandingCommands, OF_PATHS, type ReplayFlags } from "./commands/understanding.ts";
 import { type DeclaredCommand, flagOf, type FlagsOf } from "./options/declaration.ts";
 
 export interface Runnable {
@@ -124,77 +115,77 @@ const dispatchReplay = async (flags: ReplayFlags, file: string): Promise<number>
 /** The commands by purpose, under their headings and in the order of `strategos help`. */
 export const COMMANDS: Readonly<Record<string, readonly Runnable[]>> = {
   "Checking a model:": [
-    runs(check, dispatchCheck),
-    runs(simulate, dispatchSimulate),
-    runs(bounds, async (flags, model: string) =>
+    runs(checkingCommands.check, dispatchCheck),
+    runs(checkingCommands.simulate, dispatchSimulate),
+    runs(checkingCommands.bounds, async (flags, model: string) =>
       (await import("./actions/bounds.ts")).runBounds(model, flags),
     ),
   ],
   "Understanding a result:": [
-    runs(explore, async (flags, model?: string) =>
+    runs(understandingCommands.explore, async (flags, model?: string) =>
       (await import("./actions/explore.ts")).runExplore(model, flags),
     ),
-    runs(replay, dispatchReplay),
-    runs(witness, async (flags, model: string, property: string) =>
+    runs(understandingCommands.replay, dispatchReplay),
+    runs(understandingCommands.witness, async (flags, model: string, property: string) =>
       (await import("./actions/witness.ts")).runWitness(model, property, flags),
     ),
-    runs(scenes, async (flags, model: string) =>
+    runs(understandingCommands.scenes, async (flags, model: string) =>
       (await import("./actions/scenes.ts")).runScenes(model, flags),
     ),
   ],
   "Real code and recorded histories:": [
-    runs(conform, async (flags, model: string) =>
+    runs(realCodeCommands.conform, async (flags, model: string) =>
       (await import("./actions/conform.ts")).runConform(model, flags),
     ),
-    runs(validate, async (flags, model: string, logs: string[]) =>
+    runs(realCodeCommands.validate, async (flags, model: string, logs: string[]) =>
       (await import("./actions/validate.ts")).runValidate(model, logs, flags),
     ),
-    runs(test, async (flags, args: string[], { parent }: Command) => {
+    runs(realCodeCommands.test, async (flags, args: string[], { parent }: Command) => {
       const dashes = parent!.args.indexOf("--");
       const literal = dashes < 0 ? 0 : parent!.args.length - dashes - 1;
       const bare = args.slice(0, args.length - literal);
       return (await import("./actions/test.ts")).runTest(args, flags, bare);
     }),
-    runs(linearize, async (flags, files: string[]) =>
+    runs(historiesCommands.linearize, async (flags, files: string[]) =>
       (await import("./actions/linearize.ts")).runLinearize(files, flags),
     ),
-    runs(transactions, async (flags, files: string[]) =>
+    runs(historiesCommands.transactions, async (flags, files: string[]) =>
       (await import("./actions/transactions.ts")).runTransactions(files, flags),
     ),
   ],
   "Running a protocol:": [
-    runs(cluster, async (flags, protocol: string) =>
+    runs(runningCommands.cluster, async (flags, protocol: string) =>
       (await import("./actions/cluster.ts")).runCluster(protocol, flags),
     ),
-    runs(serve, async (flags, folder: string) =>
+    runs(runningCommands.serve, async (flags, folder: string) =>
       (await import("./actions/serve.ts")).runServe(folder, flags),
     ),
-    runs(node, async ({ trace = false }, protocol: string) =>
+    runs(runningCommands.node, async ({ trace = false }, protocol: string) =>
       (await import("./actions/node.ts")).runNode(protocol, trace),
     ),
   ],
   "The catalogue:": [
-    runs(list, async (flags, word?: string) =>
+    runs(catalogueCommands.list, async (flags, word?: string) =>
       (await import("./actions/list.ts")).runList(word, flags),
     ),
-    runs(gallery, async (flags, name?: string) =>
+    runs(catalogueCommands.gallery, async (flags, name?: string) =>
       (await import("./actions/gallery.ts")).runGallery(name, flags),
     ),
-    runs(compare, async (flags, models: string[]) =>
+    runs(catalogueCommands.compare, async (flags, models: string[]) =>
       (await import("./actions/compare.ts")).runCompare(models, flags),
     ),
-    runs(splitBrain, async (flags, models: string[]) =>
+    runs(catalogueCommands.splitBrain, async (flags, models: string[]) =>
       (await import("./actions/compare.ts")).runSplitBrain(models, flags),
     ),
   ],
   "Projects and CI:": [
-    runs(init, async (flags, name?: string) =>
+    runs(projectsCommands.init, async (flags, name?: string) =>
       (await import("./actions/init.ts")).runInit(name, flags),
     ),
-    runs(merge, async (flags, files: string[]) =>
+    runs(projectsCommands.merge, async (flags, files: string[]) =>
       (await import("./actions/merge.ts")).runMerge(files, flags),
     ),
-    runs(worker, async (flags, modules: string[]) =>
+    runs(projectsCommands.worker, async (flags, modules: string[]) =>
       (await import("./actions/worker.ts")).runWorker(modules, flags),
     ),
   ],

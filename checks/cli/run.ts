@@ -7,8 +7,7 @@ import { packageRoot } from "../base/host/paths.ts";
 import { type StuckCall, watchCalls } from "../base/host/watchdog.ts";
 import { errorLine, printError } from "../io/process/print-error.ts";
 import { INTERRUPTED, reportError } from "../io/process/process-exit.ts";
-import { withCommand } from "./implicit-command.ts";
-import { misuseText } from "./misuse.ts";
+import { isVersion, misuseText } from "./misuse.ts";
 import { programOf } from "./program.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {
@@ -97,4 +96,24 @@ const onDelay = ({ place, source }: StuckCall): void => {
   const where = source === null ? "" : ` (${source})`;
   const start = process.stderr.isTTY ? "\n" : "";
   writeSync(2, start + errorLine(`waiting for ${place.rule}${where} to return`));
+};
+
+/**
+ * Inserts the implied command: `check` before a model, `replay` before a trace file. `version`
+ * becomes `--version`, and all other command lines stay as they are.
+ */
+const withCommand = async (
+  args: readonly string[],
+  program: Command,
+): Promise<readonly string[]> => {
+  const [word = ""] = args;
+  if (args.length === 1 && isVersion(word)) return ["--version"];
+  const isCommand = word === "help" || program.commands.some((known) => known.name() === word);
+  if (isCommand || word.startsWith("-")) return args;
+  if (word.endsWith(".json")) return ["replay", ...args];
+  const [{ isPath }, { catalogueNames }] = await Promise.all([
+    import("../io/loaders/load-model.ts"),
+    import("../io/loaders/catalogue.ts"),
+  ]);
+  return isPath(word) || (await catalogueNames()).includes(word) ? ["check", ...args] : args;
 };

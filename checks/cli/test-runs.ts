@@ -58,8 +58,8 @@ const LOG_PERIOD = 10;
 const interrupt = (): void => void process.emit("SIGINT", "SIGINT");
 
 export const runTests = (flags: RunFlags, test: Test): Promise<ExitStatus> => {
-  const { testCount = 1 } = flags;
-  if (test.seed + testCount > 2 ** 31) throw new UsageError("--runs: too many seeds");
+  const { runs = 1 } = flags;
+  if (test.seed + runs > 2 ** 31) throw new UsageError("--runs: too many seeds");
   const folder = createRunFolder(test.name, flags);
   for (const warning of test.warnings) printError(warning);
   process.once("SIGTERM", interrupt);
@@ -67,7 +67,7 @@ export const runTests = (flags: RunFlags, test: Test): Promise<ExitStatus> => {
     const { signal } = session;
     for (let count = 1; ; count++) {
       const seed = test.seed + count - 1;
-      const what = test.name + (testCount > 1 ? `, run ${count} of ${testCount}` : "");
+      const what = test.name + (runs > 1 ? `, run ${count} of ${runs}` : "");
       const run = await runWithProgress(what, flags, test, { seed, folder, signal });
       const command = test.commandOf(seed);
       const junit = runJunit(run);
@@ -77,7 +77,7 @@ export const runTests = (flags: RunFlags, test: Test): Promise<ExitStatus> => {
         htmlOf(pageOfRun(run, command)),
         junit,
       ]);
-      if (conclusion !== "passed" || count === testCount) {
+      if (conclusion !== "passed" || count === runs) {
         const text = (): string => runText(run) + footerText(run, folder, command, test);
         return { conclusion, document: run.report, text, formats: { junit: () => junit } };
       }
@@ -123,7 +123,7 @@ const footerText = ({ report }: ProgramRun, folder: string, command: string, tes
 };
 
 /** Flags that only choose the output, which a command that repeats a run leaves out. */
-const OF_OUTPUT = /^(?:out|force|format|json|testCount|log.*)$/;
+const OF_OUTPUT = /^(?:out|force|format|json|runs|log.*)$/;
 
 /** Turns parsed flags back into the words of a command line. */
 export const flagWords = (flags: object): readonly string[] =>

@@ -65,7 +65,7 @@ describe("test", () => {
       "--topology has no effect in the workload kafka",
       "--nemesis-interval has no effect without --fault",
     ]);
-    expect(idleFlags({ ...flags, workload: "broadcast", nemesis: ["drop"] })).toEqual([
+    expect(idleFlags({ ...flags, workload: "broadcast", fault: ["drop"] })).toEqual([
       "--key-count has no effect in the workload broadcast",
     ]);
   });

@@ -25,7 +25,7 @@ import type { CheckReport } from "../../results/report.ts";
 import type { BoundsFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
+import { limitsGiven } from "../options/given.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { progressOfChecks } from "../run-checks.ts";
 

@@ -17,7 +17,7 @@ import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { CheckFlags } from "../commands/checking.ts";
 import type { ExitStatus, CommandSession } from "../execute.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
+import { limitsGiven } from "../options/given.ts";
 import { executeSuite, type SuiteOutput } from "../output/suite-output.ts";
 import { progressOfChecks } from "../run-checks.ts";
 

@@ -23,8 +23,7 @@ import { conclusionOfCheck } from "../../results/conclusion.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import type { CheckFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus } from "../execute.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
-import { parametersOf } from "../options/parameters.ts";
+import { limitsGiven, parametersGiven } from "../options/given.ts";
 import { prepareDrawing } from "../output/drawing.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
@@ -79,7 +78,7 @@ const optionsOf = async (
   flags: CheckFlags,
 ): Promise<CheckOptions> => {
   const { scenario, bug, property, method, from, counterexamples, samples } = flags;
-  const parameters = await parametersOf(model, flags);
+  const parameters = await parametersGiven(model, flags);
   return withoutUndefined({
     scenario,
     bug,

@@ -67,8 +67,8 @@ const faultsOf = (
   // Whether a user's protocol supports a request shows only when it is made.
   const isUsual = (name: ChaosFault) =>
     !obstacleTo(name) && (isBundled(argument) || !isAdmin(name));
-  if (flags.nemesis === undefined) return faultNames("cluster").filter(isUsual);
-  return flags.nemesis.map((name) => {
+  if (flags.fault === undefined) return faultNames("cluster").filter(isUsual);
+  return flags.fault.map((name) => {
     const obstacle = obstacleTo(name);
     if (obstacle !== null) throw new UsageError(`--fault: cannot inject ${name}: ${obstacle}`);
     return name;

@@ -37,7 +37,7 @@ import type { ComparisonPage } from "../../reports/render/page-document.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { ComparisonFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
+import { limitsGiven } from "../options/given.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
 

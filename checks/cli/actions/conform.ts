@@ -24,8 +24,7 @@ import type { Progress } from "../../results/report.ts";
 import type { ConformFlags } from "../commands/real-code.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
-import { randomGiven } from "../options/random-flags.ts";
+import { limitsGiven, randomGiven } from "../options/given.ts";
 
 interface ConformRequest {
   /** The model's name or path, as the user typed it. */

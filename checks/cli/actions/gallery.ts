@@ -15,7 +15,7 @@ import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
 import type { GalleryFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
+import { limitsGiven } from "../options/given.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
 

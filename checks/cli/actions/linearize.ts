@@ -23,7 +23,7 @@ import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
 import type { LinearizeFlags } from "../commands/histories.ts";
 import { execute, EXIT_STATUSES, type ExitStatus, type CommandSession } from "../execute.ts";
-import { initialOf } from "../options/initial-value.ts";
+import { initialOf } from "../options/values.ts";
 import { pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
 
 export const runLinearize = async (

@@ -26,7 +26,7 @@ import { TOO_MANY_FOLLOW } from "../../semantics/traces/lasso-check.ts";
 import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
 import type { ReplayFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus, isInterruptPending } from "../execute.ts";
-import { parametersOf } from "../options/parameters.ts";
+import { parametersGiven } from "../options/given.ts";
 import { type OutFiles, TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
 
@@ -160,7 +160,7 @@ export const runPath = async (
   const loaded = await loadModel(name);
   const { model } = loaded;
   const { scenario, bug, property: properties } = flags;
-  const parameters = await parametersOf(model, flags);
+  const parameters = await parametersGiven(model, flags);
   const options = withoutUndefined({ scenario, bug, properties, parameters });
   const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
   return runMoves(loaded, found, flags, () => namingOption(() => follow(model, path, options)));

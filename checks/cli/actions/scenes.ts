@@ -13,7 +13,7 @@ import { conclusionOf } from "../../results/conclusion.ts";
 import type { ScenesFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
+import { limitsGiven } from "../options/given.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {

@@ -14,8 +14,7 @@ import type { Counterexample } from "../../results/report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import type { SimulateFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
-import { parametersOf } from "../options/parameters.ts";
-import { randomGiven } from "../options/random-flags.ts";
+import { parametersGiven, randomGiven } from "../options/given.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { problemErrors } from "../run-checks.ts";
@@ -67,7 +66,7 @@ const optionsOf = async (model: Model, flags: SimulateFlags): Promise<SimulateOp
   if (!guided && flags.jobs !== undefined)
     throw new UsageError("--jobs: only guided schedules run in parallel; add --guided");
   const { scenario, bug, property: properties, timeout, maxMemory } = flags;
-  const parameters = await parametersOf(model, flags);
+  const parameters = await parametersGiven(model, flags);
   return withoutUndefined({
     scenario,
     bug,

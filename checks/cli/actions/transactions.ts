@@ -16,14 +16,14 @@ import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
 import type { TransactionsFlags } from "../commands/histories.ts";
 import { execute, type ExitStatus } from "../execute.ts";
-import { initialOf } from "../options/initial-value.ts";
+import { initialOf } from "../options/values.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runTransactions = async (
   files: readonly string[],
   flags: TransactionsFlags,
 ): Promise<ExitStatus> => {
-  const level = flags.level === undefined ? undefined : levelNamed(flags.level);
+  const level = flags.consistency === undefined ? undefined : levelNamed(flags.consistency);
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   return execute(flags, pageLayout("transactions"), async () => {
     const histories = await checkFiles(files, level, initial, flags);

@@ -22,7 +22,7 @@ import type { ValidateOptions, ValidateReport } from "../../results/validate-rep
 import type { ValidateFlags } from "../commands/real-code.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
+import { limitsGiven } from "../options/given.ts";
 import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runValidate = async (

@@ -14,8 +14,7 @@ import { conclusionOf } from "../../results/conclusion.ts";
 import { witnessOf } from "../../results/witness-report.ts";
 import type { WitnessFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus } from "../execute.ts";
-import { limitsGiven } from "../options/limit-flags.ts";
-import { parametersOf } from "../options/parameters.ts";
+import { limitsGiven, parametersGiven } from "../options/given.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { witnessFiles } from "../output/trace-files.ts";
 import { checkWithProgress, problemErrors } from "../run-checks.ts";
@@ -28,7 +27,7 @@ export const runWitness = async (
   const { model } = await loadModel(name);
   assertWitness(model, property);
   const { scenario, bug } = flags;
-  const parameters = await parametersOf(model, flags);
+  const parameters = await parametersGiven(model, flags);
   const limits = limitsGiven(flags);
   const options = { ...withoutUndefined({ scenario, bug, parameters }), seek: property, ...limits };
   return execute(flags, TRACES, async (session) => {

@@ -2,9 +2,9 @@
 import { type DeclaredCommand, type FlagsOf, noted } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 
-const timeout = noted(shared.timeout, "; for each search");
+const timeout = noted(shared.searchTimeout, "; for each search");
 
-export const list = {
+const list = {
   name: "list",
   description: "list the bundled models, find those of a topic, or describe one model",
   operands: { "[MODEL]": `${shared.MODEL}; any other word lists the models that match it` },
@@ -18,7 +18,7 @@ split-brain, 拜占庭. It is also looked up in each model's name, source and se
 
 export type ListFlags = FlagsOf<typeof list>;
 
-export const gallery = {
+const gallery = {
   name: "gallery",
   description: "list famous bugs, or show one with its counterexample and its fix",
   operands: { "[NAME]": "the bug to show" },
@@ -28,7 +28,7 @@ export const gallery = {
 
 export type GalleryFlags = FlagsOf<typeof gallery>;
 
-export const compare = {
+const compare = {
   name: "compare",
   description: "compare agreement protocols by message cost and fault tolerance",
   operands: {
@@ -49,7 +49,7 @@ A file exports, beside its model, the decisions of each node so far (docs/COMPAR
   examples: ["compare raft"],
 } satisfies DeclaredCommand;
 
-export const splitBrain = {
+const splitBrain = {
   name: "split-brain",
   description: "check which leader elections allow two leaders in a network partition",
   operands: {
@@ -68,3 +68,5 @@ A file exports, beside its model, which nodes lead (docs/SPLIT-BRAIN.md):
 } satisfies DeclaredCommand;
 
 export type ComparisonFlags = FlagsOf<typeof compare | typeof splitBrain>;
+
+export const catalogueCommands = { list, gallery, compare, splitBrain };

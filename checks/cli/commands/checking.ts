@@ -11,7 +11,7 @@ import {
   underHeading,
 } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
-import { asTyped, oneOf, seconds, time, whole, worldFaults } from "../options/values.ts";
+import { asTyped, choice, seconds, time, wholeNumber, worldFaults } from "../options/values.ts";
 
 const VERDICTS: readonly Verdict[] = [
   "holds-within-bounds",
@@ -31,7 +31,7 @@ export const OF_ONE_CHECK = underHeading("Options for one check:", {
     "--method <METHOD>",
     `${METHODS.join(" or ")}, which solves a recursive protocol from its recursive calls; ` +
       "the default depends on the model and its size",
-    oneOf(METHODS),
+    choice(METHODS),
   ),
   from: option("--from <FILE>", "start from the last state of a saved trace", asTyped),
   continue: flag("--continue", "continue after the first violation, to check every property"),
@@ -47,19 +47,19 @@ export const OF_ONE_CHECK = underHeading("Options for one check:", {
   expect: option(
     "--expect <VERDICT>",
     `exit with 0 if the verdict is this one (${VERDICTS.join(", ")})`,
-    oneOf(VERDICTS),
+    choice(VERDICTS),
   ),
   out: shared.writes(`${shared.TRACE_FILES}, .test.ts`).out,
   dump: option("--dump <FILE.dot>", "write a small state graph for Graphviz", asTyped),
   counterexamples: option(
     "--counterexamples <K>",
     "find up to K causally distinct counterexamples (default: 1)",
-    whole(1),
+    wholeNumber(1),
   ),
   samples: option<number | true>(
     "--samples [N]",
     "show N sample traces if all properties hold (default: 3)",
-    whole(1),
+    wholeNumber(1),
   ),
   coverage: flag("--coverage", "print full coverage, by rule and by state field"),
 });
@@ -82,7 +82,7 @@ export const OF_ALL_CHECKS = underHeading("Options for --all:", {
   outputFile: noted(shared.outputFile, ", by default as JSON"),
 });
 
-export const check = {
+const check = {
   name: "check",
   description: "explore all states; print the verdict and a shortest counterexample",
   operands: { "[MODEL]": shared.MODEL },
@@ -149,7 +149,7 @@ export const OF_WORLDS = underHeading("Options for worlds:", {
   deviations: option(
     "--deviations <K>",
     "run all schedules with up to K deviations, and random ones only if --runs is given",
-    whole(0),
+    wholeNumber(0),
   ),
   replay: option("--replay <TOKEN>", "run only the schedule of this token", asTyped),
   stepTimeout: option(
@@ -159,7 +159,7 @@ export const OF_WORLDS = underHeading("Options for worlds:", {
   ),
 });
 
-export const simulate = {
+const simulate = {
   name: "simulate",
   description: "run random schedules on a large model, or on a world of ordinary async code",
   operands: { "<MODEL>": `${shared.MODEL} or a world` },
@@ -172,7 +172,7 @@ export const simulate = {
       "(default: 1,000 guided, else 200); for a world, the steps at which a run counts as an " +
         "infinite loop (default: 1,000,000)",
     ),
-    timeout: shared.timeout,
+    timeout: shared.searchTimeout,
     jobs: noted(shared.jobs, "; for guided schedules and worlds"),
     queue: shared.toWorkers,
     ...shared.writes(
@@ -210,7 +210,7 @@ world cannot be simulated; 3 if time or memory ran out, or after Ctrl-C.
 
 export type SimulateFlags = FlagsOf<typeof simulate>;
 
-export const bounds = {
+const bounds = {
   name: "bounds",
   description: "check a model over ranges of nodes, traitors or other parameters; print a grid",
   operands: { "<MODEL>": shared.MODEL },
@@ -249,3 +249,5 @@ differs or is vacuous; otherwise 3 if a limit stopped a search.
 } satisfies DeclaredCommand;
 
 export type BoundsFlags = FlagsOf<typeof bounds>;
+
+export const checkingCommands = { check, simulate, bounds };

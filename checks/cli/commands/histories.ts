@@ -3,9 +3,9 @@ import { INTERPRETATIONS } from "../../histories/formats/event.ts";
 import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
 import { type DeclaredCommand, flag, type FlagsOf, noted, option } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
-import { asTyped, oneOf } from "../options/values.ts";
+import { asTyped, choice } from "../options/values.ts";
 
-export const linearize = {
+const linearize = {
   name: "linearize",
   description: "check recorded client histories for linearizability",
   operands: { "<FILE...>": "histories of invocations and responses" },
@@ -15,12 +15,12 @@ export const linearize = {
       `the data type: ${OBJECTS.join(", ")}, or a module that exports your own ` +
         "(default: inferred from the operations); a mutex is a lock without an owner",
       // A path has a slash or an extension.
-      (text, name): string => (/[./\\]/.test(text) ? text : oneOf(OBJECTS)(text, name)),
+      (text, name): string => (/[./\\]/.test(text) ? text : choice(OBJECTS)(text, name)),
     ),
     initial: noted(shared.initial, "(default: null); for a bank, its total or balances"),
     negativeBalances: flag("--negative-balances", "let a bank's balances be negative"),
     guarantee: noted(
-      shared.consistency(oneOf(GUARANTEES)),
+      shared.consistency(choice(GUARANTEES)),
       `: ${GUARANTEES.join(", ")} (default: ${GUARANTEES[0]}, ` +
         "but eventual for a set, and invariants for a bank, log, echo or ids)",
       "--guarantee",
@@ -29,16 +29,16 @@ export const linearize = {
       "--failed-cas <V>",
       "how to treat a failed compare-and-set of Jepsen: observed (it saw another value) or skipped " +
         "(ignored, as in Knossos); default: as its error says, else observed in logs, skipped elsewhere",
-      oneOf(INTERPRETATIONS),
+      choice(INTERPRETATIONS),
     ),
     readsOfNil: option(
       "--reads-of-nil <V>",
       "how to treat a read of nil: observed (there was no value) or skipped (ignored, as in " +
         "Knossos); default: skipped in Jepsen's EDN, JSON and timeline, observed elsewhere",
-      oneOf(INTERPRETATIONS),
+      choice(INTERPRETATIONS),
     ),
     encoding: shared.encoding,
-    timeout: noted(shared.timeout, "; for each history (default: 60s)"),
+    timeout: noted(shared.searchTimeout, "; for each history (default: 60s)"),
     maxMemory: {
       ...shared.maxMemory,
       help: "the memory for the search's cache, not for the whole process (default: 512)",
@@ -62,12 +62,12 @@ limit left one undecided, 2 if a file cannot be read (the other files are still 
 
 export type LinearizeFlags = FlagsOf<typeof linearize>;
 
-export const transactions = {
+const transactions = {
   name: "transactions",
   description: "report which isolation levels a database history violates, and why",
   operands: { "<FILE...>": "histories of transactions" },
   options: {
-    level: noted(
+    consistency: noted(
       shared.consistency(asTyped),
       ": read-uncommitted, read-committed, snapshot-isolation, repeatable-read, serializable " +
         "(default), strict-serializable, or a variant such as strong-session-serializable or " +
@@ -79,7 +79,7 @@ export const transactions = {
       "(default: null, or in Jepsen's formats the one value that is read but never written)",
     ),
     encoding: shared.encoding,
-    timeout: noted(shared.timeout, "; for each history"),
+    timeout: noted(shared.searchTimeout, "; for each history"),
     maxMemory: {
       ...shared.maxMemory,
       help: "the memory that each history may add, not that of the whole process (default: the free memory)",
@@ -98,3 +98,5 @@ a limit left one undecided, 2 if a file is not a valid history.
 } satisfies DeclaredCommand;
 
 export type TransactionsFlags = FlagsOf<typeof transactions>;
+
+export const historiesCommands = { linearize, transactions };

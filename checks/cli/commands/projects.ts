@@ -2,7 +2,7 @@
 import { type DeclaredCommand, flag, type FlagsOf, noted } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 
-export const init = {
+const init = {
   name: "init",
   description: "add a starter model or world, and its test, to the current project",
   operands: {
@@ -22,7 +22,7 @@ export const init = {
 
 export type InitFlags = FlagsOf<typeof init>;
 
-export const merge = {
+const merge = {
   name: "merge",
   description: "combine JSON reports of check --all, such as the shards of a CI run",
   operands: { "<FILE...>": "reports from check --all with --json or --output-file" },
@@ -40,7 +40,7 @@ status is the same as for an unsharded check --all.
 
 export type ReporterFlags = FlagsOf<typeof merge>;
 
-export const worker = {
+const worker = {
   name: "worker",
   description: "run the jobs that check --all, bounds and simulate hand to a queue",
   operands: { "[MODULE...]": "the paths of the modules whose models and worlds it may load" },
@@ -68,3 +68,5 @@ Workers and commands with --queue read their credentials from the environment:
 } satisfies DeclaredCommand;
 
 export type WorkerFlags = FlagsOf<typeof worker>;
+
+export const projectsCommands = { init, merge, worker };

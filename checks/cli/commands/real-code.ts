@@ -10,9 +10,17 @@ import {
   underHeading,
 } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
-import { asTyped, commaList, oneOf, processFaults, size, time, whole } from "../options/values.ts";
+import {
+  asTyped,
+  commaList,
+  choice,
+  processFaults,
+  size,
+  time,
+  wholeNumber,
+} from "../options/values.ts";
 
-export const conform = {
+const conform = {
   name: "conform",
   description: "check that an implementation behaves like its model",
   operands: { "<MODEL>": shared.MODEL },
@@ -30,7 +38,7 @@ export const conform = {
     steps: noted(shared.steps, "(default: 500; 100 for synchronous models)"),
     maxStates: shared.maxStates,
     maxMemory: shared.maxMemory,
-    timeout: shared.timeout,
+    timeout: shared.searchTimeout,
     ...shared.writes("conform.json, with the trace of each difference"),
     ...shared.formats(),
   },
@@ -45,7 +53,7 @@ the comparison.
 
 export type ConformFlags = FlagsOf<typeof conform>;
 
-export const validate = {
+const validate = {
   name: "validate",
   description: "check that a model explains the logs of a running system",
   operands: { "<MODEL>": shared.MODEL, "<LOG...>": "files or folders with the logs of the nodes" },
@@ -60,13 +68,13 @@ export const validate = {
     maxUnlogged: option(
       "--max-unlogged <N>",
       "maximum unlogged steps of a node between two of its lines (default: 3)",
-      whole(1),
+      wholeNumber(1),
     ),
     window: option(
       "--window <N>",
       "how many lines back the check may revise its explanation, a restart may undo, and a " +
         "message may have been sent (default: 10000)",
-      whole(1),
+      wholeNumber(1),
     ),
     follow: flag(
       "--follow",
@@ -77,12 +85,12 @@ export const validate = {
       ...option(
         "--max-rule-calls <K>",
         "stop after K rule calls in search of one more explained line (default: 1000000)",
-        whole(1),
+        wholeNumber(1),
       ),
       older: "--max-states",
     },
     maxMemory: shared.maxMemory,
-    timeout: shared.timeout,
+    timeout: shared.searchTimeout,
     ...shared.page("validate"),
   },
   note: `
@@ -101,12 +109,12 @@ export type ValidateFlags = FlagsOf<typeof validate>;
 
 /** An older spelling with a value of its own, since Maelstrom lets it override `--nodes`. */
 const nodeCount: DeclaredOption<number> = {
-  ...option("--node-count <N>", "", whole(1)),
+  ...option("--node-count <N>", "", wholeNumber(1)),
   configure: (one) => one.hideHelp(),
 };
 
 /** The options of `maelstrom test` that it has mean the same, some as older spellings. */
-export const test = {
+const test = {
   name: "test",
   description: "run a program in any language under faults, and check what its clients saw",
   operands: { "[ARGS...]": "arguments for the program" },
@@ -123,26 +131,26 @@ export const test = {
       latencyDist: option(
         "--latency-dist <NAME>",
         `${LATENCY_DISTS.join(", ")} (default: constant)`,
-        oneOf(LATENCY_DISTS),
+        choice(LATENCY_DISTS),
       ),
     }),
     ...underHeading("The workload:", {
       workload: option(
         "-w, --workload <NAME>",
         `${WORKLOAD_NAMES.join(", ")} (default: lin-kv)`,
-        oneOf(WORKLOAD_NAMES),
+        choice(WORKLOAD_NAMES),
       ),
       topology: option(
         "--topology <NAME>",
         `for broadcast: ${TOPOLOGY_NAMES.join(", ")} (default: grid)`,
-        oneOf(TOPOLOGY_NAMES),
+        choice(TOPOLOGY_NAMES),
       ),
       maxTxnLength: option(
         "--max-txn-length <N>",
         "the most steps of a transaction (default: 4)",
-        whole(1),
+        wholeNumber(1),
       ),
-      consistencyModels: noted(
+      consistency: noted(
         {
           ...shared.consistency((text, name) => commaList(text.toLowerCase(), name)),
           isRepeated: true,
@@ -180,3 +188,5 @@ start or breaks the protocol, 3 if the run or its check did not finish.
 } satisfies DeclaredCommand;
 
 export type TestFlags = FlagsOf<typeof test>;
+
+export const realCodeCommands = { conform, validate, test };

@@ -9,7 +9,7 @@ import {
   underHeading,
 } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
-import { asItem, asTyped, processFaults, whole } from "../options/values.ts";
+import { asItem, asTyped, processFaults, wholeNumber } from "../options/values.ts";
 
 /**
  * The defaults of `cluster --chaos`, which exceed those of `test`: clients that wait must not leave
@@ -17,7 +17,7 @@ import { asItem, asTyped, processFaults, whole } from "../options/values.ts";
  */
 export const CHAOS_LOAD = { rate: 200, concurrency: "5n", maxWritesPerKey: 100 } as const;
 
-export const cluster = {
+const cluster = {
   name: "cluster",
   description: "run a protocol as a cluster of processes, on TCP and disks, with an HTTP API",
   operands: {
@@ -26,11 +26,11 @@ export const cluster = {
   },
   options: {
     ...underHeading("The cluster:", {
-      nodes: shared.nodes(whole(1), "(default: 3; pbft: 4)"),
+      nodes: shared.nodes(wholeNumber(1), "(default: 3; pbft: 4)"),
       spares: option(
         "--spares <N>",
         "further nodes, which join when the membership is changed (default: 0)",
-        whole(0),
+        wholeNumber(0),
       ),
       data: option(
         "--data <DIR>",
@@ -52,7 +52,7 @@ export const cluster = {
       chaos: option<number | true>(
         "--chaos [SEED]",
         "run a workload under faults, and check its history; SEED is short for --seed",
-        whole(0),
+        wholeNumber(0),
       ),
     }),
     ...shared.underFaults(
@@ -74,7 +74,7 @@ does not recover, 2 if a node exits by itself, 3 if the run or its check did not
 
 export type ClusterFlags = FlagsOf<typeof cluster>;
 
-export const serve = {
+const serve = {
   name: "serve",
   description: "run one node of a cluster from its folder",
   operands: { "<FOLDER>": "a node's folder, as `cluster --init` or `cluster --data` wrote it" },
@@ -102,7 +102,7 @@ Exit status: 0 after a graceful stop, 2 if the node cannot start or cannot go on
 
 export type ServeFlags = FlagsOf<typeof serve>;
 
-export const node = {
+const node = {
   name: "node",
   description: "run one node of a replicated key-value store that speaks Maelstrom's protocol",
   operands: { "<PROTOCOL>": "raft, multi-paxos, or the path of a module with a replicated log" },
@@ -115,3 +115,5 @@ folder, so that it survives crashes (see docs/CLUSTERS.md).
 `,
   examples: ["test --bin strategos node raft --fault partition,crash"],
 } satisfies DeclaredCommand;
+
+export const runningCommands = { cluster, serve, node };

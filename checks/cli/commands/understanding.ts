@@ -10,7 +10,7 @@ import {
 import * as shared from "../options/shared.ts";
 import { asTyped } from "../options/values.ts";
 
-export const explore = {
+const explore = {
   name: "explore",
   description: "play a model in the browser, move by move, against the checker",
   operands: { "[MODEL]": shared.MODEL },
@@ -42,7 +42,7 @@ export type ExploreFlags = FlagsOf<typeof explore>;
 /** What a trace file or a link specifies itself. */
 export const OF_PATHS = { ...shared.configuration, property: shared.property };
 
-export const replay = {
+const replay = {
   name: "replay",
   description: "replay a counterexample, and report whether the violation still occurs",
   operands: {
@@ -61,7 +61,7 @@ export const replay = {
       asTyped,
     ),
     ...OF_PATHS,
-    timeout: shared.timeout,
+    timeout: shared.searchTimeout,
     ...shared.writes(`${shared.TRACE_FILES}, .test.ts`),
     ...shared.formats(),
   },
@@ -85,7 +85,7 @@ alwaysPossible gave up: at its size limit, at --timeout or after Ctrl-C.
 
 export type ReplayFlags = FlagsOf<typeof replay>;
 
-export const witness = {
+const witness = {
   name: "witness",
   description: 'find a shortest trace that satisfies a "sometimes" property',
   operands: { "<MODEL>": shared.MODEL, "<PROPERTY>": 'a "sometimes" property of the model' },
@@ -104,7 +104,7 @@ search.
 
 export type WitnessFlags = FlagsOf<typeof witness>;
 
-export const scenes = {
+const scenes = {
   name: "scenes",
   description: "show why no decision rule tolerates the traitors, or why the model's does",
   operands: { "<MODEL>": shared.MODEL },
@@ -124,3 +124,5 @@ large to explore.
 } satisfies DeclaredCommand;
 
 export type ScenesFlags = FlagsOf<typeof scenes>;
+
+export const understandingCommands = { explore, replay, witness, scenes };

@@ -7,7 +7,7 @@ import { quote } from "../../model/schema/print.ts";
 import { faultNames } from "../../results/faults.ts";
 import type { TestFlags } from "../commands/real-code.ts";
 import type { ClusterFlags } from "../commands/running.ts";
-import { randomGiven } from "./random-flags.ts";
+import { randomGiven } from "./given.ts";
 
 /** The flags that define any run under faults. */
 export type RunFlags = TestFlags | ClusterFlags;
@@ -28,7 +28,7 @@ export const programOptions = (
   const { bin, workload = "lin-kv", seed = randomSeed() } = flags;
   if (bin === undefined || bin === "")
     throw new UsageError("name the program to test, as in --bin ./my-node");
-  if (flags.consistencyModels !== undefined && !workload.startsWith("txn-"))
+  if (flags.consistency !== undefined && !workload.startsWith("txn-"))
     throw new UsageError(`--consistency is for workloads of transactions, not ${workload}`);
   randomGiven({ seed });
   const names = namesOf(flags);
@@ -42,9 +42,9 @@ export const programOptions = (
     maxTxnLength: atMost("--max-txn-length", flags.maxTxnLength, MAX.steps),
     latency: atMost("--latency", flags.latency, MAX.seconds * 1000),
     latencyDist: flags.latencyDist,
-    faults: flags.nemesis,
+    faults: flags.fault,
     seed,
-    levels: flags.consistencyModels?.map(levelNamed),
+    levels: flags.consistency?.map(levelNamed),
   };
 };
 
@@ -65,7 +65,7 @@ export const runOptions = (flags: RunFlags, nodeCount: number) => ({
 export const refuseStrayNames = (args: readonly string[], flags: TestFlags): void => {
   const lists: readonly (readonly [string, readonly string[]])[] = [
     ["--fault", FAULTS],
-    ["--consistency", flags.consistencyModels === undefined ? [] : LEVELS],
+    ["--consistency", flags.consistency === undefined ? [] : LEVELS],
   ];
   for (const [option, names] of lists) {
     const stray = args.find((arg) =>
@@ -80,7 +80,7 @@ export const refuseStrayNames = (args: readonly string[], flags: TestFlags): voi
 
 /** Warnings about flags that this run has no use for. Maelstrom accepts them, so they are no errors. */
 export const idleFlags = (flags: TestFlags): readonly string[] => {
-  const { workload = "lin-kv", latency = 0, nemesis } = flags;
+  const { workload = "lin-kv", latency = 0, fault } = flags;
   const isTxn = workload.startsWith("txn-");
   const hasKeys = isTxn || workload === "lin-kv" || workload === "kafka";
   const here = `in the workload ${workload}`;
@@ -91,7 +91,7 @@ export const idleFlags = (flags: TestFlags): readonly string[] => {
     ["--max-writes-per-key", flags.maxWritesPerKey, hasKeys, here],
     ["--max-txn-length", flags.maxTxnLength, isTxn, here],
     ["--latency-dist", flags.latencyDist, latency > 0, "without --latency"],
-    ["--nemesis-interval", flags.nemesisInterval, nemesis !== undefined, "without --fault"],
+    ["--nemesis-interval", flags.nemesisInterval, fault !== undefined, "without --fault"],
   ] as const;
   return uses.flatMap(([flag, value, isUsed, when]) =>
     value === undefined || isUsed ? [] : [`${flag} has no effect ${when}`],

@@ -20,12 +20,12 @@ import {
   commaList,
   encodingName,
   fraction,
-  oneOf,
+  choice,
   queueAddress,
   seconds,
   size,
   time,
-  whole,
+  wholeNumber,
 } from "./values.ts";
 
 export const MODEL = "the name of a catalogue model, or the path of a module that exports a model";
@@ -49,39 +49,43 @@ export const parameters = { param, nodes: nodes(size), traitors };
 /** The options that choose one configuration of a model. */
 export const configuration = { scenario, bug, ...parameters };
 
-export const timeout = option(
+export const searchTimeout = option(
   "--timeout <TIME>",
   "give up after this time, such as 500ms, 20s or 5m",
   seconds,
 );
-export const maxStates = option("--max-states <K>", "stop after K distinct states", whole(1));
+export const maxStates = option("--max-states <K>", "stop after K distinct states", wholeNumber(1));
 export const maxMemory = option(
   "--max-memory <MiB>",
   "stop when the process uses this much memory (default: three quarters of free memory)",
-  whole(1),
+  wholeNumber(1),
 );
 
 export const limits = {
   maxStates,
-  maxDepth: option("--max-depth <D>", "stop after D levels of breadth-first search", whole(1)),
+  maxDepth: option(
+    "--max-depth <D>",
+    "stop after D levels of breadth-first search",
+    wholeNumber(1),
+  ),
   maxMemory,
-  timeout,
+  timeout: searchTimeout,
 };
 
-export const runs = option("--runs <N>", "the number of random runs", whole(1));
-export const seed = option("--seed <S>", "the seed of the random choices", whole(0));
-export const steps = option("--steps <K>", "the most steps of a run", whole(1));
+export const runs = option("--runs <N>", "the number of random runs", wholeNumber(1));
+export const seed = option("--seed <S>", "the seed of the random choices", wholeNumber(0));
+export const steps = option("--steps <K>", "the most steps of a run", wholeNumber(1));
 
 export const jobs = option(
   "--jobs <N>",
   "work in N processes (default: the number of cores)",
-  whole(1),
+  wholeNumber(1),
 );
 export const threads: DeclaredOption<number> = {
   ...option(
     "--threads <N>",
     "use N threads in a search (default: its share of the cores, at most 16, once it has lasted a second)",
-    whole(1, 256),
+    wholeNumber(1, 256),
   ),
   older: "--workers",
 };
@@ -99,7 +103,7 @@ export const toWorkers: typeof queue = {
 
 /** `--format` and `--json`. Either sets both. */
 export const formats = <More extends string = never>(...more: readonly More[]) => {
-  const parse = oneOf(["text", "json", ...more]);
+  const parse = choice(["text", "json", ...more]);
   const format = option("--format <FORMAT>", "print text (default) or json", parse);
   return {
     format: noted(format, more.length === 0 ? "" : `; also ${more.join(", ")}`),
@@ -164,7 +168,7 @@ export const logs = {
   ),
 };
 
-export const port = option("--port <N>", "listen on this port", whole(0, 65_535));
+export const port = option("--port <N>", "listen on this port", wholeNumber(0, 65_535));
 export const trace = option(
   "--trace <DIR>",
   "append each node's trace to a file in DIR, for `validate`",
@@ -186,11 +190,11 @@ const concurrency = option(
 
 const OF_A_RUN = {
   timeLimit: option("--time-limit <TIME>", "how long clients make calls (default: 60s)", seconds),
-  keyCount: option("--key-count <N>", "the number of keys in use at a time", whole(1)),
+  keyCount: option("--key-count <N>", "the number of keys in use at a time", wholeNumber(1)),
   maxWritesPerKey: option(
     "--max-writes-per-key <N>",
     "the writes after which a key is retired",
-    whole(1),
+    wholeNumber(1),
   ),
   nemesisInterval: option(
     "--nemesis-interval <TIME>",
@@ -208,8 +212,12 @@ const OF_A_RUN = {
     fraction,
   ),
   seed: noted(seed, "(default: random)"),
-  testCount: noted(runs, ", with consecutive seeds, until one does not pass", "--test-count"),
-  checkTimeout: noted(timeout, "; for the check after a run (default: 60s)", "--check-timeout"),
+  runs: noted(runs, ", with consecutive seeds, until one does not pass", "--test-count"),
+  checkTimeout: noted(
+    searchTimeout,
+    "; for the check after a run (default: 60s)",
+    "--check-timeout",
+  ),
 };
 
 /** The options of real processes under faults, which `test` and `cluster --chaos` share. */
@@ -218,7 +226,7 @@ export const underFaults = <Fault>(
   usual: { readonly rate: number; readonly concurrency: string },
 ) =>
   underHeading("The run:", {
-    nemesis: { ...fault, older: "--nemesis" as const },
+    fault: { ...fault, older: "--nemesis" as const },
     rate: noted(rate, `(default: ${usual.rate})`),
     concurrency: noted(concurrency, `(default: ${usual.concurrency})`),
     ...OF_A_RUN,

@@ -5,6 +5,7 @@ import type { QueueAddress } from "../../jobs/queue/connection.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
 import { faultNames, type FaultOf, findFault, type Injector } from "../../results/faults.ts";
+import type { Json } from "../../results/trace.ts";
 import type { Parser } from "./declaration.ts";
 
 const wrong = (option: string, expected: string, actual: string): UsageError =>
@@ -21,16 +22,16 @@ export const commaList: Parser<readonly string[]> = (text, option) => {
   return names;
 };
 
-export const oneOf =
+export const choice =
   <T extends string>(choices: readonly T[]): Parser<T> =>
   (text, option) => {
-    const chosen = choices.find((choice) => choice === text.toLowerCase());
+    const chosen = choices.find((one) => one === text.toLowerCase());
     if (chosen === undefined) throw wrong(option, `one of ${choices.join(", ")}`, text);
     return chosen;
   };
 
 /** Parses an integer that is at least `min`, and at most `max`. */
-export const whole =
+export const wholeNumber =
   (min: number, max = Infinity): Parser<number> =>
   (text, option) => {
     const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
@@ -64,7 +65,7 @@ export const rangeHint = (text: string): string => {
 export const size: Parser<number> = (text, option) => {
   const hint = rangeHint(text);
   if (hint !== "") throw new UsageError(wrong(option, "one number", text).message + hint);
-  return whole(0)(text, option);
+  return wholeNumber(0)(text, option);
 };
 
 const MILLISECONDS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
@@ -146,9 +147,19 @@ export const queueAddress: Parser<QueueAddress> = (text, option) => {
       throw new UsageError(
         `${option}: ${unknownName("setting", name, Object.keys(QUEUE_SETTINGS))}`,
       );
-    const parse = name === "size" ? whole(1) : time("s", "that is whole and above 0");
+    const parse = name === "size" ? wholeNumber(1) : time("s", "that is whole and above 0");
     return [name, parse(value, `${option}: ${name}`)];
   });
   const [url, hasSettings] = [`${protocol}//${host}`, given.length > 0];
   return { url, hasSettings, ...QUEUE_SETTINGS, ...Object.fromEntries(given) };
+};
+
+/** Parses `--initial` as JSON, falling back to an unquoted string. */
+export const initialOf = (typed: string): Json => {
+  try {
+    return JSON.parse(typed);
+  } catch {
+    if (!/^\s*["[{]/.test(typed)) return typed;
+    throw new UsageError(`--initial: expected JSON or an unquoted string, actual ${typed}`);
+  }
 };
