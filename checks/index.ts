@@ -4,7 +4,7 @@ export type { BoundsReport, Cell } from "./results/bounds-report.ts";
 export { check } from "./analyses/check/check.ts";
 export { checkAll, type CheckAllOptions, type RunningCheck } from "./analyses/suite/check-all.ts";
 export type { CheckAllReport, CheckResult, Shard } from "./results/check-all-report.ts";
-export { counts, type Counts } from "./analyses/check/counts.ts";
+export { counts, type Counts } from "./analyses/check/check.ts";
 export { conform, type ConformOptions } from "./analyses/conform/conform.ts";
 export type {
   ConformResult,
@@ -67,7 +67,7 @@ export {
   type TransactionsOptions,
   type TransactionsReport,
 } from "./histories/transactions/check-transactions.ts";
-export { validate } from "./analyses/validate/validate-logs.ts";
+export { validate } from "./analyses/validate/validate.ts";
 export type {
   LineContext,
   Log,

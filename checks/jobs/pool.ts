@@ -4,7 +4,7 @@
  */
 import type { Model } from "../../models/language/protocol.ts";
 import { modelDigest } from "../analyses/check/identity.ts";
-import { nameOf } from "../analyses/suite/names.ts";
+import { nameOf } from "../analyses/suite/model-checks.ts";
 import {
   runWithMemoryShare,
   runSuiteCheck,

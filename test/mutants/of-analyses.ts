@@ -117,7 +117,7 @@ export const ANALYSES: readonly Mutant[] = [
   {
     name: "composition-is-not-checked-against-replay",
     class: "cross-check dropped",
-    file: "checks/analyses/check/composed.ts",
+    file: "checks/analyses/check/report.ts",
     find: "if (found.lies === lies && found.length === length) return found;",
     replace: "if (found !== null) return found;",
     tests: ["test/semantics/adversary/relays.test.ts"],

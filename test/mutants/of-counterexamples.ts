@@ -67,7 +67,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
   {
     name: "rounds-have-one-counterexample",
     class: "outcome dropped",
-    file: "checks/analyses/check/minimise-lies.ts",
+    file: "checks/analyses/check/counterexamples.ts",
     find: "if (!shapes.has(shape)) shapes.set(shape, other);",
     replace: "",
     tests: SEVERAL,

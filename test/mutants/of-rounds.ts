@@ -193,7 +193,7 @@ export const ROUNDS: readonly Mutant[] = [
   {
     name: "conformance-merges-distinct-menus",
     class: "distinct cases merged",
-    file: "checks/analyses/conform/turn-test-cases.ts",
+    file: "checks/analyses/conform/turns-walk.ts",
     find: "const known = coveredFrom.get(local, menu.key);",
     replace: "const known = coveredFrom.get(local, Math.min(1, menu.key));",
     tests: ["test/semantics/adversary/menus.test.ts"],

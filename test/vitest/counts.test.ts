@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { counts } from "../../checks/analyses/check/counts.ts";
-import oralMessages from "../../models/traitors/oral-messages.ts";
+import { counts } from "../../checks/analyses/check/check.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
+import oralMessages from "../../models/traitors/oral-messages.ts";
 
 describe("counts", () => {
   it("equal those that the scenario pins", async () => {

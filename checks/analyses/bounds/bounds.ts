@@ -1,7 +1,7 @@
 /** `bounds`: checks a model over a grid of parameter values, by default nodes by traitors. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { MAX_SEARCHED_STRATEGIES } from "../check/plan.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { parametersFromJson } from "../../model/instance/parameters.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import type {
   LimitOptions,
@@ -10,6 +10,9 @@ import type {
   UnboundedChannel,
   Progress,
 } from "../../results/report.ts";
+import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
+import { MAX_SEARCHED_STRATEGIES } from "../check/plan.ts";
+import { scenes } from "../scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../suite/runner.ts";
 import { cellOf, planGrid, type CellPlan, type GridOptions } from "./cells.ts";
 
@@ -122,4 +125,40 @@ export const defaultTimeout = (
   const losesComposition =
     model.recursion !== undefined && rules !== undefined && recursion === undefined;
   return losesComposition && timeout === undefined ? CELL_TIMEOUT_S : null;
+};
+
+/** Listing traitor strategies repeats the search; this cap keeps the extra time negligible. */
+const MAX_STRATEGIES = 200;
+/**
+ * State limit for listing traitor strategies if messages are signed, since the strategies then
+ * cannot be counted in advance.
+ */
+const MAX_STATES = 1_000;
+
+/**
+ * Returns a report of the traitors' distinct strategies for each combination of a parameter sweep,
+ * or null where none are listed: unless the configuration is small, and all properties hold.
+ * @param options search limits, applied to each combination separately.
+ */
+export const casesInCells = async (
+  model: Model,
+  { cells, bug }: BoundsReport,
+  options: ScenesOptions,
+): Promise<readonly (ScenesReport | null)[]> => {
+  const reports: (ScenesReport | null)[] = [];
+  const hasVotes = model.vocabulary.synchronous && model.scenes?.vote !== undefined;
+  for (const { verdict, traitors, parameters, states, strategies } of cells) {
+    const isSmall = strategies !== null || states <= MAX_STATES;
+    const hasCases = verdict === "holds-within-bounds" && traitors > 0 && isSmall;
+    const report =
+      hasVotes && bug === null && hasCases
+        ? await scenes(model, {
+            ...options,
+            parameters: parametersFromJson(model, parameters),
+            maxStrategies: MAX_STRATEGIES,
+          })
+        : null;
+    reports.push(report?.cases ? report : null);
+  }
+  return reports;
 };

@@ -1,13 +1,16 @@
 /** Plans the checks of a parameter sweep (parameters, predicted verdict) and fills in results. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
+import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { callModel } from "../../model/apply.ts";
 import {
   surplusOf,
   traitorParametersOf,
   traitorRolesOf,
   traitorsOf,
 } from "../../model/byzantine/traitors.ts";
+import { deepFreeze } from "../../model/freeze.ts";
 import { parametersOf, rangesOf, withDefaults } from "../../model/instance/parameters.ts";
+import { described, print, quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { named, unknownPart } from "../../model/validation/named.ts";
@@ -15,9 +18,8 @@ import { validateParts } from "../../model/validation/parts.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { leavesTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { predictedOf } from "../suite/expectation.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
-import { predictedOf } from "../suite/prediction.ts";
-import { metricsOf } from "./metrics.ts";
 import { axesOf, valuesOf, type Axis } from "./ranges.ts";
 import { suggestionText } from "./suggested-axes.ts";
 
@@ -271,4 +273,24 @@ export const cellOf = (
     status === "not-judged" && verdict === "holds-within-bounds" ? [name] : [],
   );
   return { ...blank, ...cellFieldsOf(report), ...(unchecked.length > 0 && { unchecked }), verdict };
+};
+
+/**
+ * Evaluates a model's metrics (`figures`), which depend on its parameters alone.
+ * @throws InvalidModel if a metric throws or does not return a finite number.
+ */
+const metricsOf = (
+  { figures }: Pick<Model, "figures">,
+  parameters: object,
+): Pick<Cell, "figures"> => {
+  if (figures === undefined) return {};
+  const given = deepFreeze(parameters);
+  const valueOf = (name: string, metric: (parameters: unknown) => unknown): number => {
+    const place = { rule: `figure ${quote(name)} for ${print(given)}` };
+    const value = callModel(() => metric(given), place);
+    if (typeof value === "number" && Number.isFinite(value)) return value;
+    throw new InvalidModel(`expected a finite number, actual ${described(value)}`, place);
+  };
+  const values = Object.entries(figures).map(([name, metric]) => [name, valueOf(name, metric)]);
+  return { figures: Object.fromEntries(values) as Readonly<Record<string, number>> };
 };

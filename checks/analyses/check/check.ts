@@ -1,6 +1,6 @@
 /** `check`: model-checks one scenario and builds the report with its verdict. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
+import { InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { compose } from "../../engine/composition/compose.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
@@ -13,22 +13,19 @@ import { withUnchecked } from "../../model/validation/checkable.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
-import { composedReportOf } from "./composed.ts";
+import { qualified } from "./caveats.ts";
 import { verifyConnections } from "./connections.ts";
 import { decide } from "./decide.ts";
-import { emptyRolesOfError } from "./empty-roles.ts";
-import { qualified } from "./fallback.ts";
-import { identityOf, selectionOf } from "./identity.ts";
+import { defectOf, identityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
 import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
 import { hasCountedStrategies, planOf } from "./plan.ts";
-import { defectOf } from "./problem.ts";
-import { BLANK, report, unexplored } from "./report.ts";
+import { BLANK, composedReportOf, report, unexplored } from "./report.ts";
 import { assertSymmetric, hasSymmetricStart, search } from "./search.ts";
 import type { Recheck } from "./second-search.ts";
 import { verifyTime } from "./time/verify-time.ts";
-import { warningsOf } from "./warnings.ts";
+import { emptyRolesOfError, warningsOf } from "./warnings.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
@@ -150,4 +147,36 @@ const checkInstance = async (
   const traces = await minimise(task, explored, decision);
   const result = { ...plan, ...report(task, explored, decision, traces) };
   return verifyTime(result, task, explored.search.tables, recheck);
+};
+
+/** State counts of a check, for snapshot tests. */
+export interface Counts {
+  readonly states: number;
+  readonly generated: number;
+  readonly depth: number;
+}
+
+/**
+ * Checks a model and returns its state counts, which are the same on every machine.
+ * @throws UsageError if the model is invalid, or if a time or memory limit stopped the search,
+ * since counts then vary between runs.
+ */
+export const counts = async (
+  model: Model,
+  options: Omit<CheckOptions, "seek" | "from"> = {},
+): Promise<Counts> => {
+  const report = await check(model, options);
+  const why = whyNotReproducible(report);
+  if (why !== null) throw new UsageError(`${model.name} has no counts to compare: ${why}`);
+  const { states, generated, depth } = report;
+  return { states, generated, depth };
+};
+
+const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string | null => {
+  if (problem !== null && stopped !== null) return `${problem.rule}: ${problem.message}`;
+  if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
+  if (method === "composition") return "it was composed of sub-instances, and no state was visited";
+  if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))
+    return `${stopped} ended the search, so counts vary between runs`;
+  return stopped === "strategies" ? "nothing was searched" : null;
 };

@@ -1,11 +1,10 @@
 /** The phase of `check` that verifies the reductions, and gives each property its status. */
 import type { CheckReport } from "../../results/report.ts";
-import { blindProperties } from "./empty-roles.ts";
 import type { LivenessOutcome } from "./liveness.ts";
-import type { CheckTask, Explored } from "./task.ts";
 import { verifyReductions } from "./soundness.ts";
 import { livenessReport, propertyReport, unviolatedVerdict, vacuousLiveness } from "./statuses.ts";
-import { warnOfTrivialGoals } from "./warnings.ts";
+import type { CheckTask, Explored } from "./task.ts";
+import { blindProperties, warnOfTrivialGoals } from "./warnings.ts";
 
 export interface Decision {
   readonly liveness: readonly LivenessOutcome[];

@@ -1,7 +1,12 @@
-/** Identifies the subject of a check (model, scenario, bug, parameters) in options and reports. */
+/**
+ * The fields that the reports of all analyses of models share: what was analysed, and why the model
+ * is invalid or stuck.
+ */
 import type { Model } from "../../../models/language/protocol.ts";
-import { digestOf } from "../../base/host/host.ts";
+import type { InvalidModel } from "../../base/errors.ts";
+import { digestOf, locateRules } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
+import { Stuck } from "../../model/stuck.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import type { CheckOptions } from "../../results/report.ts";
 
@@ -48,4 +53,24 @@ const textOf = (model: Model): string => {
     // Schemas from some other libraries cannot be serialised; validation rejects such models later.
     return "";
   }
+};
+
+/** The fields of a report that an error of the model sets, with the source of the rule at fault. */
+export const defectOf = (model: Model, bug: string | undefined, error: InvalidModel) => {
+  const problem = problemOf(model, bug, error);
+  if (!(error instanceof Stuck)) return { verdict: "invalid-model", problem } as const;
+  const { stopped, source } = error;
+  const located = { ...problem, source: source ?? problem.source };
+  return { verdict: "budget-exceeded", stopped, problem: located } as const;
+};
+
+const problemOf = (
+  { rules, bugs }: Model,
+  bug: string | undefined,
+  { message, rule, event, field }: InvalidModel,
+) => {
+  const [role = "", tag = ""] = rule.split(".");
+  const found = bugs[bug ?? ""]?.rules?.[role]?.[tag] ?? rules[role]?.[tag];
+  const source = found === undefined ? null : (locateRules([found])[0] ?? null);
+  return { message, rule, event, field, source };
 };

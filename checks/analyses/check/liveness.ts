@@ -1,12 +1,11 @@
 /** The phase of `check` that checks liveness properties, on the state graph of the search. */
-import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
-import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
 import { checkLivenessProperty } from "../../engine/liveness/check.ts";
-import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
+import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { FoundViolation } from "./found-violation.ts";
+import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Sighting } from "./lookout.ts";
-import type { CheckTask, Explored } from "./task.ts";
+import type { CheckTask, Explored, FoundViolation } from "./task.ts";
 
 export interface LivenessOutcome {
   readonly property: CheckedProperty;

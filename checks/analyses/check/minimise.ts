@@ -1,15 +1,17 @@
 /** The phase of `check` that finds the traces to show: a minimal counterexample, or sample runs. */
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { Search } from "../../engine/search/search.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
-import { MAX_DRAWN, type CheckOptions, type Counterexample } from "../../results/report.ts";
+import { replayerOf } from "../../engine/states/path-replayer.ts";
+import type { Path } from "../../engine/states/path.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { type CheckOptions, type Counterexample, MAX_DRAWN } from "../../results/report.ts";
 import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
 import type { Decision } from "./decide.ts";
-import type { FoundViolation } from "./found-violation.ts";
 import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
-import { samplesOf } from "./samples.ts";
-import type { CheckTask, Explored } from "./task.ts";
 import { search as searchPhase } from "./search.ts";
+import type { CheckTask, Explored, FoundViolation } from "./task.ts";
 
 export interface Traces {
   readonly violation: FoundViolation | null;
@@ -77,3 +79,66 @@ const hasComparablePaths = (
   !monitor.hasSeenEnough ||
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
   generated * symmetry.order > MAX_COMPARED;
+
+/** The number of candidate end states for sample paths, spread evenly over the state space. */
+const CANDIDATES = 200;
+
+interface Candidate {
+  readonly row: number;
+  readonly path: Path;
+  /** Pairs of consecutive actions (bigrams), used to measure how different two paths are. */
+  readonly pairs: ReadonlySet<string>;
+}
+
+/**
+ * Greedily picks `count` diverse sample paths: first a longest one, then repeatedly the path with
+ * the most action pairs not yet covered, preferring longer paths on ties.
+ */
+const samplesOf = (
+  properties: readonly CheckedProperty[],
+  search: Search,
+  count: number,
+): readonly Counterexample[] => {
+  const candidates = count === 0 ? [] : candidatesOf(search);
+  const chosen: Candidate[] = [];
+  const shown = new Set<string>();
+  while (chosen.length < count) {
+    const newPairs = ({ pairs }: Candidate): number =>
+      [...pairs].filter((pair) => !shown.has(pair)).length;
+    const left = candidates.filter((candidate) => !chosen.includes(candidate));
+    const next = left.toSorted(
+      (a, b) =>
+        (chosen.length === 0 ? 0 : newPairs(b) - newPairs(a)) ||
+        b.path.actions.length - a.path.actions.length ||
+        a.row - b.row,
+    )[0];
+    if (next === undefined) break;
+    chosen.push(next);
+    for (const pair of next.pairs) shown.add(pair);
+  }
+  const replayer = replayerOf(search.tables, properties);
+  return chosen.map(({ path }) => {
+    const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
+    return {
+      ...trace,
+      minimal: trace.minimal && !search.continuesTrace && search.tables.urgent === null,
+    };
+  });
+};
+
+/** Paths to evenly spaced states in BFS order, plus the first state of the deepest level. */
+const candidatesOf = (search: Search): readonly Candidate[] => {
+  const { found } = search;
+  const step = Math.max(1, Math.ceil(found.size / CANDIDATES));
+  const deepest = found.levels[found.depth - 1] ?? 0;
+  const spread = Array.from({ length: Math.ceil(found.size / step) }, (_, at) => at * step);
+  const rows = [...new Set([deepest, ...spread])].filter((row) => !found.isOutside(row));
+  return rows.map((row) => {
+    const path = search.pathTo(row);
+    const actions = path.actions.map(({ kind, node, subject, leaving, fileCrash }) =>
+      [kind, node, subject, leaving, fileCrash].join(" "),
+    );
+    const pairs = actions.map((action, at) => `${actions[at - 1] ?? ""}, ${action}`);
+    return { row, path, pairs: new Set(pairs) };
+  });
+};

@@ -10,9 +10,8 @@ import { NotReducible } from "../../model/reductions.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { PARTIAL_ORDER } from "../../results/trace.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
-import type { FoundViolation } from "./found-violation.ts";
 import { missedWitnesses } from "./statuses.ts";
-import type { CheckTask, Explored } from "./task.ts";
+import type { CheckTask, Explored, FoundViolation } from "./task.ts";
 
 export const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
   reduce ?? scenario.reduce === true;

@@ -1,9 +1,10 @@
-/** The values that the phases of `check` share: its inputs, and the result of its search. */
+/** The values that the phases of `check` share: its inputs, its search, and the violation found. */
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Limits } from "../../engine/search/limits.ts";
+import type { Watching } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
 import type { Lookout } from "./lookout.ts";
 
@@ -24,4 +25,18 @@ export interface Explored {
   readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
   /** Looks for liveness violations in searches that are not complete. */
   readonly lookout: Lookout;
+}
+
+export interface FoundViolation {
+  readonly property: CheckedProperty;
+  readonly counterexample: Counterexample;
+  /** Further counterexamples, each with a different causal order of events. */
+  readonly others: readonly Counterexample[];
+  readonly notLeast: CheckReport["notLeast"];
+}
+
+export interface CounterexampleRequest {
+  /** The number of causally distinct counterexamples to find. */
+  readonly count: number;
+  readonly watching: Watching & Pick<CheckOptions, "from">;
 }

@@ -9,10 +9,8 @@ import { groupedBy } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
-import { type ByzantineTolerance, toleratedTraitors } from "./byzantine.ts";
 import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./derived-models.ts";
-import { messageCostOf } from "./message-cost.ts";
-import { type RunCheck, findWitness, assertValid, withoutSource } from "./run-check.ts";
+import { assertValid, findWitness, type RunCheck, withoutSource } from "./run-check.ts";
 
 type Server = readonly string[];
 
@@ -309,4 +307,85 @@ const lossOfDecisions = (partitions: readonly Partition[], leader: Server): Loss
   if ([larger, smaller, leading].includes(null)) return null;
   if (larger) return smaller ? "nothing" : "smaller-side";
   return leading ? "side-without-leader" : "any-side";
+};
+
+/** The message complexity of a run. */
+interface MessageCost {
+  /** The number of messages delivered from one server to another. */
+  readonly messages: number;
+  /** The length of the longest causal chain of messages, i.e. the number of message delays. */
+  readonly chain: number;
+}
+
+/** @param serverOf maps a node to its server. Messages within one server are not counted. */
+const messageCostOf = (
+  { steps }: Counterexample,
+  serverOf: (node: string) => string,
+): MessageCost => {
+  const chainAt = new Map<string, number>();
+  /**
+   * By sender, tag and receiver: the length of the causal chain that ends in the latest message.
+   */
+  const sent = new Map<string, number>();
+  let messages = 0;
+  for (const { action, node, from, counted = [], message, sends } of steps) {
+    const hops = (sender: string): number => (serverOf(sender) === serverOf(node!) ? 0 : 1);
+    for (const sender of action === "deliver" ? [from!, ...counted] : []) {
+      const chain = sent.get(`${sender} ${message!.tag} ${node}`);
+      if (chain === undefined) continue; // Sent before the measured steps.
+      messages += hops(sender);
+      chainAt.set(node!, Math.max(chainAt.get(node!) ?? 0, chain));
+    }
+    for (const { to, tag } of sends)
+      sent.set(`${node} ${tag} ${to}`, (chainAt.get(node!) ?? 0) + hops(to));
+  }
+  return { messages, chain: Math.max(0, ...chainAt.values()) };
+};
+
+export interface ByzantineTolerance {
+  /** The number of Byzantine servers tolerated; null if unknown. Most models have no traitors. */
+  readonly mayLie: number | "not-modelled" | null;
+  /** Unverified assumptions behind the number of Byzantine servers tolerated; absent if none. */
+  readonly assumptions?: readonly string[];
+  /** A run in which two loyal servers disagree, with one more traitor than is tolerated. */
+  readonly betrayal: { readonly traitors: number; readonly run: Counterexample } | null;
+}
+
+/**
+ * Finds how many Byzantine servers a protocol tolerates before two loyal servers disagree.
+ * @param model the protocol, restricted to the traitor-free scenario that it declares for the
+ * `compare` command.
+ */
+export const toleratedTraitors = async (
+  model: Model,
+  agreement: Agreement,
+  servers: number,
+  runCheck: RunCheck,
+): Promise<ByzantineTolerance> => {
+  const { scenario, lies } = agreement;
+  if (model.traitors === undefined) return { mayLie: "not-modelled", betrayal: null };
+  if (typeof model.traitors !== "string")
+    throw new UsageError(
+      `${model.name} confines traitors to roles, but compare lets any server lie`,
+    );
+  // Keep the quorum sizes of the traitor-free scenario. Disagreement needs two loyal servers.
+  const { parameters } = instanceOf(model, {});
+  const assumed = new Set<string>();
+  const assuming = () => assumed.size > 0 && { assumptions: [...assumed] };
+  for (let traitors = 1; traitors <= servers - 2; traitors++) {
+    const lying = { ...parameters, ...lies, [model.traitors]: traitors };
+    const scenarios = { lies: { ...scenario, parameters: lying } };
+    const {
+      counterexample,
+      stopped,
+      assumptions = [],
+    } = assertValid(await runCheck(agreeingModel({ ...model, scenarios }, agreement), {}));
+    if (counterexample !== null) {
+      const betrayal = { traitors, run: withoutSource(counterexample) };
+      return { mayLie: traitors - 1, ...assuming(), betrayal };
+    }
+    if (stopped !== null) return { mayLie: null, betrayal: null };
+    for (const assumption of assumptions) assumed.add(assumption);
+  }
+  return { mayLie: servers - 2, ...assuming(), betrayal: null };
 };

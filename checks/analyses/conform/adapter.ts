@@ -22,9 +22,8 @@ import {
 } from "../../model/validation/validators.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
-import { IMPLEMENTATION, undeclaredAsync } from "./call-results.ts";
+import { IMPLEMENTATION, implementationOf, startNode, undeclaredAsync } from "./call-results.ts";
 import { durableOf, restartsIn } from "./disks.ts";
-import { implementationOf, startNode } from "./start-node.ts";
 
 const player: Validator = (value, of, part) => {
   if (typeof value === "function" || value === "model") return;

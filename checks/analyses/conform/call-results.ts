@@ -1,11 +1,15 @@
-/** Validates calls into the implementation under test, which may throw or return anything. */
+/**
+ * Calls into the implementation under test, which may throw or return anything: starts and restarts
+ * its nodes, and validates the results.
+ */
+import type { Adapter, Loss, RunningNode, StartNode } from "../../../impl/adapter.ts";
 import type { Send } from "../../../models/language/protocol.ts";
 import { OutsideSchema, UsageError } from "../../base/errors.ts";
 import { callUser, throwLocation } from "../../base/host/host.ts";
 import { isPromise } from "../../base/values.ts";
 import { firstDifference } from "../../model/determinism.ts";
 import type { Node } from "../../model/instance.ts";
-import { described } from "../../model/schema/print.ts";
+import { described, print } from "../../model/schema/print.ts";
 
 /**
  * Thrown when the implementation throws, or returns a value outside the model's schemas. Reported
@@ -107,3 +111,46 @@ export const fieldsThatDiffer = (what: string, a: object, b: object): readonly s
 /** Returns an object with the named fields only, in their original order. */
 export const pickFields = (names: readonly string[], of: object): object =>
   Object.fromEntries(Object.entries(of).filter(([name]) => names.includes(name)));
+
+/** Returns the implementation of a role; null if only the model plays the role. */
+export const implementationOf = ({ roles }: Adapter, role: string): StartNode | null => {
+  const player = roles[role];
+  return player === undefined || player === "model" ? null : player;
+};
+
+/**
+ * Starts a node of the implementation.
+ * @param initial one of the node's initial states in the model; frozen.
+ */
+export const startNode = (start: StartNode, { context }: Node, initial: object): RunningNode =>
+  // The cast is safe: parameters are always a record, although the context's type is wider.
+  start(context as Parameters<StartNode>[0], initial);
+
+/**
+ * Restarts a node of the implementation, which must have a `restarted` method.
+ * @param field the field to report as different if the restart fails.
+ * @throws InvalidResult
+ */
+export const restartNode = (
+  running: RunningNode,
+  loss: Loss,
+  field: "durable" | null,
+): RunningNode => {
+  const again: unknown = callImplementation(field, () => running.restarted!(loss));
+  if (isRunning(again)) return again;
+  const actual = typeof again === "object" && again !== null ? "an object" : print(again);
+  throw new InvalidResult(
+    `restarted() must return a node with take(), state() and restarted(), but returns ${actual}`,
+    field,
+  );
+};
+
+const isRunning = (value: unknown): value is RunningNode =>
+  typeof value === "object" &&
+  value !== null &&
+  "take" in value &&
+  typeof value.take === "function" &&
+  "state" in value &&
+  typeof value.state === "function" &&
+  "restarted" in value &&
+  typeof value.restarted === "function";

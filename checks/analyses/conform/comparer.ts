@@ -18,15 +18,17 @@ import {
   callImplementation,
   canonical,
   encoded,
-  InvalidResult,
   fieldsThatDiffer,
+  implementationOf,
+  InvalidResult,
   pickFields,
+  restartNode,
   sendsIn,
+  startNode,
 } from "./call-results.ts";
 import { Disks, durableOf } from "./disks.ts";
 import { PlaybackNode, UNOBSERVED } from "./playback.ts";
 import type { Sources } from "./sources.ts";
-import { implementationOf, restartNode, startNode } from "./start-node.ts";
 
 export type Mismatch = Pick<
   Difference,

@@ -6,21 +6,29 @@ import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { replayerOf } from "../../engine/states/path-replayer.ts";
+import { pathFrom } from "../../engine/states/path.ts";
+import { startFrom } from "../../engine/states/starts.ts";
+import { tablesOf } from "../../engine/states/tables.ts";
 import { withAtomicRules } from "../../model/faults/file-crashes.ts";
-import { instanceOf, type Instance } from "../../model/instance.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import { type Instance, instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { unlessStuck } from "../../model/stuck.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import { refuseTimeAndBreaks } from "../../model/validation/unsupported.ts";
-import type { ConformResult } from "../../results/conform-report.ts";
+import type { ConformResult, Difference } from "../../results/conform-report.ts";
 import { UNSTOPPED, type CheckOptions } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { defectOf } from "../check/problem.ts";
+import { defectOf } from "../check/identity.ts";
 import { assertFits, assertNeedsNoHost, isAsync, validateAdapter } from "./adapter.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
+import { Comparer } from "./comparer.ts";
+import { differenceOf } from "./difference.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { type Implementation, isFound, resolved } from "./implementation.ts";
-import { startDifference } from "./starts.ts";
+import { sourcesOf } from "./sources.ts";
+import { TestCaseRunner } from "./test-case-runner.ts";
 
 export type ConformOptions = Pick<
   CheckOptions,
@@ -173,3 +181,31 @@ const blank = {
   difference: null,
   problem: null,
 } satisfies Partial<ConformResult>;
+
+/**
+ * Tests every initial state of every node. Returns the first difference from the model, or null.
+ */
+const startDifference = (instance: Instance, adapter: Adapter): Difference | null => {
+  const sources = sourcesOf(instance);
+  const comparer = new Comparer(sources, adapter);
+  const runner = new TestCaseRunner(sources, comparer);
+  const outcomes = initialOutcomes(instance);
+  const compared = instance.nodes.filter((one) => comparer.isCompared(one) && !one.startsDown);
+  for (const node of compared)
+    for (const outcome of outcomes[node.index]!) {
+      const found = runner.checkStart(node, outcome);
+      if (found === null) continue;
+      const chosen = outcomes.map((some, index) => (index === node.index ? outcome : some[0]!));
+      return differenceOf(sources, comparer, found, emptyTrace(instance, chosen));
+    }
+  return null;
+};
+
+/**
+ * Returns a trace with an initial state and no steps. It lists no traitors, since no lie has been
+ * sent yet.
+ */
+const emptyTrace = (instance: Instance, outcomes: ReturnType<typeof initialOutcomes>[number]) => {
+  const tables = tablesOf({ ...instance, traitors: 0, confinement: null }, false);
+  return replayerOf(tables, []).traceOf(pathFrom(startFrom(tables, 0, outcomes), 0, []));
+};

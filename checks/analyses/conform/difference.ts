@@ -2,16 +2,16 @@
  * Builds the report of a difference between model and implementation, with the data needed to
  * reproduce it.
  */
-import { NONE } from "../../semantics/network/events.ts";
-import type { Handler } from "../../engine/memos/steps.ts";
-import type { AnyRule } from "../../model/apply.ts";
 import { locateRules } from "../../base/host/host.ts";
-import type { Counterexample } from "../../results/report.ts";
+import type { Handler, StepMemo } from "../../engine/memos/steps.ts";
+import type { AnyRule } from "../../model/apply.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import type { Comparer } from "./comparer.ts";
-import { eventsOf, type Divergence } from "./test-case-runner.ts";
 import type { Difference, DeliveredEvent } from "../../results/conform-report.ts";
+import type { Counterexample } from "../../results/report.ts";
+import { NONE } from "../../semantics/network/events.ts";
+import type { Comparer } from "./comparer.ts";
 import type { Sources } from "./sources.ts";
+import { type Divergence, eventsOf } from "./test-case-runner.ts";
 
 /**
  * Builds the report of a difference between implementation and model. The trace must lead up to the
@@ -57,3 +57,17 @@ export const differenceOf = (
  */
 const writtenOf = (handler: Handler): AnyRule | null =>
   handler.written === undefined ? handler.rule : handler.written;
+
+/**
+ * Returns a key that identifies a kind of difference: the role, the rule, the differing fields,
+ * whether the rule was enabled, whether the implementation raised an error, and what interrupted
+ * it. Shrinking keeps the key, so that it does not slip to a different bug.
+ */
+export const kindOf = (steps: StepMemo, found: Divergence): string => {
+  const { node, event, step, mismatch, overlap } = found;
+  const { actual, fields, crashed } = mismatch;
+  const rule = event === null ? null : steps.handler(node, event).name;
+  const places = fields.map((field) => field.replace(/\[\d+\]/g, "[]"));
+  const interrupted = crashed ?? (overlap && steps.handler(node, overlap.event).name);
+  return JSON.stringify([node.role, rule, step === NONE, "error" in actual, places, interrupted]);
+};

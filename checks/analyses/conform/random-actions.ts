@@ -5,12 +5,15 @@
  * all events that are disabled in the model.
  */
 import * as fc from "fast-check";
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import type { Action } from "../../semantics/actions.ts";
+import { ddminAsync } from "../../base/ddmin.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
+import type { Difference } from "../../results/conform-report.ts";
+import type { Action } from "../../semantics/actions.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { ActionsRun, stepOf, type Checkpoint, type RunStart, type Step } from "./actions-run.ts";
 import { eventOfAction } from "./actions-walk.ts";
+import { kindOf } from "./difference.ts";
 import { type Implementation, resolved } from "./implementation.ts";
 import {
   differenceIn,
@@ -19,9 +22,6 @@ import {
   type RandomRun,
   type RunResult,
 } from "./random-run.ts";
-import { ddminAsync } from "../../base/ddmin.ts";
-import { kindOf } from "./difference-kind.ts";
-import type { Difference } from "../../results/conform-report.ts";
 import { sourcesOf } from "./sources.ts";
 
 /**

@@ -4,16 +4,16 @@
  * towards honest behaviour.
  */
 import * as fc from "fast-check";
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import { forgeriesBy } from "../../semantics/adversary/signing.ts";
+import { ddminAsync } from "../../base/ddmin.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
-import { minRounds } from "../../semantics/rounds/run.ts";
-import { differenceIn, hasDiverged, type RandomRun } from "./random-run.ts";
-import { ddminAsync } from "../../base/ddmin.ts";
-import { kindOf } from "./difference-kind.ts";
-import { type Implementation, resolved } from "./implementation.ts";
 import type { Difference } from "../../results/conform-report.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { forgeriesBy } from "../../semantics/adversary/signing.ts";
+import { minRounds } from "../../semantics/rounds/run.ts";
+import { kindOf } from "./difference.ts";
+import { type Implementation, resolved } from "./implementation.ts";
+import { differenceIn, hasDiverged, type RandomRun } from "./random-run.ts";
 import {
   RoundsRun,
   type RunSetup,

@@ -2,12 +2,20 @@
  * Generates conformance test cases from the state space of a synchronous model: every message that
  * a node can receive in a round.
  */
-import type { Search } from "../../engine/search/search.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 import type { TurnOutcome } from "../../engine/rounds/turns.ts";
+import type { Search } from "../../engine/search/search.ts";
+import type { Tables } from "../../engine/states/tables.ts";
 import type { Node } from "../../model/instance.ts";
+import type { Menu } from "../../semantics/adversary/menus.ts";
+import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
 import type { Walk } from "./actions-walk.ts";
-import { noEvents, type TestCase, type EventHistory } from "./test-case-runner.ts";
-import { TurnTestCases } from "./turn-test-cases.ts";
+import {
+  type EventHistory,
+  type Expectation,
+  noEvents,
+  type TestCase,
+} from "./test-case-runner.ts";
 
 export class TurnsWalk implements Walk {
   readonly #search: Search;
@@ -78,5 +86,164 @@ export class TurnsWalk implements Walk {
           past,
         );
     return { initial: steps.internState(node.index, state), past, at: turns.length };
+  }
+}
+
+/**
+ * The possible local states of a node partway through reading a round's messages, each with the
+ * events that lead to it.
+ */
+type Frontier = ReadonlyMap<number, EventHistory>;
+
+interface TurnPosition extends Pick<TestCase, "node" | "initial" | "at"> {
+  readonly round: number;
+  readonly traitors: ReadonlySet<number>;
+  readonly known: readonly number[];
+}
+
+export /**
+ * Generates conformance test cases for one node's step in a synchronous round: the messages of
+ * loyal nodes, any subset of each traitor's possible messages, and then the `Round` event. Each
+ * event is tested in every local state that the node can have at that point. The implementation
+ * must ignore events that are disabled in the model.
+ */
+class TurnTestCases {
+  readonly #tables: Tables;
+  /** Whether the state search was complete, so that every transition is cached. */
+  readonly #isComplete: boolean;
+  /** For each node, the (local state, event) pairs already covered. */
+  readonly #covered: readonly PairMap[];
+  /**
+   * Per node, maps (local state, list of messages that a traitor can forge) to the index from which
+   * all of these messages already have a conformance test.
+   */
+  readonly #coveredFrom: readonly PairMap[];
+
+  constructor(tables: Tables, isComplete: boolean) {
+    this.#tables = tables;
+    this.#isComplete = isComplete;
+    this.#covered = tables.instance.nodes.map(() => new PairMap());
+    this.#coveredFrom = tables.instance.nodes.map(() => new PairMap());
+  }
+
+  /**
+   * Yields the conformance test cases for one node's step in a synchronous round, given its local
+   * state and inbox.
+   */
+  *of(
+    node: Node,
+    cell: number,
+    { initial, at, past }: Pick<TestCase, "initial" | "at" | "past">,
+  ): Generator<TestCase> {
+    const { instance, envelopes, cells, coalitions } = this.#tables;
+    const table = cells[node.index]!;
+    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    const turn = inbox.find(envelopes.isTurn)!;
+    const round = envelopes.round(turn);
+    const messages = inbox.filter((one) => one !== turn && envelopes.round(one) === round);
+    const traitors = coalitions[table.coalition(cell)]!;
+    const known = [...table.knownIn(table.inbox(cell))].filter((one) => envelopes.round(one) === 0);
+    const place = { node, initial, at, round, traitors, known };
+    let frontier: Frontier = new Map([[table.local(cell), past]]);
+    for (const { index: sender } of instance.nodes)
+      if (traitors.has(sender)) frontier = yield* this.#readTraitor(place, sender, frontier);
+      else
+        for (const one of messages)
+          if (envelopes.sender(one) === sender)
+            frontier = yield* this.#read(place, messageEvent(one), frontier);
+    yield* this.#read(place, roundEvent(round), frontier);
+  }
+
+  /**
+   * Yields the conformance test cases for one event, in every local state that the node may be in.
+   * Returns the possible local states after the event.
+   */
+  *#read(place: TurnPosition, event: number, frontier: Frontier): Generator<TestCase, Frontier> {
+    const { steps } = this.#tables;
+    const next = new Map<number, EventHistory>();
+    for (const [local, past] of frontier) {
+      const step = this.#step(place.node, local, event);
+      if (this.#isNew(place.node, local, event))
+        yield { ...place, local, past, expectations: [{ event, step }] };
+      const after = step === NONE ? local : steps.after(step);
+      if (next.has(after)) continue;
+      next.set(after, step === NONE ? past : { prev: past, event, at: place.at });
+    }
+    return next;
+  }
+
+  /**
+   * Yields the conformance test cases for all subsets of the messages that a traitor may send to a
+   * node. Returns the node's possible local states afterwards.
+   */
+  *#readTraitor(
+    place: TurnPosition,
+    sender: number,
+    frontier: Frontier,
+  ): Generator<TestCase, Frontier> {
+    const { steps, adversary } = this.#tables;
+    const menu = adversary.menu(place.node, { sender, ...place });
+    if (menu.offers.length === 0) return frontier;
+    const histories = new Map(frontier);
+    const some = [...frontier.keys()];
+    const effects: Int32Array[] = [];
+    for (const local of some)
+      effects.push(yield* this.#coverOffers(place, menu, 0, local, histories));
+    for (const [index, { envelope }] of menu.offers.entries())
+      for (let at = 0, count = some.length; at < count; at++) {
+        const step = effects[at]![index]!;
+        const after = step === NONE ? some[at]! : steps.after(step);
+        if (histories.has(after)) continue;
+        histories.set(after, {
+          prev: histories.get(some[at]!)!,
+          event: messageEvent(envelope),
+          at: place.at,
+        });
+        some.push(after);
+        effects.push(yield* this.#coverOffers(place, menu, index + 1, after, histories));
+      }
+    return histories;
+  }
+
+  /**
+   * Yields a conformance test case with the messages that a traitor can forge, from index `first`
+   * on, that are still untested in a local state. Returns the model's transition for every
+   * forgeable message.
+   */
+  *#coverOffers(
+    place: TurnPosition,
+    menu: Menu,
+    first: number,
+    local: number,
+    histories: Frontier,
+  ): Generator<TestCase, Int32Array> {
+    const coveredFrom = this.#coveredFrom[place.node.index]!;
+    const known = coveredFrom.get(local, menu.key);
+    const end = known < 0 ? menu.offers.length : known;
+    const expectations: Expectation[] = [];
+    for (const { envelope } of menu.offers.slice(first, end)) {
+      const event = messageEvent(envelope);
+      if (this.#isNew(place.node, local, event))
+        expectations.push({ event, step: this.#step(place.node, local, event) });
+    }
+    if (known < 0 || first < known) coveredFrom.set(local, menu.key, first);
+    if (expectations.length > 0)
+      yield { ...place, local, past: histories.get(local)!, expectations };
+    return this.#tables.effects.of(place.node, local, menu);
+  }
+
+  /** Marks a (local state, event) pair as covered, and returns whether it was new. */
+  #isNew({ index }: Node, local: number, event: number): boolean {
+    const covered = this.#covered[index]!;
+    if (covered.get(local, event) >= 0) return false;
+    covered.set(local, event, 1);
+    return true;
+  }
+
+  #step({ index }: Node, local: number, event: number): number {
+    const { steps } = this.#tables;
+    return this.#isComplete
+      ? steps.cachedStep(index, local, event)
+      : steps.stepUncached(index, local, event);
   }
 }

@@ -30,9 +30,17 @@ import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { actionOf } from "../../semantics/traces/trace-actions.ts";
 import { columnsOf } from "../check/continue-trace.ts";
 import { moveOf } from "./action-moves.ts";
-import { byName, joined, messageName, part, partsOf, type Move } from "./moves.ts";
+import {
+  byName,
+  enabledIn,
+  joined,
+  messageName,
+  type Move,
+  part,
+  partsOf,
+  type Run,
+} from "./moves.ts";
 import type { Begin } from "./opening.ts";
-import { enabledIn, type Run } from "./run.ts";
 
 interface Context {
   readonly interpreter: Interpreter;

@@ -15,9 +15,9 @@ import type { Counterexample } from "../../results/trace.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { actionsRuns } from "./actions-run.ts";
 import type { Setting } from "./link.ts";
+import type { Run } from "./moves.ts";
 import { firstRunOf } from "./opening.ts";
 import { roundsRuns } from "./rounds-run.ts";
-import type { Run } from "./run.ts";
 
 export interface Position {
   /** The moves that were possible, and the run after them. */

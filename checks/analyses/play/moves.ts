@@ -3,9 +3,11 @@
  * enabled actions, and its wording must not change. A name has a head, such as `turn lieutenant1`,
  * and a part for each choice that was made, such as a message of a traitor.
  */
+import { CannotHappen } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { print } from "../../model/schema/print.ts";
-import type { ActionKind, Message } from "../../results/trace.ts";
+import type { ActionKind, Counterexample, Message } from "../../results/trace.ts";
 
 export interface Move {
   readonly head: string;
@@ -47,4 +49,32 @@ export const byName = <T>(all: readonly T[], nameOf: (one: T) => string): Map<st
     named.set(count === 1 ? name : `${name} (${count})`, one);
   }
   return named;
+};
+
+/**
+ * A run that is played by hand, on the reference interpreter. Immutable. Every member throws
+ * `InvalidModel` if a function of the model misbehaves.
+ */
+export interface Run {
+  /** The enabled moves; none outside the bounds. */
+  readonly moves: readonly Move[];
+  /** Whether the last state violates the scenario's `within` or `caps`. */
+  readonly isOutside: boolean;
+  readonly trace: Counterexample;
+  /** @throws CannotHappen if the move is not enabled. */
+  after(name: string): Run;
+  /**
+   * The explained trace, if the run violates or meets the property at its end; else null. Undefined
+   * if a liveness property is undecided (`endingOf`).
+   */
+  ending(property: CheckedProperty): Counterexample | null | undefined;
+  /** Names the next move of a trace that continues this run; null if it has no more steps. */
+  nextIn(trace: Counterexample): string | null;
+}
+
+/** Looks up the head or a part of a name. @throws CannotHappen */
+export const enabledIn = <T>(known: ReadonlyMap<string, T>, name = ""): T => {
+  const found = known.get(name);
+  if (found === undefined) throw new CannotHappen(`"${name}" is not enabled`);
+  return found;
 };

@@ -8,8 +8,16 @@ import { sameJson, toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { differing, type PlainPath } from "../../semantics/traces/counterexample.ts";
-import { byName, joined, part, partsOf, type Choice, type Move } from "./moves.ts";
-import { enabledIn, type Run } from "./run.ts";
+import {
+  byName,
+  type Choice,
+  enabledIn,
+  joined,
+  type Move,
+  part,
+  partsOf,
+  type Run,
+} from "./moves.ts";
 
 export type Begin = (start: Pick<PlainPath, "outcomes" | "traitors">) => Run;
 

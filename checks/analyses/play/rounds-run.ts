@@ -2,18 +2,17 @@
  * A played run of a synchronous model: each move is the turn of a loyal node, with what the traitors
  * tell it. Turns in which nothing can happen are taken without a move.
  */
+import { equal } from "../../../models/language/protocol.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
-import { equal } from "../../../models/language/protocol.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import { MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer } from "../../semantics/traces/round-counterexample.ts";
-import { joined, part, partsOf, type Move } from "./moves.ts";
+import { enabledIn, joined, type Move, part, partsOf, type Run } from "./moves.ts";
 import type { Begin } from "./opening.ts";
-import { enabledIn, type Run } from "./run.ts";
 import { choicesOf, offersIn, sayName, type Offer } from "./turn-offers.ts";
 
 export const roundsRuns =

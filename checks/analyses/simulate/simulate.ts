@@ -1,22 +1,21 @@
 /** Random simulation: runs random schedules of a model until one violates a property. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { Pacer } from "../../base/pacer.ts";
-import { selectionOf, identityOf } from "../check/identity.ts";
-import { defectOf } from "../check/problem.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
+import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { unlessStuck } from "../../model/stuck.ts";
 import type {
   RunCoverage,
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
+import { defectOf, identityOf, selectionOf } from "../check/identity.ts";
 import { inThisProcess, simulateGuided, type SearchRunner } from "./guided/guided.ts";
 import { explainingWithin, pausedFor } from "./limits.ts";
 import { Simulation, type Outcome, type ViolatingSchedule } from "./simulation.ts";
-import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 
 export const BUDGET = { runs: 1_000, steps: 200 };
 const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };

@@ -19,10 +19,8 @@ import type {
   Progress,
 } from "../../results/report.ts";
 import { withSources, findDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
-import { differencesOf, expectationOf, withPinnedSize } from "./expectation.ts";
-import { nightlyOf, checksOfModel } from "./model-checks.ts";
-import { nameOf } from "./names.ts";
-import { predictedOf } from "./prediction.ts";
+import { differencesOf, expectationOf, predictedOf, withPinnedSize } from "./expectation.ts";
+import { checksOfModel, nameOf, nightlyOf } from "./model-checks.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 

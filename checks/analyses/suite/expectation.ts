@@ -1,9 +1,13 @@
 /**
  * Derives the expected result of a check from the model, and compares the actual result with it.
  */
-import type { Model } from "../../../models/language/protocol.ts";
+import type { Model, Prediction } from "../../../models/language/protocol.ts";
+import { UsageError } from "../../base/errors.ts";
+import { callModel } from "../../model/apply.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Cell } from "../../results/bounds-report.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport, Progress, Verdict } from "../../results/report.ts";
 
@@ -167,3 +171,24 @@ const isMissed = ({ properties }: CheckReport, witness: string): boolean =>
 
 const statusIn = ({ properties }: CheckReport, property: string): string =>
   properties.find(({ name }) => isNamed(name, property))?.status ?? "not checked";
+
+const PREDICTIONS: ReadonlySet<unknown> = new Set(["holds", "violated", "n/a"]);
+
+const predictionOf = (model: Model, parameters: object): Prediction | null => {
+  const predicted: unknown =
+    callModel(() => model.predicts?.(parameters), { rule: "predicts" }) ?? null;
+  if (predicted !== null && !PREDICTIONS.has(predicted))
+    throw new UsageError(
+      `predicts of ${model.name}: expected holds, violated or n/a, actual ${print(predicted)}`,
+    );
+  return predicted as Prediction | null;
+};
+
+/**
+ * Returns the verdict that theory predicts, as by n > 3m; null if the model's `predicts` gives none.
+ * @throws UsageError if `predicts` returns an invalid value.
+ */
+export const predictedOf = (model: Model, parameters: object): Cell["expected"] => {
+  const predicted = predictionOf(model, parameters);
+  return predicted === "holds" ? "holds-within-bounds" : predicted;
+};

@@ -8,7 +8,7 @@ import type {
   NightlyCheck,
   Shard,
 } from "../../results/check-all-report.ts";
-import { nameOf } from "./names.ts";
+import { nameOf } from "./model-checks.ts";
 import { interleaved, sizeOfShard } from "./shards.ts";
 
 export interface Part {

@@ -1,4 +1,4 @@
-/** Lists the checks of a model: one for each scenario, and one for each bug. */
+/** Lists and names the checks of a model: one for each scenario, and one for each bug. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { isSupported } from "../../model/validation/checkable.ts";
 import type { NightlyCheck } from "../../results/check-all-report.ts";
@@ -61,3 +61,11 @@ const isCheckable = (model: Model, { breaks }: ModelCheck): boolean => {
   const property = breaks === undefined ? undefined : model.properties[breaks];
   return property === undefined || isSupported(model, property);
 };
+
+/** The full name of a check, including its model: `two-phase-commit nobody-crashes`. */
+export const nameOf = (check: Pick<CheckReport, "model" | "scenario" | "bug">): string =>
+  `${check.model} ${labelOf(check)}`;
+
+/** Names a check within its model: `nobody-crashes`, or `--bug decides-by-majority`. */
+export const labelOf = ({ scenario, bug }: Pick<CheckReport, "scenario" | "bug">): string =>
+  bug === null ? scenario : `--bug ${bug}`;

@@ -5,20 +5,22 @@ import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import type { LogSource } from "../../results/log.ts";
+import { unlessStuck } from "../../model/stuck.ts";
+import type { Logs, LogSource } from "../../results/log.ts";
 import { type Stop, UNSTOPPED } from "../../results/report.ts";
-import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
-import { identityOf } from "../check/identity.ts";
-import { defectOf } from "../check/problem.ts";
-import { Coverage } from "./coverage.ts";
+import type { RuleUse, ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import { defectOf, identityOf } from "../check/identity.ts";
 import { assumptionsOf, omissionsOf } from "./explanation/assumptions.ts";
 import { rejectionOf } from "./explanation/rejection.ts";
 import { violationExcerpt } from "./explanation/violation.ts";
+import { validateOptions } from "./input/options.ts";
+import { sourcesOf } from "./input/sources.ts";
 import { Feed } from "./lines/feed.ts";
+import { isEvent } from "./lines/handlers.ts";
 import { boundsOf, logNameOf, type Setup, setupOf } from "./lines/setup.ts";
 import { Invariants } from "./search/invariants.ts";
+import type { Point } from "./search/run.ts";
 import { Search } from "./search/search.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 
 /** The seconds between two looks at growing logs that have nothing new. */
 const POLL = 0.02;
@@ -175,5 +177,52 @@ class Validation {
     const { outcome } = this.#search;
     if (outcome === "explained") return this.#coverage.isExercised ? "explained" : "vacuous";
     return outcome === "not-explained" && !this.#isCutShort ? outcome : "budget-exceeded";
+  }
+}
+
+/**
+ * Searches for a run of the model that explains the logs of its nodes.
+ * @throws UsageError for an invalid option, or a malformed line with its place
+ */
+export const validate = async (
+  model: Model,
+  logs: Logs,
+  options: ValidateOptions = {},
+): Promise<ValidateReport> => {
+  validateOptions(options);
+  const warnings: string[] = [];
+  const sources = sourcesOf(logs, (warning) => warnings.push(warning));
+  return { ...(await validateSources(model, sources, options)), warnings };
+};
+
+/** Counts which rules the run that explains a log has used, and the lines that it has undone. */
+class Coverage {
+  undone = 0;
+  /** Whether a logged message, timer or request has made a rule fire. */
+  isExercised = false;
+  readonly #uses = new Map<string, { -readonly [Name in keyof RuleUse]: RuleUse[Name] }>();
+
+  constructor({ handlers }: Setup) {
+    for (const handler of handlers.flatMap((ofNode) => [...ofNode.values()])) {
+      const { kind, name, rules } = handler;
+      if (isEvent(handler) || (kind === "restart" && rules.length > 0))
+        this.#uses.set(name, { name, logged: 0, unlogged: 0, ignored: 0 });
+    }
+  }
+
+  get rules(): readonly RuleUse[] {
+    return [...this.#uses.values()];
+  }
+
+  add({ move, before, after }: Point): void {
+    if (move!.undoes !== undefined) this.undone += after.cursor - before.cursor - 1;
+    for (const { handler, step, isEnabled } of move!.taken) {
+      const use = handler === null ? undefined : this.#uses.get(handler.name);
+      if (use === undefined) continue;
+      if (!isEnabled) use.ignored++;
+      else if (step === null) use.unlogged++;
+      else use.logged++;
+      this.isExercised ||= isEnabled && step !== null && isEvent(handler!);
+    }
   }
 }

@@ -1,7 +1,11 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { type BoundsOptions, boundsWith, type CellSize } from "../../analyses/bounds/bounds.ts";
-import { casesInCells } from "../../analyses/bounds/cell-cases.ts";
+import {
+  type BoundsOptions,
+  boundsWith,
+  casesInCells,
+  type CellSize,
+} from "../../analyses/bounds/bounds.ts";
 import { planGrid } from "../../analyses/bounds/cells.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";

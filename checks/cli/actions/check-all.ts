@@ -4,7 +4,7 @@ import {
   type ModelListener,
   type RunningCheck,
 } from "../../analyses/suite/check-all.ts";
-import { nameOf } from "../../analyses/suite/names.ts";
+import { nameOf } from "../../analyses/suite/model-checks.ts";
 import { UsageError } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";

@@ -3,7 +3,7 @@
  * workflow command that annotates the line of the model at fault.
  */
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
-import { nameOf } from "../../analyses/suite/names.ts";
+import { nameOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
 import { plain, sanitize, sanitizeReport } from "../render/terminal.ts";
 import type { RerunCommand, Reporter } from "./reporter.ts";

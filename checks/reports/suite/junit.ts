@@ -1,5 +1,5 @@
 /** Reporter that prints JUnit's XML, for build servers. */
-import { labelOf } from "../../analyses/suite/names.ts";
+import { labelOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";

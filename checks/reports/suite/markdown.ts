@@ -1,6 +1,6 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
 import { cellFieldsOf } from "../../analyses/bounds/cells.ts";
-import { labelOf } from "../../analyses/suite/names.ts";
+import { labelOf } from "../../analyses/suite/model-checks.ts";
 import { grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import { longestWithin } from "../../model/schema/truncate.ts";

@@ -4,8 +4,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
-import { unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
-import { labelOf, nameOf } from "../../analyses/suite/names.ts";
+import { labelOf, nameOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";

@@ -1,6 +1,6 @@
 /** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
 import { posix } from "node:path";
-import { nameOf } from "../../analyses/suite/names.ts";
+import { nameOf } from "../../analyses/suite/model-checks.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";

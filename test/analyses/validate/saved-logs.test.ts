@@ -1,7 +1,7 @@
 /** Tests logs as containers and logging libraries save them, and what a pass says it left out. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { validate } from "../../../checks/analyses/validate/validate-logs.ts";
+import { validate } from "../../../checks/analyses/validate/validate.ts";
 import twoPhase from "../../../models/commit/two-phase-commit.ts";
 import { become, logMapping, NodeId, vocabulary } from "../../../models/language/protocol.ts";
 import lock from "../../../templates/models/lock.ts";

@@ -1,6 +1,6 @@
 /** Tests traitors that a model confines to some of its roles. */
 import { describe, expect, it } from "vitest";
-import { toleratedTraitors } from "../../../checks/analyses/compare/byzantine.ts";
+import { toleratedTraitors } from "../../../checks/analyses/compare/compare.ts";
 import { bounds, check, checkAll, scenes, simulate } from "../../../checks/index.ts";
 import { gridOf, gridTexts } from "../../../checks/reports/bounds/grid.ts";
 import { adversaryRows, boundsOf } from "../../../checks/reports/check/bounds-text.ts";

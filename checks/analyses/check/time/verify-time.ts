@@ -1,10 +1,15 @@
 /** The phase of `check` that verifies that a verdict does not depend on how the search passes time. */
+import { gcd } from "../../../base/values.ts";
+import { unitOfThresholds } from "../../../engine/reductions/digitization/constraints.ts";
+import { probesOf } from "../../../engine/reductions/digitization/probes.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
+import { retimed } from "../../../model/instance.ts";
+import { MAX_UNITS } from "../../../model/instance/time.ts";
+import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { assuming, claimsAbsence, type Recheck } from "../second-search.ts";
 import type { CheckTask } from "../task.ts";
-import { verifyDenseTime } from "./dense-time.ts";
-import { withSkippedDeadlines } from "./skipped-deadlines.ts";
+import { fallbackOf, MAX_SCANNED, verifyDenseTime } from "./dense-time.ts";
 import { passBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer-limits.ts";
 
 export const verifyTime = async (
@@ -29,3 +34,42 @@ export const verifyTime = async (
 };
 
 const CUT = "runs end where a due timer would exceed caps or within";
+
+/**
+ * A deadline between two multiples of the resolution is met late, which adds runs. So does, for
+ * liveness, a skipped instant at which the goal is true or a fair action is enabled. A violation of
+ * such a model is therefore sought again, in a unit that skips none of them. Returns the result in
+ * that unit; null if the resolution skips nothing that matters.
+ */
+const withSkippedDeadlines = async (
+  { seconds = 0, properties: reports = [] }: Partial<CheckReport>,
+  { instance, properties, options }: CheckTask,
+  tables: Tables,
+  recheck: Recheck,
+): Promise<Partial<CheckReport> | null> => {
+  const { resolution, longest } = instance.time!;
+  const isFixed = instance.scenario.discrete ?? instance.timing.isLast ?? options.from;
+  if (resolution <= 1 || isFixed !== undefined) return null;
+  let [unit, reader] = [resolution, ""];
+  let calls = 0;
+  const count = (more: number): void => void (calls += more);
+  const starved = properties.filter(
+    ({ name, definition }) =>
+      isLiveness(definition.kind) &&
+      reports.some((one) => one.name === name && one.status === "violated"),
+  );
+  for (const probe of probesOf(tables, starved)) {
+    if (unit === 1) break;
+    if (probe.isDeadline !== true && starved.length === 0) continue;
+    // A deadline stays due, so the ends of a unit tell; a goal may be true only in between.
+    const isThorough = starved.length > 0 && calls < MAX_SCANNED;
+    const divisor = gcd(unit, unitOfThresholds(probe, resolution, isThorough, count));
+    if (divisor < unit) [unit, reader] = [divisor, probe.name];
+  }
+  if (unit === resolution || longest > MAX_UNITS * unit) return null;
+  const { checkpoints: _, timeout, ...rest } = options;
+  const left = timeout === undefined ? {} : { timeout: timeout - seconds };
+  const finer = await recheck(retimed(instance, { resolution: unit }), { ...rest, ...left });
+  const fallbacks = [fallbackOf(unit, reader), ...(finer.fallbacks ?? [])];
+  return { ...finer, fallbacks, seconds: seconds + (finer.seconds ?? 0) };
+};

@@ -12,15 +12,13 @@ import { currentLife } from "../../../sim/kernel/context.ts";
 import { kill } from "../../../sim/kernel/lifecycle.ts";
 import type { Log } from "../../../sim/kernel/log.ts";
 import { afterTurns, countTurns } from "../../../sim/kernel/microtasks.ts";
-import { JITTER, Machine, Run, SimEvent } from "../../../sim/kernel/run.ts";
+import { JITTER, Life, Machine, Run, SimEvent, type Task } from "../../../sim/kernel/run.ts";
 import { Scheduler } from "../../../sim/kernel/scheduler.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import { hostOf } from "../../../sim/world/host.ts";
 import type { Host } from "../../../sim/world/world.ts";
 import type { Move, Observation, Point } from "../playback.ts";
 import type { AsyncNode, NodeHost } from "./async-adapter.ts";
-import { NodeLife } from "./node-life.ts";
-import { snapshot } from "./snapshot.ts";
 
 export interface NodeSetup {
   readonly id: string;
@@ -322,3 +320,70 @@ const isThenable = (value: unknown): value is PromiseLike<unknown> =>
 
 const isNode = (value: unknown): value is AsyncNode =>
   isRecord(value) && typeof value["take"] === "function" && typeof value["state"] === "function";
+
+export interface HeldTimer {
+  readonly event: SimEvent;
+  /** The duration, in ms. */
+  readonly ms: number;
+}
+
+/** A process of the implementation, whose long timers wait until the adapter fires them. */
+class NodeLife extends Life {
+  readonly #shortSleep: number;
+  #held: HeldTimer[] = [];
+
+  constructor(machine: Machine, shortSleep: number) {
+    super(machine);
+    this.#shortSleep = shortSleep;
+    this.started = { monotonic: machine.monotonic(), wall: machine.wall() };
+  }
+
+  /** The pending long timers, in the order in which they were started. */
+  get timers(): readonly HeldTimer[] {
+    return (this.#held = this.#held.filter(({ event }) => !event.isCancelled));
+  }
+
+  /** Keeps a long timer out of the queue, since the model decides when a timeout occurs. */
+  override schedule(delay: number, task: Task): SimEvent {
+    if (task.kind !== "timer" || delay <= this.#shortSleep) return super.schedule(delay, task);
+    const event = new SimEvent(this.run.now + delay, this.machine, this, task);
+    event.origin = this.run.log?.origin() ?? null;
+    this.#held.push({ event, ms: delay });
+    return event;
+  }
+
+  /** Fires the matching timer that is due first. Returns false if there is none. */
+  fireTimer(matches: (ms: number) => boolean): boolean {
+    const timers = this.timers.filter(({ ms }) => matches(ms));
+    const event = timers.toSorted((a, b) => a.event.due - b.event.due)[0]?.event;
+    if (event === undefined) return false;
+    event.isCancelled = true;
+    this.run.now = Math.max(this.run.now, event.due);
+    event.task.run();
+    return true;
+  }
+}
+
+/**
+ * Deep copy of what an implementation returns, since it may go on to change it: arrays, sets, maps
+ * and the enumerable fields of objects. Cycles are kept.
+ */
+const snapshot = (value: unknown, copies = new Map<object, unknown>()): unknown => {
+  if (typeof value !== "object" || value === null) return value;
+  if (copies.has(value)) return copies.get(value);
+  const copy = (part: unknown): unknown => snapshot(part, copies);
+  // A part that contains its whole refers to the original.
+  copies.set(value, value);
+  const made = copied(value, copy);
+  copies.set(value, made);
+  return made;
+};
+
+const copied = (value: object, copy: (part: unknown) => unknown): unknown => {
+  if (Array.isArray(value)) return value.map(copy);
+  if (value instanceof Set) return new Set(Array.from(value, copy));
+  if (value instanceof Map) return new Map(Array.from(value, ([k, v]) => [copy(k), copy(v)]));
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== Object.prototype && prototype !== null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, copy(part)]));
+};

@@ -17,8 +17,8 @@ import {
 } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { guardOf, ruleOf } from "./guard.ts";
-import { optional } from "./optional.ts";
 import { claimed, entriesOf, type Entry, placeText, writerIn } from "./past.ts";
+import { optional } from "./reads.ts";
 
 /** The most ways through a line, and depths of a restart, that are compared. */
 const MAX_TRIED = 500;

@@ -1,10 +1,13 @@
-/** Finds out what a function of the model reads, by calling it again with watched arguments. */
+/**
+ * Calls a function of the model again for an explanation, with watched arguments to see what it
+ * reads.
+ */
+import { InvalidModel, UsageError } from "../../../base/errors.ts";
 import { captureCallee } from "../../../base/host/host.ts";
 import { callModel } from "../../../model/apply.ts";
 import { print } from "../../../model/schema/print.ts";
 import { isPlainObject } from "../../../model/schema/shape.ts";
 import { fieldPath } from "./differences.ts";
-import { optional } from "./optional.ts";
 
 /** Values that print longer than this are watched inside, since only a part of them can be shown. */
 const SMALL = 80;
@@ -70,3 +73,16 @@ const isLarge = (value: unknown): value is object =>
 export const fieldsRead = ({ reads }: Reads, name: string): readonly string[] => [
   ...new Set(reads.flatMap(({ of, field }) => (of === name ? [field] : [])).toReversed()),
 ];
+
+/**
+ * Calls the user's code on a state that it may not expect. Undefined if the model or the mapping
+ * throws, since that must not hide the verdict.
+ */
+export const optional = <T>(ask: () => T): T | undefined => {
+  try {
+    return ask();
+  } catch (error) {
+    if (error instanceof InvalidModel || error instanceof UsageError) return undefined;
+    throw error;
+  }
+};

@@ -11,8 +11,8 @@ import { eventText, jsonOf } from "./differences.ts";
 import { disagreementOf } from "./disagreement.ts";
 import { type Explanation, excerptOf } from "./excerpt.ts";
 import { ruleOf } from "./guard.ts";
-import { optional } from "./optional.ts";
 import { claimed, entriesOf, pastOf, placeText } from "./past.ts";
+import { optional } from "./reads.ts";
 import { unsentOf, type Wait } from "./unsent.ts";
 
 const MAX_LOGGED = 600;

@@ -12,8 +12,8 @@ import { type Obstacle, obstaclesOf } from "../search/obstacles.ts";
 import { cheapest, differencesOf, differencesText, eventText } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { ruleOf } from "./guard.ts";
-import { optional } from "./optional.ts";
 import { claimed, type Entry, isSameMessage, placeText, senderIn } from "./past.ts";
+import { optional } from "./reads.ts";
 
 /** A node's line, and its step whose message is missing. */
 export type Wait = Obstacle & { readonly awaited: Step };

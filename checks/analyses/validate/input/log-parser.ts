@@ -1,12 +1,11 @@
 /** Parses the text of a log, chunk by chunk: JSON objects among other output. */
 import { UsageError } from "../../../base/errors.ts";
+import { isRecord } from "../../../base/values.ts";
 import { briefly } from "../../../histories/formats/entry.ts";
 import { endOfObject } from "../../../histories/formats/json.ts";
 import { MAX_RECORD, TOO_LONG } from "../../../histories/formats/limits.ts";
 import type { ParsedLine } from "../../../results/log.ts";
-import { type Printed, printedInObject, printedInText } from "./containers.ts";
 import { OBJECT, splitAtObjects } from "./embedded.ts";
-import { beginsBlock, JsonBlock } from "./json-block.ts";
 
 /** Fields of the standard format, by which a piece of one of its lines is recognised. */
 const FIELDS = new Set(["node", "seq", "on", "fields", "sends", "state", "steps"]);
@@ -192,3 +191,120 @@ const whyDamaged = (text: string): string => {
     return `${damaged} (${(error as Error).message.replace(/ is not valid JSON| \(line.*/, "")})`;
   }
 };
+
+// Container logs: what a program has printed is recovered from the records of Docker, CRI and journald.
+
+/** A record holds a line of the program's output, or a part of one. */
+export interface Printed {
+  /** The parts of a line are consecutive only among the records of their stream. */
+  readonly stream: string;
+  readonly text: string;
+  /** `unknown` if only the text can tell, as when a log shipper has removed the line breaks. */
+  readonly end: "whole" | "partial" | "unknown";
+}
+
+/** Docker splits longer lines. A character that it cuts becomes replacement characters. */
+const [DOCKER_BYTES, SLACK] = [2 ** 14, 12];
+
+const fillsBuffer = (text: string): boolean => {
+  const excess = new TextEncoder().encode(text).length - DOCKER_BYTES;
+  return text.length === DOCKER_BYTES || (excess >= 0 && excess <= SLACK);
+};
+
+const CRI = /^\d{4}-\d\d-\d\dT\S+ (stdout|stderr) ([FP])(?::\S*)?(?: |$)/;
+
+/** A line that containerd or CRI-O has saved, as under Kubernetes. */
+const printedInText = (line: string): Printed | null => {
+  const [prefix, stream, tag] = CRI.exec(line) ?? [];
+  if (prefix === undefined) return null;
+  const text = line.slice(prefix.length).replace(/\r$/, "");
+  return { stream: stream!, text, end: tag === "P" ? "partial" : "whole" };
+};
+
+/** A record of Docker's json-file driver, or of `journalctl -o json`. @throws UsageError */
+const printedInObject = (value: unknown): Printed | null => {
+  // A step may have fields with the names that a container uses.
+  if (!isRecord(value) || "on" in value || "steps" in value) return null;
+  const { log, stream } = value;
+  if (typeof log === "string" && (stream === "stdout" || stream === "stderr")) {
+    if (log.endsWith("\n")) return { stream, text: log.slice(0, -1), end: "whole" };
+    return { stream, text: log, end: fillsBuffer(log) ? "partial" : "unknown" };
+  }
+  return value["MESSAGE"] !== undefined && Object.keys(value).some((key) => /^_+[A-Z]/.test(key))
+    ? ofJournal(value)
+    : null;
+};
+
+const ofJournal = (record: Readonly<Record<string, unknown>>): Printed => {
+  const { MESSAGE, CONTAINER_ID, CONTAINER_PARTIAL_MESSAGE, PRIORITY } = record;
+  // The journal gives bytes for a text with control characters, and null for a long one.
+  const text = Array.isArray(MESSAGE) ? textOfValues(MESSAGE) : MESSAGE;
+  if (typeof text !== "string")
+    throw new UsageError("journalctl has left out this long MESSAGE: run it with --all");
+  const writer = CONTAINER_ID ?? record["_STREAM_ID"] ?? record["_PID"];
+  const isPartial =
+    record["_LINE_BREAK"] === "line-max" ||
+    (CONTAINER_PARTIAL_MESSAGE === "true" && record["CONTAINER_PARTIAL_LAST"] !== "true");
+  const stream = JSON.stringify([writer, CONTAINER_ID === undefined ? null : PRIORITY]);
+  return { stream, text, end: isPartial ? "partial" : "whole" };
+};
+
+const textOfValues = (values: readonly unknown[]): string =>
+  values.every((value) => typeof value === "number")
+    ? new TextDecoder().decode(Uint8Array.from(values))
+    : values.join("\n");
+
+// Pretty-printed JSON: its lines are collected, and the objects are cut out of a list of them.
+
+const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
+const TOKEN = new RegExp(String.raw`\s*(${STRING}|[{}[\],:]|-?\d[\d.eE+-]*|true|false|null)`, "y");
+
+/** A text and the number of the line on which it begins. */
+export type Numbered = readonly [text: string, number: number];
+
+/** Whether a trimmed line begins a list of objects, or an object of several lines. */
+const beginsBlock = (text: string): boolean => /^(?:[[{]$|\[\s*\{\s*(?:"|$))/.test(text);
+
+class JsonBlock {
+  /** The lines of the object that is open, from its brace on. */
+  held: Numbered[] = [];
+  /** Their characters. */
+  size = 0;
+  #open: string[] = [];
+  #last = "";
+
+  get isOpen(): boolean {
+    return this.#open.length > 0;
+  }
+
+  /** Returns the objects that a line completes. Null if it does not fit: then nothing changes. */
+  add(text: string, number: number): Numbered[] | null {
+    const [open, objects] = [[...this.#open], [] as Numbered[]];
+    const isOutside = () => open.length === 0 || (open.length === 1 && open[0] === "[");
+    let [last, held, start] = [this.#last, this.held, 0];
+    for (TOKEN.lastIndex = 0; TOKEN.lastIndex < text.length;) {
+      const token = TOKEN.exec(text)?.[1];
+      if (token === undefined || (isOutside() && !"[{],".includes(token))) return null;
+      if (token === "{" || token === "[") {
+        // Otherwise an object that was cut off would swallow the whole ones that follow it.
+        const isValue = last === ":" || (open.at(-1) === "[" && (last === "[" || last === ","));
+        if (open.length > 0 && !isValue) return null;
+        if (isOutside() && token === "[" && open.length > 0) return null;
+        if (isOutside()) start = TOKEN.lastIndex - 1;
+        open.push(token);
+      } else if (token === "}" || token === "]") {
+        if (open.pop() !== (token === "}" ? "{" : "[")) return null;
+        if (token === "}" && isOutside()) {
+          const parts = [...held.map(([part]) => part), text.slice(start, TOKEN.lastIndex)];
+          objects.push([parts.join(" "), held[0]?.[1] ?? number]);
+          held = [];
+        }
+      }
+      last = token;
+    }
+    if (held !== this.held) this.size = 0;
+    if (!isOutside()) this.size += held[held.push([text.slice(start), number]) - 1]![0].length;
+    [this.#open, this.#last, this.held] = [open, last, held];
+    return objects;
+  }
+}
