@@ -18,7 +18,7 @@ export interface Indexed<E> {
 }
 
 /** The two events of one operation. A history may lack either. */
-export type Pair<E> =
+export type EventPair<E> =
   | { readonly invoked: Indexed<Invocation<E>>; readonly completed: null }
   | { readonly invoked: Indexed<Invocation<E>> | null; readonly completed: Indexed<Completion<E>> };
 
@@ -29,7 +29,7 @@ export type Pair<E> =
  */
 export const forEachPair = <E extends Event>(
   events: Iterable<E>,
-  visit: (pair: Pair<E>) => void,
+  visit: (pair: EventPair<E>) => void,
   onOverlap?: (pending: Invocation<E>, next: Invocation<E>) => void,
 ): void => {
   // A client keeps its entry between calls, since deleting it would make the map rehash often.

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { forEachPair, type Pair } from "../../checks/histories/pairing.ts";
+import { forEachPair, type EventPair } from "../../checks/histories/pairing.ts";
 
 it("pairs events by client, and visits unmatched ones alone", () => {
   const events = [
@@ -10,7 +10,7 @@ it("pairs events by client, and visits unmatched ones alone", () => {
     { client: "ann", kind: "call" },
   ] as const;
   const overlaps: unknown[] = [];
-  const pairs: Pair<(typeof events)[number]>[] = [];
+  const pairs: EventPair<(typeof events)[number]>[] = [];
   forEachPair(
     events,
     (pair) => pairs.push(pair),

@@ -8,10 +8,10 @@ import { UsageError } from "../../base/errors.ts";
 import { loadService } from "../../harness/cluster/load-service.ts";
 import { perform, type PipeNode, startPipeNode } from "../../harness/cluster/pipe-node.ts";
 import {
-  type Body,
+  type MessageBody,
   errorBody,
-  excerptOf,
-  type Message,
+  lineExcerpt,
+  type WireMessage,
   parseMessage,
 } from "../../harness/maelstrom/message.ts";
 import { printError } from "../../io/process/print-error.ts";
@@ -28,9 +28,9 @@ export const runNode = async (argument: string, isTraced: boolean): Promise<Exit
   const replies = new Set<Promise<unknown>>();
   let [node, name, names]: [PipeNode | null, string, readonly string[]] = [null, "", []];
 
-  const handle = async (message: Message): Promise<void> => {
+  const handle = async (message: WireMessage): Promise<void> => {
     const { src, dest, body } = message;
-    const reply = (fields: Body) =>
+    const reply = (fields: MessageBody) =>
       print(name || dest, src, { ...fields, in_reply_to: body["msg_id"] ?? null });
     if (body["type"] === "init" && node === null) {
       [name, names] = idsOf(body);
@@ -62,7 +62,7 @@ export const runNode = async (argument: string, isTraced: boolean): Promise<Exit
     const place = `line ${++number} of standard input`;
     if (line.trim() === "") continue;
     const message = parseMessage(line);
-    if (typeof message === "string") printError(`${place} is no message: ${excerptOf(line)}`);
+    if (typeof message === "string") printError(`${place} is no message: ${lineExcerpt(line)}`);
     else
       await handle(message).catch((failure: Error) => {
         if (node === null) throw failure;
@@ -85,14 +85,14 @@ const logOf = async (argument: string) => {
 };
 
 /** The node's id, and all ids in an order that does not depend on the message. */
-const idsOf = ({ node_id: own, node_ids: all }: Body): [string, readonly string[]] => {
+const idsOf = ({ node_id: own, node_ids: all }: MessageBody): [string, readonly string[]] => {
   const names = Array.isArray(all) ? all.filter((id) => typeof id === "string") : [];
   if (typeof own !== "string" || !names.includes(own) || new Set(names).size !== Object(all).length)
     throw new UsageError('init needs "node_ids", distinct strings, and "node_id", one of them');
   return [own, names.toSorted()];
 };
 
-const print = (src: string, dest: string, body: Body): void =>
+const print = (src: string, dest: string, body: MessageBody): void =>
   void process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 
 /** Blocks while the pipe is full: a line queued in memory could be lost after its messages left. */

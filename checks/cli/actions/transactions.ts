@@ -3,7 +3,10 @@ import { runInNewContext } from "node:vm";
 import { Interrupted } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
-import { INTERRUPTED, LimitedCheck } from "../../histories/transactions/check-transactions.ts";
+import {
+  CHECK_INTERRUPTED,
+  LimitedCheck,
+} from "../../histories/transactions/check-transactions.ts";
 import { type Level, levelNamed } from "../../histories/transactions/levels.ts";
 import { inFile, readAll, readTransactionFile } from "../../io/histories/history-file.ts";
 import { runReportOf } from "../../io/histories/run-folder.ts";
@@ -78,7 +81,7 @@ const checkFiles = (
     });
     try {
       await check.read((consume) => {
-        if (isInterrupted) throw new Interrupted(INTERRUPTED);
+        if (isInterrupted) throw new Interrupted(CHECK_INTERRUPTED);
         return readTransactionFile(file, (events) => untilCtrlC(() => consume(events)), encoding);
       }, initial);
       await analyse(check, file);
@@ -86,7 +89,7 @@ const checkFiles = (
       progress.clear();
     }
     const report = check.reportFor(level);
-    isInterrupted = report.reason?.startsWith(INTERRUPTED) === true;
+    isInterrupted = report.reason?.startsWith(CHECK_INTERRUPTED) === true;
     return { file, ...report };
   });
 };
@@ -109,6 +112,6 @@ const untilCtrlC = (work: () => unknown): unknown => {
     return runInNewContext("work()", { work }, { breakOnSigint: true, displayErrors: false });
   } catch (error) {
     const isCtrlC = (error as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
-    throw isCtrlC ? new Interrupted(INTERRUPTED) : error;
+    throw isCtrlC ? new Interrupted(CHECK_INTERRUPTED) : error;
   }
 };

@@ -77,7 +77,10 @@ export interface MembersView {
 }
 
 /** The voters according to the leader, or else the founders. */
-export const membersOf = ({ founders }: ClusterConfig, statuses: Statuses): readonly number[] => {
+export const currentVoters = (
+  { founders }: ClusterConfig,
+  statuses: Statuses,
+): readonly number[] => {
   const { voters }: { voters?: unknown } = statuses[leaderOf(statuses)?.node ?? -1]?.view ?? {};
   return Array.isArray(voters) ? voters.filter((node) => node in statuses) : founders;
 };
@@ -99,7 +102,7 @@ export const takesRequests = async (
   const lacksLeader = kind === "store" && leaderOf(statuses) === null;
   // PBFT replaces a primary that is absent only once a request waits for it.
   if (lacksLeader && absent.length === 0) return false;
-  const members = membersOf(config, statuses).filter((node) => !absent.includes(node));
+  const members = currentVoters(config, statuses).filter((node) => !absent.includes(node));
   const answers = members.map((node) =>
     requestNode(config, node, path).then((response) => [200, 404].includes(response?.status ?? 0)),
   );

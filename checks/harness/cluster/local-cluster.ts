@@ -15,7 +15,7 @@ import { urlOf } from "./addresses.ts";
 import { nodeFolder } from "./folders.ts";
 import {
   leaderOf,
-  membersOf,
+  currentVoters,
   type MembersView,
   type Statuses,
   fetchStatuses,
@@ -23,11 +23,11 @@ import {
 } from "./http-client.ts";
 import { isBundled, serveCommand } from "./load-service.ts";
 import { type FolderOptions, type LocalFolder, openLocalFolder } from "./local-folder.ts";
-import { endingText, type NodeProcess, startNodeProcess } from "./node-process.ts";
+import { exitText, type NodeProcess, startNodeProcess } from "./node-process.ts";
 import {
   canReplace,
   isLoss,
-  neededOf,
+  quorumSize,
   NEVER_RESTORE,
   replaceCommand,
   replaceMember,
@@ -162,7 +162,7 @@ class LocalCluster {
     const views = statuses.flatMap((status): MembersView[] => (status ? [status.view] : []));
     const isEnough = (members: readonly number[] = []): boolean =>
       members.length === 0 ||
-      members.filter((node) => statuses[node]).length >= neededOf(service, members.length);
+      members.filter((node) => statuses[node]).length >= quorumSize(service, members.length);
     // A spare with an empty log knows only the founders, who may have been replaced.
     const informed = views.filter(({ last }) => last !== 0);
     const hasQuorum = (informed.length > 0 ? informed : views).some(
@@ -226,7 +226,7 @@ class LocalCluster {
       void ended.then((ending) => {
         if (signal.aborted || this.#absent.has(node)) return;
         this.#ended.set(node, undefined);
-        const reason = endingText(ending);
+        const reason = exitText(ending);
         onEvent({ event: "exited", node, reason, command: this.#commandOf(node) });
       });
     for (let known = leaderOf(first); ;) {
@@ -266,7 +266,7 @@ class LocalCluster {
       const url = urlOf(config.nodes[node]!);
       return { node, pid: status.pid, url, role: typeof role === "string" ? role : "" };
     });
-    const members = membersOf(config, statuses).filter((node) => statuses[node] !== null);
+    const members = currentVoters(config, statuses).filter((node) => statuses[node] !== null);
     const entry = members.find((node) => node !== (leader?.node ?? 0)) ?? members[0]!;
     const url = urlOf(config.nodes[entry]!);
     const temporary = data === undefined;

@@ -20,16 +20,16 @@ export interface NodeProcess {
   /** Resolves once it takes requests, or has ended. */
   readonly serving: Promise<unknown>;
   /** Says how it ended, with its own message if it gave one. */
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<NodeExit>;
 }
 
-export interface Ending {
+export interface NodeExit {
   /** Such as `was killed by SIGKILL`. */
   readonly how: string;
   readonly error: string | null;
 }
 
-export const endingText = ({ how, error }: Ending): string =>
+export const exitText = ({ how, error }: NodeExit): string =>
   error === null ? how : `${how}: ${error}`;
 
 /** A node logs a failure at once, but prints its last line only if it is not killed before. */

@@ -17,11 +17,11 @@ import { Timers } from "../../../impl/runtime/timers.ts";
 import { compareAndSet, get, put, valueOf } from "../../../impl/services/key-value.ts";
 import type { ServiceRequest, ServiceTypes } from "../../../impl/services/state-machine.ts";
 import { UsageError } from "../../base/errors.ts";
-import { type Body, errorBody } from "../maelstrom/message.ts";
+import { type MessageBody, errorBody } from "../maelstrom/message.ts";
 
 export interface PipeNode {
   /** @throws Error if the body is no message of the protocol */
-  readonly receive: (from: number, body: Body) => void;
+  readonly receive: (from: number, body: MessageBody) => void;
   readonly ask: (request: ServiceRequest) => Promise<Answer<string>>;
   readonly stop: () => Promise<void>;
 }
@@ -31,7 +31,7 @@ interface PipeNodeOptions {
   /** Maelstrom's ids, by node number. */
   readonly names: readonly string[];
   readonly self: number;
-  readonly send: (to: string, body: Body) => void;
+  readonly send: (to: string, body: MessageBody) => void;
   /** Must end the process. */
   readonly fail: (error: unknown) => never;
 }
@@ -66,7 +66,10 @@ export const startPipeNode = async (options: PipeNodeOptions): Promise<PipeNode>
       send: (to, messages) => {
         for (const message of messages) {
           const { kind: type = protocol.name }: { kind?: string } = message;
-          send(names[to]!, { type, message: protocol.codecs.message.encode(message) as Body });
+          send(names[to]!, {
+            type,
+            message: protocol.codecs.message.encode(message) as MessageBody,
+          });
         }
       },
       deliver: (event) => {
@@ -124,7 +127,7 @@ interface Operation {
   readonly fields: readonly string[];
   /** Gets the fields as JSON, since keys and values may be any. */
   readonly request: (...fields: string[]) => ServiceRequest;
-  readonly reply: (result: string) => Body;
+  readonly reply: (result: string) => MessageBody;
 }
 
 const OPERATIONS = new Map<unknown, Operation>(
@@ -156,9 +159,9 @@ const OPERATIONS = new Map<unknown, Operation>(
 
 /** Performs a client's request, and returns the body of the reply. */
 export const perform = async (
-  body: Body,
+  body: MessageBody,
   ask: (request: ServiceRequest) => Promise<Answer<string>>,
-): Promise<Body> => {
+): Promise<MessageBody> => {
   const operation = OPERATIONS.get(body["type"]);
   if (operation === undefined)
     return errorBody("not-supported", "this node serves the workload lin-kv: read, write and cas");

@@ -103,7 +103,7 @@ export const replaceCommand = (argument: string, root: string, node: number): st
   commandLine("cluster", argument, "--data", root, "--replace", nodeName(node));
 
 /** How many of these members must be up for the service to answer. */
-export const neededOf = ({ name, kind, log }: Service, members: number): number => {
+export const quorumSize = ({ name, kind, log }: Service, members: number): number => {
   if (log !== undefined) return Math.floor(members / 2) + 1;
   return name === "pbft" && kind === "store" ? members - Math.floor((members - 1) / 3) : members;
 };

@@ -6,29 +6,29 @@ import { TestSupervisor, type TestSupervisorOptions } from "../processes/supervi
 import { setTimeout } from "node:timers/promises";
 import type { Random } from "../../base/random.ts";
 import { grouped } from "../../base/text.ts";
-import { commandOf, whyCannotStart } from "../processes/command.ts";
+import { absoluteCommand, whyCannotStart } from "../processes/command.ts";
 import {
   MAX_BACKLOG,
-  MAX_DEPTH,
+  MAX_BODY_DEPTH,
   MAX_STORM,
   MAX_STRAYS,
   megabytes,
-  sizeOf,
+  queuedBytes,
 } from "../processes/limits.ts";
 import { Failed } from "../run/recorder.ts";
-import { Journal, type Envelope } from "./journal.ts";
+import { MessageJournal, type PipeEnvelope } from "./journal.ts";
 import {
-  type Body,
-  excerptOf,
+  type MessageBody,
+  lineExcerpt,
   isTooDeep,
   maskNumbers,
   parseMessage,
   quoteLargeIntegers,
   unmaskNumbers,
-  type Message,
+  type WireMessage,
 } from "./message.ts";
 import type { LatencyDist } from "./names.ts";
-import { isClient, Network } from "./network.ts";
+import { isClient, PipeNetwork } from "./network.ts";
 import { ProgramNode } from "./node.ts";
 import type { JournalEntry } from "./report.ts";
 import { createServices } from "./services.ts";
@@ -58,8 +58,8 @@ class StormDetector {
   overflows(node: string, line: string): boolean {
     const before = this.#printed.get(node);
     if (before === undefined) return false;
-    this.#printed.set(node, before + sizeOf(line));
-    this.#total += sizeOf(line);
+    this.#printed.set(node, before + queuedBytes(line));
+    this.#total += queuedBytes(line);
     return this.#total > MAX_STORM;
   }
 }
@@ -85,7 +85,7 @@ interface Context {
 
 interface PendingCall {
   readonly node: ProgramNode;
-  readonly interpret: (reply: Body) => unknown;
+  readonly interpret: (reply: MessageBody) => unknown;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -93,15 +93,15 @@ interface PendingCall {
 /** The client that sends `init` and the workload's setup. */
 const SETUP_CLIENT = "c0";
 
-export class Cluster implements NemesisTarget {
+export class PipeCluster implements NemesisTarget {
   readonly names: readonly string[];
   readonly founders: readonly string[];
   readonly shufflesFirst = true;
   readonly supervisor: TestSupervisor;
-  readonly network: Network;
+  readonly network: PipeNetwork;
   readonly #nodes: readonly ProgramNode[];
   readonly #options: ClusterOptions & Context;
-  readonly #journal: Journal;
+  readonly #journal: MessageJournal;
   readonly #services: ReturnType<typeof createServices>;
   /** All names that a message may have as `src` and `dest`. */
   readonly #addresses: Set<string>;
@@ -121,10 +121,10 @@ export class Cluster implements NemesisTarget {
     this.#options = options;
     this.names = this.founders = names;
     const supervisor = (this.supervisor = new TestSupervisor(options));
-    this.#journal = new Journal(folder, options.onMessage);
+    this.#journal = new MessageJournal(folder, options.onMessage);
     this.#services = createServices(random);
     this.#addresses = new Set([...names, ...Object.keys(this.#services)]);
-    const command = commandOf(options.program);
+    const command = absoluteCommand(options.program);
     this.#nodes = names.map(
       (name) =>
         new ProgramNode(name, {
@@ -141,8 +141,8 @@ export class Cluster implements NemesisTarget {
         }),
     );
     const [nodes, journal] = [this.#nodes, this.#journal];
-    const serve = (envelope: Envelope): void => this.#serve(envelope);
-    this.network = new Network({ nodes, journal, latency, latencyDist, random, now, serve });
+    const serve = (envelope: PipeEnvelope): void => this.#serve(envelope);
+    this.network = new PipeNetwork({ nodes, journal, latency, latencyDist, random, now, serve });
     if (supervisor.signal.aborted) this.#abort();
     else supervisor.signal.addEventListener("abort", this.#abort);
   }
@@ -198,7 +198,7 @@ export class Cluster implements NemesisTarget {
   async call(
     client: string,
     name: string,
-    body: Body,
+    body: MessageBody,
     interpret: PendingCall["interpret"],
   ): Promise<unknown> {
     const node = this.#nodes.find((one) => one.name === name)!;
@@ -247,7 +247,7 @@ export class Cluster implements NemesisTarget {
       node.expect(type);
       await this.#request(SETUP_CLIENT, node, body, (reply) => {
         if (reply.type === `${type}_ok`) return;
-        const found = excerptOf(JSON.stringify(reply));
+        const found = lineExcerpt(JSON.stringify(reply));
         if (reply.type !== "error")
           throw new MalformedReply(`expected ${type}_ok, but got ${found}`);
         const hint = body === init ? "" : "; does -w name a workload that it implements?";
@@ -260,7 +260,7 @@ export class Cluster implements NemesisTarget {
   #request(
     src: string,
     node: ProgramNode,
-    body: Body,
+    body: MessageBody,
     interpret: PendingCall["interpret"],
   ): Promise<unknown> {
     if (!this.#clients.has(src)) this.#clients.set(src, { lastId: 0, pending: new Map() });
@@ -280,7 +280,7 @@ export class Cluster implements NemesisTarget {
     const { src, dest, body } = message;
     for (const name of [src, dest])
       if (!this.#addresses.has(name)) {
-        const address = `${name === src ? "from" : "to"} "${excerptOf(name)}"`;
+        const address = `${name === src ? "from" : "to"} "${lineExcerpt(name)}"`;
         return this.#refuse(
           node,
           `a message ${address}, which is no node, client or service`,
@@ -288,7 +288,7 @@ export class Cluster implements NemesisTarget {
         );
       }
     if ((isClient(dest) || dest in this.#services) && isTooDeep(body))
-      return this.#refuse(node, `a message that is nested more than ${MAX_DEPTH} deep`, line);
+      return this.#refuse(node, `a message that is nested more than ${MAX_BODY_DEPTH} deep`, line);
     this.network.send(node.name, message, line, at);
     if (isClient(dest)) this.#complete(node, message, line);
     else if (this.network.isFlooded) this.#blameFlood();
@@ -296,7 +296,7 @@ export class Cluster implements NemesisTarget {
       this.#failFlood(node, MAX_STORM, "were printed while calls waited for a reply", line);
   }
 
-  #complete(node: ProgramNode, { dest, body }: Message, line: string): void {
+  #complete(node: ProgramNode, { dest, body }: WireMessage, line: string): void {
     const { pending } = this.#clients.get(dest)!;
     const call = pending.get(body.in_reply_to);
     if (call === undefined) return this.#noteStray(node, dest, body, line);
@@ -304,7 +304,7 @@ export class Cluster implements NemesisTarget {
     this.#storm.excuse(call.node.name);
     const exact = quoteLargeIntegers(line);
     try {
-      call.resolve(call.interpret(exact === line ? body : (JSON.parse(exact) as Message).body));
+      call.resolve(call.interpret(exact === line ? body : (JSON.parse(exact) as WireMessage).body));
     } catch (error) {
       if (error instanceof MalformedReply)
         this.#fail(node, `sent a malformed reply: ${error.message}`, node.lines);
@@ -313,7 +313,7 @@ export class Cluster implements NemesisTarget {
   }
 
   /** As in Maelstrom, a client ignores a message that answers none of its calls. */
-  #noteStray(node: ProgramNode, client: string, body: Body, line: string): void {
+  #noteStray(node: ProgramNode, client: string, body: MessageBody, line: string): void {
     const [id, { lastId, pending }] = [body.in_reply_to, this.#clients.get(client)!];
     // A repeated reply is no mistake: the network may have repeated the request.
     const isRepeat = typeof id === "number" && id >= 1 && id <= lastId;
@@ -331,12 +331,12 @@ export class Cluster implements NemesisTarget {
       return this.#refuse(node, "a flood of messages to clients that answer no call", line);
     if (isRepeat) return;
     if (this.#strays++ === 0)
-      this.#firstStray = `line ${grouped(node.lines)} of ${node.name}: ${excerptOf(line)}`;
+      this.#firstStray = `line ${grouped(node.lines)} of ${node.name}: ${lineExcerpt(line)}`;
   }
 
-  #serve({ to: service, line }: Envelope): void {
+  #serve({ to: service, line }: PipeEnvelope): void {
     if (this.#stopped !== null) return;
-    const { src, body } = JSON.parse(maskNumbers(line)) as Message;
+    const { src, body } = JSON.parse(maskNumbers(line)) as WireMessage;
     const id = body.msg_id === undefined ? {} : { in_reply_to: body.msg_id };
     const reply = {
       src: service,
@@ -360,12 +360,12 @@ export class Cluster implements NemesisTarget {
   }
 
   #failFlood(node: ProgramNode, limit: number, what: string, example: string): void {
-    const evidence = `${megabytes(limit)} of messages ${what}, such as ${excerptOf(example)}`;
+    const evidence = `${megabytes(limit)} of messages ${what}, such as ${lineExcerpt(example)}`;
     this.#fail(node, `floods the network: ${evidence}`, node.lines);
   }
 
   #refuse(node: ProgramNode, what: string, line: string): void {
-    this.#fail(node, `printed ${what}: ${excerptOf(line)}`, node.lines);
+    this.#fail(node, `printed ${what}: ${lineExcerpt(line)}`, node.lines);
   }
 
   #fail(node: ProgramNode, message: string, line: number | null = null): void {

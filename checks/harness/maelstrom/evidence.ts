@@ -2,7 +2,7 @@
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall } from "../run/recorder.ts";
 import { readJournal } from "./journal.ts";
-import { shortened } from "./message.ts";
+import { shortenEntry } from "./message.ts";
 import { isClient } from "./network.ts";
 import { explainedCalls, type JournalEntry, type ProgramRun } from "./report.ts";
 
@@ -43,7 +43,7 @@ export const messagesBehind = async (
     const values = new Set(valuesOf(entry.body));
     const score = Math.max(...suspects.map((one) => relevanceOf(entry, place, values, one, nodes)));
     if (score === 0 || (best.length === MAX_MESSAGES && score <= best.at(-1)!.score)) return;
-    best = [...best, { entry: shortened(entry), score, place }]
+    best = [...best, { entry: shortenEntry(entry), score, place }]
       .toSorted((one, other) => other.score - one.score)
       .slice(0, MAX_MESSAGES);
   });

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { MAX_JOURNAL } from "../processes/limits.ts";
 import { Lines } from "../processes/lines.ts";
 import { CappedFile } from "../processes/logs.ts";
-import { quoteLargeIntegers, shortened, type Message } from "./message.ts";
+import { quoteLargeIntegers, shortenEntry, type WireMessage } from "./message.ts";
 import type { JournalEntry } from "./report.ts";
 
 /** A message in flight. Its line is passed on as it was printed, so that numbers survive. */
-export interface Envelope extends Pick<JournalEntry, "from" | "to" | "sentAt"> {
+export interface PipeEnvelope extends Pick<JournalEntry, "from" | "to" | "sentAt"> {
   readonly line: string;
 }
 
@@ -16,7 +16,7 @@ const NAME = "messages.jsonl";
 /** The characters that are collected for one write. */
 const BATCH = 65_536;
 
-export class Journal {
+export class MessageJournal {
   readonly #file: CappedFile;
   readonly #onMessage: ((entry: JournalEntry) => void) | undefined;
   #batch = "";
@@ -31,10 +31,10 @@ export class Journal {
     return why === null ? [] : [`${NAME} ${why}: later messages are only counted`];
   }
 
-  add({ from, sentAt, line }: Envelope, receivedAt: number | null): void {
+  add({ from, sentAt, line }: PipeEnvelope, receivedAt: number | null): void {
     if (this.#file.whyCut !== null) return;
     const text = `{"sentAt":${sentAt},"receivedAt":${receivedAt},"from":"${from}","message":${line}}\n`;
-    this.#onMessage?.(shortened(entryOf(text)));
+    this.#onMessage?.(shortenEntry(entryOf(text)));
     this.#batch += text;
     if (this.#batch.length > BATCH) this.#flush();
   }
@@ -54,7 +54,7 @@ const entryOf = (text: string): JournalEntry => {
   const { message, ...rest } = JSON.parse(quoteLargeIntegers(text)) as Omit<
     JournalEntry,
     "to" | "body"
-  > & { message: Message };
+  > & { message: WireMessage };
   return { ...rest, to: message.dest, body: message.body };
 };
 

@@ -1,16 +1,16 @@
 /** Maelstrom's messages: their error codes, and how to read them without rounding their numbers. */
 import { mapNumbers, truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
-import { MAX_DEPTH } from "../processes/limits.ts";
+import { MAX_BODY_DEPTH } from "../processes/limits.ts";
 import type { JournalEntry } from "./report.ts";
 
-export type Body = JournalEntry["body"];
+export type MessageBody = JournalEntry["body"];
 
-export interface Message {
+export interface WireMessage {
   readonly id?: unknown;
   readonly src: string;
   readonly dest: string;
-  readonly body: Body;
+  readonly body: MessageBody;
 }
 
 export const ERROR_CODES = {
@@ -27,14 +27,14 @@ export const ERROR_CODES = {
   "txn-conflict": 30,
 } as const;
 
-export const errorBody = (name: keyof typeof ERROR_CODES, text: string = name): Body => ({
+export const errorBody = (name: keyof typeof ERROR_CODES, text: string = name): MessageBody => ({
   type: "error",
   code: ERROR_CODES[name],
   text,
 });
 
 /** Returns the message, or what is wrong with the line. */
-export const parseMessage = (line: string): Message | string => {
+export const parseMessage = (line: string): WireMessage | string => {
   let value: unknown;
   try {
     value = JSON.parse(line);
@@ -47,14 +47,14 @@ export const parseMessage = (line: string): Message | string => {
   if (typeof value.src !== "string") return 'a message without a string "src"';
   if (typeof value.dest !== "string") return 'a message without a string "dest"';
   return isRecord(value.body)
-    ? (value as unknown as Message)
+    ? (value as unknown as WireMessage)
     : 'a message without an object "body"';
 };
 
-export const excerptOf = (line: string): string => truncated(line, 200);
+export const lineExcerpt = (line: string): string => truncated(line, 200);
 
 /** Code that recurses over a value, such as `JSON.stringify`, overflows the stack on a deep one. */
-export const isTooDeep = (value: unknown, limit = MAX_DEPTH): boolean =>
+export const isTooDeep = (value: unknown, limit = MAX_BODY_DEPTH): boolean =>
   typeof value === "object" &&
   value !== null &&
   (limit === 0 || Object.values(value).some((part) => isTooDeep(part, limit - 1)));
@@ -63,7 +63,7 @@ const MAX_FIELDS = 100;
 const MAX_FIELD_LENGTH = 2000;
 
 /** For display: replaces a long field by the start of its JSON, and omits a deep one. */
-export const shortened = (entry: JournalEntry): JournalEntry => {
+export const shortenEntry = (entry: JournalEntry): JournalEntry => {
   const fields = Object.entries(entry.body)
     .slice(0, MAX_FIELDS)
     .map(([name, value]) => {

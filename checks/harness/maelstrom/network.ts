@@ -2,30 +2,30 @@
 import type { LinkFault } from "../nemesis/faults.ts";
 import type { Random } from "../../base/random.ts";
 import { groupedBy } from "../../base/values.ts";
-import { MAX_BACKLOG, sizeOf } from "../processes/limits.ts";
-import type { Envelope, Journal } from "./journal.ts";
-import type { Message } from "./message.ts";
+import { MAX_BACKLOG, queuedBytes } from "../processes/limits.ts";
+import type { PipeEnvelope, MessageJournal } from "./journal.ts";
+import type { WireMessage } from "./message.ts";
 import type { LatencyDist } from "./names.ts";
 import type { ProgramNode } from "./node.ts";
 
 export interface NetworkOptions {
   readonly nodes: readonly ProgramNode[];
-  readonly journal: Journal;
+  readonly journal: MessageJournal;
   /** The mean, in ms. */
   readonly latency: number;
   readonly latencyDist: LatencyDist;
   readonly random: Random;
   readonly now: () => number;
   /** Hands a message to the service that it is addressed to. */
-  readonly serve: (envelope: Envelope) => void;
+  readonly serve: (envelope: PipeEnvelope) => void;
 }
 
 /** The messages that have arrived at a node, but are not yet written to it. */
 interface Port {
   readonly node: ProgramNode;
-  readonly queue: Envelope[];
+  readonly queue: PipeEnvelope[];
   /** What other nodes sent while it was starting, which must follow `init` and the setup. */
-  readonly held: Envelope[];
+  readonly held: PipeEnvelope[];
 }
 
 /** Maelstrom's rule; no node or service has such a name. */
@@ -41,7 +41,7 @@ const DELAYS: Record<LatencyDist, (mean: number, random: Random) => number> = {
 /** The characters that are collected for one write to a node. */
 const BATCH = 65_536;
 
-export class Network {
+export class PipeNetwork {
   readonly counts = { all: 0, servers: 0, lost: 0 };
   /** Whether any message went from one node to another, where faults of links apply. */
   hasUsedLinks = false;
@@ -50,7 +50,7 @@ export class Network {
   readonly #options: NetworkOptions;
   readonly #ports: ReadonlyMap<string, Port>;
   /** Messages in flight, by the ms in which they arrive. */
-  readonly #delayed = new Map<number, { timer: NodeJS.Timeout; queue: Envelope[] }>();
+  readonly #delayed = new Map<number, { timer: NodeJS.Timeout; queue: PipeEnvelope[] }>();
   #backlog = 0;
   #willFlush = false;
 
@@ -64,9 +64,9 @@ export class Network {
   }
 
   /** The undelivered messages of the link on which they take the most room. */
-  busiestLink(): readonly Envelope[] {
+  busiestLink(): readonly PipeEnvelope[] {
     const links = [...groupedBy(this.#undelivered(), ({ from, to }) => `${from} ${to}`).values()];
-    const sizes = links.map((link) => link.reduce((sum, one) => sum + sizeOf(one.line), 0));
+    const sizes = links.map((link) => link.reduce((sum, one) => sum + queuedBytes(one.line), 0));
     return links[sizes.indexOf(Math.max(...sizes))]!;
   }
 
@@ -75,7 +75,7 @@ export class Network {
    * who printed it, or a proxy that keeps a client's name would reach through a partition.
    * @param text the message as one line of JSON.
    */
-  send(from: string, { id, src, dest: to }: Message, text: string, sentAt: number): void {
+  send(from: string, { id, src, dest: to }: WireMessage, text: string, sentAt: number): void {
     const { latency, latencyDist, random } = this.#options;
     // Maelstrom numbers messages, and some programs require the field.
     const line = id === undefined ? `{"id":${this.counts.all},${text.slice(1)}` : text;
@@ -114,21 +114,21 @@ export class Network {
     for (const { timer } of this.#delayed.values()) clearTimeout(timer);
   }
 
-  #undelivered(): readonly Envelope[] {
+  #undelivered(): readonly PipeEnvelope[] {
     const arrived = [...this.#ports.values()].flatMap(({ queue, held }) => [held, queue]);
     return [...arrived, ...[...this.#delayed.values()].map(({ queue }) => queue)].flat();
   }
 
-  #isLink({ from, to }: Envelope): boolean {
+  #isLink({ from, to }: PipeEnvelope): boolean {
     return from !== to && this.#ports.has(from) && this.#ports.has(to);
   }
 
-  #post(envelope: Envelope, delay: number): void {
-    this.#backlog += sizeOf(envelope.line);
+  #post(envelope: PipeEnvelope, delay: number): void {
+    this.#backlog += queuedBytes(envelope.line);
     if (delay === 0) return this.#arrive(envelope);
     const due = Math.floor(envelope.sentAt) + delay;
     if (!this.#delayed.has(due)) {
-      const queue: Envelope[] = [];
+      const queue: PipeEnvelope[] = [];
       const release = (): void => {
         this.#delayed.delete(due);
         for (const one of queue) this.#arrive(one);
@@ -138,7 +138,7 @@ export class Network {
     this.#delayed.get(due)!.queue.push(envelope);
   }
 
-  #arrive(envelope: Envelope): void {
+  #arrive(envelope: PipeEnvelope): void {
     const { from, to, sentAt } = envelope;
     const port = this.#ports.get(to);
     if (port === undefined) {
@@ -156,7 +156,7 @@ export class Network {
     this.flushSoon();
   }
 
-  #write(node: ProgramNode, queue: Envelope[]): void {
+  #write(node: ProgramNode, queue: PipeEnvelope[]): void {
     const now = this.#options.now();
     let [text, count] = ["", 0];
     for (; count < queue.length && text.length < BATCH; count++) {
@@ -167,13 +167,13 @@ export class Network {
     node.write(text);
   }
 
-  #lose(envelope: Envelope): void {
+  #lose(envelope: PipeEnvelope): void {
     this.counts.lost++;
     this.#settle(envelope, null);
   }
 
-  #settle(envelope: Envelope, receivedAt: number | null): void {
-    this.#backlog -= sizeOf(envelope.line);
+  #settle(envelope: PipeEnvelope, receivedAt: number | null): void {
+    this.#backlog -= queuedBytes(envelope.line);
     this.#options.journal.add(envelope, receivedAt);
   }
 }

@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { MAX_LINE, megabytes } from "../processes/limits.ts";
 import { Lines } from "../processes/lines.ts";
-import { excerptOf } from "./message.ts";
+import { lineExcerpt } from "./message.ts";
 
 interface NodeOptions {
   readonly supervisor: Supervisor;
@@ -115,7 +115,7 @@ export class ProgramNode {
       const line = text.trim();
       if (isCut) {
         const limit = megabytes(MAX_LINE);
-        onProblem(this, `printed a line of more than ${limit}: ${excerptOf(line)}`, this.lines);
+        onProblem(this, `printed a line of more than ${limit}: ${lineExcerpt(line)}`, this.lines);
       } else if (line !== "") {
         if (this.state !== "starting") this.#awaited = null;
         onLine(this, line, at);

@@ -1,5 +1,5 @@
 /** The result of testing a program that speaks Maelstrom's protocol. */
-import type { LogExcerpt } from "../processes/logs.ts";
+import type { StderrTail } from "../processes/logs.ts";
 import type { ProgramProblem } from "../processes/supervisor.ts";
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall } from "../run/recorder.ts";
@@ -56,5 +56,5 @@ export interface ProgramRun {
   /** The number of other messages that were sent between the first and the last of those. */
   readonly omitted: number;
   /** The end of each node's standard error. */
-  readonly logs: readonly LogExcerpt[];
+  readonly logs: readonly StderrTail[];
 }

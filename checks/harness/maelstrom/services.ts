@@ -1,11 +1,11 @@
 /** Maelstrom's services: key-value stores of three consistency models, and a timestamp oracle. */
 import type { Random } from "../../base/random.ts";
-import { textOf } from "../../histories/linearizability/values.ts";
+import { sortedJson } from "../../histories/linearizability/values.ts";
 import type { Json } from "../../results/trace.ts";
-import { type Body, errorBody } from "./message.ts";
+import { type MessageBody, errorBody } from "./message.ts";
 
 /** Returns the body of the reply to a request, without `in_reply_to`. */
-type Service = (src: string, body: Body) => Body;
+type Service = (src: string, body: MessageBody) => MessageBody;
 
 /** @param now a clock in ms. */
 export const createServices = (
@@ -22,16 +22,16 @@ export const createServices = (
   };
 };
 
-const unsupported = (type: Json | undefined, known: string): Body =>
-  errorBody("not-supported", `this service takes ${known}, not ${textOf(type ?? null)}`);
+const unsupported = (type: Json | undefined, known: string): MessageBody =>
+  errorBody("not-supported", `this service takes ${known}, not ${sortedJson(type ?? null)}`);
 
-const keyOf = ({ key = null }: Body): string => textOf(key);
+const keyOf = ({ key = null }: MessageBody): string => sortedJson(key);
 
 /**
  * Applies a request to the value of its key, which is undefined if the key does not exist.
  * @returns the reply, and the value that was written, if any.
  */
-const apply = (body: Body, current: Json | undefined): readonly [Body, Json?] => {
+const apply = (body: MessageBody, current: Json | undefined): readonly [MessageBody, Json?] => {
   const { type, value = null, from = null, to = null } = body;
   if (type === "write") return [{ type: "write_ok" }, value];
   if (type !== "read" && type !== "cas") return [unsupported(type, "read, write and cas")];
@@ -40,7 +40,7 @@ const apply = (body: Body, current: Json | undefined): readonly [Body, Json?] =>
       ? [{ type: "cas_ok" }, to]
       : [errorBody("key-does-not-exist", "key does not exist")];
   if (type === "read") return [{ type: "read_ok", value: current }];
-  return textOf(current) === textOf(from)
+  return sortedJson(current) === sortedJson(from)
     ? [{ type: "cas_ok" }, to]
     : [errorBody("precondition-failed", "the key has another value")];
 };
@@ -75,7 +75,7 @@ const sequential = (random: Pick<Random, "below">): Service => {
     const missed = undo.slice(undo.length - lag).find((write) => write.key === key);
     const stale = missed === undefined ? latest : missed.before;
     const [staleReply, change] = apply(body, stale);
-    if (change === undefined || (stale !== undefined && textOf(change) === textOf(stale))) {
+    if (change === undefined || (stale !== undefined && sortedJson(change) === sortedJson(stale))) {
       lastSeen.set(src, version - lag);
       return staleReply;
     }

@@ -8,12 +8,12 @@ import { isLinkFault } from "../nemesis/faults.ts";
 import { suspicionsOf } from "../processes/command.ts";
 import { MAX_VALIDATED_LOG } from "../processes/limits.ts";
 import { assumptionsOfRun, withoutIdleAssumptions } from "../run/assumptions.ts";
-import { withValidation, worsened } from "../run/check-run.ts";
+import { withValidation, worsenVerdict } from "../run/check-run.ts";
 import { Recorder, writeHistory } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
-import { randomSeed, runWorkload, type RunOptions } from "../run/run-workload.ts";
+import { randomSeed, driveWorkload, type DriveOptions } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
-import { Cluster, type ClusterOptions } from "./cluster.ts";
+import { PipeCluster, type ClusterOptions } from "./cluster.ts";
 import { messagesBehind } from "./evidence.ts";
 import type { WorkloadName } from "./names.ts";
 import type { ProgramReport, ProgramRun } from "./report.ts";
@@ -23,7 +23,7 @@ export interface ProgramOptions
   extends
     ClusterOptions,
     Omit<WorkloadOptions, "nodes">,
-    Omit<RunOptions, "workload" | "invoke" | "nodes" | "faults" | "recorder" | "beforeCheck"> {
+    Omit<DriveOptions, "workload" | "invoke" | "nodes" | "faults" | "recorder" | "beforeCheck"> {
   readonly workload: WorkloadName;
   readonly nodeCount: number;
   /** One name for each node. Default: `n0`, `n1`, ... */
@@ -44,7 +44,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));
 
   const recorder = new Recorder();
-  const cluster = new Cluster({
+  const cluster = new PipeCluster({
     maxLog: options.validate && MAX_VALIDATED_LOG,
     ...options,
     names,
@@ -56,7 +56,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   let run: RunReport;
   try {
     await cluster.start();
-    run = await runWorkload({
+    run = await driveWorkload({
       ...options,
       workload: wire.workload,
       timeout: options.timeout ?? wire.timeout,
@@ -81,7 +81,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   if (options.validate !== undefined && problem === null)
     run = logs.every((log) => log.isComplete)
       ? await withValidation(run, options.validate)
-      : worsened(run, "budget-exceeded", "a log is incomplete, so no log was validated");
+      : worsenVerdict(run, "budget-exceeded", "a log is incomplete, so no log was validated");
   const { all, servers, lost } = network.counts;
   const idle = network.hasUsedLinks ? [] : wanted.filter(isLinkFault);
   const why = nodeCount > 1 ? "no node sent a message to another" : "there is only one node";
@@ -128,7 +128,7 @@ const assumptionsOf = (run: RunReport, hasUsedLinks: boolean): readonly string[]
 };
 
 /** Stops the nodes and writes the history before the check, which may take long, and which the nodes would slow down. */
-const finish = async (cluster: Cluster, recorder: Recorder, folder: string): Promise<void> => {
+const finish = async (cluster: PipeCluster, recorder: Recorder, folder: string): Promise<void> => {
   await cluster.settle();
   await cluster.stop();
   await writeHistory(folder, recorder.calls);

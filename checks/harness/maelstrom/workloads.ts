@@ -11,7 +11,7 @@ import { log } from "../workloads/log.ts";
 import { set } from "../workloads/set.ts";
 import { echo, uniqueIds } from "../workloads/stateless.ts";
 import { listAppend, rwRegister, type TransactionOptions } from "../workloads/transactions.ts";
-import { type Body, ERROR_CODES } from "./message.ts";
+import { type MessageBody, ERROR_CODES } from "./message.ts";
 import type { TopologyName, WorkloadName } from "./names.ts";
 
 /** By default, `levels` is strict-serializable. */
@@ -28,11 +28,11 @@ export interface WireWorkload {
   /** Seconds that a client waits for a reply. */
   readonly timeout: number;
   /** Sent to each node after `init`, also after a restart. */
-  readonly setup: readonly Body[];
+  readonly setup: readonly MessageBody[];
   /** The request's message, without `msg_id`. */
-  readonly bodyOf: (request: Request) => Body;
+  readonly bodyOf: (request: Request) => MessageBody;
   /** @throws Failed for a definite error, MalformedReply, or Error for an indefinite error. */
-  readonly answerOf: (request: Request, reply: Body) => unknown;
+  readonly answerOf: (request: Request, reply: MessageBody) => unknown;
 }
 
 /** A reply of the wrong type or shape. */
@@ -99,9 +99,9 @@ const MESSAGES = mapOf("a list of [offset, message]", (value) =>
 const stepsOf = (read: string, parse: (value: Json) => Json | undefined): Shape => ({
   description: `the steps of the request, with ${read} or null in each read`,
   parse: (value, request) => {
-    const asked = request["value"] as readonly (readonly Json[])[];
-    if (!Array.isArray(value) || value.length !== asked.length) return undefined;
-    const steps = asked.map(([kind, key, written], index) => {
+    const requested = request["value"] as readonly (readonly Json[])[];
+    if (!Array.isArray(value) || value.length !== requested.length) return undefined;
+    const steps = requested.map(([kind, key, written], index) => {
       const step: unknown = value[index];
       if (!Array.isArray(step) || step.length !== 3 || step[0] !== kind || step[1] !== key)
         return undefined;
@@ -135,7 +135,11 @@ const wire = (workload: Workload, rpcs: Readonly<Record<string, Rpc>>): WireWork
   answerOf: (request, reply) => answerOf(rpcs[request.do]!, request, reply),
 });
 
-const answerOf = ({ type, answer, observations }: Rpc, request: Request, reply: Body): Json => {
+const answerOf = (
+  { type, answer, observations }: Rpc,
+  request: Request,
+  reply: MessageBody,
+): Json => {
   if (reply["type"] === "error") {
     const { code, text } = reply;
     if (typeof code !== "number") throw malformed("error", "code", "an integer", code);

@@ -110,7 +110,7 @@ export const isLinkFault = (name: string): name is LinkFaultName => name in LINK
 
 /** One founder, a minority of them, or all nodes; each choice has the chance of its share. */
 export const chooseVictims = (
-  { names, founders, shufflesFirst }: NemesisTarget,
+  { names, founders, shufflesFirst }: Pick<NemesisTarget, "names" | "founders" | "shufflesFirst">,
   random: Random,
   choices: readonly ("one" | "minority" | "all")[],
 ): readonly string[] => {

@@ -14,7 +14,7 @@ import { delimiter, resolve } from "node:path";
  * Nodes run in folders of their own, so paths are made absolute: the program's, and each argument
  * that names a file, or a folder by a path such as `.` or `./app`.
  */
-export const commandOf = ([program = "", ...args]: readonly string[]): readonly string[] => [
+export const absoluteCommand = ([program = "", ...args]: readonly string[]): readonly string[] => [
   locate(program) ?? program,
   ...args.map((arg) =>
     isFile(arg) || (/^\.|\//.test(arg) && existsSync(arg)) ? resolve(arg) : arg,

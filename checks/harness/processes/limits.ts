@@ -5,7 +5,7 @@ const MB = 2 ** 20;
 /** A longer line on standard output is refused. */
 export const MAX_LINE = 16 * MB;
 /** A message to a client or a service that is nested more deeply is refused. */
-export const MAX_DEPTH = 100;
+export const MAX_BODY_DEPTH = 100;
 /** More undelivered messages are a flood. Paused and starting nodes lose theirs from half of it. */
 export const MAX_BACKLOG = 128 * MB;
 /** More messages from nodes that were called and have not replied since are a flood too. */
@@ -22,6 +22,6 @@ export const LOG_FLOOD = { burst: 256 * MB, perSecond: 10 * MB };
 export const MAX_JOURNAL = 256 * MB;
 
 /** Roughly the bytes that a queued message takes. */
-export const sizeOf = (line: string): number => line.length + 200;
+export const queuedBytes = (line: string): number => line.length + 200;
 
 export const megabytes = (bytes: number): string => `${Math.round(bytes / MB)} MB`;

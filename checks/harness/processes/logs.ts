@@ -9,7 +9,7 @@ import { Lines } from "./lines.ts";
 const TAIL = 32_768;
 const NEWLINE = Buffer.from("\n");
 
-export interface NodeLogOptions {
+export interface StderrLogOptions {
   /** Where the run's files go. It must exist. */
   readonly folder: string;
   /** Gets each line of a node's standard error. */
@@ -19,7 +19,7 @@ export interface NodeLogOptions {
 }
 
 /** The end of a log. */
-export interface LogExcerpt {
+export interface StderrTail {
   readonly node: string;
   readonly file: string;
   readonly text: string;
@@ -27,7 +27,7 @@ export interface LogExcerpt {
 }
 
 /** The standard error of one node, through all its restarts. */
-export class NodeLog {
+export class StderrLog {
   /** The bytes that the node has printed. */
   size = 0;
   readonly #node: string;
@@ -37,7 +37,7 @@ export class NodeLog {
   readonly #since = performance.now();
   #tail: Buffer = Buffer.alloc(0);
 
-  constructor(node: string, { folder, onLog, maxLog = MAX_LOG }: NodeLogOptions) {
+  constructor(node: string, { folder, onLog, maxLog = MAX_LOG }: StderrLogOptions) {
     this.#node = node;
     this.#name = `node-logs/${node}.log`;
     this.#file = new CappedFile(join(folder, this.#name), maxLog);
@@ -59,7 +59,7 @@ export class NodeLog {
     return why === null ? [] : [`${this.#name} ${why}: it lacks a part before its end`];
   }
 
-  get excerpt(): LogExcerpt {
+  get excerpt(): StderrTail {
     const [text, isCut] = [this.#tail.toString(), this.size > TAIL];
     const start = isCut ? text.trimEnd().indexOf("\n") + 1 : 0;
     return { node: this.#node, file: this.#name, text: text.slice(start), isCut };

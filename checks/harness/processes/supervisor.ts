@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { megabytes } from "./limits.ts";
-import { NodeLog, type NodeLogOptions } from "./logs.ts";
+import { StderrLog, type StderrLogOptions } from "./logs.ts";
 import { type ProcessGroup, startGroup } from "./process-group.ts";
 
 /** One process of a node, from its start to its exit. */
@@ -87,7 +87,7 @@ export interface ProgramProblem {
   readonly stderr: readonly string[];
 }
 
-export interface TestSupervisorOptions extends NodeLogOptions {
+export interface TestSupervisorOptions extends StderrLogOptions {
   readonly names: readonly string[];
   /** Interrupts the run. */
   readonly signal?: AbortSignal | undefined;
@@ -98,7 +98,7 @@ export class TestSupervisor extends Supervisor {
   /** Aborted by an interrupt, and at the first problem. */
   readonly signal: AbortSignal;
   /** In the order of the names. */
-  readonly logs: readonly NodeLog[];
+  readonly logs: readonly StderrLog[];
   readonly #names: readonly string[];
   readonly #failed = new AbortController();
   #problem: Omit<ProgramProblem, "stderr"> | null = null;
@@ -109,7 +109,7 @@ export class TestSupervisor extends Supervisor {
     this.signal = AbortSignal.any([this.#failed.signal, ...(signal ? [signal] : [])]);
     this.#names = names;
     mkdirSync(join(folder, "node-logs"), { recursive: true });
-    this.logs = names.map((name) => new NodeLog(name, options));
+    this.logs = names.map((name) => new StderrLog(name, options));
   }
 
   get problem(): ProgramProblem | null {
@@ -139,7 +139,7 @@ export class TestSupervisor extends Supervisor {
     for (const log of this.logs) log.close();
   }
 
-  #logOf(node: string): NodeLog {
+  #logOf(node: string): StderrLog {
     return this.logs[this.#names.indexOf(node)]!;
   }
 }

@@ -22,7 +22,7 @@ export interface CheckRunOptions {
   readonly checkSeconds?: number | undefined;
 }
 
-export const INTERRUPTED = "the run was interrupted";
+export const RUN_INTERRUPTED = "the run was interrupted";
 
 interface Checked extends Pick<RunReport, "history" | "transactions" | "conflict"> {
   readonly verdict: RunReport["verdict"];
@@ -45,7 +45,7 @@ export const checkRun = async (
   const total = ok + failed + unknown;
   const [actual, required = null] = [ok / Math.max(1, total), options.availability];
   const checked = ok === 0 ? unchecked(total) : await checkCalls(recorder, options, signal);
-  const isInterrupted = unfinished.includes(INTERRUPTED);
+  const isInterrupted = unfinished.includes(RUN_INTERRUPTED);
   // An interrupt abandons calls, which is not the system's fault.
   const unavailable =
     ok > 0 && actual < (required ?? 0) && !isInterrupted
@@ -152,7 +152,7 @@ const VERDICTS_OF_LOGS = {
   "invalid-model": "invalid-model",
 } as const;
 
-export const worsened = (run: RunReport, verdict: Verdict, ...reasons: string[]): RunReport =>
+export const worsenVerdict = (run: RunReport, verdict: Verdict, ...reasons: string[]): RunReport =>
   withoutIdleAssumptions({
     ...run,
     verdict: PRECEDENCE.find((one) => one === run.verdict || one === verdict) ?? run.verdict,
@@ -166,9 +166,9 @@ export const withValidation = async (
 ): Promise<RunReport> => {
   try {
     const validation = await validate();
-    return { ...worsened(run, VERDICTS_OF_LOGS[validation.verdict]), validation };
+    return { ...worsenVerdict(run, VERDICTS_OF_LOGS[validation.verdict]), validation };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    return worsened(run, "invalid-model", `the logs cannot be validated: ${error.message}`);
+    return worsenVerdict(run, "invalid-model", `the logs cannot be validated: ${error.message}`);
   }
 };

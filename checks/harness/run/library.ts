@@ -12,10 +12,10 @@ import {
 import { isRecord } from "../../base/values.ts";
 import { type RecordedCall, Recorder, type Request } from "./recorder.ts";
 import type { RunReport } from "./report.ts";
-import * as internal from "./run-workload.ts";
+import { type DriveOptions, driveWorkload } from "./run-workload.ts";
 
 export type RunOptions<R extends Request = Request> = Omit<
-  internal.RunOptions<R>,
+  DriveOptions<R>,
   "recorder" | "beforeFinalReads" | "readsEveryNode" | "beforeCheck"
 >;
 
@@ -34,7 +34,7 @@ export const runWorkload = async <R extends Request>(
 ): Promise<WorkloadRun> => {
   const valid = validatedOptions(options, "runWorkload", RULES, ["workload", "invoke"]);
   const recorder = new Recorder();
-  return { report: await internal.runWorkload({ ...valid, recorder }), calls: recorder.calls };
+  return { report: await driveWorkload({ ...valid, recorder }), calls: recorder.calls };
 };
 
 const isBetween = (value: unknown, least: number, most: number): boolean =>

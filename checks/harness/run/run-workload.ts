@@ -4,14 +4,14 @@ import { Random } from "../../base/random.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
 import { sleep } from "../processes/sleep.ts";
 import { assumptionsOfRun } from "./assumptions.ts";
-import { checkRun, INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
+import { checkRun, RUN_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
 import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
 import type { CallCounts, RunReport } from "./report.ts";
 import { countsOf } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
 
-export interface RunOptions<R extends Request = Request> extends CheckRunOptions {
+export interface DriveOptions<R extends Request = Request> extends CheckRunOptions {
   readonly workload: Workload<R>;
   readonly invoke: Invoke<R>;
   /** Names or addresses of the servers, among which the clients are spread. */
@@ -26,7 +26,7 @@ export interface RunOptions<R extends Request = Request> extends CheckRunOptions
   readonly timeout?: number;
   /** The faults to inject, by name, one at a time. */
   readonly faults?: Readonly<Record<string, Fault>>;
-  /** The mean seconds of a fault, and of the calm before it. By default every fault occurs. */
+  /** The mean seconds of a fault, and of the quiet period before it. By default every fault occurs. */
   readonly interval?: number | undefined;
   /** Seconds that injecting a fault may take, and healing it. Default: 60. */
   readonly faultTimeout?: number;
@@ -60,8 +60,8 @@ export interface RunProgress extends CallCounts {
 const PROGRESS_MS = 250;
 
 /** Rejects if a fault, the generator or `onProgress` throws, once the active fault is healed. */
-export const runWorkload = async <R extends Request>(
-  options: RunOptions<R>,
+export const driveWorkload = async <R extends Request>(
+  options: DriveOptions<R>,
 ): Promise<RunReport> => {
   const { workload, invoke, nodes = [], faults = {}, recorder = new Recorder() } = options;
   const { seconds = 10, rate = 100, timeout = 5, recovery = 10, faultTimeout = 60 } = options;
@@ -113,7 +113,7 @@ export const runWorkload = async <R extends Request>(
     if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
     if (errors.length > 0) throw errors[0];
     await options.beforeCheck?.();
-    const unfinished = signal.aborted ? [INTERRUPTED] : incomplete;
+    const unfinished = signal.aborted ? [RUN_INTERRUPTED] : incomplete;
 
     state.phase = "check";
     const absent = names.filter((name) => !periods.some((period) => period.name === name));

@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { briefly, type Entry, isList, isNumeric, isPair, syntaxError } from "./entry.ts";
+import { briefly, type HistoryEntry, isJsonList, isNumeric, isPair, formatError } from "./entry.ts";
 
 /** Decodes Jepsen's `value` field, which holds both an operation's arguments and its result. */
 export interface Notation {
@@ -41,7 +41,7 @@ export const exchange = (name: string): Notation => ({
 const compareAndSet: Notation = {
   callOf: (value, line) => {
     const pair = value ?? [null, null];
-    if (!isPair(pair)) throw syntaxError(line, "[FROM, TO] of a compare-and-set", value);
+    if (!isPair(pair)) throw formatError(line, "[FROM, TO] of a compare-and-set", value);
     return { do: "compare-and-set", from: pair[0], to: pair[1] };
   },
   responseOf: (value) => value !== false,
@@ -68,7 +68,7 @@ const transfer: Notation = {
   callOf: (value, line) => {
     const [from, to, amount] = ["from", "to", "amount"].map((name) => fieldOf(value, name));
     if (from === undefined || to === undefined || amount === undefined)
-      throw syntaxError(line, "from, to and amount of a transfer", value);
+      throw formatError(line, "from, to and amount of a transfer", value);
     return { do: "transfer", from, to, amount };
   },
   responseOf: returnsNothing,
@@ -87,22 +87,22 @@ const STEP_NAMES: ReadonlyMap<Json | undefined, string> = new Map(
   ),
 );
 
-const isStep = (step: Json): boolean => isList(step) && STEP_NAMES.has(step[0]);
+const isStep = (step: Json): boolean => isJsonList(step) && STEP_NAMES.has(step[0]);
 
 /** Whether a value has the form of a transaction, such as `[[:r 1 nil] [:append 2 3]]`. */
 export const isSteps = (value: Json): boolean =>
-  isList(value) && value.length > 0 && value.every(isStep);
+  isJsonList(value) && value.length > 0 && value.every(isStep);
 
 /** Whether a value holds a step, even beside unknown ones or under a key. */
 export const hasSteps = (value: Json): boolean =>
-  isList(value) && value.some((item) => isStep(item) || isSteps(item));
+  isJsonList(value) && value.some((item) => isStep(item) || isSteps(item));
 
 const hasOtherName = (step: Json): step is readonly Json[] =>
-  isList(step) && step[0] !== "r" && step[0] !== "append" && step[0] !== "w" && isStep(step);
+  isJsonList(step) && step[0] !== "r" && step[0] !== "append" && step[0] !== "w" && isStep(step);
 
 /** Names the steps of a transaction `r`, `w` and `append`. */
 const stepsOf = (value: Json): Json =>
-  isList(value) && value.some(hasOtherName)
+  isJsonList(value) && value.some(hasOtherName)
     ? value.map((step) => (hasOtherName(step) ? step.with(0, STEP_NAMES.get(step[0])!) : step))
     : value;
 
@@ -153,14 +153,15 @@ export const KAFKA_SETUP: ReadonlySet<string> = new Set([
 
 /** Whether a transaction is one of sends and polls. */
 export const hasKafkaSteps = (value: Json): boolean =>
-  isList(value) && value.some((step) => isList(step) && (step[0] === "send" || step[0] === "poll"));
+  isJsonList(value) &&
+  value.some((step) => isJsonList(step) && (step[0] === "send" || step[0] === "poll"));
 
 /** The arguments of the only step of an operation, such as `[[:send KEY VALUE]]`. */
-const stepIn = ({ fields: { value = null }, line }: Entry): readonly Json[] => {
-  if (isList(value) && value.length > 1)
+const stepIn = ({ fields: { value = null }, line }: HistoryEntry): readonly Json[] => {
+  if (isJsonList(value) && value.length > 1)
     throw new UsageError(`${line}: transactions of several sends or polls are not supported`);
-  const step = isList(value) ? value[0] : null;
-  if (!isList(step)) throw syntaxError(line, "[[:send KEY VALUE]] or [[:poll]]", value);
+  const step = isJsonList(value) ? value[0] : null;
+  if (!isJsonList(step)) throw formatError(line, "[[:send KEY VALUE]] or [[:poll]]", value);
   return step;
 };
 
@@ -181,32 +182,32 @@ export class KafkaClient {
   }
 
   /** Takes note of the completion of an operation of `KAFKA_SETUP`, or of a poll that failed. */
-  restart(f: string, { fields }: Entry, isOk: boolean): void {
+  restart(f: string, { fields }: HistoryEntry, isOk: boolean): void {
     if (f === "assign" || f === "subscribe") this.#isSubscribed = f === "subscribe";
     const { value, "seek-to-beginning?": rewinds } = fields;
-    const keys = isOk && rewinds === true && isList(value) ? value : [];
+    const keys = isOk && rewinds === true && isJsonList(value) ? value : [];
     this.#offsets = new Map(keys.map((key) => [this.#keyOf(key), 0]));
   }
 
-  invocationOf(entry: Entry): { readonly key: Json; readonly call: Call } {
+  invocationOf(entry: HistoryEntry): { readonly key: Json; readonly call: Call } {
     const step = stepIn(entry);
     const [, key = null, value = null] = step;
     if (isSend(step)) return { key, call: { do: "send", value } };
     return { key: null, call: { do: "poll", offsets: {} } };
   }
 
-  responseOf(entry: Entry): { readonly answer: Json; readonly call?: Call } {
+  responseOf(entry: HistoryEntry): { readonly answer: Json; readonly call?: Call } {
     const step = stepIn(entry);
     if (isSend(step)) {
       const sent = step[2] ?? null;
       if (isPair(sent)) return { answer: sent[0] };
-      throw syntaxError(entry.line, "[OFFSET VALUE] in a completed send", step);
+      throw formatError(entry.line, "[OFFSET VALUE] in a completed send", step);
     }
     const answer = step[1] ?? {};
     if (this.#isSubscribed) this.#offsets.clear();
     const offsets = new Map(this.#offsets);
     for (const [key, messages] of Object.entries(isRecord(answer) ? answer : {}))
-      for (const [offset] of isList(messages) ? messages.filter(isPair) : []) {
+      for (const [offset] of isJsonList(messages) ? messages.filter(isPair) : []) {
         if (typeof offset !== "number") continue;
         this.#offsets.set(key, Math.max(offset + 1, this.#offsets.get(key) ?? 0));
       }

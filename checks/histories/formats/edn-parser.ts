@@ -6,8 +6,8 @@
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
-import { characterNamed, type Literal, unescaped, valueOfWord } from "./edn-words.ts";
-import { briefly, type Entry, entryOf } from "./entry.ts";
+import { characterNamed, type EdnLiteral, unescaped, valueOfWord } from "./edn-words.ts";
+import { briefly, type HistoryEntry, createEntry } from "./entry.ts";
 import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
 import type { Spellings } from "./spellings.ts";
 import type { TextWindow } from "./text-window.ts";
@@ -50,7 +50,7 @@ export class EdnParser {
    * Yields the maps of a text, bare or inside a vector or list.
    * @throws UsageError prefixed with `LINE:COLUMN`
    */
-  *entries(window: TextWindow): Generator<Entry> {
+  *entries(window: TextWindow): Generator<HistoryEntry> {
     this.#positionOf = (offset) => window.positionOf(offset);
     [this.#text, this.#isLast] = [window.text, window.isLast];
     let list: { readonly opening: string; readonly position: string } | null = null;
@@ -78,10 +78,10 @@ export class EdnParser {
     if (list !== null) throw new UsageError(`${list.position}: ${list.opening} is never closed`);
   }
 
-  #entry(window: TextWindow): Entry {
+  #entry(window: TextWindow): HistoryEntry {
     const line = window.lineAt(this.at);
     const value = this.#value(0);
-    if (isRecord(value)) return entryOf(value, line);
+    if (isRecord(value)) return createEntry(value, line);
     throw new UsageError(`${line}: expected a map, actual ${briefly(value)}`);
   }
 
@@ -288,7 +288,7 @@ export class EdnParser {
     return value;
   }
 
-  #literal({ text, lookalike }: Literal): Json {
+  #literal({ text, lookalike }: EdnLiteral): Json {
     return this.#isExact ? this.#spellings.literal(text, lookalike) : lookalike;
   }
 

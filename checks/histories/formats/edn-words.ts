@@ -1,12 +1,12 @@
 /** Parses EDN scalars: numbers, names, characters and string escapes. */
 
 /** A value that JSON lacks: its text in EDN, the same for equal ones, and what it resembles. */
-export interface Literal {
+export interface EdnLiteral {
   readonly text: string;
   readonly lookalike: string | number;
 }
 
-type Scalar = null | boolean | number | Literal;
+type Scalar = null | boolean | number | EdnLiteral;
 
 /** Parses an EDN symbol, number or constant; `undefined` if the token is invalid. */
 export const valueOfWord = (word: string): Scalar | undefined => {
@@ -41,7 +41,7 @@ const integerOf = (digits: string): Scalar => {
   return Number.isSafeInteger(value) ? value : { text: `${digits}N`, lookalike: digits };
 };
 
-const resembling = (text: string, value: number): Literal => ({
+const resembling = (text: string, value: number): EdnLiteral => ({
   text,
   lookalike: Number.isFinite(value) ? value : text,
 });

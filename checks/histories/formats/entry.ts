@@ -3,26 +3,26 @@ import { UsageError } from "../../base/errors.ts";
 import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 
-export type Fields = { readonly [name: string]: Json };
+export type EntryFields = { readonly [name: string]: Json };
 
-export interface Entry {
+export interface HistoryEntry {
   /** The record's fields, with names converted to lower case. */
-  readonly fields: Fields;
+  readonly fields: EntryFields;
   /** The record with its original field names. */
-  readonly written: Fields;
+  readonly written: EntryFields;
   readonly line: number;
   /** Jepsen's `:index`, or else the position of the record. It is set when records are ordered. */
   index: number;
 }
 
-export const entryOf = (written: Fields, line: number): Entry => ({
+export const createEntry = (written: EntryFields, line: number): HistoryEntry => ({
   fields: hasCapitals(written) ? inLowerCase(written) : written,
   written,
   line,
   index: 0,
 });
 
-const hasCapitals = (record: Fields): boolean => {
+const hasCapitals = (record: EntryFields): boolean => {
   for (const name in record)
     for (let at = 0; at < name.length; at++) {
       const code = name.charCodeAt(at);
@@ -31,7 +31,7 @@ const hasCapitals = (record: Fields): boolean => {
   return false;
 };
 
-const inLowerCase = (record: Fields): Fields =>
+const inLowerCase = (record: EntryFields): EntryFields =>
   Object.fromEntries(Object.entries(record).map(([name, value]) => [name.toLowerCase(), value]));
 
 /** Returns strings as they are, and anything else as JSON. */
@@ -43,11 +43,11 @@ const textOf = (value: unknown): string =>
       ) ?? "nothing");
 
 /** Normalizes a name: trims whitespace and applies Unicode NFKC. */
-export const nameOf = (value: Json): string =>
+export const normalName = (value: Json): string =>
   typeof value === "number" ? String(value) : textOf(value).normalize("NFKC").trim();
 
 /** Normalizes a word of a format, such as `:OK`. */
-export const wordOf = (value: Json): string => nameOf(value).replace(/^:/, "").toLowerCase();
+export const wordOf = (value: Json): string => normalName(value).replace(/^:/, "").toLowerCase();
 
 /** Memoises a function, such as one of the names and words that a history repeats. */
 export const cached = <T, V = Json>(compute: (value: V) => T): ((value: V) => T) => {
@@ -62,13 +62,13 @@ const LONGEST = 80;
 export const briefly = (value: unknown): string =>
   truncated(truncated(textOf(value), 100 * LONGEST).replaceAll(/\s+/g, " "), LONGEST);
 
-export const syntaxError = (line: number, expected: string, actual: unknown): UsageError =>
+export const formatError = (line: number, expected: string, actual: unknown): UsageError =>
   new UsageError(`${line}: expected ${expected}; actual ${briefly(actual)}`);
 
-export const isList = (value: unknown): value is readonly Json[] => Array.isArray(value);
+export const isJsonList = (value: unknown): value is readonly Json[] => Array.isArray(value);
 
 export const isPair = (value: Json): value is readonly [Json, Json] =>
-  isList(value) && value.length === 2;
+  isJsonList(value) && value.length === 2;
 
 // Numbers that are read as strings, so that they stay distinct from others.
 

@@ -2,7 +2,7 @@
 import type { Json } from "../../results/trace.ts";
 import type { Call, Operation } from "../linearizability/history.ts";
 
-export type Event = Invocation | Completion;
+export type Event = InvocationEvent | CompletionEvent;
 
 interface Placed extends Pick<Operation, "client" | "line"> {
   /**
@@ -15,7 +15,7 @@ interface Placed extends Pick<Operation, "client" | "line"> {
 }
 
 /** A transaction is the call `{ do: "txn", value: STEPS }`. */
-export interface Invocation extends Placed, Pick<Operation, "key" | "call"> {
+export interface InvocationEvent extends Placed, Pick<Operation, "key" | "call"> {
   readonly kind: "call";
   readonly node: string | undefined;
   readonly isFinal: boolean;
@@ -25,7 +25,7 @@ export interface Invocation extends Placed, Pick<Operation, "key" | "call"> {
   readonly isNative?: true;
 }
 
-export interface Completion extends Placed {
+export interface CompletionEvent extends Placed {
   /** Jepsen's `ok`, `fail` (did not take effect) and `info` (may take effect at any time). */
   readonly kind: "answered" | "failed" | "unknown";
   /**

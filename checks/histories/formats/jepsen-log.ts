@@ -2,7 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { EdnParser } from "./edn-parser.ts";
-import { entryOf, type Entry, syntaxError } from "./entry.ts";
+import { createEntry, type HistoryEntry, formatError } from "./entry.ts";
 import type { TextWindow } from "./text-window.ts";
 
 /**
@@ -17,7 +17,7 @@ export function* entriesOfLog(
   window: TextWindow,
   parser: EdnParser,
   skip: () => void,
-): Generator<Entry> {
+): Generator<HistoryEntry> {
   for (let at = 0; at < window.text.length || !window.isLast;) {
     const line = window.lineAt(at);
     if (window.lineEnd === window.text.length && !window.isLast) {
@@ -36,8 +36,8 @@ export function* entriesOfLog(
     const rest = text.slice(found.index + all.length);
     const { value, error } = columnsOf(rest, type, line, parser);
     if (typeof error === "string" && !isFailure(type) && LOGGED_CALL.test(`_ ${error}`))
-      throw syntaxError(line, "one operation on a line", text);
-    yield entryOf({ process, type, f, value, error }, line);
+      throw formatError(line, "one operation on a line", text);
+    yield createEntry({ process, type, f, value, error }, line);
   }
 }
 

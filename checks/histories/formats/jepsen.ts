@@ -1,7 +1,7 @@
 /** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { isCompound, isRead, textOf } from "../linearizability/values.ts";
+import { isCompound, isRead, sortedJson } from "../linearizability/values.ts";
 import {
   exchange,
   hasKafkaSteps,
@@ -17,18 +17,18 @@ import {
 import {
   briefly,
   cached,
-  type Entry,
-  isList,
+  type HistoryEntry,
+  isJsonList,
   isPair,
-  nameOf,
-  syntaxError,
+  normalName,
+  formatError,
   wordOf,
 } from "./entry.ts";
 import {
-  type Completion,
+  type CompletionEvent,
   type Event,
   type Interpretation,
-  type Invocation,
+  type InvocationEvent,
   Reread,
 } from "./event.ts";
 import type { Pass } from "./reading.ts";
@@ -57,21 +57,21 @@ export class JepsenReader {
   readonly #wordOf = cached(wordOf);
   readonly #kindOf = cached((type) => KINDS.get(wordOf(type)));
   readonly #clientNamed = cached((name): Client => ({
-    name: nameOf(name),
+    name: normalName(name),
     f: null,
     notation: null,
     key: null,
     value: null,
     kafka: null,
   }));
-  readonly #clientOf = cached((process) => this.#clientNamed(nameOf(process)));
+  readonly #clientOf = cached((process) => this.#clientNamed(normalName(process)));
 
   constructor(pass: Pass) {
     this.#pass = pass;
   }
 
   /** Null if the event is not checked. */
-  eventOf(entry: Entry): Event | null {
+  eventOf(entry: HistoryEntry): Event | null {
     const { process = null, type = null, f = null } = entry.fields;
     const kind = this.#kindOf(type);
     const isTransaction = this.#pass.purpose === "transactions";
@@ -88,7 +88,12 @@ export class JepsenReader {
   }
 
   /** As in Elle, every operation with steps is a transaction, whatever its `:f`. */
-  #transactionOf(entry: Entry, kind: Event["kind"], client: Client, f: string): Event | null {
+  #transactionOf(
+    entry: HistoryEntry,
+    kind: Event["kind"],
+    client: Client,
+    f: string,
+  ): Event | null {
     const { value = null } = entry.fields;
     const isInvoked = kind !== "call" && client.f !== null;
     const isTransaction =
@@ -102,7 +107,7 @@ export class JepsenReader {
       : { kind, client: client.name, line, index, answer: TRANSACTION.responseOf(value) };
   }
 
-  #invocationOf(entry: Entry, client: Client, f: string): Invocation | null {
+  #invocationOf(entry: HistoryEntry, client: Client, f: string): InvocationEvent | null {
     const { purpose, layout, keyOf } = this.#pass;
     let { key = null, value = null } = entry.fields;
     const notation = f === "txn" && hasKafkaSteps(value) ? undefined : NOTATIONS.get(f);
@@ -111,7 +116,7 @@ export class JepsenReader {
       return this.#kafkaInvocationOf(entry, client, f);
     // A name such as `add` has no meaning of ours in an object of the user's own.
     if (purpose === "own")
-      client.notation = exchange(nameOf(entry.fields["f"] ?? "").replace(/^:/, ""));
+      client.notation = exchange(normalName(entry.fields["f"] ?? "").replace(/^:/, ""));
     if (key === null && isPair(value)) {
       if (layout.hasKeys === true) [key, value] = value;
       else if (layout.hasKeys === null && showsKeys(notation, f, value)) this.#reread(true);
@@ -126,7 +131,7 @@ export class JepsenReader {
     return invocation(entry, client, key === null ? null : keyOf(key), call);
   }
 
-  #kafkaInvocationOf(entry: Entry, client: Client, f: string): Invocation | null {
+  #kafkaInvocationOf(entry: HistoryEntry, client: Client, f: string): InvocationEvent | null {
     const { keyOf, ignore } = this.#pass;
     client.kafka ??= new KafkaClient(keyOf);
     if (KAFKA_SETUP.has(f)) {
@@ -139,17 +144,17 @@ export class JepsenReader {
   }
 
   #completionOf(
-    entry: Entry,
-    kind: Completion["kind"],
+    entry: HistoryEntry,
+    kind: CompletionEvent["kind"],
     client: Client,
     f: string,
-  ): Completion | null {
+  ): CompletionEvent | null {
     const { line, index } = entry;
     const { name, notation, kafka } = client;
     // Jepsen also logs events of the network as `:info`, at any time.
     if (client.f === null) return { kind, client: name, line, index, answer: null };
     if (f !== client.f && kind === "answered" && NOTATIONS.get(f) !== notation)
-      throw syntaxError(line, `the response to the ${client.f} of process ${name}`, entry.written);
+      throw formatError(line, `the response to the ${client.f} of process ${name}`, entry.written);
     if (notation === null) {
       const isSetup = KAFKA_SETUP.has(client.f);
       if (isSetup || (kind !== "answered" && f !== "send"))
@@ -160,7 +165,7 @@ export class JepsenReader {
     }
     let answer: Json = null;
     let call: Call | undefined;
-    let usually: Completion["usually"];
+    let usually: CompletionEvent["usually"];
     if (kind === "answered") {
       const value = this.#valueIn(entry, client);
       answer = notation.responseOf(value);
@@ -177,14 +182,14 @@ export class JepsenReader {
   }
 
   /** The value of a successful completion, without its key. */
-  #valueIn({ fields, written, line }: Entry, { f, key, value: invoked }: Client): Json {
+  #valueIn({ fields, written, line }: HistoryEntry, { f, key, value: invoked }: Client): Json {
     const { value = null } = fields;
-    if (this.#pass.layout.hasKeys !== true || key === null || !isList(value)) return value;
+    if (this.#pass.layout.hasKeys !== true || key === null || !isJsonList(value)) return value;
     if (fields["key"] !== undefined && fields["key"] !== null) return value;
     if (!isPair(value)) return isRead(f!) ? this.#reread(false) : value;
     if (isEqual(value[0], key)) return value[1];
     if (isEqual(value, invoked)) return value;
-    throw syntaxError(line, `a response for the key ${briefly(key)}`, written);
+    throw formatError(line, `a response for the key ${briefly(key)}`, written);
   }
 
   /** Like Knossos, takes the argument from the completion, unless that is a mere acknowledgement. */
@@ -220,26 +225,26 @@ const showsKeys = (
 ): boolean => {
   if (notation?.argument === "none") return own === null;
   const isNested = f === "txn" || notation === NOTATIONS.get("cas");
-  return isNested && !isList(key) && isList(own);
+  return isNested && !isJsonList(key) && isJsonList(own);
 };
 
 /** Early tests put the error in place of the value, as in `:fail :cas :timed-out`. */
-const errorIn = ({ fields: { error, value } }: Entry): Json =>
+const errorIn = ({ fields: { error, value } }: HistoryEntry): Json =>
   error ?? (typeof value === "string" ? value : null);
 
-const shapeOf = (value: Json): string | number => (isList(value) ? value.length : typeof value);
+const shapeOf = (value: Json): string | number => (isJsonList(value) ? value.length : typeof value);
 
 const isEqual = (one: Json, other: Json): boolean =>
-  isList(one) && isList(other)
+  isJsonList(one) && isJsonList(other)
     ? one.length === other.length && one.every((item, at) => isEqual(item, other[at]!))
-    : one === other || (isCompound(one) && textOf(one) === textOf(other));
+    : one === other || (isCompound(one) && sortedJson(one) === sortedJson(other));
 
 const invocation = (
-  { fields, line, index }: Entry,
+  { fields, line, index }: HistoryEntry,
   { name }: Client,
   key: string | null,
   call: Call,
-): Invocation => ({
+): InvocationEvent => ({
   kind: "call",
   client: name,
   line,
@@ -251,8 +256,8 @@ const invocation = (
   isFinal: fields["final?"] === true,
 });
 
-const unreadable = ({ fields, written, line }: Entry): Error =>
-  syntaxError(
+const unreadable = ({ fields, written, line }: HistoryEntry): Error =>
+  formatError(
     line,
     fields["process"] === undefined && fields["type"] === undefined
       ? '{"client": "ann", "do": "write", "value": 1}, then {"client": "ann", "answer": null}, ' +
@@ -290,7 +295,7 @@ const interpretationOf = (
 const isMissing = (error: Json): boolean => error !== null && MISSING.test(wordIn(error));
 
 const wordIn = (error: Json): string => {
-  const text = briefly(isList(error) ? error[0] : error).toLowerCase();
+  const text = briefly(isJsonList(error) ? error[0] : error).toLowerCase();
   const name = /^\["?:?([^\s"\]]+)/.exec(text)?.[1] ?? text;
   return name.replaceAll(/^:|"/g, "").replaceAll(/[ _]/g, "-");
 };

@@ -1,7 +1,7 @@
 /** Reads a sequence of JSON objects: one per line, pretty-printed, or inside an array. */
 import { UsageError } from "../../base/errors.ts";
 import { mapNumbers } from "../../base/text.ts";
-import { briefly, type Entry, entryOf, type Fields, isTooLarge } from "./entry.ts";
+import { briefly, type HistoryEntry, createEntry, type EntryFields, isTooLarge } from "./entry.ts";
 import { MAX_DEPTH, TOO_DEEP } from "./limits.ts";
 import type { Pass } from "./reading.ts";
 import type { TextWindow } from "./text-window.ts";
@@ -10,7 +10,7 @@ import type { TextWindow } from "./text-window.ts";
 const LARGE = /\d{16}|\d[eE]\+?\d{3}/;
 
 /** Yields the top-level JSON objects. @throws UsageError prefixed with the line number */
-export function* entriesOfJson(window: TextWindow, warn: Pass["warn"]): Generator<Entry> {
+export function* entriesOfJson(window: TextWindow, warn: Pass["warn"]): Generator<HistoryEntry> {
   let [isByLine, openLists] = [true, 0];
   for (let at = 0; ; window.slide(at), at = 0) {
     const { text, isLast } = window;
@@ -28,17 +28,17 @@ export function* entriesOfJson(window: TextWindow, warn: Pass["warn"]): Generato
       // The fast path: a line that is too short to nest deeply is likely to be one object.
       let end = window.lineEnd;
       const isShort = isByLine && end - at <= 2 * MAX_DEPTH && text[end - 1] === "}";
-      let record = isShort && end < text.length ? parsed(text.slice(at, end), mayBeLarge) : null;
+      let record = isShort && end < text.length ? parseJson(text.slice(at, end), mayBeLarge) : null;
       if (record === null) {
         if (isShort && end < text.length) isByLine = false;
         end = endOfObject(text, at, line);
         if (end === -1 && isLast) throw new UsageError(`${line}: this object is never closed`);
         if (end === -1) break;
-        record = parsed(text.slice(at, end), mayBeLarge);
+        record = parseJson(text.slice(at, end), mayBeLarge);
       }
       if (record === null)
         throw new UsageError(`${line}: not JSON: ${briefly(text.slice(at, end))}`);
-      yield entryOf(record, line);
+      yield createEntry(record, line);
       at = text[end] === "\n" ? end + 1 : end;
     }
     if (isLast) break;
@@ -75,7 +75,7 @@ const endOfString = (text: string, start: number): number => {
 };
 
 /** Parses an object; null if it is not JSON. */
-export const parsed = (object: string, mayBeLarge: boolean): Fields | null => {
+export const parseJson = (object: string, mayBeLarge: boolean): EntryFields | null => {
   try {
     return JSON.parse(mayBeLarge && LARGE.test(object) ? withLargeQuoted(object) : object);
   } catch {

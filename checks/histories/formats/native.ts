@@ -10,18 +10,25 @@
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { briefly, cached, nameOf, syntaxError, type Entry, type Fields } from "./entry.ts";
-import type { Completion, Event, Invocation } from "./event.ts";
-import { rereadBy, type Timed, timeOf } from "./order.ts";
+import {
+  briefly,
+  cached,
+  normalName,
+  formatError,
+  type HistoryEntry,
+  type EntryFields,
+} from "./entry.ts";
+import type { CompletionEvent, Event, InvocationEvent } from "./event.ts";
+import { rereadBy, type Timed, parseTime } from "./order.ts";
 import type { Pass } from "./reading.ts";
 
-export const isNative = ({ fields }: Entry): boolean =>
+export const isNative = ({ fields }: HistoryEntry): boolean =>
   "client" in fields && !("process" in fields && "type" in fields && "f" in fields);
 
 export class NativeReader {
   readonly #pass: Pass;
-  readonly #clientOf = cached(nameOf);
-  readonly #callNamed = cached((name) => nameOf(name).toLowerCase());
+  readonly #clientOf = cached(normalName);
+  readonly #callNamed = cached((name) => normalName(name).toLowerCase());
   /** The clients whose call in progress is not checked. */
   readonly #ignored = new Set<string>();
 
@@ -30,7 +37,7 @@ export class NativeReader {
   }
 
   /** Null if the event is not checked. */
-  eventOf(entry: Entry): Event | null {
+  eventOf(entry: HistoryEntry): Event | null {
     const { fields } = entry;
     if (fields["do"] === undefined) return this.#completionOf(entry);
     if (fields["answer"] === undefined && fields["outcome"] === undefined)
@@ -40,11 +47,11 @@ export class NativeReader {
   }
 
   /** The events of a line that holds a whole call. */
-  spanOf(entry: Entry): readonly Timed[] {
+  spanOf(entry: HistoryEntry): readonly Timed[] {
     const { fields, written, line } = entry;
-    const [start, end] = [timeOf(fields["start"]), timeOf(fields["end"])];
+    const [start, end] = [parseTime(fields["start"]), parseTime(fields["end"])];
     if (start === undefined || fields["do"] === undefined)
-      throw syntaxError(line, `a call with a time as "start", like the other lines`, written);
+      throw formatError(line, `a call with a time as "start", like the other lines`, written);
     const invocation = this.#invocationOf(entry);
     // Null is also an answer, so it means that there is none only if the end is null too.
     const ending = [fields["end"], fields["answer"], fields["outcome"]];
@@ -56,11 +63,11 @@ export class NativeReader {
     const invoked = { event: invocation, time: start };
     if (completion === null) return [invoked];
     if (end === undefined ? completion.kind === "answered" : end < start)
-      throw syntaxError(line, `a time as "end" that is not before "start"`, written);
+      throw formatError(line, `a time as "end" that is not before "start"`, written);
     return [invoked, { event: completion, time: end ?? start }];
   }
 
-  #invocationOf(entry: Entry): Invocation | null {
+  #invocationOf(entry: HistoryEntry): InvocationEvent | null {
     const { fields, line, index } = entry;
     const { purpose, keyOf, ignore } = this.#pass;
     const client = this.#clientIn(entry);
@@ -73,7 +80,7 @@ export class NativeReader {
     if (this.#ignored.size > 0) this.#ignored.delete(client);
     const { key = null, node, final } = fields;
     if (purpose === "transactions" && key !== null)
-      throw syntaxError(
+      throw formatError(
         line,
         'a transaction whose keys are in its steps, without "key"',
         entry.written,
@@ -91,7 +98,7 @@ export class NativeReader {
     };
   }
 
-  #completionOf(entry: Entry): Completion | null {
+  #completionOf(entry: HistoryEntry): CompletionEvent | null {
     const { fields, line, index } = entry;
     const { answer, outcome } = fields;
     const client = this.#clientIn(entry);
@@ -102,14 +109,14 @@ export class NativeReader {
     return { kind: outcome, client, line, index, answer: null };
   }
 
-  #clientIn(entry: Entry): string {
+  #clientIn(entry: HistoryEntry): string {
     const { client = null } = entry.fields;
     if (client === null) throw unreadable(entry);
     return this.#clientOf(client);
   }
 }
 
-const severalEvents = ({ fields, line }: Entry, advice: string): UsageError => {
+const severalEvents = ({ fields, line }: HistoryEntry, advice: string): UsageError => {
   const present = ["do", "answer", "outcome"].filter((name) => fields[name] !== undefined);
   return new UsageError(
     `${line}: expected only one of do, answer and outcome on a line; ` +
@@ -117,10 +124,10 @@ const severalEvents = ({ fields, line }: Entry, advice: string): UsageError => {
   );
 };
 
-const unreadable = ({ written, line }: Entry): UsageError =>
-  syntaxError(line, "do, answer, or outcome (failed or unknown) beside client", written);
+const unreadable = ({ written, line }: HistoryEntry): UsageError =>
+  formatError(line, "do, answer, or outcome (failed or unknown) beside client", written);
 
-const callIn = (name: string, { value, from, to, amount, offsets, keys }: Fields): Call => {
+const callIn = (name: string, { value, from, to, amount, offsets, keys }: EntryFields): Call => {
   // The usual fields are in literals: a field that is added later takes several times the memory.
   const call: { do: string; [field: string]: Json } =
     value !== undefined
@@ -139,7 +146,7 @@ const callIn = (name: string, { value, from, to, amount, offsets, keys }: Fields
 const NO_ARGUMENT = /^(?:client|do|key|node|final|time|start|end|answer|outcome|error)$/i;
 
 /** A call of the user's own object keeps its spelling, and has all fields that are not ours. */
-const ownCallIn = ({ fields, written }: Entry): Call => ({
-  do: nameOf(fields["do"]!),
+const ownCallIn = ({ fields, written }: HistoryEntry): Call => ({
+  do: normalName(fields["do"]!),
   ...Object.fromEntries(Object.entries(written).filter(([name]) => !NO_ARGUMENT.test(name))),
 });

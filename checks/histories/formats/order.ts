@@ -1,23 +1,23 @@
 /** Puts the records of a history in order, if `index` or `time` contradicts that of the lines. */
 import type { Json } from "../../results/trace.ts";
-import type { Entry } from "./entry.ts";
+import type { HistoryEntry } from "./entry.ts";
 import { type Event, Reread } from "./event.ts";
-import type { Layout, Pass } from "./reading.ts";
+import type { HistoryLayout, Pass } from "./reading.ts";
 
-export const rereadBy = (layout: Layout, order: Layout["order"]): never => {
+export const rereadBy = (layout: HistoryLayout, order: HistoryLayout["order"]): never => {
   layout.order = order;
   throw new Reread();
 };
 
-const indexIn = ({ fields }: Entry): number => Number(fields["index"] ?? Number.NaN);
+const indexIn = ({ fields }: HistoryEntry): number => Number(fields["index"] ?? Number.NaN);
 
 /** Sorts Jepsen's operations by `index`, provided that each has a distinct one. */
 export const byIndex = (
-  unsorted: Iterable<Entry>,
-  isKept: (entry: Entry) => boolean,
-  layout: Layout,
-): readonly Entry[] => {
-  const entries: Entry[] = [];
+  unsorted: Iterable<HistoryEntry>,
+  isKept: (entry: HistoryEntry) => boolean,
+  layout: HistoryLayout,
+): readonly HistoryEntry[] => {
+  const entries: HistoryEntry[] = [];
   for (const entry of unsorted) if (isKept(entry)) entries.push(entry);
   for (const entry of entries) entry.index = indexIn(entry);
   entries.sort((one, other) => one.index - other.index);
@@ -26,7 +26,7 @@ export const byIndex = (
 };
 
 /** Returns a function that numbers each operation by its `index`, as long as these increase. */
-export const indexWatch = (layout: Layout): ((entry: Entry) => boolean) => {
+export const indexWatch = (layout: HistoryLayout): ((entry: HistoryEntry) => boolean) => {
   let last = -Infinity;
   let hasIndex: boolean | undefined;
   return (entry) => {
@@ -43,7 +43,7 @@ export const indexWatch = (layout: Layout): ((entry: Entry) => boolean) => {
 type Time = number | bigint;
 
 /** A number, an integer too large for one, or a date in ISO 8601; else undefined. */
-export const timeOf = (value: Json | undefined): Time | undefined => {
+export const parseTime = (value: Json | undefined): Time | undefined => {
   if (typeof value !== "string") return typeof value === "number" ? value : undefined;
   if (/^\d{1,40}$/.test(value)) return BigInt(value);
   const found = DATE.exec(value);

@@ -7,14 +7,28 @@ import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { keyText } from "../linearizability/values.ts";
 import { EdnParser } from "./edn-parser.ts";
-import { briefly, cached, type Entry, entryOf, type Fields, syntaxError, wordOf } from "./entry.ts";
+import {
+  briefly,
+  cached,
+  type HistoryEntry,
+  createEntry,
+  type EntryFields,
+  formatError,
+  wordOf,
+} from "./entry.ts";
 import { type Consumed, type Consumer, type Event, Reread } from "./event.ts";
 import { entriesOfLog, LOGGED_CALL } from "./jepsen-log.ts";
 import { JepsenReader } from "./jepsen.ts";
 import { entriesOfJson } from "./json.ts";
 import { isNative, NativeReader } from "./native.ts";
-import { byIndex, byTime, indexWatch, type Timed, timeOf, TimeWatch } from "./order.ts";
-import { type Layout, type Pass, type Purpose, type Remarks, unknownLayout } from "./reading.ts";
+import { byIndex, byTime, indexWatch, type Timed, parseTime, TimeWatch } from "./order.ts";
+import {
+  type HistoryLayout,
+  type Pass,
+  type Purpose,
+  type Remarks,
+  unknownLayout,
+} from "./reading.ts";
 import type { Spellings } from "./spellings.ts";
 import { TextWindow } from "./text-window.ts";
 import { entriesOfTimeline } from "./timeline.ts";
@@ -39,10 +53,10 @@ export const readTransactionRecords = <T>(
   records: readonly unknown[],
   consume: Consumer<T>,
 ): Consumed<T> => {
-  function* entries(): Generator<Entry> {
+  function* entries(): Generator<HistoryEntry> {
     for (const [at, record] of records.entries()) {
-      if (!isRecord(record)) throw syntaxError(at + 1, "a map", record);
-      yield entryOf(record as Fields, at + 1);
+      if (!isRecord(record)) throw formatError(at + 1, "a map", record);
+      yield createEntry(record as EntryFields, at + 1);
     }
   }
   try {
@@ -62,7 +76,7 @@ export const readTransactionRecords = <T>(
 const readPasses = <T>(
   purpose: Purpose,
   consume: Consumer<T>,
-  open: (layout: Layout, remarks: Remarks) => Records,
+  open: (layout: HistoryLayout, remarks: Remarks) => Records,
 ): Consumed<T> => {
   const layout = unknownLayout();
   const { spellings } = layout;
@@ -113,7 +127,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
   const [hasIndex, times, timed] = [indexWatch(layout), new TimeWatch(), [] as Timed[]];
   let position = 0;
   const isClient = clientFilter(pass);
-  const isKept = (entry: Entry): boolean => {
+  const isKept = (entry: HistoryEntry): boolean => {
     entry.index = position++;
     return isClient(entry);
   };
@@ -129,7 +143,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
     const isIndexed = reader instanceof JepsenReader && hasIndex(entry);
     const event = reader.eventOf(entry);
     if (event === null) continue;
-    const time = isIndexed ? undefined : timeOf(entry.fields["time"]);
+    const time = isIndexed ? undefined : parseTime(entry.fields["time"]);
     times.see(event, time);
     if (layout.order === "time") timed.push({ event, time: time! });
     else yield event;
@@ -144,7 +158,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
  * Returns a function that tells whether a record is a client's, and counts the others. The nemesis
  * (Jepsen's fault injector) may also use `:invoke`.
  */
-const clientFilter = (pass: Pass): ((entry: Entry) => boolean) => {
+const clientFilter = (pass: Pass): ((entry: HistoryEntry) => boolean) => {
   const isNemesis = cached((process) => wordOf(process) === "nemesis");
   return (entry) => {
     const { process } = entry.fields;
@@ -157,7 +171,7 @@ const clientFilter = (pass: Pass): ((entry: Entry) => boolean) => {
 
 export interface Records {
   readonly format: "json" | "edn" | "log" | "timeline";
-  readonly entries: Iterable<Entry>;
+  readonly entries: Iterable<HistoryEntry>;
   /** The error if there turn out to be no entries; null if the text is an empty sequence. */
   readonly ifEmpty: UsageError | null;
 }

@@ -12,9 +12,9 @@ import {
 } from "../linearizability/history.ts";
 import { callsOf } from "../linearizability/validate.ts";
 import { isRead } from "../linearizability/values.ts";
-import { forEachPair, type Indexed, type Pair } from "../pairing.ts";
-import { briefly, computable, isList } from "./entry.ts";
-import type { Event, Ignored, Interpretation, Invocation } from "./event.ts";
+import { forEachPair, type Indexed, type EventPair } from "../pairing.ts";
+import { briefly, computable, isJsonList } from "./entry.ts";
+import type { Event, Ignored, Interpretation, InvocationEvent } from "./event.ts";
 import { readEvents } from "./read-events.ts";
 
 export interface ReadHistoryOptions extends AmbiguityPolicy {
@@ -105,7 +105,7 @@ export interface Operations {
 const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): Operations => {
   const [operations, failed, absences]: [Operation[], Operation[], Operation[]] = [[], [], []];
   let [skipped, strays] = [0, 0];
-  const add = ({ invoked, completed }: Pair<Event>): void => {
+  const add = ({ invoked, completed }: EventPair<Event>): void => {
     if (completed === null || completed.event.kind === "unknown") {
       if (invoked === null) strays++;
       else operations.push(operation(invoked, undefined, null));
@@ -126,9 +126,9 @@ const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): Operati
     } else if ((policy.readsOfNil ?? usually) !== "skipped")
       operations.push(operation(invoked, answer, at, call));
     else if (answer === null && isRead(call.do)) skipped++;
-    else if (call.do === "txn" && isList(answer) && isList(call["value"])) {
+    else if (call.do === "txn" && isJsonList(answer) && isJsonList(call["value"])) {
       const isKept = (step: Json, place: number): boolean =>
-        !(isList(step) && step[0] === "r" && isNil(answer[place]));
+        !(isJsonList(step) && step[0] === "r" && isNil(answer[place]));
       const steps = answer.filter(isKept);
       skipped += answer.length - steps.length;
       if (steps.length > 0 || answer.length === 0)
@@ -152,10 +152,10 @@ const byStart = (operations: readonly Operation[]): readonly Operation[] => {
   return sorted;
 };
 
-const isNil = (step: Json | undefined): boolean => isList(step) && step[2] === null;
+const isNil = (step: Json | undefined): boolean => isJsonList(step) && step[2] === null;
 
 const operation = (
-  { event, at: start }: Indexed<Invocation>,
+  { event, at: start }: Indexed<InvocationEvent>,
   answer: Operation["answer"],
   end: number | null,
   call: Call = event.call,
@@ -169,7 +169,10 @@ const operation = (
   return { ...plain, ...where };
 };
 
-const rejectOverlap = ({ client, call, line: since }: Invocation, { line }: Invocation): never => {
+const rejectOverlap = (
+  { client, call, line: since }: InvocationEvent,
+  { line }: InvocationEvent,
+): never => {
   throw new UsageError(
     `${line}: client ${briefly(client)} calls again, but its ${briefly(call.do)} of line ${since} ` +
       'has no outcome: if it is unknown, record that first ("outcome": "unknown"; for Jepsen, ' +
@@ -206,7 +209,7 @@ const objectOf = (operations: readonly Operation[]): ObjectKind => {
 };
 
 const isOfSet = ({ call, answer }: Operation): boolean =>
-  isList(answer) || call["value"] !== undefined;
+  isJsonList(answer) || call["value"] !== undefined;
 
 const isBalances = (answer: Json | undefined): boolean => {
   const accounts = isRecord(answer) ? Object.entries(answer) : [];
@@ -225,7 +228,7 @@ const adaptTo = (object: ObjectKind, operations: readonly Operation[]): void => 
     const { key, call, answer, line } = operation;
     const name = object === "store" && key !== null ? STORE_NAMES.get(call.do) : undefined;
     if (name !== undefined) (call as { do: string }).do = name;
-    if (call.do === "txn" && isList(call["value"]) && call["value"].some(isAppend))
+    if (call.do === "txn" && isJsonList(call["value"]) && call["value"].some(isAppend))
       throw new UsageError(`${line}: this is a transaction, which strategos transactions checks`);
     const { amount } = call;
     if (object === "set" && amount !== undefined)
@@ -236,4 +239,4 @@ const adaptTo = (object: ObjectKind, operations: readonly Operation[]): void => 
   }
 };
 
-const isAppend = (step: Json): boolean => isList(step) && step[0] === "append";
+const isAppend = (step: Json): boolean => isJsonList(step) && step[0] === "append";

@@ -10,7 +10,7 @@ import { Spellings } from "./spellings.ts";
 export type Purpose = "built-in" | "own" | "transactions";
 
 /** The assumptions that passes share. A pass that corrects one throws `Reread`. */
-export interface Layout {
+export interface HistoryLayout {
   /** `unknown` until `index` or `time` contradicts the order of lines. `spans`: a line per call. */
   order: "unknown" | "lines" | "index" | "time" | "spans";
   /** Whether values are `[KEY VALUE]`; null while nothing has shown it. */
@@ -18,7 +18,7 @@ export interface Layout {
   readonly spellings: Spellings;
 }
 
-export const unknownLayout = (): Layout => ({
+export const unknownLayout = (): HistoryLayout => ({
   order: "unknown",
   hasKeys: null,
   spellings: new Spellings(),
@@ -27,7 +27,7 @@ export const unknownLayout = (): Layout => ({
 /** One pass over a history. */
 export interface Pass {
   readonly purpose: Purpose;
-  readonly layout: Layout;
+  readonly layout: HistoryLayout;
   /** The format's interpretation of ambiguous responses. */
   readonly usually: Interpretation;
   readonly keyOf: (value: Json) => string;

@@ -7,7 +7,7 @@
  * an extra pass that is made only after a sign that it may be needed.
  */
 import type { Json } from "../../results/trace.ts";
-import { isCompound, textOf } from "../linearizability/values.ts";
+import { isCompound, sortedJson } from "../linearizability/values.ts";
 import { Reread } from "./event.ts";
 
 type Scalar = string | number;
@@ -57,11 +57,11 @@ export class Spellings {
 
   /** A value as a key, which is a string. Of two with the same text, the later is marked. */
   keyOf(value: Json): string {
-    const identity = isCompound(value) ? `\0${textOf(value)}` : value;
+    const identity = isCompound(value) ? `\0${sortedJson(value)}` : value;
     let key = this.#keys.get(identity);
     if (key !== undefined) return key;
-    key = typeof value === "string" ? value : textOf(value);
-    if (this.#takenKeys.has(key)) key = textOf(value);
+    key = typeof value === "string" ? value : sortedJson(value);
+    if (this.#takenKeys.has(key)) key = sortedJson(value);
     while (this.#takenKeys.has(key)) key += "'";
     this.#keys.set(identity, key);
     this.#takenKeys.add(key);
@@ -70,19 +70,19 @@ export class Spellings {
 
   /** Notes a list in a survey. */
   list(items: readonly Json[]): void {
-    if (this.#hasSets && !this.areSetsLists) this.#lists.add(textOf(items));
+    if (this.#hasSets && !this.areSetsLists) this.#lists.add(sortedJson(items));
   }
 
   set(items: readonly Json[]): Json {
     const sorted = items.every((item) => typeof item === "number")
       ? items.toSorted((one, other) => one - other)
       : items
-          .map((item) => ({ item, text: textOf(item) }))
+          .map((item) => ({ item, text: sortedJson(item) }))
           .toSorted((one, other) => (one.text < other.text ? -1 : 1))
           .map(({ item }) => item);
     if (this.areSetsLists) return sorted;
     if (!this.#hasSets) this.#sign = "set";
-    return !this.isSurveying && this.#lists.has(textOf(sorted)) ? { "#set": sorted } : sorted;
+    return !this.isSurveying && this.#lists.has(sortedJson(sorted)) ? { "#set": sorted } : sorted;
   }
 
   /**

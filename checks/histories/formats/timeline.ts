@@ -6,13 +6,16 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { EdnParser } from "./edn-parser.ts";
-import { entryOf, type Entry, type Fields, syntaxError } from "./entry.ts";
+import { createEntry, type HistoryEntry, type EntryFields, formatError } from "./entry.ts";
 import type { TextWindow } from "./text-window.ts";
 
 const BOX_START = '<div class="op ';
 
 /** Extracts the invocations and completions from a Jepsen timeline page, in time order. */
-export const entriesOfTimeline = (window: TextWindow, parser: EdnParser): readonly Entry[] => {
+export const entriesOfTimeline = (
+  window: TextWindow,
+  parser: EdnParser,
+): readonly HistoryEntry[] => {
   while (!window.isLast) window.slide(0);
   const [head = "", ...boxes] = window.text.split(BOX_START);
   const isUnclosed = head.includes("<html") && boxes.at(-1)?.includes("</html>") === false;
@@ -37,7 +40,7 @@ const placedIn = (box: string, line: number, parser: EdnParser) => {
   const [top, height] = [/\btop:(\d+)/, /\bheight:(\d+)/].map((size) => size.exec(attributes)?.[1]);
   const end = box.indexOf("</div>");
   if (top === undefined || height === undefined || end === -1)
-    throw syntaxError(line, "the box of an operation", BOX_START + box);
+    throw formatError(line, "the box of an operation", BOX_START + box);
   const [called = "", returned = called] = box.slice(start.length, end).split(/<br ?\/?>/);
   const { key = null, error = null, ...others } = detailsIn(unescaped(attributes), line, parser);
   const at = (place: number, kind: string, label: string) => {
@@ -53,7 +56,7 @@ const placedIn = (box: string, line: number, parser: EdnParser) => {
       error,
       value: value === undefined ? text : value,
     };
-    return { place, entry: entryOf({ ...fields, "final?": others["final?"] ?? null }, line) };
+    return { place, entry: createEntry({ ...fields, "final?": others["final?"] ?? null }, line) };
   };
   const invoked = at(Number(top), "invoke", called);
   if (type === "invoke") return [invoked];
@@ -62,7 +65,7 @@ const placedIn = (box: string, line: number, parser: EdnParser) => {
 };
 
 /** The fields of the operation in a box's tooltip, which pages of early versions lack. */
-const detailsIn = (attributes: string, line: number, parser: EdnParser): Fields => {
+const detailsIn = (attributes: string, line: number, parser: EdnParser): EntryFields => {
   const [, tooltip = ""] = /title="([^]*)"/.exec(attributes) ?? [];
   const [, error = "nil"] = /^Err: (.*)/m.exec(tooltip) ?? [];
   const [, map = ""] = /^Op:\n([^]*)/m.exec(tooltip) ?? [];

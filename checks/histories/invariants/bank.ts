@@ -3,9 +3,9 @@ import { UsageError } from "../../base/errors.ts";
 import { groupedBy, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
-import { byKey, keyText, textOf } from "../linearizability/values.ts";
-import { readsOf } from "./elements.ts";
-import { type Checker, type Findings, shown } from "./findings.ts";
+import { byKey, keyText, sortedJson } from "../linearizability/values.ts";
+import { successfulReads } from "./elements.ts";
+import { type Checker, type CheckerFindings, valueExcerpt } from "./findings.ts";
 import { subsetSums } from "./subset-sums.ts";
 
 type Balances = Readonly<Record<string, number | null>>;
@@ -25,13 +25,13 @@ interface Expected<T> {
   readonly reads: readonly Operation[];
 }
 
-export const bank: Checker<Name> = {
+export const bankChecker: Checker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no read returned a balance, or none showed a transfer",
   check(operations, findings, { initial, negativeBalances = false }) {
     const given = givenBy(initial);
     for (const part of byKey(operations)) {
-      const reads = readsOf(part);
+      const reads = successfulReads(part);
       if (reads.length === 0) continue;
       const accounts = given.accounts ?? commonest(reads, (one) => Object.keys(one).toSorted());
       const whole = reads.filter((read) => checkAccounts(read, accounts, findings));
@@ -56,7 +56,7 @@ export const bank: Checker<Name> = {
     if (!operations.some(({ call, end }) => call.do === "transfer" && end !== null))
       findings.note("no transfer succeeded");
     // A bank that ignores all transfers keeps its total too.
-    else if (isRecord(initial) && readsOf(operations).every(shows(initial)))
+    else if (isRecord(initial) && successfulReads(operations).every(shows(initial)))
       findings.hasChecked = false;
   },
 };
@@ -64,7 +64,7 @@ export const bank: Checker<Name> = {
 const shows =
   (balances: Json) =>
   ({ answer }: Operation): boolean =>
-    textOf(answer!) === textOf(balances);
+    sortedJson(answer!) === sortedJson(balances);
 
 const givenBy = (
   initial: Json | undefined,
@@ -73,7 +73,7 @@ const givenBy = (
   if (typeof initial === "number") return { total: { value: initial, reads: [] } };
   if (!isRecord(initial) || !Object.values(initial).every((one) => typeof one === "number"))
     throw new UsageError(
-      `the initial value of a bank is a total or a map of balances, actual ${shown(initial)}`,
+      `the initial value of a bank is a total or a map of balances, actual ${valueExcerpt(initial)}`,
     );
   return {
     total: { value: totalOf(initial as Balances), reads: [] },
@@ -103,7 +103,7 @@ const commonest = <T>(
 const checkAccounts = (
   read: Operation,
   accounts: Expected<readonly string[]>,
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
 ): boolean => {
   const balances = balancesOf(read);
   const names = Object.keys(balances);
@@ -113,13 +113,16 @@ const checkAccounts = (
       const known = new Set(accounts.value);
       const odd = missing ?? names.find((name) => !known.has(name))!;
       const what = missing === undefined ? "has the unknown" : "lacks the";
-      return [`a read ${what} account ${shown(odd)}`, [...accounts.reads, read]];
+      return [`a read ${what} account ${valueExcerpt(odd)}`, [...accounts.reads, read]];
     });
     return false;
   }
   const nil = names.find((name) => balances[name] === null);
   if (nil !== undefined)
-    findings.report("nil-balance", () => [`the account ${shown(nil)} has no balance`, [read]]);
+    findings.report("nil-balance", () => [
+      `the account ${valueExcerpt(nil)} has no balance`,
+      [read],
+    ]);
   return nil === undefined;
 };
 
@@ -128,7 +131,7 @@ const checkBalances = (
   read: Operation,
   total: Expected<number>,
   mayBeNegative: boolean,
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
 ): boolean => {
   const balances = balancesOf(read);
   const sum = totalOf(balances);
@@ -140,7 +143,7 @@ const checkBalances = (
   const debtor = Object.keys(balances).find((name) => balances[name]! < 0);
   if (debtor !== undefined && !mayBeNegative)
     findings.report("negative-balance", () => [
-      `the account ${shown(debtor)} has the balance ${balances[debtor]}`,
+      `the account ${valueExcerpt(debtor)} has the balance ${balances[debtor]}`,
       [read],
     ]);
   return sum === total.value;
@@ -166,7 +169,7 @@ const checkTransfers = (
   part: readonly Operation[],
   reads: readonly Operation[],
   initial: Readonly<Record<string, number>> | null,
-  findings: Pick<Findings<"wrong-balance">, "report" | "assume">,
+  findings: Pick<CheckerFindings<"wrong-balance">, "report" | "assume">,
 ): void => {
   const changes = part.filter(({ call }) => call.do === "transfer").flatMap(changesOf);
   const finals = reads.filter(({ isFinal }) => isFinal);

@@ -7,12 +7,12 @@ import type {
   ObjectKind,
   Operation,
 } from "../linearizability/history.ts";
-import { byKey, identityOf } from "../linearizability/values.ts";
-import { bank } from "./bank.ts";
-import { counter } from "./counter.ts";
-import { type Checker, Findings, shown } from "./findings.ts";
-import { log } from "./log/log.ts";
-import { set } from "./set.ts";
+import { byKey, mapKey } from "../linearizability/values.ts";
+import { bankChecker } from "./bank.ts";
+import { counterChecker } from "./counter.ts";
+import { type Checker, CheckerFindings, valueExcerpt } from "./findings.ts";
+import { logChecker } from "./log/log.ts";
+import { setChecker } from "./set.ts";
 
 const echo: Checker<"wrong-echo"> = {
   anomalies: ["wrong-echo"],
@@ -22,9 +22,9 @@ const echo: Checker<"wrong-echo"> = {
       const [value, answer] = [operation.call["value"]!, operation.answer];
       if (answer === undefined) continue;
       findings.hasChecked = true;
-      if (identityOf(answer) !== identityOf(value))
+      if (mapKey(answer) !== mapKey(value))
         findings.report("wrong-echo", () => [
-          `${shown(value)} came back as ${shown(answer)}`,
+          `${valueExcerpt(value)} came back as ${valueExcerpt(answer)}`,
           [operation],
         ]);
     }
@@ -42,11 +42,11 @@ const ids: Checker<"duplicate"> = {
         const { answer } = operation;
         if (answer === undefined) continue;
         if (owners.size > 0) findings.hasChecked = true;
-        const owner = owners.get(identityOf(answer));
-        if (owner === undefined) owners.set(identityOf(answer), operation);
+        const owner = owners.get(mapKey(answer));
+        if (owner === undefined) owners.set(mapKey(answer), operation);
         else
           findings.report("duplicate", () => [
-            `the id ${shown(answer)} was generated twice`,
+            `the id ${valueExcerpt(answer)} was generated twice`,
             [owner, operation],
           ]);
       }
@@ -59,9 +59,9 @@ type Checkers = Partial<Record<Guarantee, Checker>>;
 
 /** The objects that only these checkers know, with all their guarantees, the default first. */
 const CHECKERS: Partial<Record<ObjectKind, Checkers>> = {
-  set: { eventual: set, linearizable: set },
-  bank: { invariants: bank },
-  log: { invariants: log },
+  set: { eventual: setChecker, linearizable: setChecker },
+  bank: { invariants: bankChecker },
+  log: { invariants: logChecker },
   echo: { invariants: echo },
   ids: { invariants: ids },
 };
@@ -77,7 +77,7 @@ export const defaultGuarantee = (object: AnyObject): Guarantee =>
  * @throws UsageError if the object cannot have the guarantee.
  */
 const checkerOf = (object: AnyObject, guarantee: Guarantee): Checker | null => {
-  if (object === "counter" && guarantee === "eventual") return counter;
+  if (object === "counter" && guarantee === "eventual") return counterChecker;
   const known = guaranteesOf(object);
   if (known.includes(guarantee)) return CHECKERS[object as ObjectKind]![guarantee]!;
   if (known.length > 0)
@@ -98,7 +98,7 @@ export const checkInvariants = (
 ): CheckHistoryResult | null => {
   const checker = checkerOf(options.object, options.guarantee);
   if (checker === null) return null;
-  const findings = new Findings();
+  const findings = new CheckerFindings();
   checker.check(operations, findings, options);
   const { object, initial } = options;
   return {

@@ -3,9 +3,9 @@ import { firstIndex } from "../../base/sorted.ts";
 import { counted } from "../../base/text.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey } from "../linearizability/values.ts";
-import { readsOf } from "./elements.ts";
-import { type Checker, type Findings, hasFinalMarks, takeLastAsFinal } from "./findings.ts";
-import { subsetSums, type Budget } from "./subset-sums.ts";
+import { successfulReads } from "./elements.ts";
+import { type Checker, type CheckerFindings, hasFinalMarks, takeLastAsFinal } from "./findings.ts";
+import { subsetSums, type SumsBudget } from "./subset-sums.ts";
 
 const ANOMALIES = ["impossible-sum", "out-of-range"] as const;
 type Name = (typeof ANOMALIES)[number];
@@ -13,7 +13,7 @@ type Name = (typeof ANOMALIES)[number];
 /** The steps that one history may take: about a second. Small amounts need very few. */
 const STEPS = 2 ** 25;
 
-export const counter: Checker<Name> = {
+export const counterChecker: Checker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no final read came after a successful add",
   check(operations, findings, options) {
@@ -21,7 +21,7 @@ export const counter: Checker<Name> = {
     const budget = { steps: STEPS + 8 * operations.length };
     for (const part of byKey(operations)) {
       const adds = part.filter(({ call }) => call.do !== "read");
-      const reads = readsOf(part);
+      const reads = successfulReads(part);
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
       const amounts = adds.map(amountOf);
       if (amounts.every(Number.isInteger) && Number.isSafeInteger(sumOf(amounts.map(Math.abs)))) {
@@ -34,7 +34,7 @@ export const counter: Checker<Name> = {
       } else findings.undecided = "sums are exact only for whole amounts with a total below 2^53";
       for (const { end } of adds)
         if (end !== null && !(end < (finals.at(-1)?.start ?? -Infinity))) {
-          findings.tally("add", "not checked: no final read began later");
+          findings.count("add", "not checked: no final read began later");
           findings.assume("the adds that no final read followed are not lost");
         }
       if (adds.some(({ answer }) => typeof answer === "number")) {
@@ -57,7 +57,7 @@ const sumOf = (amounts: readonly number[]): number => amounts.reduce((a, b) => a
 const checkRanges = (
   reads: readonly Operation[],
   adds: readonly Operation[],
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
 ): void => {
   const [lows, highs] = [[0], [0]];
   for (const amount of adds.map(amountOf)) {
@@ -86,7 +86,7 @@ interface Sums {
 }
 
 /** Null if the budget runs out. */
-const sumsFor = (read: Operation, all: readonly Operation[], budget: Budget): Sums | null => {
+const sumsFor = (read: Operation, all: readonly Operation[], budget: SumsBudget): Sums | null => {
   budget.steps -= all.length;
   if (budget.steps < 0) return null;
   const adds = all.filter(({ start }) => start <= read.end!);
@@ -100,8 +100,8 @@ const sumsFor = (read: Operation, all: readonly Operation[], budget: Budget): Su
 const checkReads = (
   reads: readonly Operation[],
   all: readonly Operation[],
-  findings: Findings<Name>,
-  budget: Budget,
+  findings: CheckerFindings<Name>,
+  budget: SumsBudget,
 ): void => {
   const quiet = all.reduce((latest, { start, end }) => Math.max(latest, end ?? start), -Infinity);
   // Usually all final reads follow all adds, and so have the same possible sums.

@@ -1,7 +1,7 @@
 /** Traces each element of a set through the adds and reads of a history. */
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
-import { byKey, identityOf } from "../linearizability/values.ts";
+import { byKey, mapKey } from "../linearizability/values.ts";
 
 export interface Element {
   readonly value: Json;
@@ -23,14 +23,14 @@ export interface Element {
 export type Elements = ReadonlyMap<unknown, Element>;
 
 /** The successful reads, in invocation order. */
-export const readsOf = (operations: readonly Operation[]): readonly Operation[] =>
+export const successfulReads = (operations: readonly Operation[]): readonly Operation[] =>
   byInvocation(operations.filter(({ call, end }) => call.do === "read" && end !== null));
 
 /** Takes time linear in the size of the history, however many elements a read lacks. */
 export const elementsOf = (part: readonly Operation[], reads: readonly Operation[]): Elements => {
   const elements = new Map<unknown, Element>();
   const elementOf = (value: Json): Element => {
-    const identity = identityOf(value);
+    const identity = mapKey(value);
     let element = elements.get(identity);
     if (element === undefined) elements.set(identity, (element = untraced(value)));
     return element;
@@ -81,7 +81,7 @@ export const stableLatencies = (
   timeOf: (position: number) => number,
 ): readonly number[] =>
   byKey(operations).flatMap((part) => {
-    const reads = readsOf(part);
+    const reads = successfulReads(part);
     return [...elementsOf(part, reads).values()]
       .filter(({ lastPresent }) => lastPresent !== null && lastPresent === reads.at(-1))
       .map(({ known, lastAbsent }) =>

@@ -8,7 +8,7 @@ import {
   type HistoryAnomaly,
   type Operation,
 } from "../linearizability/history.ts";
-import { textOf } from "../linearizability/values.ts";
+import { sortedJson } from "../linearizability/values.ts";
 
 export interface Checker<Name extends string = string> {
   /** The kinds of violation, the gravest first. */
@@ -17,14 +17,14 @@ export interface Checker<Name extends string = string> {
   readonly vacuity: string;
   check(
     operations: readonly Operation[],
-    findings: Findings<Name>,
+    findings: CheckerFindings<Name>,
     options: CheckHistoryOptions,
   ): void;
 }
 
 type Example = readonly [explanation: string, calls: readonly Operation[]];
 
-export class Findings<Name extends string> {
+export class CheckerFindings<Name extends string> {
   /** Whether some response could have shown a violation. */
   hasChecked = false;
   /** Why the history cannot pass, even without a violation. */
@@ -32,7 +32,7 @@ export class Findings<Name extends string> {
   readonly #anomalies = new Map<string, { count: number; readonly example: Example }>();
   readonly #notes = new Set<string>();
   readonly #assumptions = new Set<string>();
-  readonly #tallies = new Map<string, { count: number; readonly noun: string }>();
+  readonly #counts = new Map<string, { count: number; readonly noun: string }>();
 
   /** Counts a violation. Only the first of its kind is described. */
   report(name: Name, describe: () => Example): void {
@@ -51,10 +51,10 @@ export class Findings<Name extends string> {
   }
 
   /** Counts something that is no violation, for a note such as `3 elements that ...`. */
-  tally(noun: string, rest: string): void {
-    const tally = this.#tallies.get(rest);
-    if (tally === undefined) this.#tallies.set(rest, { count: 1, noun });
-    else tally.count++;
+  count(noun: string, rest: string): void {
+    const known = this.#counts.get(rest);
+    if (known === undefined) this.#counts.set(rest, { count: 1, noun });
+    else known.count++;
   }
 
   result(checker: Checker<Name>): CheckHistoryResult {
@@ -64,11 +64,11 @@ export class Findings<Name extends string> {
       const [explanation, calls] = found.example;
       return [{ name, count: found.count, explanation, calls: byInvocation(new Set(calls)) }];
     });
-    const tallies = Array.from(
-      this.#tallies,
+    const counts = Array.from(
+      this.#counts,
       ([rest, { count, noun }]) => `${counted(count, noun)} ${rest}`,
     );
-    const found = { anomalies, notes: [...this.#notes, ...tallies] };
+    const found = { anomalies, notes: [...this.#notes, ...counts] };
     if (anomalies.length > 0)
       return { verdict: "no", conflict: anomalies[0]!.calls, reason: null, ...found };
     const reason = this.undecided ?? (this.hasChecked ? null : checker.vacuity);
@@ -80,7 +80,7 @@ export class Findings<Name extends string> {
 }
 
 /** A value as an explanation quotes it. */
-export const shown = (value: Json): string => truncated(JSON.stringify(value), 40);
+export const valueExcerpt = (value: Json): string => truncated(JSON.stringify(value), 40);
 
 /** Looks up the failed call that tried to write a value. */
 export type FailedWriteOf = (key: string | null, value: Json) => Operation | undefined;
@@ -89,9 +89,9 @@ export const failedWriteOf = ({ failed = [] }: CheckHistoryOptions): FailedWrite
   const writes = new Map<string, Operation>();
   for (const operation of failed) {
     const { value } = operation.call;
-    if (value !== undefined) writes.set(textOf([operation.key, value]), operation);
+    if (value !== undefined) writes.set(sortedJson([operation.key, value]), operation);
   }
-  return (key, value) => writes.get(textOf([key, value]));
+  return (key, value) => writes.get(sortedJson([key, value]));
 };
 
 /**
@@ -100,7 +100,7 @@ export const failedWriteOf = ({ failed = [] }: CheckHistoryOptions): FailedWrite
  */
 export const hasFinalMarks = <Name extends string>(
   operations: readonly Operation[],
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
   { failed = [], marksFinalReads = false }: CheckHistoryOptions,
 ): boolean => {
   const finals = [...operations, ...failed].filter(({ isFinal }) => isFinal);
@@ -112,7 +112,7 @@ export const hasFinalMarks = <Name extends string>(
   return marksFinalReads || finals.length > 0;
 };
 
-export const takeLastAsFinal = <Name extends string>(findings: Findings<Name>): void => {
+export const takeLastAsFinal = <Name extends string>(findings: CheckerFindings<Name>): void => {
   findings.note("no read is marked as final, so the last one was taken as final");
   findings.assume("all replicas agree with the last read");
 };

@@ -1,15 +1,15 @@
 /** Checks a grow-only set, as Jepsen's `set-full` does: no element is lost or invented. */
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
-import { byKey, identityOf } from "../linearizability/values.ts";
-import { elementsOf, readsOf, type Element, type Elements } from "./elements.ts";
+import { byKey, mapKey } from "../linearizability/values.ts";
+import { elementsOf, successfulReads, type Element, type Elements } from "./elements.ts";
 import {
   type Checker,
   failedWriteOf,
   type FailedWriteOf,
-  type Findings,
+  type CheckerFindings,
   hasFinalMarks,
-  shown,
+  valueExcerpt,
   takeLastAsFinal,
 } from "./findings.ts";
 
@@ -24,7 +24,7 @@ const ANOMALIES = [
 ] as const;
 type Name = (typeof ANOMALIES)[number];
 
-export const set: Checker<Name> = {
+export const setChecker: Checker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no final read came after a successful add",
   check(operations, findings, options) {
@@ -32,7 +32,7 @@ export const set: Checker<Name> = {
     const isMarked = !isLinearizable && hasFinalMarks(operations, findings, options);
     const failedAdd = failedWriteOf(options);
     for (const part of byKey(operations)) {
-      const reads = readsOf(part);
+      const reads = successfulReads(part);
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
       if (!isLinearizable && !isMarked && reads.length > 0) takeLastAsFinal(findings);
       const [elements, atEnd] = [elementsOf(part, reads), elementsOf(part, finals)];
@@ -54,13 +54,13 @@ export const set: Checker<Name> = {
 const checkOrigin = (
   { value, add, seen, twice }: Element,
   failedAdd: FailedWriteOf,
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
 ): boolean => {
   if (twice !== null)
-    findings.report("duplicate", () => [`a read has ${shown(value)} twice`, [twice]]);
+    findings.report("duplicate", () => [`a read has ${valueExcerpt(value)} twice`, [twice]]);
   if (seen === null || (add !== null && add.start <= seen.end!)) return twice === null;
   const failed = failedAdd(seen.key, value);
-  const read = `${shown(value)} was read`;
+  const read = `${valueExcerpt(value)} was read`;
   if (failed !== undefined)
     findings.report("aborted-read", () => [`${read}, although its add failed`, [failed, seen]]);
   else if (add === null) findings.report("unexpected", () => [`${read}, but never added`, [seen]]);
@@ -77,7 +77,7 @@ const checkPresence = (
   finals: readonly Operation[],
   absent: Operation | null,
   isLinearizable: boolean,
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
 ): boolean => {
   const { value, add, lastAbsent } = element;
   const known = element.known!;
@@ -86,7 +86,7 @@ const checkPresence = (
   const report = (name: Name, which: string, read: Operation): false => {
     const how = known.call.do === "add" ? "acknowledged" : "read";
     findings.report(name, () => [
-      `${shown(value)} was ${how}, but ${which} that began later lacks it`,
+      `${valueExcerpt(value)} was ${how}, but ${which} that began later lacks it`,
       [known.call.do === "add" ? known : (add ?? known), known, read],
     ]);
     return false;
@@ -95,11 +95,11 @@ const checkPresence = (
     return report("lost", absent.isFinal ? "a final read" : "the last read", absent);
   if (isAfter(lastAbsent)) {
     if (isLinearizable) return report("stale", "a read", lastAbsent);
-    findings.tally("element", "stale for a time, which this guarantee allows");
+    findings.count("element", "stale for a time, which this guarantee allows");
   }
   if (finals.length > 0 && absent === null) findings.hasChecked = true;
   else {
-    findings.tally("element", "not checked: no final read began late enough");
+    findings.count("element", "not checked: no final read began late enough");
     // Linearizability asks nothing of the time after the history.
     if (!isLinearizable) findings.assume("the elements that no final read followed are not lost");
   }
@@ -113,7 +113,7 @@ const checkPresence = (
 const checkOrder = (
   reads: readonly Operation[],
   elements: Elements,
-  findings: Findings<Name>,
+  findings: CheckerFindings<Name>,
 ): void => {
   const valuesOf = ({ answer }: Operation) => answer as readonly Json[];
   const unread = new Map(elements);
@@ -123,23 +123,23 @@ const checkOrder = (
   const checkAddedLater = ({ value, acknowledged }: Element): void => {
     if (latest === null || acknowledged === null || acknowledged.end! >= latest.add!.start) return;
     findings.report("reordered", () => [
-      `a read has ${shown(latest!.value)}, but lacks ${shown(value)}, which was added before it`,
+      `a read has ${valueExcerpt(latest!.value)}, but lacks ${valueExcerpt(value)}, which was added before it`,
       [acknowledged, latest!.add!, previous!],
     ]);
   };
   for (const read of reads.toSorted((a, b) => valuesOf(a).length - valuesOf(b).length)) {
-    const fresh = valuesOf(read).flatMap((value) => unread.get(identityOf(value)) ?? []);
+    const fresh = valuesOf(read).flatMap((value) => unread.get(mapKey(value)) ?? []);
     if (valuesOf(read).length - fresh.length < elements.size - unread.size) {
-      const has = new Set(valuesOf(read).map(identityOf));
-      const missing = valuesOf(previous!).find((value) => !has.has(identityOf(value)))!;
+      const has = new Set(valuesOf(read).map(mapKey));
+      const missing = valuesOf(previous!).find((value) => !has.has(mapKey(value)))!;
       return findings.report("incompatible-reads", () => [
-        `one read has ${shown(missing)} without ${shown(fresh[0]!.value)}, and another the reverse`,
-        [elements.get(identityOf(missing))!.add!, fresh[0]!.add!, previous!, read],
+        `one read has ${valueExcerpt(missing)} without ${valueExcerpt(fresh[0]!.value)}, and another the reverse`,
+        [elements.get(mapKey(missing))!.add!, fresh[0]!.add!, previous!, read],
       ]);
     }
     for (const element of fresh) checkAddedLater(element);
     for (const element of fresh) {
-      unread.delete(identityOf(element.value));
+      unread.delete(mapKey(element.value));
       if (latest === null || element.add!.start > latest.add!.start) latest = element;
     }
     previous = read;

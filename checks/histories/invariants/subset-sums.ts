@@ -1,14 +1,14 @@
 /** The subset sums of whole numbers, as ranges: many small numbers soon leave only one range. */
 import { gcd } from "../../base/values.ts";
 
-export interface Budget {
+export interface SumsBudget {
   steps: number;
 }
 
 /** Returns a test for whether some of the numbers have a given sum; null if the budget runs out. */
 export const subsetSums = (
   numbers: readonly number[],
-  budget: Budget,
+  budget: SumsBudget,
 ): ((sum: number) => boolean) | null => {
   // Leaving out a negative number is the same as starting from it and adding its magnitude.
   const least = numbers.reduce((sum, number) => sum + Math.min(0, number), 0);

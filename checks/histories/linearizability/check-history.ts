@@ -5,7 +5,7 @@ import { Pacer } from "../../base/pacer.ts";
 import type { Json } from "../../results/trace.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
-import { decide, type Limits, takeTurn } from "./decide.ts";
+import { searchParts, type OrderLimits, takeTurn } from "./decide.ts";
 import { isSessionGuarantee, refuteWithoutSearch, searchFor } from "./dispatch.ts";
 import {
   assumptionsOfReading,
@@ -18,12 +18,12 @@ import {
   type Operation,
   takesInitial,
 } from "./history.ts";
-import type { Step } from "./multi-register.ts";
+import type { RegisterStep } from "./multi-register.ts";
 import { normalFormOf } from "./normal-form.ts";
 import { validateOwnObject } from "./own-object.ts";
 import { unsupportedReason } from "./sessions.ts";
 import { validateOperations } from "./validate.ts";
-import { byKey, findGarbageRead, observedBy } from "./values.ts";
+import { byKey, findGarbageRead, valueSeenBy } from "./values.ts";
 
 /** The default time limit in seconds and memory limit in MiB. */
 const SECONDS = 60;
@@ -108,7 +108,11 @@ const needsInitial = async (
   return !(await findsLinearizationQuickly(keys, spec, limitsOf(options)));
 };
 
-const limitsOf = ({ signal, seconds = SECONDS, memory = MEMORY }: CheckHistoryOptions): Limits => ({
+const limitsOf = ({
+  signal,
+  seconds = SECONDS,
+  memory = MEMORY,
+}: CheckHistoryOptions): OrderLimits => ({
   pacer: new Pacer(host, { timeout: seconds, signal }),
   bytes: memory * 2 ** 20,
 });
@@ -139,7 +143,7 @@ const checkNormal = async (
   // Only linearizability is compositional, so only it can be checked key by key.
   const parts = guarantee === "linearizable" ? keys : [operations];
   const starts = parts.map((part) => () => searchFor(part, options));
-  const decision = lost ?? (await decide(starts, limits));
+  const decision = lost ?? (await searchParts(starts, limits));
   const { verdict } = decision;
   if (verdict === "yes") return { verdict, conflict: null, reason: null };
   if (verdict === "no")
@@ -161,7 +165,7 @@ const checkNormal = async (
 const findsLinearizationQuickly = async (
   keys: readonly (readonly Operation[])[],
   { object, initial }: HistorySpec,
-  { pacer, bytes }: Limits,
+  { pacer, bytes }: OrderLimits,
 ): Promise<boolean> => {
   for (const part of keys) {
     const search = searchFor(part, { object, guarantee: "linearizable", initial });
@@ -199,7 +203,7 @@ const defaultInitial = (operations: readonly Operation[]): Json => {
 
 /** Whether an operation, if it took effect, found a value that is no list or record. */
 const observes = (operation: Operation, value: Json): boolean => {
-  if (operation.call.do !== "txn") return observedBy(operation) === value;
-  const steps = (operation.answer ?? []) as readonly Step[];
+  if (operation.call.do !== "txn") return valueSeenBy(operation) === value;
+  const steps = (operation.answer ?? []) as readonly RegisterStep[];
   return steps.some(([kind, , read]) => kind === "r" && read === value);
 };

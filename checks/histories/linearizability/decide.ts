@@ -23,7 +23,7 @@ export interface Refuted extends Pick<ResumableSearch, "reached"> {
   readonly conflict?: readonly Operation[];
 }
 
-export interface Limits {
+export interface OrderLimits {
   readonly pacer: Pacer;
   /** The memory limit for all searches together, in bytes. */
   readonly bytes: number;
@@ -44,9 +44,9 @@ const POLL_INTERVAL = 1 << 6;
 /**
  * @param starts per partition of the history, a function that creates its search when first needed.
  */
-export const decide = async (
+export const searchParts = async (
   starts: readonly (() => ResumableSearch)[],
-  { pacer, bytes }: Limits,
+  { pacer, bytes }: OrderLimits,
 ): Promise<Decision> => {
   const left = new Map<number, ResumableSearch | null>(starts.map((_, part) => [part, null]));
   let full: number | null = null;

@@ -3,12 +3,12 @@ import type { Refuted, ResumableSearch } from "./decide.ts";
 import { isQueueLinearizable, isRegisterLinearizable } from "./fast-paths.ts";
 import { type Guarantee, type HistorySpec, type Operation, takesInitial } from "./history.ts";
 import { findLostData } from "./lost-data.ts";
-import { Machine } from "./machine.ts";
+import { SpecMachine } from "./machine.ts";
 import { projectionsOf } from "./multi-register.ts";
 import { programOrder, realTimeOrder, type IsOptional } from "./precedence.ts";
 import { OrderSearch } from "./search.ts";
 import { sessionSearch } from "./sessions.ts";
-import { textOf } from "./values.ts";
+import { sortedJson } from "./values.ts";
 
 export const isSessionGuarantee = (guarantee: Guarantee): boolean =>
   guarantee !== "linearizable" && guarantee !== "sequential";
@@ -26,7 +26,7 @@ export const orderSearch = (
   spec: HistorySpec,
   isOptional: IsOptional = () => false,
 ): ResumableSearch => {
-  const machine = new Machine(part, spec);
+  const machine = new SpecMachine(part, spec);
   const precedence =
     spec.guarantee === "linearizable"
       ? realTimeOrder(part, isOptional, (index) => machine.effectOf(index))
@@ -63,7 +63,7 @@ const lostDataIn = (
   if (guarantee !== "linearizable" || !takesInitial(object)) return null;
   if (object !== "multi-register") return findLostData(part, initial);
   for (const origins of projectionsOf(part)) {
-    const conflict = findLostData([...origins.keys()], textOf(initial));
+    const conflict = findLostData([...origins.keys()], sortedJson(initial));
     if (conflict !== null) return conflict.map((projected) => origins.get(projected)!);
   }
   return null;

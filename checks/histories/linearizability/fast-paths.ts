@@ -3,7 +3,7 @@ import { firstIndex } from "../../base/sorted.ts";
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "./history.ts";
 import { isPendingDequeue } from "./validate.ts";
-import { identityOf, isRead, isRelative, textOf } from "./values.ts";
+import { mapKey, isRead, isRelative, sortedJson } from "./values.ts";
 
 // Fast path: checks a queue for linearizability without search if all enqueued values are distinct.
 // After Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs" (2013): there are
@@ -25,7 +25,7 @@ export const isQueueLinearizable = (operations: readonly Operation[]): boolean |
   const elements = new Map<string, Element>();
   for (const { call, start, end } of operations) {
     if (call.do !== "enqueue") continue;
-    const text = textOf(call["value"]!);
+    const text = sortedJson(call["value"]!);
     if (elements.has(text)) return null;
     elements.set(text, { start, end: end ?? Infinity, out: null });
   }
@@ -37,7 +37,7 @@ export const isQueueLinearizable = (operations: readonly Operation[]): boolean |
       empty.push(operation);
       continue;
     }
-    const element = elements.get(textOf(answer!));
+    const element = elements.get(sortedJson(answer!));
     if (element === undefined || element.out !== null || end < element.start) return false;
     element.out = { start, end };
   }
@@ -114,20 +114,20 @@ export const isRegisterLinearizable = (
 ): boolean | null => {
   if (operations.some((one) => isRelative(one) || one.call.do === "compare-and-set")) return null;
   const zones = new Map<unknown, Zone>([
-    [identityOf(initial), { end: -Infinity, start: -Infinity, written: -Infinity }],
+    [mapKey(initial), { end: -Infinity, start: -Infinity, written: -Infinity }],
   ]);
   const reads = operations.filter(({ call, end }) => isRead(call.do) && end !== null);
-  const read = new Set([identityOf(initial), ...reads.map(({ answer }) => identityOf(answer!))]);
+  const read = new Set([mapKey(initial), ...reads.map(({ answer }) => mapKey(answer!))]);
   for (const { call, start, end } of operations) {
     if (isRead(call.do)) continue;
-    const value = identityOf(call["value"]!);
+    const value = mapKey(call["value"]!);
     if (zones.has(value)) return null;
     // A pending write whose value is never read need not have taken effect.
     if (end !== null || read.has(value))
       zones.set(value, { end: end ?? Infinity, start, written: start });
   }
   for (const { answer, start, end } of reads) {
-    const zone = zones.get(identityOf(answer!));
+    const zone = zones.get(mapKey(answer!));
     if (zone === undefined || end! < zone.written) return false;
     zone.end = Math.min(zone.end, end!);
     zone.start = Math.max(zone.start, start);

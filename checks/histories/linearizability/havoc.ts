@@ -1,6 +1,6 @@
 /** Adds an "unknown" state to sequential objects, so that the search can skip part of a history. */
 import type { AnyObject, Call, HistorySpec, Operation } from "./history.ts";
-import { observedBy } from "./values.ts";
+import { valueSeenBy } from "./values.ts";
 
 /** A synthetic havoc operation: it leaves a single-key object in an arbitrary state. */
 export const HAVOC: Call = { do: "anything" };
@@ -36,7 +36,7 @@ const withAnyState = (object: AnyObject, isMutex: boolean): AnyObject => ({
 const stateBefore = (operation: Operation): unknown => {
   const { call, client } = operation;
   if (call.do === "write" || call.do === "put" || call.do === "acquire") return null;
-  return call.do === "release" ? client : observedBy(operation);
+  return call.do === "release" ? client : valueSeenBy(operation);
 };
 
 /** The registers of a multi-register become known again one by one. */

@@ -6,7 +6,7 @@
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
-import { identityOf, isRelative, observedBy, writtenBy } from "./values.ts";
+import { mapKey, isRelative, valueSeenBy, writtenBy } from "./values.ts";
 
 /** What the operations invoked so far say of one value. */
 interface Value {
@@ -73,7 +73,7 @@ class Sweep {
   invoke(operation: Operation): Open {
     const { call, start } = operation;
     const end = operation.end ?? Infinity;
-    const observed = observedBy(operation);
+    const observed = valueSeenBy(operation);
     const found = observed === undefined ? null : this.#valueOf(observed);
     const other = this.#latest?.left === found ? this.#runnerUp : this.#latest;
     const overwrite = found && later(other, found.missed);
@@ -114,7 +114,7 @@ class Sweep {
   }
 
   #valueOf(json: Json): Value {
-    const identity = identityOf(json);
+    const identity = mapKey(json);
     let value = this.#values.get(identity);
     if (value === undefined) this.#values.set(identity, (value = unwritten(typeof json)));
     return value;

@@ -6,7 +6,7 @@ import type { Json } from "../../results/trace.ts";
 import { HAVOC, withHavoc } from "./havoc.ts";
 import type { AnyObject, HistorySpec, Operation } from "./history.ts";
 import { objectOf } from "./objects.ts";
-import { isCompound, textOf } from "./values.ts";
+import { isCompound, sortedJson } from "./values.ts";
 
 /** No successor state: the operation is not enabled, or its recorded response does not match. */
 export const IMPOSSIBLE = -1;
@@ -14,7 +14,7 @@ export const IMPOSSIBLE = -1;
 /** Estimated fixed memory overhead per interned state, in bytes. */
 const STATE_BYTES = 100;
 
-export class Machine {
+export class SpecMachine {
   /** Estimated memory used by the interned states, in bytes. */
   bytes = 0;
   readonly #object: AnyObject;
@@ -46,7 +46,7 @@ export class Machine {
   /** A text that is equal for pending operations that are interchangeable. */
   effectOf(index: number): string {
     const operation = this.#operations[index]!;
-    return textOf(this.#object.effectOf?.(operation) ?? operation.call);
+    return sortedJson(this.#object.effectOf?.(operation) ?? operation.call);
   }
 
   #idOf(state: unknown): number {
@@ -84,7 +84,7 @@ const interner = (): ((value: Json) => Json) => {
   const known = new Map<string, Json>();
   return (value) => {
     if (!isCompound(value)) return value;
-    const text = textOf(value);
+    const text = sortedJson(value);
     if (!known.has(text)) known.set(text, value);
     return known.get(text)!;
   };

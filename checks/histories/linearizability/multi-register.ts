@@ -1,9 +1,9 @@
 /** Knossos's multi-register: registers that a transaction reads and writes atomically. */
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, Operation } from "./history.ts";
-import { textOf } from "./values.ts";
+import { sortedJson } from "./values.ts";
 
-export type Step = readonly [kind: "r" | "w", register: Json, value: Json];
+export type RegisterStep = readonly [kind: "r" | "w", register: Json, value: Json];
 
 /** A register and a value, both as canonical JSON. */
 type Access = readonly [register: string, value: string];
@@ -25,33 +25,33 @@ const UNSEEN = "unseen";
  */
 export const withFootprints = (operations: readonly Operation[]): readonly Operation[] => {
   const footprints = operations.map(footprintOf);
-  const seen = new Set(footprints.flatMap(({ reads }) => reads.map(nameOf)));
+  const seen = new Set(footprints.flatMap(({ reads }) => reads.map(accessKey)));
   const components = componentsOf(footprints);
   return operations.map((operation, at) => {
     const { reads, writes } = footprints[at]!;
     const call: Footprint = {
       do: writes.length === 0 ? "query" : "update",
       reads,
-      writes: writes.map((write) => (seen.has(nameOf(write)) ? write : [write[0], UNSEEN])),
+      writes: writes.map((write) => (seen.has(accessKey(write)) ? write : [write[0], UNSEEN])),
     };
     const answer = operation.end === null ? undefined : null;
     return { ...operation, key: components[at]!, call, answer };
   });
 };
 
-export const nameOf = ([register, value]: Access): string => `${register}=${value}`;
+export const accessKey = ([register, value]: Access): string => `${register}=${value}`;
 
 type Accesses = Pick<Footprint, "reads" | "writes">;
 
 const footprintOf = ({ key, call, answer }: Operation): Accesses => {
   const reads: Access[] = [];
   const written = new Map<string, string>();
-  for (const [kind, name, value] of (answer ?? call["value"]) as readonly Step[]) {
-    const register = textOf(key === null ? name : [key, name]);
-    if (kind === "w") written.set(register, textOf(value));
+  for (const [kind, name, value] of (answer ?? call["value"]) as readonly RegisterStep[]) {
+    const register = sortedJson(key === null ? name : [key, name]);
+    if (kind === "w") written.set(register, sortedJson(value));
     else if (answer === undefined) continue;
-    else if (!written.has(register)) reads.push([register, textOf(value)]);
-    else if (written.get(register) !== textOf(value)) reads.push([register, CONTRADICTION]);
+    else if (!written.has(register)) reads.push([register, sortedJson(value)]);
+    else if (written.get(register) !== sortedJson(value)) reads.push([register, CONTRADICTION]);
   }
   return { reads, writes: [...written] };
 };
@@ -84,7 +84,7 @@ export const multiRegisterOf = (part: readonly Operation[], initial: Json): AnyO
   );
   const slots = new Map([...registers].map((register, slot) => [register, slot]));
   return {
-    initial: Array.from(registers, () => textOf(initial)),
+    initial: Array.from(registers, () => sortedJson(initial)),
     apply: (before, { call }) => {
       const { reads, writes } = call as Footprint;
       const values = before as readonly (string | null)[];

@@ -4,7 +4,7 @@ import { callUser } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, Operation, OwnObject } from "./history.ts";
-import { isCompound, textOf } from "./values.ts";
+import { isCompound, sortedJson } from "./values.ts";
 
 /** @throws UsageError unless it has the shape of an object of the user's own. */
 export const validateOwnObject = (object: unknown): void => {
@@ -22,7 +22,7 @@ export const opaque = (operation: Operation, object: OwnObject): Operation => {
   return {
     ...operation,
     call: { do: isRead === true ? "query" : "update", call },
-    answer: answer === undefined ? undefined : textOf(answer),
+    answer: answer === undefined ? undefined : sortedJson(answer),
   };
 };
 
@@ -31,7 +31,7 @@ export const opaque = (operation: Operation, object: OwnObject): Operation => {
  * copy of the state, which it may change.
  */
 export const ownObjectOf = (object: OwnObject): AnyObject => ({
-  initial: textOf(object.initial as Json),
+  initial: sortedJson(object.initial as Json),
   apply: (before, operation) => {
     const { line, call: wrapped } = operation;
     const call = wrapped["call"] as Call;
@@ -47,7 +47,7 @@ export const ownObjectOf = (object: OwnObject): AnyObject => ({
     const [state, answer] = ["state", "answer"].map((name) => {
       const defect = defectOf(effect[name]);
       return defect === null
-        ? textOf(effect[name] as Json)
+        ? sortedJson(effect[name] as Json)
         : refuse(`returned ${name === "state" ? "a" : "an"} ${name} that ${defect}`);
     });
     if (wrapped.do === "query" && state !== before) refuse("changes the state despite isRead");

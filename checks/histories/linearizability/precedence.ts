@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/values.ts";
 import type { Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
-import { textOf } from "./values.ts";
+import { sortedJson } from "./values.ts";
 
 /**
  * A history's precedence order, over operation indices. Completed operations are partitioned into
@@ -91,7 +91,7 @@ export const programOrder = (
     ends: operations.map(() => Infinity),
     pending: groupIdentical(incomplete, (index) => {
       const { client, key, call } = operations[index]!;
-      return textOf([client, key, call]);
+      return sortedJson([client, key, call]);
     }).map((equal) => equal.map(pendingOf)),
   };
 };

@@ -6,7 +6,7 @@
 import { grown } from "../../base/memory/byte-table.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { PrecedenceOrder } from "./precedence.ts";
-import { IMPOSSIBLE, type Machine } from "./machine.ts";
+import { IMPOSSIBLE, type SpecMachine } from "./machine.ts";
 import { VisitedConfigurations } from "./visited.ts";
 
 /** Sentinel: every completed operation has been linearized. */
@@ -16,7 +16,7 @@ const VARINT = 5;
 
 export class OrderSearch implements ResumableSearch {
   readonly #precedence: PrecedenceOrder;
-  readonly #machine: Machine;
+  readonly #machine: SpecMachine;
   readonly #visited: VisitedConfigurations;
   /**
    * The DFS stack of partial linearizations. Each holds the position in each chain (totally ordered
@@ -36,7 +36,7 @@ export class OrderSearch implements ResumableSearch {
   #reached = -Infinity;
   #steps = 0;
 
-  constructor(precedence: PrecedenceOrder, machine: Machine) {
+  constructor(precedence: PrecedenceOrder, machine: SpecMachine) {
     const { chains, pending } = precedence;
     this.#precedence = precedence;
     this.#machine = machine;

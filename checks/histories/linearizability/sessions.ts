@@ -11,7 +11,7 @@ import { groupedBy } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
-import { isRead, textOf } from "./values.ts";
+import { isRead, sortedJson } from "./values.ts";
 
 /** The writes that must be visible, by key. Writes superseded by another in the set are omitted. */
 type Writes = Map<string | null, ReadonlySet<Operation>>;
@@ -34,13 +34,13 @@ export const unsupportedReason = (
     return `line ${other.line}: this guarantee allows only reads and writes, not ${other.call.do}`;
   for (const same of groupedBy(writes, nameOf).values()) {
     const [first, again = first!] = same;
-    if (again !== first || textOf(again.call["value"]!) === textOf(initial))
+    if (again !== first || sortedJson(again.call["value"]!) === sortedJson(initial))
       return `line ${again.line}: duplicate value: reads cannot be matched to writes`;
   }
   return null;
 };
 
-const nameOf = ({ key, call }: Operation): string => textOf([key, call["value"]!]);
+const nameOf = ({ key, call }: Operation): string => sortedJson([key, call["value"]!]);
 
 /** Estimated bytes per ordering edge between writes, and per member of a set of writes. */
 const EDGE_BYTES = 64;
@@ -105,8 +105,8 @@ function* checkSessions(
           yield 1;
         }
     } else if (isEnd) {
-      const isFirst = textOf(answer!) === textOf(initial);
-      const source = byName.get(textOf([key, answer!]));
+      const isFirst = sortedJson(answer!) === sortedJson(initial);
+      const source = byName.get(sortedJson([key, answer!]));
       // The value read was never written, or its write had not been invoked yet.
       if (!isFirst && (source === undefined || !pasts.has(source))) return false;
       if (source !== undefined) yield merge(seen, pasts.get(source)!);

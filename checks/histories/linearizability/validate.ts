@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ObjectKind, Operation, OwnObject } from "./history.ts";
-import { isRead, textOf } from "./values.ts";
+import { isRead, sortedJson } from "./values.ts";
 
 type Kind = keyof typeof KINDS;
 
@@ -128,10 +128,10 @@ const isStep = (step: Json): step is readonly Json[] =>
 const stepsErrorOf = (steps: readonly Json[], answered = steps): string | null => {
   if (!steps.every(isStep) || !answered.every(isStep))
     return 'txn on a multi-register: expected steps like ["r", KEY, VALUE] or ["w", KEY, VALUE]';
-  const [asked, given] = [steps, answered].map((all) =>
-    textOf(all.map((step) => (step[0] === "r" ? step.slice(0, 2) : step))),
+  const [requested, given] = [steps, answered].map((all) =>
+    sortedJson(all.map((step) => (step[0] === "r" ? step.slice(0, 2) : step))),
   );
-  return asked === given ? null : "txn returned other steps than it was invoked with";
+  return requested === given ? null : "txn returned other steps than it was invoked with";
 };
 
 const timeErrorOf = ({ call, answer, start, end }: Operation): string | null => {

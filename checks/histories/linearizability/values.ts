@@ -4,16 +4,16 @@ import type { Json } from "../../results/trace.ts";
 import type { Operation } from "./history.ts";
 
 /** Canonical JSON with sorted keys, so that equal values serialize identically. */
-export const textOf = (value: Json): string =>
+export const sortedJson = (value: Json): string =>
   isCompound(value) ? JSON.stringify(value, withSortedFields) : JSON.stringify(value);
 
 /** A value as the key of a JSON object, in which `1` and `"1"` are the same. */
-export const keyText = (key: Json): string => (typeof key === "string" ? key : textOf(key));
+export const keyText = (key: Json): string => (typeof key === "string" ? key : sortedJson(key));
 
-/** A key for a `Map`, the same for equal values. Faster than `textOf`: most values are their own. */
-export const identityOf = (value: Json): unknown =>
+/** A key for a `Map`, the same for equal values. Faster than `sortedJson`: most values are their own. */
+export const mapKey = (value: Json): unknown =>
   isCompound(value) || (typeof value === "string" && value.startsWith("\0"))
-    ? `\0${textOf(value)}`
+    ? `\0${sortedJson(value)}`
     : value;
 
 export const isCompound = (value: unknown): value is object =>
@@ -37,7 +37,7 @@ export const writtenBy = ({ call }: Operation): Json | undefined => {
 };
 
 /** The value that an operation observed if it took effect; undefined if none is known. */
-export const observedBy = ({ call, answer }: Operation): Json | undefined => {
+export const valueSeenBy = ({ call, answer }: Operation): Json | undefined => {
   if (call.do === "compare-and-set") {
     if (answer === "absent") return null;
     return answer === false || answer === "mismatch" ? undefined : call["from"];
@@ -63,7 +63,7 @@ export const findGarbageRead = (
   initial: Json,
 ): Operation | undefined => {
   if (part.some(isRelative)) return undefined;
-  const known = new Set([identityOf(initial), null]);
-  for (const operation of part) known.add(identityOf(writtenBy(operation) ?? null));
-  return part.find((one) => one.end !== null && !known.has(identityOf(observedBy(one) ?? null)));
+  const known = new Set([mapKey(initial), null]);
+  for (const operation of part) known.add(mapKey(writtenBy(operation) ?? null));
+  return part.find((one) => one.end !== null && !known.has(mapKey(valueSeenBy(one) ?? null)));
 };

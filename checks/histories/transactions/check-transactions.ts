@@ -7,12 +7,12 @@ import type { Consumed, Consumer } from "../formats/event.ts";
 import { readTransactionRecords } from "../formats/read-events.ts";
 import { findCycles } from "./cycle-anomalies.ts";
 import { Dependencies, type Work } from "./dependencies.ts";
-import { Findings } from "./finding.ts";
-import { History } from "./history.ts";
+import { TxnFindings } from "./finding.ts";
+import { TxnHistory } from "./history.ts";
 import { type Level, levelNamed } from "./levels.ts";
 import { analyseLists } from "./list-dependencies.ts";
 import { analyseRegisters } from "./register-dependencies.ts";
-import { reportOf, type TransactionsReport } from "./report.ts";
+import { transactionsReport, type TransactionsReport } from "./report.ts";
 
 export type { Anomaly, TransactionsReport } from "./report.ts";
 
@@ -42,10 +42,12 @@ export const transactions = (
     result: history,
     ignored,
     warnings,
-  } = readTransactionRecords(operations, (events) => new History(() => {}, initial).read(events));
-  const findings = new Findings();
+  } = readTransactionRecords(operations, (events) =>
+    new TxnHistory(() => {}, initial).read(events),
+  );
+  const findings = new TxnFindings();
   for (const _ of analyse(history, findings));
-  return reportOf({ history, findings, ignored, warnings, stopped: null }, checked);
+  return transactionsReport({ history, findings, ignored, warnings, stopped: null }, checked);
 };
 
 /**
@@ -53,7 +55,7 @@ export const transactions = (
  * @param findings receives anomalies as they are found, so that they outlast a limit.
  * @throws UsageError if the history is empty, or writes a value twice
  */
-export function* analyse(history: History, findings: Findings): Work {
+export function* analyse(history: TxnHistory, findings: TxnFindings): Work {
   if (history.size === 0) throw new UsageError("no transactions in this history");
   const graph = new Dependencies(history);
   const analyseKeys = history.hasRegisters ? analyseRegisters : analyseLists;
@@ -65,7 +67,7 @@ export function* analyse(history: History, findings: Findings): Work {
   conclude?.();
 }
 
-export interface Limits {
+export interface TxnLimits {
   /** For reading and checking together. Default: unlimited. */
   readonly seconds?: number | undefined;
   /** The MiB by which the process may grow. Default: the memory that is free. */
@@ -79,16 +81,16 @@ const POLL_INTERVAL = 2 ** 12;
 
 /** Checks a history of transactions within limits of time and memory, once for all levels. */
 export class LimitedCheck {
-  readonly #limits: Limits;
+  readonly #limits: TxnLimits;
   readonly #pacer: Pacer;
-  readonly #findings = new Findings();
-  #history = new History(() => this.#poll());
+  readonly #findings = new TxnFindings();
+  #history = new TxnHistory(() => this.#poll());
   #phase: "read" | "checking" = "read";
   #reading: Omit<Consumed<unknown>, "result"> = { ignored: {}, warnings: [] };
   #stopped: string | null = null;
   #polls = 0;
 
-  constructor(limits: Limits) {
+  constructor(limits: TxnLimits) {
     const { seconds: timeout = Infinity, memory } = limits;
     const maxMemory = host.memory() + (memory === undefined ? host.freeMemory() : memory * 2 ** 20);
     this.#limits = limits;
@@ -105,7 +107,7 @@ export class LimitedCheck {
   ): Promise<void> {
     await this.#untilLimit(async () => {
       const { ignored, warnings } = await source((events) =>
-        (this.#history = new History(() => this.#poll(), initial)).read(events),
+        (this.#history = new TxnHistory(() => this.#poll(), initial)).read(events),
       );
       this.#reading = { ignored, warnings };
     });
@@ -119,7 +121,7 @@ export class LimitedCheck {
         if (!this.#pacer.shouldYield) continue;
         await host.pause();
         this.#pacer.begin();
-        if (signal?.aborted) throw new Interrupted(INTERRUPTED);
+        if (signal?.aborted) throw new Interrupted(CHECK_INTERRUPTED);
         this.#assertWithinLimits();
       }
     });
@@ -128,7 +130,10 @@ export class LimitedCheck {
   /** An anomaly that was found before a limit still excludes its levels. */
   reportFor(level: Level): TransactionsReport {
     const [history, findings] = [this.#history, this.#findings];
-    return reportOf({ history, findings, ...this.#reading, stopped: this.#stopped }, level);
+    return transactionsReport(
+      { history, findings, ...this.#reading, stopped: this.#stopped },
+      level,
+    );
   }
 
   async #untilLimit(work: () => Promise<void>): Promise<void> {
@@ -161,5 +166,5 @@ export class LimitedCheck {
   }
 }
 
-export const INTERRUPTED = "the check was interrupted";
+export const CHECK_INTERRUPTED = "the check was interrupted";
 const OUT_OF_MEMORY = "out of memory";

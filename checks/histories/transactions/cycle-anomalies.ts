@@ -2,22 +2,22 @@
 import {
   type Cycle,
   cyclicPart,
-  type Move,
+  type PatternMove,
   type Pattern,
   shortestCycle,
   type Subgraph,
   wholeOf,
 } from "./cycles.ts";
-import type { Dependencies, Edge, Explain, Kind, Work } from "./dependencies.ts";
-import type { Dependency, Finding, Findings } from "./finding.ts";
-import { type History, NONE } from "./history.ts";
+import type { Dependencies, TxnEdge, Explain, EdgeKind, Work } from "./dependencies.ts";
+import type { Dependency, TxnFinding, TxnFindings } from "./finding.ts";
+import { type TxnHistory, MISSING } from "./history.ts";
 import { type AnomalyName, type Isolation, levelsFrom, type Order } from "./levels.ts";
 
-const moves = (from: number, to: number, ...kinds: readonly Kind[]): readonly Move[] =>
+const moves = (from: number, to: number, ...kinds: readonly EdgeKind[]): readonly PatternMove[] =>
   kinds.map((kind) => ({ from, kind, to }));
 
 /** Matches the cycles that have an edge of the first kind, and otherwise any of these kinds. */
-const anyOf = (first: Kind, ...others: readonly Kind[]): Pattern => ({
+const anyOf = (first: EdgeKind, ...others: readonly EdgeKind[]): Pattern => ({
   first: { from: 0, kind: first, to: 0 },
   others: moves(0, 0, ...others),
 });
@@ -45,10 +45,10 @@ const WITH_ORDER: readonly (readonly [Isolation, Pattern])[] = [
 ];
 
 interface Context {
-  readonly history: History;
+  readonly history: TxnHistory;
   readonly explain: Explain;
   /** The anomalies so far, to which the cycles are added. */
-  readonly findings: Findings;
+  readonly findings: TxnFindings;
 }
 
 /** Finds a shortest dependency cycle of each kind. */
@@ -103,17 +103,17 @@ function* findWithOrder(
   }
 }
 
-const isRw = ({ kind }: Edge): boolean => kind === "rw";
+const isRw = ({ kind }: TxnEdge): boolean => kind === "rw";
 
 /** False for a cycle of two anti-dependencies on one key: that is reported as a lost update. */
-const isNotLostUpdate = (edges: readonly Edge[]): boolean =>
+const isNotLostUpdate = (edges: readonly TxnEdge[]): boolean =>
   edges.length > 2 ||
   edges.some(({ kind }) => kind !== "rw" && kind !== "snapshot") ||
   edges[0]!.key !== edges[1]!.key;
 
-const nameOf = (edges: readonly Edge[], { writes }: History): AnomalyName => {
+const nameOf = (edges: readonly TxnEdge[], { writes }: TxnHistory): AnomalyName => {
   if (writes === null) return "long-fork";
-  const has = (kind: Kind): boolean => edges.some((edge) => edge.kind === kind);
+  const has = (kind: EdgeKind): boolean => edges.some((edge) => edge.kind === kind);
   const overwritten = edges.filter(isRw).length;
   if (overwritten === 0 && !has("snapshot")) return has("wr") ? "G1c" : "G0";
   if (overwritten <= 1) return "G-single";
@@ -126,7 +126,7 @@ const findingOf = (
   name: AnomalyName,
   { edges, isShortest }: Cycle,
   { history, explain }: Context,
-): Finding => {
+): TxnFinding => {
   // Transactions that only serve as evidence are numbered after those of the cycle.
   const numbers = new Map(edges.map(({ from }, at) => [from, at + 1]));
   const call = (by: number): string =>
@@ -144,10 +144,10 @@ const findingOf = (
   return { name, transactions: [...numbers.keys()], why, cycle };
 };
 
-const dependencyOf = (edge: Edge, name: AnomalyName, history: History): Dependency => {
+const dependencyOf = (edge: TxnEdge, name: AnomalyName, history: TxnHistory): Dependency => {
   const { kind, key, from, to } = edge;
   if (kind === "order" || kind === "junction") {
-    const isTimed = history.starts.get(from) !== NONE && history.starts.get(to) !== NONE;
+    const isTimed = history.starts.get(from) !== MISSING && history.starts.get(to) !== MISSING;
     return { kind: name === "real-time" && isTimed ? name : "process", key: null };
   }
   const ofSnapshot = history.writes === null ? "rw" : "ww";

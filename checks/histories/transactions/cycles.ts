@@ -1,18 +1,24 @@
 /** Finds a shortest dependency cycle that matches a pattern of edge kinds. */
 import { componentsOf, type Graph } from "../../base/scc.ts";
-import { type Dependencies, type Edge, type Kind, KINDS, type Work } from "./dependencies.ts";
+import {
+  type Dependencies,
+  type TxnEdge,
+  type EdgeKind,
+  EDGE_KINDS,
+  type Work,
+} from "./dependencies.ts";
 import { type Order, ORDERS } from "./levels.ts";
 
 /** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {
   /** The kind of edge that every cycle of this pattern must contain; the search starts with it. */
-  readonly first: Move;
-  readonly others: readonly Move[];
+  readonly first: PatternMove;
+  readonly others: readonly PatternMove[];
 }
 
 export interface Cycle {
   /** The cycle's edges between transactions, in order; the last leads back to the first. */
-  readonly edges: readonly Edge[];
+  readonly edges: readonly TxnEdge[];
   /** False if the search hit its work limit before ruling out all shorter cycles. */
   readonly isShortest: boolean;
 }
@@ -23,7 +29,7 @@ const MAX_FOLLOWED = 50_000_000;
 interface SearchOptions {
   /** Whether the search may end at its work limit without a cycle, since no verdict depends on it. */
   readonly mayGiveUp: boolean;
-  readonly isWanted?: ((edges: readonly Edge[]) => boolean) | undefined;
+  readonly isWanted?: ((edges: readonly TxnEdge[]) => boolean) | undefined;
 }
 
 /** A shortest cycle that matches a pattern; null if there is none, which takes linear time. */
@@ -33,7 +39,7 @@ export function* shortestCycle(
   { mayGiveUp, isWanted = () => true }: SearchOptions,
 ): Work<Cycle | null> {
   const search = new CycleSearch(subgraph, pattern);
-  let shortest: readonly Edge[] | null = null;
+  let shortest: readonly TxnEdge[] | null = null;
   for (let by = 0; by < subgraph.graph.transactions && shortest?.length !== 2; by++) {
     if (search.followed > MAX_FOLLOWED && (mayGiveUp || shortest !== null))
       return shortest && { edges: shortest, isShortest: false };
@@ -46,16 +52,16 @@ export function* shortestCycle(
 }
 
 /** Whether a cycle visits no transaction twice. Otherwise it splits into shorter, clearer ones. */
-const isSimple = (edges: readonly Edge[]): boolean =>
+const isSimple = (edges: readonly TxnEdge[]): boolean =>
   new Set(edges.map(({ from }) => from)).size === edges.length;
 
 /** BFS from a vertex back to itself, within its strongly connected component. */
 class CycleSearch {
   followed = 0;
   readonly #dependencies: Dependencies;
-  readonly #layers: Layers;
+  readonly #layers: PatternLayers;
   readonly #components: Int32Array;
-  readonly #first: Move;
+  readonly #first: PatternMove;
   /** Per vertex: the id of the last BFS that reached it, its parent, and the edge taken. */
   readonly #searches: Int32Array;
   readonly #previous: Int32Array;
@@ -77,7 +83,7 @@ class CycleSearch {
    * The edges of a shortest cycle that begins at a transaction with the pattern's first kind of
    * edge; null if it would have more than `limit`.
    */
-  from(by: number, limit: number): readonly Edge[] | null {
+  from(by: number, limit: number): readonly TxnEdge[] | null {
     const { begins, width } = this.#layers;
     const start = this.#first.from * width + by;
     this.#search++;
@@ -101,7 +107,7 @@ class CycleSearch {
 
   #isFirst(edge: number): boolean {
     const { to, origins, width } = this.#layers;
-    const kind = KINDS[this.#dependencies.kindAt(origins[edge]!)];
+    const kind = EDGE_KINDS[this.#dependencies.kindAt(origins[edge]!)];
     return kind === this.#first.kind && Math.floor(to[edge]! / width) === this.#first.to;
   }
 
@@ -126,8 +132,8 @@ class CycleSearch {
     reached.push(target);
   }
 
-  #cycleTo(start: number): readonly Edge[] {
-    const edges: Edge[] = [];
+  #cycleTo(start: number): readonly TxnEdge[] {
+    const edges: TxnEdge[] = [];
     let to = start % this.#layers.width;
     let vertex = start;
     do {
@@ -145,9 +151,9 @@ class CycleSearch {
 // layer with a copy of every vertex; edges connect layers as the pattern allows.
 
 /** A transition of a cycle pattern's automaton, taken on dependency edges of one kind. */
-export interface Move {
+export interface PatternMove {
   readonly from: number;
-  readonly kind: Kind;
+  readonly kind: EdgeKind;
   readonly to: number;
 }
 
@@ -157,7 +163,7 @@ export interface Subgraph {
   readonly edges: Int32Array;
 }
 
-export interface Layers extends Graph {
+export interface PatternLayers extends Graph {
   /**
    * The number of vertices per layer (copy of the dependency graph); vertex `v` of layer `l` has
    * index `l * width + v`.
@@ -168,11 +174,11 @@ export interface Layers extends Graph {
   readonly origins: Int32Array;
 }
 
-const layersOf = ({ graph, edges }: Subgraph, moves: readonly Move[]): Layers => {
+const layersOf = ({ graph, edges }: Subgraph, moves: readonly PatternMove[]): PatternLayers => {
   const { size: width, froms, tos } = graph;
   const count = 1 + Math.max(...moves.map(({ from, to }) => Math.max(from, to)));
   const stay = Array.from({ length: count }, (_, layer) => ({ from: layer, to: layer }));
-  const allowed = KINDS.map((kind) =>
+  const allowed = EDGE_KINDS.map((kind) =>
     kind === "junction" ? stay : moves.filter((move) => move.kind === kind),
   );
 
@@ -204,7 +210,7 @@ export const wholeOf = (graph: Dependencies): Subgraph => ({
 export const cyclicPart = ({ graph, edges: all }: Subgraph, order: Order): Subgraph => {
   const most = ORDERS.indexOf(order);
   const edges = filtered(all, (edge) => graph.orderAt(edge) <= most);
-  const moves = KINDS.map((kind) => ({ from: 0, kind, to: 0 }));
+  const moves = EDGE_KINDS.map((kind) => ({ from: 0, kind, to: 0 }));
   const components = componentsOf(layersOf({ graph, edges }, moves));
   const isInside = (edge: number): boolean =>
     components[graph.froms.get(edge)] === components[graph.tos.get(edge)];

@@ -5,7 +5,7 @@
  * of edges linear where many transactions all precede many others.
  */
 import { firstIndex } from "../../base/sorted.ts";
-import { Column, type History, NONE } from "./history.ts";
+import { Column, type TxnHistory, MISSING } from "./history.ts";
 import { type Order, ORDERS } from "./levels.ts";
 
 /**
@@ -18,8 +18,8 @@ import { type Order, ORDERS } from "./levels.ts";
  * - `order`: T1 completed before T2 began, in its process or in real time.
  * - `junction`: leaves an auxiliary vertex, and adds no dependency itself.
  */
-export const KINDS = ["ww", "wr", "rw", "snapshot", "order", "junction"] as const;
-export type Kind = (typeof KINDS)[number];
+export const EDGE_KINDS = ["ww", "wr", "rw", "snapshot", "order", "junction"] as const;
+export type EdgeKind = (typeof EDGE_KINDS)[number];
 
 /** Why an edge exists. */
 export interface Cause {
@@ -30,14 +30,14 @@ export interface Cause {
   readonly version: number;
 }
 
-export interface Edge extends Cause {
+export interface TxnEdge extends Cause {
   readonly from: number;
   readonly to: number;
-  readonly kind: Kind;
+  readonly kind: EdgeKind;
 }
 
 /** Explains an edge that a key causes. `call` gives a transaction's name, such as `T1`. */
-export type Explain = (edge: Edge, call: (by: number) => string) => string;
+export type Explain = (edge: TxnEdge, call: (by: number) => string) => string;
 
 /** What the analysis of the keys leaves for the search for cycles, and for after it. */
 export interface KeyAnalysis {
@@ -45,7 +45,7 @@ export interface KeyAnalysis {
   readonly conclude?: () => void;
 }
 
-const NO_CAUSE: Cause = { order: "none", key: NONE, version: NONE };
+const NO_CAUSE: Cause = { order: "none", key: MISSING, version: MISSING };
 
 /** Edges to or from at most this many transactions are added one by one, without junctions. */
 const FEW = 4;
@@ -60,10 +60,10 @@ export class Dependencies {
   readonly #labels = new Column();
   readonly #keys = new Column();
   readonly #versions = new Column();
-  readonly #history: History;
+  readonly #history: TxnHistory;
   readonly #observed = new Set<number>();
 
-  constructor(history: History) {
+  constructor(history: TxnHistory) {
     this.#history = history;
     this.size = this.transactions = history.size;
   }
@@ -77,12 +77,12 @@ export class Dependencies {
     return this.#history.outcomes[by] === "committed" || this.#observed.has(by);
   }
 
-  add(from: number, to: number, kind: Kind, { order, key, version }: Cause = NO_CAUSE): void {
+  add(from: number, to: number, kind: EdgeKind, { order, key, version }: Cause = NO_CAUSE): void {
     if (from === to) return;
     this.#history.poll();
     this.froms.push(from);
     this.tos.push(to);
-    this.#labels.push((KINDS.indexOf(kind) << 2) | ORDERS.indexOf(order));
+    this.#labels.push((EDGE_KINDS.indexOf(kind) << 2) | ORDERS.indexOf(order));
     this.#keys.push(key);
     this.#versions.push(version);
   }
@@ -95,11 +95,11 @@ export class Dependencies {
     return this.#labels.get(edge) & 3;
   }
 
-  edgeAt(edge: number): Edge {
+  edgeAt(edge: number): TxnEdge {
     return {
       from: this.froms.get(edge),
       to: this.tos.get(edge),
-      kind: KINDS[this.kindAt(edge)]!,
+      kind: EDGE_KINDS[this.kindAt(edge)]!,
       order: ORDERS[this.orderAt(edge)]!,
       key: this.#keys.get(edge),
       version: this.#versions.get(edge),
@@ -113,7 +113,7 @@ export class Dependencies {
   fanTo(
     members: readonly number[],
     uses = Infinity,
-  ): (from: number, kind: Kind, of: Cause) => void {
+  ): (from: number, kind: EdgeKind, of: Cause) => void {
     if (uses < Infinity && Math.min(members.length, uses) <= FEW)
       return (from, kind, cause) => {
         for (const member of members) this.add(from, member, kind, cause);
@@ -122,7 +122,7 @@ export class Dependencies {
     const suffixes = this.#chain(members.toReversed()).toReversed();
     const prefixes = this.#chain(members);
     return (from, kind, cause) => {
-      const position = positions.get(from) ?? NONE;
+      const position = positions.get(from) ?? MISSING;
       for (const junction of [prefixes[position - 1], suffixes[position + 1]])
         if (junction !== undefined) this.add(from, junction, kind, cause);
     };
@@ -135,7 +135,7 @@ export class Dependencies {
     const latest = new Map<number, number>();
     for (let by = 0; by < this.transactions; by++) {
       const process = processes.get(by);
-      if (process === NONE || !this.isCommitted(by)) continue;
+      if (process === MISSING || !this.isCommitted(by)) continue;
       if (latest.has(process)) this.add(latest.get(process)!, by, "order", cause);
       if (outcomes[by] === "committed") latest.set(process, by);
     }
@@ -150,7 +150,7 @@ export class Dependencies {
     const cause = { ...NO_CAUSE, order: "real-time" } as const;
     const [first, commits] = [this.size, [] as number[]];
     for (let by = 0; by < this.transactions; by++) {
-      if (starts.get(by) === NONE || !this.isCommitted(by)) continue;
+      if (starts.get(by) === MISSING || !this.isCommitted(by)) continue;
       const earlier = firstIndex(commits, (end) => end >= starts.get(by));
       if (earlier > 0) this.add(first + earlier - 1, by, "junction");
       if (outcomes[by] !== "committed") continue;

@@ -17,7 +17,7 @@ export interface Dependency {
   readonly key: string | null;
 }
 
-export interface Finding {
+export interface TxnFinding {
   readonly name: AnomalyName;
   /** The numbers of the transactions involved, which `why` calls T1, T2 and so on. */
   readonly transactions: readonly number[];
@@ -27,23 +27,23 @@ export interface Finding {
   readonly forbiddenBy?: readonly Level[];
 }
 
-export const forbiddenBy = (finding: Finding): readonly Level[] =>
+export const forbiddenBy = (finding: TxnFinding): readonly Level[] =>
   finding.forbiddenBy ?? levelsFrom(...strengthOf(ANOMALIES[finding.name].excludes));
 
 /** Keeps the anomaly with the shortest explanation of each kind. */
-export class Findings {
+export class TxnFindings {
   /** What limits the meaning of `possible` for this history. */
   readonly notes: string[] = [];
   readonly #assumptions = new Map<string, readonly Level[]>();
-  readonly #briefest = new Map<AnomalyName, { finding: Finding; length: number }>();
+  readonly #briefest = new Map<AnomalyName, { finding: TxnFinding; length: number }>();
 
-  add(finding: Finding): void {
+  add(finding: TxnFinding): void {
     const { length } = finding.why.join();
     if (length < (this.#briefest.get(finding.name)?.length ?? Infinity))
       this.#briefest.set(finding.name, { finding, length });
   }
 
-  addAll(findings: Iterable<Finding>): void {
+  addAll(findings: Iterable<TxnFinding>): void {
     for (const finding of findings) this.add(finding);
   }
 
@@ -67,7 +67,7 @@ export class Findings {
   }
 
   /** The most severe kind comes first. */
-  all(): readonly Finding[] {
+  all(): readonly TxnFinding[] {
     const names = Object.keys(ANOMALIES) as AnomalyName[];
     return names.flatMap((name) => this.#briefest.get(name)?.finding ?? []);
   }

@@ -5,8 +5,8 @@ import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 import { hasSteps } from "../formats/calls.ts";
 import type { Event } from "../formats/event.ts";
-import { forEachPair, type Pair } from "../pairing.ts";
-import { jsonOf, listText, type Name, nameOf, nameText, type Step } from "./steps.ts";
+import { forEachPair, type EventPair } from "../pairing.ts";
+import { stepJson, listText, type Name, toName, nameText, type TxnStep } from "./steps.ts";
 
 /** A growing list of 32-bit integers, outside the JavaScript heap. */
 export class Column {
@@ -35,7 +35,7 @@ type Outcome = "committed" | "aborted" | "unknown";
 const OUTCOMES = { answered: "committed", failed: "aborted", unknown: "unknown" } as const;
 
 /** The position of a transaction, step or event that does not exist. */
-export const NONE = -1;
+export const MISSING = -1;
 
 interface Key {
   readonly name: Name;
@@ -52,7 +52,7 @@ const [WRITE, SCALAR] = [-2, -1];
 const EMPTY: readonly Name[] = [];
 
 /** Transactions are numbered in the order in which they end. Only committed ones have reads. */
-export class History {
+export class TxnHistory {
   readonly counts: Record<Outcome, number> = { committed: 0, aborted: 0, unknown: 0 };
   /** For each transaction, the index of its completion, or else of its invocation. */
   readonly operations: number[] = [];
@@ -121,8 +121,8 @@ export class History {
     return this;
   }
 
-  *stepsOfKey(key: number): Generator<Step> {
-    for (let at = this.keys[key]!.first; at !== NONE; at = this.#nextOfKey.get(at))
+  *stepsOfKey(key: number): Generator<TxnStep> {
+    for (let at = this.keys[key]!.first; at !== MISSING; at = this.#nextOfKey.get(at))
       yield this.stepAt(at);
   }
 
@@ -132,12 +132,12 @@ export class History {
     return [this.#firstSteps.get(by), end];
   }
 
-  stepsOf(by: number): readonly Step[] {
+  stepsOf(by: number): readonly TxnStep[] {
     const [first, end] = this.rangeOf(by);
     return Array.from({ length: end - first }, (_, at) => this.stepAt(first + at));
   }
 
-  stepAt(at: number): Step {
+  stepAt(at: number): TxnStep {
     this.poll();
     return this.#stepAt(at);
   }
@@ -157,21 +157,21 @@ export class History {
     });
   }
 
-  #stepAt(at: number): Step {
+  #stepAt(at: number): TxnStep {
     const [stored, length] = [this.#values[at]!, this.#lengths.get(at)];
     const source = length < 0 ? EMPTY : (stored as readonly Name[]);
     let value = length < 0 ? (stored as Name | null) : null;
-    if (length >= 0 && this.hasRegisters) value = jsonOf(source.slice(0, length));
+    if (length >= 0 && this.hasRegisters) value = stepJson(source.slice(0, length));
     const [by, key] = [this.#bys.get(at), this.#keysOfSteps.get(at)];
     return { at, by, key, isWrite: length === WRITE, value, source, length: Math.max(0, length) };
   }
 
-  #add({ invoked, completed }: Pair<Event>): void {
+  #add({ invoked, completed }: EventPair<Event>): void {
     const { index, client } = (completed ?? invoked).event;
     const outcome = OUTCOMES[completed?.event.kind ?? "unknown"];
     const answer = completed?.event.answer ?? null;
-    const asked = invoked?.event.call["value"];
-    const steps = outcome === "committed" ? answer : attemptedSteps(asked, answer);
+    const requested = invoked?.event.call["value"];
+    const steps = outcome === "committed" ? answer : attemptedSteps(requested, answer);
     if (!Array.isArray(steps)) throw syntaxError(index, "a list of writes and reads", steps);
     if (!this.#processNumbers.has(client))
       this.#processNumbers.set(client, this.#processNumbers.size);
@@ -179,12 +179,12 @@ export class History {
     this.counts[outcome]++;
     this.operations.push(index);
     this.outcomes.push(outcome);
-    this.starts.push(invoked?.at ?? NONE);
-    this.ends.push(completed?.at ?? NONE);
-    this.processes.push(client === "null" ? NONE : this.#processNumbers.get(client)!);
+    this.starts.push(invoked?.at ?? MISSING);
+    this.ends.push(completed?.at ?? MISSING);
+    this.processes.push(client === "null" ? MISSING : this.#processNumbers.get(client)!);
     this.hasInvocations ||= invoked !== null;
     this.isNative ||= invoked?.event.isNative === true;
-    if (outcome === "committed" && Array.isArray(asked) && asked.length !== steps.length)
+    if (outcome === "committed" && Array.isArray(requested) && requested.length !== steps.length)
       this.altered++;
     this.#firstSteps.push(this.steps);
     for (const step of steps) this.#addStep(step, index, outcome === "committed");
@@ -203,7 +203,7 @@ export class History {
     // Databases return null for an empty list that has no row yet.
     if (value !== null) this.#notAList ??= syntaxError(index, "a read of a list", step);
     this.#link(key);
-    this.#store(value === null ? null : nameOf(value), SCALAR);
+    this.#store(value === null ? null : toName(value), SCALAR);
   }
 
   #addWrite(how: "append" | "w", key: unknown, value: unknown, index: number): void {
@@ -213,11 +213,11 @@ export class History {
       );
     if (how === "w" && value === null)
       throw new UsageError(
-        `operation ${index}: a write of null to ${nameText(nameOf(key))} is not supported, ` +
+        `operation ${index}: a write of null to ${nameText(toName(key))} is not supported, ` +
           "since reads could not tell it from the initial value",
       );
     this.#link(key);
-    this.#store(how === "w" ? valueOf(value) : nameOf(value), WRITE);
+    this.#store(how === "w" ? valueOf(value) : toName(value), WRITE);
   }
 
   /** Stores a read as a prefix of the longest one. Only a read that contradicts it is copied. */
@@ -226,9 +226,9 @@ export class History {
     const isLongest = elements.length > longest.length;
     const common = Math.min(elements.length, longest.length);
     let same = 0;
-    while (same < common && nameOf(elements[same]) === longest[same]) same++;
-    const source = same === common ? longest : elements.map(nameOf);
-    while (source.length < elements.length) source.push(nameOf(elements[source.length]));
+    while (same < common && toName(elements[same]) === longest[same]) same++;
+    const source = same === common ? longest : elements.map(toName);
+    while (source.length < elements.length) source.push(toName(elements[source.length]));
     if (isLongest) [key.longest, key.longestBy] = [source, this.size - 1];
     this.#store(source, elements.length);
   }
@@ -236,15 +236,15 @@ export class History {
   /** Begins a step of the newest transaction. */
   #link(written: unknown): Key {
     this.poll();
-    const [name, at] = [nameOf(written), this.steps];
+    const [name, at] = [toName(written), this.steps];
     let number = this.#keyNumbers.get(name);
     if (number === undefined) {
       this.#keyNumbers.set(name, (number = this.keys.length));
-      this.keys.push({ name, first: at, last: at, longest: [], longestBy: NONE });
+      this.keys.push({ name, first: at, last: at, longest: [], longestBy: MISSING });
     } else this.#nextOfKey.set(this.keys[number]!.last, at);
     const key = this.keys[number]!;
     key.last = at;
-    this.#nextOfKey.push(NONE);
+    this.#nextOfKey.push(MISSING);
     this.#keysOfSteps.push(number);
     this.#bys.push(this.size - 1);
     return key;
@@ -257,17 +257,17 @@ export class History {
 }
 
 /** A list in a register gets the name that `#stepAt` gives to a read of it. */
-const valueOf = (value: unknown): Name => nameOf(Array.isArray(value) ? value.map(nameOf) : value);
+const valueOf = (value: unknown): Name => toName(Array.isArray(value) ? value.map(toName) : value);
 
 /** Without a commit, the completion may have any value, such as an error, so the invocation counts. */
-const attemptedSteps = (asked: Json | undefined, answer: Json): Json => {
-  if (asked !== undefined && hasSteps(asked)) return asked;
-  return hasSteps(answer) ? answer : (asked ?? []);
+const attemptedSteps = (requested: Json | undefined, answer: Json): Json => {
+  if (requested !== undefined && hasSteps(requested)) return requested;
+  return hasSteps(answer) ? answer : (requested ?? []);
 };
 
 const STEP = `["append", LIST, ELEMENT], ["w", REGISTER, VALUE] or ["r", KEY, VALUE]`;
 
 const syntaxError = (index: number, expected: string, actual: unknown): UsageError =>
   new UsageError(
-    `operation ${index}: expected ${expected}; actual ${truncated(jsonOf(actual), 200)}`,
+    `operation ${index}: expected ${expected}; actual ${truncated(stepJson(actual), 200)}`,
   );

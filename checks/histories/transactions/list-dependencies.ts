@@ -2,32 +2,32 @@
 import { cached } from "../formats/entry.ts";
 import {
   type Dependencies,
-  type Edge,
+  type TxnEdge,
   type KeyAnalysis,
-  type Kind,
+  type EdgeKind,
   type Work,
 } from "./dependencies.ts";
-import type { Findings } from "./finding.ts";
-import type { History } from "./history.ts";
+import type { TxnFindings } from "./finding.ts";
+import type { TxnHistory } from "./history.ts";
 import { LEVELS, strengthOf } from "./levels.ts";
-import { findingsInReads, internalFindings, type List, listOf } from "./lists.ts";
-import { listText, nameText, whole } from "./steps.ts";
+import { findingsInReads, internalFindings, type List, indexList } from "./lists.ts";
+import { listText, nameText, wholeList } from "./steps.ts";
 
 /** Holds the index of only one list at a time. */
 export function* analyseLists(
-  history: History,
+  history: TxnHistory,
   graph: Dependencies,
-  findings: Findings,
+  findings: TxnFindings,
 ): Work<KeyAnalysis> {
   const uncertain = new Set<number>();
   for (const [by, outcome] of history.outcomes.entries())
     if (outcome === "unknown") for (const { key } of history.stepsOf(by)) uncertain.add(key);
   for (const key of uncertain) {
-    for (const { by } of listOf(history, key).versions) graph.observe(by);
+    for (const { by } of indexList(history, key).versions) graph.observe(by);
     yield;
   }
   for (const key of history.keys.keys()) {
-    const list = listOf(history, key);
+    const list = indexList(history, key);
     findings.addAll(internalFindings(list));
     findings.addAll(findingsInReads(list, history));
     const unseen = unseenOf(graph, list);
@@ -36,7 +36,7 @@ export function* analyseLists(
     addEdges(graph, list, key, unseen);
     yield;
   }
-  const listAt = cached((key: number) => listOf(history, key));
+  const listAt = cached((key: number) => indexList(history, key));
   return {
     explain: (edge, call) => reasonOf(edge, listAt(edge.key), call(edge.from), call(edge.to)),
   };
@@ -62,7 +62,7 @@ const addEdges = (
 ): void => {
   const { versions, positionOf, reads, lastOf } = list;
   const addToUnseen = graph.fanTo(unseen);
-  const addNext = (from: number, kind: Kind, version: number): void => {
+  const addNext = (from: number, kind: EdgeKind, version: number): void => {
     const [next, cause] = [versions[version], { order: "none", key, version } as const];
     if (next === undefined) addToUnseen(from, kind, cause);
     else graph.add(from, next.by, kind, cause);
@@ -79,7 +79,7 @@ const addEdges = (
 };
 
 const reasonOf = (
-  { kind, version, to }: Edge,
+  { kind, version, to }: TxnEdge,
   list: List,
   before: string,
   after: string,
@@ -94,6 +94,6 @@ const reasonOf = (
   if (kind === "ww")
     return `${after} appended ${next} to ${name} after ${before} had appended ${last}`;
   const also = kind === "snapshot" ? " and appended to it" : "";
-  const read = listText(whole(versions.slice(0, version).map(({ value }) => value!)));
+  const read = listText(wholeList(versions.slice(0, version).map(({ value }) => value!)));
   return `${before} read ${read} in ${name}${also}, without ${next}, which ${after} appended`;
 };

@@ -1,21 +1,21 @@
 /** Indexes the appends and reads of one list, and finds the anomalies that need no cycle. */
-import type { Finding } from "./finding.ts";
-import type { History } from "./history.ts";
-import { listText, type Name, nameText, type Prefix, type Step, whole } from "./steps.ts";
-import { type Writes, writesOf } from "./writes.ts";
+import type { TxnFinding } from "./finding.ts";
+import type { TxnHistory } from "./history.ts";
+import { listText, type Name, nameText, type Prefix, type TxnStep, wholeList } from "./steps.ts";
+import { type Writes, indexWrites } from "./writes.ts";
 
 export interface List extends Writes {
-  readonly reads: readonly Read[];
+  readonly reads: readonly ListRead[];
   /** The longest read of the list. In a correct history every other read is a prefix of it. */
   readonly longest: Prefix;
   readonly longestBy: number;
   /** The version order: the longest read, without garbage, aborted or duplicate elements. */
-  readonly versions: readonly Step[];
+  readonly versions: readonly TxnStep[];
   /** The position of each element in the list's version order. */
   readonly positionOf: ReadonlyMap<Name | null, number>;
 }
 
-export interface Read extends Prefix {
+export interface ListRead extends Prefix {
   readonly by: number;
   /** The last element that was read; undefined for an empty list. */
   readonly last: Name | undefined;
@@ -28,10 +28,10 @@ export interface Read extends Prefix {
   readonly isOwn: boolean;
 }
 
-export const listOf = (history: History, key: number): List => {
-  const { name, steps, writeOf, lastOf } = writesOf(history, key);
+export const indexList = (history: TxnHistory, key: number): List => {
+  const { name, steps, writeOf, lastOf } = indexWrites(history, key);
   const { longest: elements, longestBy } = history.keys[key]!;
-  const versions: Step[] = [];
+  const versions: TxnStep[] = [];
   const positionOf = new Map<Name | null, number>();
   for (const element of elements) {
     const append = writeOf.get(element);
@@ -42,13 +42,13 @@ export const listOf = (history: History, key: number): List => {
   }
   const reads = steps
     .filter(({ isWrite }) => !isWrite)
-    .map(({ by, source, length }): Read => {
+    .map(({ by, source, length }): ListRead => {
       history.poll();
       const last = length === 0 ? undefined : source[length - 1];
       const isOwn = last !== undefined && writeOf.get(last)?.by === by;
       return { by, source, length, last, isOwn, isPrefix: haveSameStart(source, elements, length) };
     });
-  const longest = whole(elements);
+  const longest = wholeList(elements);
   return { name, steps, writeOf, lastOf, reads, longest, longestBy, versions, positionOf };
 };
 
@@ -58,9 +58,9 @@ const haveSameStart = (one: readonly Name[], other: readonly Name[], length: num
 };
 
 /** Checks internal consistency: a transaction's reads of a list must agree with its own steps. */
-export function* internalFindings(list: List): Generator<Finding> {
+export function* internalFindings(list: List): Generator<TxnFinding> {
   /** The current transaction's last read, and what it has appended since. */
-  let read: Step | null = null;
+  let read: TxnStep | null = null;
   let appended: Name[] = [];
   const early = new Set<Name | null>();
   for (const [at, step] of list.steps.entries()) {
@@ -80,7 +80,7 @@ export function* internalFindings(list: List): Generator<Finding> {
 }
 
 /** Collects the elements of a read that its own transaction appends only later. */
-const addLaterAppends = (read: Step, { writeOf }: List, found: Set<Name | null>): void => {
+const addLaterAppends = (read: TxnStep, { writeOf }: List, found: Set<Name | null>): void => {
   for (let at = 0; at < read.length; at++) {
     const append = writeOf.get(read.source[at]!);
     if (append?.by === read.by && append.at > read.at) found.add(append.value);
@@ -101,15 +101,15 @@ const agrees = (
 };
 
 const inconsistentRead = (
-  step: Step,
+  step: TxnStep,
   read: Prefix | null,
   appended: readonly Name[],
   { name }: List,
-): Finding => {
+): TxnFinding => {
   const expected =
     read === null
-      ? `it had to end with its own ${listText(whole(appended)).slice(1, -1)}`
-      : `it had to be ${listText(whole([...read.source.slice(0, read.length), ...appended]))}`;
+      ? `it had to end with its own ${listText(wholeList(appended)).slice(1, -1)}`
+      : `it had to be ${listText(wholeList([...read.source.slice(0, read.length), ...appended]))}`;
   const why = [
     `T1 read ${listText(step)} in ${name}, but by its own reads and appends ${expected}`,
   ];
@@ -117,7 +117,7 @@ const inconsistentRead = (
 };
 
 /** Finds the anomalies that show in a single read, or in two reads of the list. */
-export function* findingsInReads(list: List, history: History): Generator<Finding> {
+export function* findingsInReads(list: List, history: TxnHistory): Generator<TxnFinding> {
   const inLongest = invalidElements(list.longest, list, history);
   for (const read of list.reads) {
     history.poll();
@@ -143,7 +143,7 @@ interface InvalidElement {
 const invalidElements = (
   { source, length }: Prefix,
   { writeOf }: List,
-  { outcomes }: History,
+  { outcomes }: TxnHistory,
 ): readonly InvalidElement[] => {
   const found = new Map<InvalidElement["name"], InvalidElement>();
   const seen = new Set<Name>();
@@ -158,7 +158,7 @@ const invalidElements = (
   return [...found.values()];
 };
 
-const findingOf = ({ name, element }: InvalidElement, read: Read, list: List): Finding => {
+const findingOf = ({ name, element }: InvalidElement, read: ListRead, list: List): TxnFinding => {
   const [{ by }, shown] = [read, nameText(element)];
   const start = `T1 read ${listText(read)} in ${list.name}`;
   if (name === "garbage-read")
@@ -170,7 +170,7 @@ const findingOf = ({ name, element }: InvalidElement, read: Read, list: List): F
 };
 
 /** G1b (intermediate read): a read ends with an element that was not its writer's final append. */
-const intermediate = (read: Read, list: List): readonly Finding[] => {
+const intermediate = (read: ListRead, list: List): readonly TxnFinding[] => {
   const append = read.last === undefined || read.isOwn ? undefined : list.writeOf.get(read.last);
   const final = append && list.lastOf.get(append.by)!;
   if (append === undefined || final === append) return [];
@@ -181,7 +181,7 @@ const intermediate = (read: Read, list: List): readonly Finding[] => {
   return [{ name: "G1b", transactions: [read.by, append.by], why }];
 };
 
-const incompatible = (read: Read, { name, longest, longestBy }: List): Finding => {
+const incompatible = (read: ListRead, { name, longest, longestBy }: List): TxnFinding => {
   const why = [
     `T1 read ${listText(read)} in ${name}, and T2 read ${listText(longest)}: ` +
       "neither is a prefix of the other",
@@ -190,9 +190,9 @@ const incompatible = (read: Read, { name, longest, longestBy }: List): Finding =
 };
 
 /** Finds appends of one transaction that were read out of order, or with an earlier one missing. */
-function* disordered({ name, writeOf, positionOf, longest }: List): Generator<Finding> {
-  const placeOf = ({ value }: Step): number => positionOf.get(value) ?? Infinity;
-  let last: Step | null = null;
+function* disordered({ name, writeOf, positionOf, longest }: List): Generator<TxnFinding> {
+  const placeOf = ({ value }: TxnStep): number => positionOf.get(value) ?? Infinity;
+  let last: TxnStep | null = null;
   for (const append of writeOf.values()) {
     if (last?.by === append.by && placeOf(last) > placeOf(append)) {
       const why = [
@@ -206,7 +206,7 @@ function* disordered({ name, writeOf, positionOf, longest }: List): Generator<Fi
 }
 
 /** Lost update: two transactions read the same version of a list, and both appended to it. */
-function* lostUpdates(list: List): Generator<Finding> {
+function* lostUpdates(list: List): Generator<TxnFinding> {
   const updaters = new Map<number, number>();
   for (const read of list.reads) {
     const { by, length, isOwn, isPrefix } = read;

@@ -5,8 +5,8 @@
  * Biswas and Enea, "On the Complexity of Checking Transactional Consistency" (2019): if no write
  * may hide a version that is still to be read, a state is just the set of events so far.
  */
-import type { Findings } from "./finding.ts";
-import { NONE } from "./history.ts";
+import type { TxnFindings } from "./finding.ts";
+import { MISSING } from "./history.ts";
 import { levelsFrom, type Order, ORDERS } from "./levels.ts";
 import type { Evidence } from "./version-order.ts";
 
@@ -25,7 +25,7 @@ const IN_ORDER: Readonly<Record<Order, string>> = {
  * Adds an anomaly for the levels that no other excludes, and that no order satisfies.
  * @returns whether it decided all of them.
  */
-export const searchOrders = (evidence: Evidence, findings: Findings): boolean => {
+export const searchOrders = (evidence: Evidence, findings: TxnFindings): boolean => {
   const { history, graph } = evidence;
   if (history.steps > MAX_STEPS || history.size > MAX_STEPS) return false;
   const all = [...history.outcomes.keys()].filter((by) => graph.isCommitted(by));
@@ -92,12 +92,12 @@ const rulesOf = (
   const reads = steps
     .filter(({ isWrite }) => !isWrite)
     .map(({ at, by, key }) => ({ by, key, writer: writers[at]! }))
-    .filter(({ by, writer }) => writer === NONE || (writer !== by && bits.has(writer)));
+    .filter(({ by, writer }) => writer === MISSING || (writer !== by && bits.has(writer)));
   const precedes = (one: number, other: number): boolean =>
     one < other &&
     outcomes[one] === "committed" &&
-    ((processes.get(one) !== NONE && processes.get(one) === processes.get(other)) ||
-      (order === "real-time" && starts.get(one) !== NONE && ends.get(one) < starts.get(other)));
+    ((processes.get(one) !== MISSING && processes.get(one) === processes.get(other)) ||
+      (order === "real-time" && starts.get(one) !== MISSING && ends.get(one) < starts.get(other)));
   budget.left -= members.length * steps.length;
   return members.map((by) => {
     const keys = new Set(writes.filter((write) => write.by === by).map(({ key }) => key));

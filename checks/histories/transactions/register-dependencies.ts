@@ -1,26 +1,26 @@
 /** Analyses a history of registers: the anomalies within each, and the edges that it causes. */
 import { cached } from "../formats/entry.ts";
-import { type Dependencies, type Edge, type KeyAnalysis, type Work } from "./dependencies.ts";
-import type { Findings } from "./finding.ts";
-import { type History, NONE } from "./history.ts";
+import { type Dependencies, type TxnEdge, type KeyAnalysis, type Work } from "./dependencies.ts";
+import type { TxnFindings } from "./finding.ts";
+import { type TxnHistory, MISSING } from "./history.ts";
 import { levelsFrom, type Order, ORDERS } from "./levels.ts";
 import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
 import { type Name, nameText } from "./steps.ts";
 import { INITIAL, type Succession, type VersionOrder, versionOrderOf } from "./version-order.ts";
-import { writesOf } from "./writes.ts";
+import { indexWrites } from "./writes.ts";
 
 /** Holds the index of only one register at a time. */
 export function* analyseRegisters(
-  history: History,
+  history: TxnHistory,
   graph: Dependencies,
-  findings: Findings,
+  findings: TxnFindings,
 ): Work<KeyAnalysis> {
   const { writers, initial: apparent } = yield* traceReads(history, graph);
   const standIn = history.initial === undefined ? apparent : null;
   const initial = history.initial ?? (history.isNative ? null : standIn);
   const evidence = { history, graph, writers };
-  const registerAt = (key: number): Register => ({ ...writesOf(history, key), initial });
+  const registerAt = (key: number): Register => ({ ...indexWrites(history, key), initial });
   if (standIn !== null)
     findings.notes.push(
       `${nameText(standIn)} was read but never written, and no read returned null: ` +
@@ -66,13 +66,13 @@ const ONLY_READS = "this history has no writes, so its reads are compared only w
  * stands in for it throughout. Only a history of Jepsen may have one, since Elle accepts it.
  */
 function* traceReads(
-  history: History,
+  history: TxnHistory,
   graph: Dependencies,
 ): Work<{ readonly writers: Int32Array; readonly initial: Name | null }> {
-  const writers = new Int32Array(history.steps).fill(NONE);
+  const writers = new Int32Array(history.steps).fill(MISSING);
   const unwritten = new Set<Name | null>();
   for (const key of history.keys.keys()) {
-    const { steps, writeOf } = writesOf(history, key);
+    const { steps, writeOf } = indexWrites(history, key);
     for (const { at, value, isWrite } of steps) {
       if (isWrite) continue;
       const write = writeOf.get(value);
@@ -123,7 +123,7 @@ const addEdges = (
 };
 
 const reasonOf = (
-  { from, to, kind, version }: Edge,
+  { from, to, kind, version }: TxnEdge,
   { name, lastOf, initial }: Register,
   { successors }: VersionOrder,
   call: (by: number) => string,
@@ -169,8 +169,8 @@ const addEdgesOfReads = (graph: Dependencies, { steps }: Register, key: number):
 };
 
 const reasonOfReads = (
-  { from, to, key }: Edge,
-  history: History,
+  { from, to, key }: TxnEdge,
+  history: TxnHistory,
   call: (by: number) => string,
 ): string => {
   const { value } = history.stepsOf(to).find((step) => step.key === key && step.value !== null)!;

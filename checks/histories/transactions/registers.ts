@@ -1,7 +1,7 @@
 /** Finds the anomalies that show in the steps on one register, without a dependency cycle. */
-import type { Finding } from "./finding.ts";
-import type { History } from "./history.ts";
-import { type Name, nameText, type Step } from "./steps.ts";
+import type { TxnFinding } from "./finding.ts";
+import type { TxnHistory } from "./history.ts";
+import { type Name, nameText, type TxnStep } from "./steps.ts";
 import type { Writes } from "./writes.ts";
 
 export interface Register extends Writes {
@@ -10,10 +10,13 @@ export interface Register extends Writes {
 }
 
 /** Whether each value that is read needs a write. A history may record nothing but reads. */
-export const tracesReads = ({ writes, initial }: History): boolean =>
+export const tracesReads = ({ writes, initial }: TxnHistory): boolean =>
   writes !== null || initial !== undefined;
 
-export function* findingsInRegister(register: Register, history: History): Generator<Finding> {
+export function* findingsInRegister(
+  register: Register,
+  history: TxnHistory,
+): Generator<TxnFinding> {
   const { name, steps, writeOf, lastOf } = register;
   const updaters = new Map<Name | null, number>();
   for (const [at, read] of steps.entries()) {
@@ -40,12 +43,16 @@ export function* findingsInRegister(register: Register, history: History): Gener
 }
 
 const invalidRead = (
-  { at, by, value }: Step,
+  { at, by, value }: TxnStep,
   { name: key, writeOf, lastOf, initial }: Register,
-  { outcomes }: History,
-): readonly Finding[] => {
+  { outcomes }: TxnHistory,
+): readonly TxnFinding[] => {
   const write = writeOf.get(value);
-  const found = (name: Finding["name"], rest: string, ...others: number[]): readonly Finding[] => [
+  const found = (
+    name: TxnFinding["name"],
+    rest: string,
+    ...others: number[]
+  ): readonly TxnFinding[] => [
     { name, transactions: [by, ...others], why: [`T1 read ${nameText(value)} in ${key}${rest}`] },
   ];
   if (write === undefined)

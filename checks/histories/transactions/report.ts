@@ -2,8 +2,8 @@
 import { counted } from "../../base/text.ts";
 import type { Ignored } from "../formats/event.ts";
 import { assumptionsOfReading } from "../linearizability/history.ts";
-import { type Dependency, type Finding, type Findings, forbiddenBy } from "./finding.ts";
-import { type History, NONE } from "./history.ts";
+import { type Dependency, type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
+import { type TxnHistory, MISSING } from "./history.ts";
 import {
   ANOMALIES,
   type AnomalyName,
@@ -68,8 +68,8 @@ export interface Anomaly {
 }
 
 export interface Analysis {
-  readonly history: History;
-  readonly findings: Findings;
+  readonly history: TxnHistory;
+  readonly findings: TxnFindings;
   readonly ignored: Ignored;
   /** The reader's guesses, each after its line. */
   readonly warnings: readonly string[];
@@ -77,7 +77,7 @@ export interface Analysis {
   readonly stopped: string | null;
 }
 
-export const reportOf = (analysis: Analysis, level: Level): TransactionsReport => {
+export const transactionsReport = (analysis: Analysis, level: Level): TransactionsReport => {
   const { history, findings, ignored, stopped } = analysis;
   const levels = LEVELS.filter((one) => one === level || USUAL_LEVELS.has(one));
   const excluded = levels.filter((one) => findings.excludes(one));
@@ -94,7 +94,7 @@ export const reportOf = (analysis: Analysis, level: Level): TransactionsReport =
           ...assumptionsOfReading(analysis),
         ]
       : [];
-  const rankOf = (finding: Finding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
+  const rankOf = (finding: TxnFinding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
   return {
     level,
     verdict: isExcluded ? "excluded" : reason === null ? "possible" : undecided,
@@ -114,7 +114,10 @@ export const reportOf = (analysis: Analysis, level: Level): TransactionsReport =
 };
 
 /** Omits a cycle through real time or a process unless it is the first to exclude one of the levels. */
-const telling = (findings: readonly Finding[], levels: readonly Level[]): readonly Finding[] =>
+const telling = (
+  findings: readonly TxnFinding[],
+  levels: readonly Level[],
+): readonly TxnFinding[] =>
   findings.filter((finding, at) => {
     const known = new Set(findings.slice(0, at).flatMap(forbiddenBy));
     return (
@@ -123,16 +126,16 @@ const telling = (findings: readonly Finding[], levels: readonly Level[]): readon
     );
   });
 
-const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: History): string | null => {
+const vacuityOf = ({ counts, hasReads, hasFailedReads, altered }: TxnHistory): string | null => {
   if (counts.committed === 0) return "no transaction committed";
   return !hasReads && (hasFailedReads || altered > 0) ? "no read succeeded" : null;
 };
 
 /** What the level demands, and the history does not record. */
-const gapsOf = (history: History, level: Level): readonly string[] => {
+const gapsOf = (history: TxnHistory, level: Level): readonly string[] => {
   const [, order] = strengthOf(level);
   const hasProcesses = (): boolean =>
-    history.operations.some((_, by) => history.processes.get(by) !== NONE);
+    history.operations.some((_, by) => history.processes.get(by) !== MISSING);
   return [
     !history.hasReads && "no committed transaction has a read, so no anomaly can show",
     history.altered > 0 &&
@@ -148,10 +151,10 @@ const gapsOf = (history: History, level: Level): readonly string[] => {
 };
 
 /** The same as assumptions, also where only some transactions lack an invocation or a process. */
-const assumptionsOf = (history: History, level: Level): readonly string[] => {
+const assumptionsOf = (history: TxnHistory, level: Level): readonly string[] => {
   const [, order] = strengthOf(level);
-  const lacks = (column: History["starts"]): boolean =>
-    history.outcomes.some((outcome, by) => outcome === "committed" && column.get(by) === NONE);
+  const lacks = (column: TxnHistory["starts"]): boolean =>
+    history.outcomes.some((outcome, by) => outcome === "committed" && column.get(by) === MISSING);
   return [
     !history.hasReads && "reads would have shown no anomaly (there are none)",
     history.altered > 0 && "the steps that a completion lacks did not take effect",
@@ -164,7 +167,7 @@ const assumptionsOf = (history: History, level: Level): readonly string[] => {
   ].filter((assumption) => assumption !== false);
 };
 
-const anomalyOf = (finding: Finding, history: History): Anomaly => {
+const anomalyOf = (finding: TxnFinding, history: TxnHistory): Anomaly => {
   const { name, transactions, why, cycle } = finding;
   return {
     name,

@@ -11,7 +11,7 @@ export interface Prefix {
 }
 
 /** A step of a transaction. As a prefix, it is what a read of a list returned. */
-export interface Step extends Prefix {
+export interface TxnStep extends Prefix {
   /** The step's position among all steps, and its transaction's among all transactions. */
   readonly at: number;
   readonly by: number;
@@ -21,11 +21,11 @@ export interface Step extends Prefix {
   readonly value: Name | null;
 }
 
-export const nameOf = (value: unknown): Name =>
-  typeof value === "number" || typeof value === "string" ? value : jsonOf(value);
+export const toName = (value: unknown): Name =>
+  typeof value === "number" || typeof value === "string" ? value : stepJson(value);
 
 /** The same text for equal values, whatever the order of their fields. */
-export const jsonOf = (value: unknown): string =>
+export const stepJson = (value: unknown): string =>
   JSON.stringify(value, (name, part: unknown) =>
     typeof part === "bigint" ? String(part) : withSortedFields(name, part),
   ) ?? "nothing";
@@ -46,4 +46,4 @@ export const listText = ({ source, length }: Prefix): string => {
   return `[${length > SHOWN ? "..., " : ""}${shown.join(", ")}]`;
 };
 
-export const whole = (source: readonly Name[]): Prefix => ({ source, length: source.length });
+export const wholeList = (source: readonly Name[]): Prefix => ({ source, length: source.length });

@@ -6,12 +6,12 @@
  */
 import { firstIndex } from "../../base/sorted.ts";
 import type { Dependencies } from "./dependencies.ts";
-import { type History, NONE } from "./history.ts";
+import { type TxnHistory, MISSING } from "./history.ts";
 import type { Order } from "./levels.ts";
 import type { Register } from "./registers.ts";
 
 /** The version before all writes. */
-export const INITIAL = NONE;
+export const INITIAL = MISSING;
 
 /** The evidence that one version follows another. */
 export interface Succession {
@@ -34,9 +34,9 @@ export interface VersionOrder {
 }
 
 export interface Evidence {
-  readonly history: History;
+  readonly history: TxnHistory;
   readonly graph: Dependencies;
-  /** For each step that reads a write, the transaction that made it; otherwise `NONE`. */
+  /** For each step that reads a write, the transaction that made it; otherwise `MISSING`. */
   readonly writers: Int32Array;
 }
 
@@ -79,7 +79,7 @@ export const versionOrderOf = (register: Register, evidence: Evidence): VersionO
     else accesses.push({ by, at, first: version, last: version });
     if (isWrite || version === by) continue;
     (readers.get(version) ?? readers.set(version, new Set()).get(version)!).add(by);
-    if (at < (lastOf.get(by)?.at ?? NONE)) follow(version, by, "none", by, by);
+    if (at < (lastOf.get(by)?.at ?? MISSING)) follow(version, by, "none", by, by);
   }
 
   for (const { by, at, first } of accesses) {
@@ -97,26 +97,30 @@ export const versionOrderOf = (register: Register, evidence: Evidence): VersionO
 
 type Follow = (older: number, newer: number, order: Order, earlier: number, later: number) => void;
 
-const followProcesses = (accesses: readonly Access[], history: History, follow: Follow): void => {
+const followProcesses = (
+  accesses: readonly Access[],
+  history: TxnHistory,
+  follow: Follow,
+): void => {
   const latest = new Map<number, Access>();
   for (const access of accesses) {
     const process = history.processes.get(access.by);
     const before = latest.get(process);
     if (before !== undefined) follow(before.last, access.first, "process", before.by, access.by);
-    if (process !== NONE && history.outcomes[access.by] === "committed")
+    if (process !== MISSING && history.outcomes[access.by] === "committed")
       latest.set(process, access);
   }
 };
 
-const followRealTime = (accesses: readonly Access[], history: History, follow: Follow): void => {
+const followRealTime = (accesses: readonly Access[], history: TxnHistory, follow: Follow): void => {
   const { starts, ends, outcomes } = history;
   const [ended, times] = [[] as Access[], [] as number[]];
   for (const access of accesses) {
     const { by, first } = access;
-    if (starts.get(by) === NONE) continue;
+    if (starts.get(by) === MISSING) continue;
     const count = firstIndex(times, (end) => end >= starts.get(by));
     // What ended before one of the predecessors began follows by transitivity.
-    let covered = NONE;
+    let covered = MISSING;
     for (let at = count - 1; at >= Math.max(0, count - NEAR) && times[at]! > covered; at--) {
       const before = ended[at]!;
       follow(before.last, first, "real-time", before.by, by);

@@ -1,23 +1,23 @@
 /** Indexes the writes or appends of one key. */
 import { UsageError } from "../../base/errors.ts";
-import type { History } from "./history.ts";
-import { type Name, nameText, type Step } from "./steps.ts";
+import type { TxnHistory } from "./history.ts";
+import { type Name, nameText, type TxnStep } from "./steps.ts";
 
 export interface Writes {
   /** The key, as text. */
   readonly name: string;
   /** All steps on the key. Those of one transaction are adjacent, and in its order. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly TxnStep[];
   /** The step that wrote each value, committed or not. */
-  readonly writeOf: ReadonlyMap<Name | null, Step>;
+  readonly writeOf: ReadonlyMap<Name | null, TxnStep>;
   /** The last write of each transaction. */
-  readonly lastOf: ReadonlyMap<number, Step>;
+  readonly lastOf: ReadonlyMap<number, TxnStep>;
 }
 
 /** @throws UsageError if a value is written twice, since reads could not be traced to writes */
-export const writesOf = (history: History, key: number): Writes => {
+export const indexWrites = (history: TxnHistory, key: number): Writes => {
   const name = history.keyText(key);
-  const [steps, writeOf, lastOf] = [[] as Step[], new Map<Name | null, Step>(), new Map()];
+  const [steps, writeOf, lastOf] = [[] as TxnStep[], new Map<Name | null, TxnStep>(), new Map()];
   for (const step of history.stepsOfKey(key)) {
     steps.push(step);
     if (!step.isWrite) continue;

@@ -7,7 +7,7 @@ import type {
   HistoryAnomaly,
   ObjectKind,
 } from "../../histories/linearizability/history.ts";
-import { observedBy } from "../../histories/linearizability/values.ts";
+import { valueSeenBy } from "../../histories/linearizability/values.ts";
 import { assumingText } from "../check/caveats.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
@@ -140,7 +140,7 @@ export const unwrittenOf = (
   { conflict, initial, anomalies }: CheckHistoryResult,
   adviceOn: (value: unknown) => string,
 ): readonly string[] => {
-  const found = conflict?.length === 1 ? observedBy(conflict[0]!) : undefined;
+  const found = conflict?.length === 1 ? valueSeenBy(conflict[0]!) : undefined;
   if (found === undefined || initial === undefined || anomalies !== undefined) return [];
   return [`no other call has written ${valueText(found)}${adviceOn(found)}`];
 };

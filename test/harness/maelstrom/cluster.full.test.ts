@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
-import { Cluster, type ClusterOptions } from "../../../checks/harness/maelstrom/cluster.ts";
+import { PipeCluster, type ClusterOptions } from "../../../checks/harness/maelstrom/cluster.ts";
 import type { JournalEntry } from "../../../checks/harness/maelstrom/report.ts";
 import { MAELSTROM_WORKLOADS } from "../../../checks/harness/maelstrom/workloads.ts";
 import { Failed } from "../../../checks/harness/run/recorder.ts";
@@ -12,7 +12,7 @@ const PATIENTLY = { timeout: 60_000, interval: 5 };
 /** Two nodes that evaluate the code that a client sends them. */
 const started = async (options: Partial<ClusterOptions> = {}) => {
   const [names, journal] = [["n0", "n1"], [] as JournalEntry[]];
-  const cluster = new Cluster({
+  const cluster = new PipeCluster({
     program: PUPPET,
     folder: newFolder(),
     patience: 100,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { messagesBehind } from "../../../checks/harness/maelstrom/evidence.ts";
-import { Journal } from "../../../checks/harness/maelstrom/journal.ts";
+import { MessageJournal } from "../../../checks/harness/maelstrom/journal.ts";
 import type { RecordedCall, Request } from "../../../checks/harness/run/recorder.ts";
 import { newFolder } from "./programs.ts";
 
@@ -32,7 +32,7 @@ const CALLS: readonly Sent[] = [
 
 const explain = async (others: readonly Sent[]) => {
   const folder = newFolder();
-  const journal = new Journal(folder);
+  const journal = new MessageJournal(folder);
   for (const [sentAt, from, to, body, lost] of [...others, ...CALLS]) {
     const line = JSON.stringify({ src: from, dest: to, body });
     journal.add({ from, to, line, sentAt }, lost ? null : sentAt);

@@ -3,7 +3,7 @@ import {
   maskNumbers,
   parseMessage,
   quoteLargeIntegers,
-  shortened,
+  shortenEntry,
   unmaskNumbers,
 } from "../../../checks/harness/maelstrom/message.ts";
 
@@ -40,7 +40,7 @@ it("takes masked numbers through parsing and printing unchanged", () => {
 it("shortens long and deep fields for display", () => {
   const deep = JSON.parse("[".repeat(50_000) + "]".repeat(50_000));
   const body = { type: "a", long: "x".repeat(9000), deep };
-  const entry = shortened({ from: "n0", to: "n1", body, sentAt: 0, receivedAt: 1 });
+  const entry = shortenEntry({ from: "n0", to: "n1", body, sentAt: 0, receivedAt: 1 });
   expect(entry.body).toEqual({ type: "a", long: `"${"x".repeat(1999)}…`, deep: "…" });
 });
 

@@ -1,5 +1,5 @@
 /** A correct server for each workload, whose nodes share their state, and a run without processes. */
-import type { Body } from "../../../checks/harness/maelstrom/message.ts";
+import type { MessageBody } from "../../../checks/harness/maelstrom/message.ts";
 import type { WorkloadName } from "../../../checks/harness/maelstrom/names.ts";
 import {
   assumptionsOfErrors,
@@ -114,7 +114,7 @@ export const runOn = async (
       invoke: (request, { node }) => {
         const body = bodyOf(request);
         const reply = { type: `${body["type"] as string}_ok`, ...server(body, node!) };
-        return answerOf(request, JSON.parse(JSON.stringify(reply)) as Body);
+        return answerOf(request, JSON.parse(JSON.stringify(reply)) as MessageBody);
       },
     }),
   );

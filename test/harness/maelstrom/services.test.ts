@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Body } from "../../../checks/harness/maelstrom/message.ts";
+import type { MessageBody } from "../../../checks/harness/maelstrom/message.ts";
 import { Random } from "../../../checks/base/random.ts";
 import { createServices } from "../../../checks/harness/maelstrom/services.ts";
 import { MAELSTROM_WORKLOADS } from "../../../checks/harness/maelstrom/workloads.ts";
@@ -39,7 +39,7 @@ const verdictsOf = async (name: string, guarantee: "linearizable" | "sequential"
 
 describe.each(STORES)("the store %s", (name) => {
   /** The replies to requests of one sender, each made once all replicas have converged. */
-  const repliesTo = (...requests: Body[]): unknown[] => {
+  const repliesTo = (...requests: MessageBody[]): unknown[] => {
     const { service, clock } = started(name);
     return requests.map((request) => {
       clock.now += 1000;

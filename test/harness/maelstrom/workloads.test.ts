@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Body } from "../../../checks/harness/maelstrom/message.ts";
+import type { MessageBody } from "../../../checks/harness/maelstrom/message.ts";
 import { Random } from "../../../checks/base/random.ts";
 import { WORKLOAD_NAMES, type WorkloadName } from "../../../checks/harness/maelstrom/names.ts";
 import {
@@ -104,7 +104,7 @@ describe("the requests of a workload", () => {
 });
 
 describe("a reply", () => {
-  it.each<[WorkloadName, Request, Body, unknown]>([
+  it.each<[WorkloadName, Request, MessageBody, unknown]>([
     ["echo", { do: "echo", value: "a" }, { type: "echo_ok", echo: "b", extra: 1 }, "b"],
     ["unique-ids", { do: "generate" }, { type: "generate_ok", id: ["n0", 1] }, ["n0", 1]],
     ["broadcast", READ, { type: "read_ok", messages: [2, 1] }, [2, 1]],
@@ -134,7 +134,7 @@ describe("a reply", () => {
     expect(wireOf(name).answerOf(request, reply)).toEqual(answer);
   });
 
-  it.each<[WorkloadName, Request, Body, string]>([
+  it.each<[WorkloadName, Request, MessageBody, string]>([
     [
       "lin-kv",
       PUT,

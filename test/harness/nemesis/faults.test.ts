@@ -1,6 +1,10 @@
 import { expect, it } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
-import { LINK_FAULTS } from "../../../checks/harness/nemesis/faults.ts";
+import {
+  chooseVictims,
+  LINK_FAULTS,
+  nodeListText,
+} from "../../../checks/harness/nemesis/faults.ts";
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
 
@@ -53,4 +57,20 @@ it("drops and repeats the share of messages that it names", () => {
     Number.parseInt(duplicate.description),
     -0.7,
   );
+});
+
+it.each([
+  ["test", 5, 5, { 2: "n0 n4", 6: "n0 n2", 13: "n1 n4" }, { 5: "n0 n1 n2 n3 n4", 12: "n3" }],
+  ["cluster", 4, 3, { 0: "n0", 14: "n0", 24: "n2" }, { 7: "n0 n1 n2 n3", 12: "n2", 28: "n0" }],
+])("keeps the victims that the seed 7 has in %s", (command, all, founders, paused, crashed) => {
+  const shufflesFirst = command === "test";
+  const target = { names: namesOf(all), founders: namesOf(founders), shufflesFirst };
+  for (const [victims, choices] of [
+    [paused, ["one", "minority"]],
+    [crashed, ["one", "minority", "all"]],
+  ] as const)
+    for (const [fault, expected] of Object.entries(victims)) {
+      const random = new Random(7, 2 + Number(fault));
+      expect(nodeListText(chooseVictims(target, random, choices))).toBe(expected);
+    }
 });

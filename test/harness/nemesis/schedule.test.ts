@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Fault } from "../../../checks/harness/nemesis/schedule.ts";
-import { runWorkload } from "../../../checks/harness/run/run-workload.ts";
+import { driveWorkload } from "../../../checks/harness/run/run-workload.ts";
 import { after, inVirtualTime, memory, never, READ, register, run } from "../run/systems.ts";
 
 /** A fault that logs its injections and healings. */
@@ -65,7 +65,7 @@ describe("the nemesis", () => {
     const log: string[] = [];
     await inVirtualTime(async () => {
       const options = { workload: register(), invoke: memory(), seconds: 1, rate: 1 };
-      const running = runWorkload({
+      const running = driveWorkload({
         ...options,
         faults: { f: logged(log, 900) },
         faultTimeout: 0.1,

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import {
-  commandOf,
+  absoluteCommand,
   suspicionsOf,
   whyCannotStart,
 } from "../../../checks/harness/processes/command.ts";
@@ -41,7 +41,7 @@ it.each([
 });
 
 it("makes paths absolute, but not a word that happens to name a folder", () => {
-  expect(commandOf(["sh", "package.json", ".", "./checks", "test", "-v", "a/b"])).toEqual([
+  expect(absoluteCommand(["sh", "package.json", ".", "./checks", "test", "-v", "a/b"])).toEqual([
     expect.stringMatching(/^\/.*\/sh$/),
     ...["package.json", ".", "checks"].map((path) => resolve(path)),
     "test",

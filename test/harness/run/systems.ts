@@ -2,7 +2,7 @@
 import { vi } from "vitest";
 import type { Invoke } from "../../../checks/harness/run/clients.ts";
 import { Recorder } from "../../../checks/harness/run/recorder.ts";
-import { type RunOptions, runWorkload } from "../../../checks/harness/run/run-workload.ts";
+import { type DriveOptions, driveWorkload } from "../../../checks/harness/run/run-workload.ts";
 import type { CallGenerator, Workload } from "../../../checks/harness/run/workload.ts";
 
 export type RegisterCall =
@@ -59,10 +59,10 @@ export const inVirtualTime = async <T>(work: () => Promise<T>): Promise<T> => {
 };
 
 /** Runs the register for one second, at 20 calls a second. */
-export const run = (options: Partial<RunOptions<RegisterCall>> = {}) =>
+export const run = (options: Partial<DriveOptions<RegisterCall>> = {}) =>
   inVirtualTime(async () => {
     const recorder = new Recorder();
     const defaults = { workload: register(), invoke: memory(), seconds: 1, rate: 20, seed: 1 };
-    const report = await runWorkload({ ...defaults, recorder, ...options });
+    const report = await driveWorkload({ ...defaults, recorder, ...options });
     return { report, calls: recorder.calls, ms: recorder.now() };
   });

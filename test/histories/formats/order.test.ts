@@ -1,6 +1,6 @@
 /** Tests the order of events, where it is not that of the lines. */
 import { describe, expect, it } from "vitest";
-import { timeOf } from "../../../checks/histories/formats/order.ts";
+import { parseTime } from "../../../checks/histories/formats/order.ts";
 import { readEvents } from "../../../checks/histories/formats/read-events.ts";
 import { readHistory } from "../../../checks/histories/formats/read-history.ts";
 import { jsonLines, verdictOf } from "./read.ts";
@@ -39,7 +39,7 @@ it.each([
   ["2024-02-28T23:59:59.5Z", "2024-03-01T00:00:00Z"],
   ["2099-12-31T23:00:00-01:30", "2100-03-01T05:45:00.25+05:45"],
 ])("the time from %s to %s is that of the calendar", (from, to) => {
-  const nanoseconds = BigInt(timeOf(to)!) - BigInt(timeOf(from)!);
+  const nanoseconds = BigInt(parseTime(to)!) - BigInt(parseTime(from)!);
   expect(Number(nanoseconds) / 1e6).toBe(Date.parse(to) - Date.parse(from));
 });
 

@@ -1,7 +1,7 @@
 /** Finds JSON objects among other text, and inside the objects of logging libraries. */
 import { UsageError } from "../../../base/errors.ts";
 import { isRecord } from "../../../base/values.ts";
-import { endOfObject, parsed } from "../../../histories/formats/json.ts";
+import { endOfObject, parseJson } from "../../../histories/formats/json.ts";
 import { MAX_DEPTH } from "../../../histories/formats/limits.ts";
 import type { ParsedLine } from "../../../results/log.ts";
 
@@ -21,9 +21,9 @@ export const splitAtObjects = (text: string, line: number): Split => {
   for (let start; (start = text.search(OBJECT)) !== -1;) {
     // The fast path: a text that is too short to nest deeply is likely to end with its only object.
     const isShort = text.length <= 2 * MAX_DEPTH && text.endsWith("}");
-    let object = isShort ? parsed(text.slice(start), true) : null;
+    let object = isShort ? parseJson(text.slice(start), true) : null;
     const end = object === null ? endOfObject(text, start, line) : text.length;
-    if (end !== -1) object ??= parsed(text.slice(start, end), true);
+    if (end !== -1) object ??= parseJson(text.slice(start, end), true);
     if (object === null) break;
     objects.push(object);
     rests.push(text.slice(0, start));
@@ -78,7 +78,7 @@ export const embeddedIn = (line: ParsedLine, isAnywhere: boolean): Embedded => {
   for (const object of objectsOf(line)) enter(object, LEVELS);
   if (line.value === undefined && line.text?.includes('{\\"'))
     for (const [, quoted] of line.text.matchAll(QUOTED))
-      take(parsed(`{"text":${quoted}}`, false)?.["text"], LEVELS);
+      take(parseJson(`{"text":${quoted}}`, false)?.["text"], LEVELS);
   return found;
 };
 

@@ -7,7 +7,7 @@ import { type Disturbance, type NemesisTarget, pick } from "../../nemesis/faults
 import type { FaultRandom, Injected } from "../../nemesis/schedule.ts";
 import { TestSupervisor, type TestSupervisorOptions } from "../../processes/supervisor.ts";
 import { nodeFolder } from "../folders.ts";
-import { endingText, type NodeProcess, startNodeProcess } from "../node-process.ts";
+import { exitText, type NodeProcess, startNodeProcess } from "../node-process.ts";
 import { Proxies } from "./proxies.ts";
 import type { DiskOrder } from "./volatile-disk.ts";
 
@@ -103,7 +103,7 @@ export class ChaosCluster implements NemesisTarget {
     this.#processes.set(name, started);
     void started.ended.then((ending) => {
       const isKilled = ending.error === null && ending.how.endsWith("SIGKILL");
-      if (!isKilled || !started.process.isDoomed) supervisor.fail(name, endingText(ending));
+      if (!isKilled || !started.process.isDoomed) supervisor.fail(name, exitText(ending));
     });
     const timer = setTimeout(() => {
       supervisor.fail(name, `has not started in ${HANG_MS / 1000} s`);

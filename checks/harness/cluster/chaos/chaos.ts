@@ -4,12 +4,12 @@ import { Random } from "../../../base/random.ts";
 import type { FaultOf } from "../../../results/faults.ts";
 import { nodeName } from "../../maelstrom/names.ts";
 import type { ProgramReport, ProgramRun } from "../../maelstrom/report.ts";
-import type { NodeLogOptions } from "../../processes/logs.ts";
+import type { StderrLogOptions } from "../../processes/logs.ts";
 import { sleep } from "../../processes/sleep.ts";
 import { withoutIdleAssumptions } from "../../run/assumptions.ts";
 import { Recorder, writeHistory } from "../../run/recorder.ts";
 import type { RunReport } from "../../run/report.ts";
-import { type RunOptions, runWorkload } from "../../run/run-workload.ts";
+import { type DriveOptions, driveWorkload } from "../../run/run-workload.ts";
 import type { KeyOptions } from "../../workloads/keys.ts";
 import { freeAddresses, urlOf } from "../addresses.ts";
 import { createFolders } from "../folders.ts";
@@ -17,14 +17,14 @@ import { fetchStatuses, takesRequests } from "../http-client.ts";
 import { isBundled } from "../load-service.ts";
 import type { ClusterSize, Service } from "../service.ts";
 import { ChaosCluster } from "./chaos-cluster.ts";
-import { bankClient, type Client, sendTo, storeClient } from "./clients.ts";
-import { injectChaos, losePower } from "./faults.ts";
+import { bankClient, type HttpWorkload, sendTo, storeClient } from "./clients.ts";
+import { injectChaos, cutPower } from "./faults.ts";
 
 export interface ChaosOptions
   extends
-    NodeLogOptions,
+    StderrLogOptions,
     KeyOptions,
-    Omit<RunOptions, "workload" | "invoke" | "nodes" | "faults" | "recorder"> {
+    Omit<DriveOptions, "workload" | "invoke" | "nodes" | "faults" | "recorder"> {
   /** The protocol, as the command line names it. */
   readonly argument: string;
   /** A store or a bank. */
@@ -37,7 +37,7 @@ export interface ChaosOptions
 /** Writes `history.jsonl`, `node-logs/`, `traces/` and the data in `nodes/` in the folder. */
 export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> => {
   const { argument, service, size, faults, folder, seed } = options;
-  const client: Client = service.kind === "store" ? storeClient(options) : bankClient();
+  const client: HttpWorkload = service.kind === "store" ? storeClient(options) : bankClient();
   const addresses = await freeAddresses(size.all);
   const config = await createFolders(join(folder, "nodes"), service.name, addresses, size.founders);
   const urls = new Map(config.founders.map((node) => [nodeName(node), urlOf(addresses[node]!)]));
@@ -47,7 +47,7 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
   try {
     await cluster.start();
     await untilServing(cluster, service);
-    const run = await runWorkload({
+    const run = await driveWorkload({
       ...options,
       workload: client.workload,
       invoke: (request, caller) =>
@@ -61,7 +61,7 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
       // What is read at the end must come from the disks.
       beforeFinalReads: async () => {
         await (faults.includes("power-loss")
-          ? losePower(cluster, cluster.names, new Random(seed, -3))
+          ? cutPower(cluster, cluster.names, new Random(seed, -3))
           : cluster.crash(cluster.names));
         await cluster.start();
       },

@@ -14,12 +14,15 @@ type Send = (
   expected?: readonly string[],
 ) => Promise<Readonly<Record<string, unknown>>>;
 
-export interface Client<R extends Request = Request> {
+export interface HttpWorkload<R extends Request = Request> {
   readonly workload: Workload<R>;
   call(request: R, send: Send): Promise<unknown>;
 }
 
-export const storeClient = ({ keyCount, maxWritesPerKey }: KeyOptions): Client<KeyValueCall> => ({
+export const storeClient = ({
+  keyCount,
+  maxWritesPerKey,
+}: KeyOptions): HttpWorkload<KeyValueCall> => ({
   workload: keyValue({ keyCount, maxWritesPerKey }),
   call: async (call, send) => {
     const path = `/kv/${call.key}`;
@@ -34,7 +37,7 @@ export const storeClient = ({ keyCount, maxWritesPerKey }: KeyOptions): Client<K
   },
 });
 
-export const bankClient = (): Client<BankCall> => ({
+export const bankClient = (): HttpWorkload<BankCall> => ({
   workload: bank(),
   call: async (call, send) => {
     if (call.do === "read") return (await send("GET", "/accounts"))["accounts"];

@@ -10,7 +10,7 @@ import type { ChaosCluster } from "./chaos-cluster.ts";
 type Inject = (cluster: ChaosCluster, random: Random) => Injected | Promise<Injected>;
 
 /** A fast disk has hardly anything unsynced, so the syncs are slowed down first. */
-export const losePower = async (
+export const cutPower = async (
   cluster: ChaosCluster,
   victims: readonly string[],
   random: Random,
@@ -91,7 +91,7 @@ const OWN_FAULTS = {
   "power-loss": async (cluster, random) => {
     // Replicas make up for the loss of one node, which hides it.
     const victims = chooseVictims(cluster, random, ["one", "all", "all", "all"]);
-    await losePower(cluster, victims, random);
+    await cutPower(cluster, victims, random);
     return { description: nodeListText(victims), heal: () => cluster.start(victims) };
   },
   // A follower then repeats the writes that it has forwarded, while the others go on at full speed.

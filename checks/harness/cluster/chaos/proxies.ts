@@ -5,7 +5,7 @@ import { Transform } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import { LOOPBACK } from "../../../../impl/runtime/config.ts";
 
-export interface Partition {
+export interface ProxyPartition {
   /** `reset` closes connections, as a firewall's REJECT does; `silent` holds their bytes back. */
   readonly mode: "reset" | "silent";
   readonly drops: (from: number, to: number) => boolean;
@@ -27,7 +27,7 @@ export class Proxies {
   readonly latencies = new Map<number, number>();
   readonly #servers: Server[] = [];
   readonly #flows = new Set<Flow>();
-  #partition: Partition | null = null;
+  #partition: ProxyPartition | null = null;
 
   /** Returns the port at which the node `from` reaches the node `to`, which listens at `port`. */
   async open(from: number, to: number, port: number): Promise<number> {
@@ -42,7 +42,7 @@ export class Proxies {
   }
 
   /** Null heals: what was held back then arrives late, as after TCP's retransmissions. */
-  partition(partition: Partition | null): void {
+  partition(partition: ProxyPartition | null): void {
     this.#partition = partition;
     for (const flow of this.#flows) this.#update(flow);
   }

@@ -9,14 +9,14 @@ import {
   isCommit,
   type LogFindings,
   type OffsetCall,
-  type Partition,
-  placeText,
+  type LogPartition,
+  offsetText,
 } from "./partitions.ts";
 
 /** The highest offset whose commit had begun at a position of the history, or `-Infinity`. */
 export type CommittedBy = (position: number) => number;
 
-export const committedOffsets = ({ offsets }: Partition): CommittedBy => {
+export const committedOffsets = ({ offsets }: LogPartition): CommittedBy => {
   const highest = runningBest(
     offsets.filter(isCommit),
     ({ operation }) => operation.start,
@@ -26,7 +26,7 @@ export const committedOffsets = ({ offsets }: Partition): CommittedBy => {
 };
 
 export const checkCommits = (
-  partition: Partition,
+  partition: LogPartition,
   committedBy: CommittedBy,
   findings: LogFindings,
 ): void => {
@@ -40,7 +40,7 @@ export const checkCommits = (
     const before = latest.get(sessionOf(call));
     latest.set(sessionOf(call), call);
     if (isCommit(call)) continue;
-    const listed = `${placeText(partition, offset)} is listed as committed`;
+    const listed = `${offsetText(partition, offset)} is listed as committed`;
     const isListed = isIn(call, partition);
     const went = isListed ? `went back to ${offset}` : "was later missing from the list";
     const { lost, isStale } = missedBy(call, isListed);
@@ -51,13 +51,13 @@ export const checkCommits = (
       ]);
     else if (before !== undefined && offset < before.offset && !(isListed && mayOverwrite(call)))
       findings.report("nonmonotonic-commit", () => [
-        `the committed ${placeText(partition, before.offset)} ${went}` +
+        `the committed ${offsetText(partition, before.offset)} ${went}` +
           ", for one client of one node and without a commit that explains it",
         [before.operation, operation],
       ]);
     else if (lost !== null)
       findings.report("lost-commit", () => [
-        `the committed ${placeText(partition, lost.offset)} ${went}` +
+        `the committed ${offsetText(partition, lost.offset)} ${went}` +
           ", at the node that had acknowledged it and without a commit that explains it",
         [lost.operation, operation],
       ]);
@@ -68,7 +68,7 @@ export const checkCommits = (
 };
 
 /** Kafka lists -1 for a key without a commit. */
-const isIn = ({ operation: { answer } }: OffsetCall, { key }: Partition): boolean =>
+const isIn = ({ operation: { answer } }: OffsetCall, { key }: LogPartition): boolean =>
   Object.hasOwn(answer as object, key) && (answer as Record<string, number>)[key]! >= 0;
 
 /**
@@ -113,7 +113,7 @@ const sessionOf = ({ operation: { client, node } }: OffsetCall): string =>
   JSON.stringify([client, node]);
 
 /** Returns a test for whether a listed offset may stem from a commit that took effect late. */
-const overwritesIn = ({ offsets }: Partition): ((listing: OffsetCall) => boolean) => {
+const overwritesIn = ({ offsets }: LogPartition): ((listing: OffsetCall) => boolean) => {
   /** A pending commit can overwrite later calls even of its own session. */
   const sourceOf = (commit: OffsetCall): string =>
     commit.operation.end === null ? "" : sessionOf(commit);

@@ -2,12 +2,12 @@
 import { groupedBy } from "../../../base/values.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { Operation } from "../../linearizability/history.ts";
-import { identityOf, textOf } from "../../linearizability/values.ts";
-import { type FailedWriteOf, shown } from "../findings.ts";
-import { type LogFindings, type Partition, placeText } from "./partitions.ts";
+import { mapKey, sortedJson } from "../../linearizability/values.ts";
+import { type FailedWriteOf, valueExcerpt } from "../findings.ts";
+import { type LogFindings, type LogPartition, offsetText } from "./partitions.ts";
 
 /** A message that is known to be at an offset. */
-export interface Entry {
+export interface LogMessage {
   readonly offset: number;
   readonly value: Json;
   /** The acknowledged send of the message; without one, the first poll to return it. */
@@ -18,10 +18,13 @@ export interface Entry {
 }
 
 /** The entries in the order of their offsets, which may be sparse. */
-export const contentsOf = (partition: Partition, findings: LogFindings): readonly Entry[] => {
-  const entries = new Map<number, Entry>();
+export const contentsOf = (
+  partition: LogPartition,
+  findings: LogFindings,
+): readonly LogMessage[] => {
+  const entries = new Map<number, LogMessage>();
   const disputed = new Set<number>();
-  const place = (offset: number, value: Json, witness: Operation): Entry | null => {
+  const place = (offset: number, value: Json, witness: Operation): LogMessage | null => {
     const entry = entries.get(offset) ?? {
       offset,
       value,
@@ -31,10 +34,10 @@ export const contentsOf = (partition: Partition, findings: LogFindings): readonl
     };
     entries.set(offset, entry);
     const isSecondSend = witness.call.do === "send" && witness !== entry.witness;
-    if (!isSecondSend && identityOf(entry.value) === identityOf(value)) return entry;
+    if (!isSecondSend && mapKey(entry.value) === mapKey(value)) return entry;
     if (!disputed.has(offset))
       findings.report("inconsistent-offsets", () => [
-        `${placeText(partition, offset)} holds both ${shown(entry.value)} and ${shown(value)}`,
+        `${offsetText(partition, offset)} holds both ${valueExcerpt(entry.value)} and ${valueExcerpt(value)}`,
         [entry.witness, witness],
       ]);
     disputed.add(offset);
@@ -54,18 +57,18 @@ export const contentsOf = (partition: Partition, findings: LogFindings): readonl
 
 /** Checks that each entry has a send of its own, which began before the entry was polled. */
 export const checkOrigins = (
-  partition: Partition,
-  entries: readonly Entry[],
+  partition: LogPartition,
+  entries: readonly LogMessage[],
   failedSend: FailedWriteOf,
   findings: LogFindings,
 ): void => {
-  const sendsOf = groupedBy(partition.sends, ({ call }) => textOf(call["value"]!));
-  for (const [text, copies] of groupedBy(entries, ({ value }) => textOf(value))) {
+  const sendsOf = groupedBy(partition.sends, ({ call }) => sortedJson(call["value"]!));
+  for (const [text, copies] of groupedBy(entries, ({ value }) => sortedJson(value))) {
     const sends = sendsOf.get(text) ?? [];
     if (sends.length > 0 && copies.length > sends.length) {
       const excess = copies.slice(0, sends.length + 1);
       findings.report("duplicate", () => [
-        `${shown(excess[0]!.value)} is at ${placeText(partition, excess[0]!.offset)}, and again ` +
+        `${valueExcerpt(excess[0]!.value)} is at ${offsetText(partition, excess[0]!.offset)}, and again ` +
           `at ${excess.at(-1)!.offset}: more often than it was sent`,
         [...sends, ...excess.map(({ witness }) => witness)],
       ]);
@@ -74,7 +77,7 @@ export const checkOrigins = (
       const send = witness.call.do === "send" ? witness : sends[0];
       if (poll === null || (send !== undefined && send.start <= poll.end!)) continue;
       const failed = failedSend(partition.key, value);
-      const polled = `${shown(value)} was polled at ${placeText(partition, offset)}`;
+      const polled = `${valueExcerpt(value)} was polled at ${offsetText(partition, offset)}`;
       if (failed !== undefined)
         findings.report("aborted-read", () => [`${polled}, but its send failed`, [failed, poll]]);
       else if (send === undefined)
@@ -85,7 +88,7 @@ export const checkOrigins = (
 };
 
 /** Checks that the sends of each client get ascending offsets. */
-export const checkSendOrder = (partition: Partition, findings: LogFindings): void => {
+export const checkSendOrder = (partition: LogPartition, findings: LogFindings): void => {
   const latest = new Map<string, Operation>();
   for (const send of partition.sends) {
     if (send.end === null) continue;
@@ -94,7 +97,7 @@ export const checkSendOrder = (partition: Partition, findings: LogFindings): voi
     const [offset, earlier] = [send.answer as number, before?.answer as number];
     if (before !== undefined && offset < earlier)
       findings.report("nonmonotonic-send", () => [
-        `a client's send got ${placeText(partition, offset)} after its previous one got ${earlier}`,
+        `a client's send got ${offsetText(partition, offset)} after its previous one got ${earlier}`,
         [before, send],
       ]);
   }

@@ -1,27 +1,27 @@
 /** Checks Kafka-style logs: one append-only log of messages for each key. */
 import { firstIndex, runningBest } from "../../../base/sorted.ts";
 import type { Operation } from "../../linearizability/history.ts";
-import { type Checker, failedWriteOf, hasFinalMarks, shown } from "../findings.ts";
+import { type Checker, failedWriteOf, hasFinalMarks, valueExcerpt } from "../findings.ts";
 import { checkCommits, type CommittedBy, committedOffsets } from "./commits.ts";
-import { checkOrigins, checkSendOrder, contentsOf, type Entry } from "./contents.ts";
+import { checkOrigins, checkSendOrder, contentsOf, type LogMessage } from "./contents.ts";
 import {
-  ANOMALIES,
+  LOG_ANOMALIES,
   type LogAnomaly,
   type LogFindings,
-  type Partition,
-  partitionsOf,
-  placeText,
+  type LogPartition,
+  logPartitions,
+  offsetText,
   type Poll,
 } from "./partitions.ts";
 
-export const log: Checker<LogAnomaly> = {
-  anomalies: ANOMALIES,
+export const logChecker: Checker<LogAnomaly> = {
+  anomalies: LOG_ANOMALIES,
   vacuity: "no poll returned a message",
   check(operations, findings, options) {
     const isMarked = hasFinalMarks(operations, findings, options);
     const finalStart = isMarked ? lastFinalStart([...operations, ...(options.failed ?? [])]) : null;
     const failedSend = failedWriteOf(options);
-    for (const partition of partitionsOf(operations)) {
+    for (const partition of logPartitions(operations)) {
       const entries = contentsOf(partition, findings);
       const committedBy = committedOffsets(partition);
       checkOrigins(partition, entries, failedSend, findings);
@@ -43,8 +43,8 @@ const RETENTION = "the committed messages that polls left out were discarded on 
 
 /** A poll may lag and may stop early, but what it returns starts where it asked, without gaps. */
 const checkPolls = (
-  partition: Partition,
-  entries: readonly Entry[],
+  partition: LogPartition,
+  entries: readonly LogMessage[],
   committedBy: CommittedBy,
   findings: LogFindings,
 ): void => {
@@ -63,7 +63,7 @@ const checkPolls = (
     for (const [index, [offset]] of messages.entries()) {
       const expected = entries[at++];
       if (offset === expected?.offset) continue;
-      const returned = `a poll returned ${placeText(partition, offset)}`;
+      const returned = `a poll returned ${offsetText(partition, offset)}`;
       const before = index === 0 ? null : messages[index - 1]![0];
       if (offset < (before === null ? next : before + 1))
         findings.report("nonmonotonic-poll", () => [
@@ -72,7 +72,7 @@ const checkPolls = (
         ]);
       else
         findings.report("poll-skip", () => [
-          `${returned}, but skipped ${shown(expected!.value)} at ${expected!.offset}`,
+          `${returned}, but skipped ${valueExcerpt(expected!.value)} at ${expected!.offset}`,
           [expected!.witness, operation],
         ]);
       break;
@@ -86,8 +86,8 @@ const checkPolls = (
  * which polls are final. Then the last one may be.
  */
 const checkDelivery = (
-  partition: Partition,
-  entries: readonly Entry[],
+  partition: LogPartition,
+  entries: readonly LogMessage[],
   committedBy: CommittedBy,
   finalStart: number | null,
   findings: LogFindings,
@@ -104,7 +104,7 @@ const checkDelivery = (
     findings.assume("a node whose final poll lacks a message only lags");
   for (const { offset, value, witness, poll, isInFinalPoll } of entries) {
     if (isMarked ? isInFinalPoll : poll !== null) continue;
-    const message = (): string => `${shown(value)} at ${placeText(partition, offset)}`;
+    const message = (): string => `${valueExcerpt(value)} at ${offsetText(partition, offset)}`;
     const [passing, empty] = [furthest(offset), latestEmpty(offset)?.operation];
     if (poll === null && passing !== undefined && lastOf(passing) > offset)
       findings.report("lost-write", () => [
@@ -116,7 +116,7 @@ const checkDelivery = (
       if (witness.end! < (finalStart ?? -Infinity))
         findings.undecided ??= `${message()} was never polled, and no final poll reached it`;
       else {
-        findings.tally("message", "not checked: no poll reached that far");
+        findings.count("message", "not checked: no poll reached that far");
         findings.assume("the messages that no poll reached are not lost");
       }
     } else if (!isMarked)
@@ -124,7 +124,7 @@ const checkDelivery = (
         `${message()} was never polled; the last poll came back empty, ` +
         "but it may lag, since it is not marked as final";
     else if (poll !== null && offset <= committedBy(empty.end!)) {
-      findings.tally("committed message", "in no final poll, which a log with retention allows");
+      findings.count("committed message", "in no final poll, which a log with retention allows");
       findings.assume(RETENTION);
     } else
       findings.report("unseen", () => [

@@ -1,7 +1,7 @@
 /** Splits the history of Kafka-style logs by key: one call may poll or commit several keys. */
 import type { Json } from "../../../results/trace.ts";
 import { byInvocation, type Operation } from "../../linearizability/history.ts";
-import { type Findings, shown } from "../findings.ts";
+import { type CheckerFindings, valueExcerpt } from "../findings.ts";
 
 type Message = readonly [offset: number, value: Json];
 
@@ -19,7 +19,7 @@ export interface OffsetCall {
 }
 
 /** The calls on one key, each kind in invocation order. */
-export interface Partition {
+export interface LogPartition {
   readonly key: string;
   readonly sends: Operation[];
   /** Only the successful ones. */
@@ -32,15 +32,15 @@ export const isCommit = ({ operation }: OffsetCall): boolean =>
   operation.call.do === "commit-offsets";
 
 /** Names a place in a log, for explanations. */
-export const placeText = ({ key }: Partition, offset: number): string =>
-  `offset ${offset} of the key ${shown(key)}`;
+export const offsetText = ({ key }: LogPartition, offset: number): string =>
+  `offset ${offset} of the key ${valueExcerpt(key)}`;
 
 const mapOf = <T>(record: Json | undefined): ReadonlyMap<string, T> =>
   new Map(Object.entries(record as Record<string, T>));
 
-export const partitionsOf = (operations: readonly Operation[]): Iterable<Partition> => {
-  const partitions = new Map<string, Partition>();
-  const partition = (key: string): Partition => {
+export const logPartitions = (operations: readonly Operation[]): Iterable<LogPartition> => {
+  const partitions = new Map<string, LogPartition>();
+  const partition = (key: string): LogPartition => {
     if (!partitions.has(key)) partitions.set(key, { key, sends: [], polls: [], offsets: [] });
     return partitions.get(key)!;
   };
@@ -52,14 +52,17 @@ export const partitionsOf = (operations: readonly Operation[]): Iterable<Partiti
         partition(name).offsets.push({ operation, offset });
     else if (answer === undefined) continue;
     else if (call.do === "poll") {
-      const [asked, got] = [mapOf<number>(call["offsets"]), mapOf<Message[]>(answer)];
-      for (const name of new Set([...asked.keys(), ...got.keys()])) {
-        const [from = null, messages = []] = [asked.get(name), got.get(name)];
+      const [requested, got] = [mapOf<number>(call["offsets"]), mapOf<Message[]>(answer)];
+      for (const name of new Set([...requested.keys(), ...got.keys()])) {
+        const [from = null, messages = []] = [requested.get(name), got.get(name)];
         partition(name).polls.push({ operation, from, messages });
       }
     } else {
-      const [asked, got] = [(call["keys"] as readonly Json[]).map(nameOf), mapOf<number>(answer)];
-      for (const name of new Set([...asked, ...got.keys()]))
+      const [requested, got] = [
+        (call["keys"] as readonly Json[]).map(nameOf),
+        mapOf<number>(answer),
+      ];
+      for (const name of new Set([...requested, ...got.keys()]))
         partition(name).offsets.push({ operation, offset: Math.max(0, got.get(name) ?? 0) });
     }
   }
@@ -69,7 +72,7 @@ export const partitionsOf = (operations: readonly Operation[]): Iterable<Partiti
 const nameOf = (key: Json): string => (typeof key === "string" ? key : JSON.stringify(key));
 
 /** The kinds of violation of a log, named as in Jepsen's Kafka test where it has them. */
-export const ANOMALIES = [
+export const LOG_ANOMALIES = [
   "inconsistent-offsets",
   "lost-write",
   "aborted-read",
@@ -84,5 +87,5 @@ export const ANOMALIES = [
   "lost-commit",
 ] as const;
 
-export type LogAnomaly = (typeof ANOMALIES)[number];
-export type LogFindings = Findings<LogAnomaly>;
+export type LogAnomaly = (typeof LOG_ANOMALIES)[number];
+export type LogFindings = CheckerFindings<LogAnomaly>;

@@ -1,20 +1,20 @@
 /** Bounds counterexample minimization by steps rather than time, so that it is deterministic. */
-import { type Limits, type ResumableSearch, takeTurn } from "../decide.ts";
+import { type OrderLimits, type ResumableSearch, takeTurn } from "../decide.ts";
 
 /** Fixed cost of setting up a search, in steps. Each operation adds one more step. */
 const SETUP_STEPS = 16;
 /** Large states, such as long queues, are slower: charge one extra step per this many bytes. */
 const BYTES_PER_STEP = 128;
 
-export class Budget {
-  readonly #limits: Limits;
+export class StepBudget {
+  readonly #limits: OrderLimits;
   #left: number;
 
   /**
    * @param limits the user's time and memory limits, which can end a search before its step budget
    * is used up.
    */
-  constructor(limits: Limits, steps: number) {
+  constructor(limits: OrderLimits, steps: number) {
     this.#limits = limits;
     this.#left = steps;
   }

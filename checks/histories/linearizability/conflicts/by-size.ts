@@ -4,7 +4,7 @@
  * an orderable subset is a correction set, and every conflict intersects it.
  */
 import { byInvocation, type Operation } from "../history.ts";
-import type { Budget } from "./budget.ts";
+import type { StepBudget } from "./budget.ts";
 import type { Subsets } from "./subsets.ts";
 
 /**
@@ -22,14 +22,14 @@ export class ConflictsBySize {
   isExact = true;
   readonly #subsets: Subsets;
   readonly #known: ReadonlySet<Operation>;
-  readonly #budget: Budget;
+  readonly #budget: StepBudget;
   readonly #corrections: (readonly Operation[])[] = [];
 
   /**
    * @param known a subset known to be non-linearizable; the rest of the history is often
    * linearizable.
    */
-  constructor(subsets: Subsets, known: ReadonlySet<Operation>, budget: Budget) {
+  constructor(subsets: Subsets, known: ReadonlySet<Operation>, budget: StepBudget) {
     this.#subsets = subsets;
     this.#known = known;
     this.#budget = budget;
@@ -126,7 +126,7 @@ interface HittingSetProblem<T> {
   readonly impliedBy: (element: T) => Sets<T>;
   /** The maximum size of a hitting set. */
   readonly maxSize: number;
-  readonly budget: Budget;
+  readonly budget: StepBudget;
 }
 
 /** Cost model: scanning this many set elements takes about as long as one search step. */

@@ -1,8 +1,8 @@
 /** Minimizes a counterexample: finds a smallest set of operations that has no valid order. */
-import type { Limits, Refuted } from "../decide.ts";
+import type { OrderLimits, Refuted } from "../decide.ts";
 import { byInvocation, type Operation, type HistorySpec } from "../history.ts";
 import { fastPathVerdict, searchFor } from "../dispatch.ts";
-import { Budget } from "./budget.ts";
+import { StepBudget } from "./budget.ts";
 import { ConflictsBySize } from "./by-size.ts";
 import { Subsets } from "./subsets.ts";
 
@@ -20,14 +20,14 @@ export const smallestConflict = async (
   parts: readonly (readonly Operation[])[],
   refuted: Refuted,
   spec: HistorySpec,
-  limits: Limits,
+  limits: OrderLimits,
 ): Promise<Smallest> => {
   const subsets = parts.map((part) => new Subsets(part, spec));
   const steps = parts.reduce((sum, { length }) => sum + STEPS_PER_OPERATION * length, STEPS);
-  const [part, budget] = [subsets[refuted.part]!, new Budget(limits, steps)];
+  const [part, budget] = [subsets[refuted.part]!, new StepBudget(limits, steps)];
   const first = refuted.conflict ?? (await firstConflict(part, refuted, spec, budget));
   const shown = await explained(first, part, budget);
-  return minimumOf(subsets, new Set(shown), new Budget(limits, steps));
+  return minimumOf(subsets, new Set(shown), new StepBudget(limits, steps));
 };
 
 /**
@@ -38,7 +38,7 @@ const firstConflict = async (
   subsets: Subsets,
   { reached }: Refuted,
   spec: HistorySpec,
-  budget: Budget,
+  budget: StepBudget,
 ): Promise<readonly Operation[]> => {
   let conflict: readonly Operation[] = subsets.all
     .filter(({ end }) => (end === null ? reached === Infinity : end <= reached))
@@ -66,7 +66,7 @@ const firstConflict = async (
 const explained = (
   conflict: readonly Operation[],
   subsets: Subsets,
-  budget: Budget,
+  budget: StepBudget,
 ): Promise<readonly Operation[]> => {
   const isConflict = async (some: readonly Operation[]): Promise<boolean | null> =>
     (await subsets.isConflict(some, budget, { isApproximate: true })) &&
@@ -79,7 +79,7 @@ const explained = (
 const minimumOf = async (
   subsets: readonly Subsets[],
   known: ReadonlySet<Operation>,
-  budget: Budget,
+  budget: StepBudget,
 ): Promise<Smallest> => {
   const searches = subsets.map((part) => new ConflictsBySize(part, known, budget));
   let isFewest = true;
@@ -106,7 +106,7 @@ type IsConflict = (some: readonly Operation[]) => Promise<boolean | null>;
 const shrinkConflict = async (
   conflict: readonly Operation[],
   isConflict: IsConflict,
-  budget: Budget,
+  budget: StepBudget,
 ): Promise<readonly Operation[]> => {
   let smallest = conflict;
   for (let size = 1; size < smallest.length && !budget.isSpent; size *= 2)

@@ -5,13 +5,13 @@
 import { groupedBy } from "../../../base/values.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { HistorySpec, Operation } from "../history.ts";
-import { type Footprint, nameOf } from "../multi-register.ts";
+import { type Footprint, accessKey } from "../multi-register.ts";
 import { isAppendable } from "../objects.ts";
 import { isPendingDequeue, isReadOnly } from "../validate.ts";
-import { byKey, observedBy, textOf, writtenBy } from "../values.ts";
+import { byKey, valueSeenBy, sortedJson, writtenBy } from "../values.ts";
 
-export type Groups = readonly (readonly Operation[])[];
-export type GroupsOf = (operation: Operation) => Groups;
+export type Alternatives = readonly (readonly Operation[])[];
+export type GroupsOf = (operation: Operation) => Alternatives;
 
 /**
  * Indexes the writes that an operation may have read from: one list of alternatives for the value
@@ -24,14 +24,14 @@ export const sourcesIn = (
 ): GroupsOf => {
   if (object === "lock" || object === "mutex")
     return forEachKey(all, (part) => acquiresIn(part, object === "lock"));
-  if (object === "multi-register") return transactionsReadBy(all, textOf(initial));
+  if (object === "multi-register") return transactionsReadBy(all, sortedJson(initial));
   // A number that increments may have produced has no single source.
   const counted = new Set(all.filter(({ call }) => call.do === "increment").map(({ key }) => key));
   // Every observed value other than the initial one needs a write that produced it.
   return (operation) => {
-    const observed = observedBy(operation);
+    const observed = valueSeenBy(operation);
     if (typeof observed === "number" && counted.has(operation.key)) return [];
-    return observed === undefined || textOf(observed) === textOf(initial)
+    return observed === undefined || sortedJson(observed) === sortedJson(initial)
       ? []
       : writersOf(operation);
   };
@@ -42,7 +42,7 @@ export const sourcesIn = (
  * substring, latest first. Writes invoked after the read completed are used only if there are no
  * others.
  */
-export const candidateSources = (operation: Operation, sourcesOf: GroupsOf): Groups =>
+export const candidateSources = (operation: Operation, sourcesOf: GroupsOf): Alternatives =>
   sourcesOf(operation).flatMap((group) => {
     const others = group.filter((other) => other !== operation);
     const early = others.filter(({ start }) => start < (operation.end ?? Infinity));
@@ -84,7 +84,7 @@ const acquiresIn = (part: readonly Operation[], isOwned: boolean): GroupsOf => {
 /** For each read of a transaction on a multi-register, the writers of its value, unless exempt. */
 const transactionsReadBy = (all: readonly Operation[], exempt?: string): GroupsOf => {
   const writes = all.flatMap((writer) =>
-    (writer.call as Footprint).writes.map((write) => ({ name: nameOf(write), writer })),
+    (writer.call as Footprint).writes.map((write) => ({ name: accessKey(write), writer })),
   );
   const writers = new Map<string, readonly Operation[]>();
   for (const [name, same] of groupedBy(writes, ({ name }) => name))
@@ -95,34 +95,34 @@ const transactionsReadBy = (all: readonly Operation[], exempt?: string): GroupsO
   return ({ call }) =>
     (call as Footprint).reads
       .filter(([, value]) => value !== exempt)
-      .map((read) => writers.get(nameOf(read)) ?? []);
+      .map((read) => writers.get(accessKey(read)) ?? []);
 };
 
 /** Indexes the writes of the value that an operation observed. It must have observed a value. */
 export const writersIn = (all: readonly Operation[]): GroupsOf =>
   forEachKey(all, (part) => {
     const writesOf = writesIn(part);
-    return (operation) => writesOf(observedBy(operation)!);
+    return (operation) => writesOf(valueSeenBy(operation)!);
   });
 
 /** Indexes writes by value. With appends, a string maps to the writes of each of its substrings. */
-export const writesIn = (part: readonly Operation[]): ((value: Json) => Groups) => {
+export const writesIn = (part: readonly Operation[]): ((value: Json) => Alternatives) => {
   const writes = part.filter((one) => writtenBy(one) !== undefined && !isReadOnly(one));
-  const byValue = groupedBy(writes, (write) => textOf(writtenBy(write)!));
+  const byValue = groupedBy(writes, (write) => sortedJson(writtenBy(write)!));
   const inside = writes.some(({ call }) => call.do === "append") ? substringWrites(writes) : null;
   return (value) =>
     inside !== null && typeof value === "string"
       ? inside(value)
-      : [byValue.get(textOf(value)) ?? []];
+      : [byValue.get(sortedJson(value)) ?? []];
 };
 
 /** Returns a function that finds, in one pass over a string, the writes of its substrings. */
-const substringWrites = (writes: readonly Operation[]): ((text: string) => Groups) => {
+const substringWrites = (writes: readonly Operation[]): ((text: string) => Alternatives) => {
   const ofTexts = writes.filter((write) => typeof writtenBy(write) === "string");
   const byText = groupedBy(ofTexts, (write) => writtenBy(write) as string);
   const lengths = [...new Set([...byText.keys()].map(({ length }) => length))].filter(Boolean);
   const longest = Math.max(0, ...lengths);
-  const known = new Map<string, Groups>([["", []]]);
+  const known = new Map<string, Alternatives>([["", []]]);
   let last = "";
   return (text) => {
     if (known.has(text)) return known.get(text)!;
@@ -172,7 +172,7 @@ const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf)
     // non-string value, or made a compare-and-set fail.
     if (call.do === "append") return isAllText ? [] : [changes];
     if (call.do === "compare-and-set" && answer === false) return [changes];
-    return observedBy(operation) === undefined ? [] : [...writersOf(operation), emptying];
+    return valueSeenBy(operation) === undefined ? [] : [...writersOf(operation), emptying];
   };
 };
 
@@ -182,10 +182,10 @@ const byValue = (part: readonly Operation[], initial: Json, writersOf: GroupsOf)
  */
 const byElement = (part: readonly Operation[]): GroupsOf => {
   const elementOf = (one: Operation): Json => writtenBy(one) ?? one.answer ?? null;
-  const elements = groupedBy(part, (one) => textOf(elementOf(one)));
+  const elements = groupedBy(part, (one) => sortedJson(elementOf(one)));
   const pendingDequeues = part.filter(isPendingDequeue);
   return (one) =>
-    elementOf(one) === null ? [] : [elements.get(textOf(elementOf(one)))!, pendingDequeues];
+    elementOf(one) === null ? [] : [elements.get(sortedJson(elementOf(one)))!, pendingDequeues];
 };
 
 /**

@@ -5,11 +5,11 @@
 import { fastPathVerdict, orderSearch, searchFor } from "../dispatch.ts";
 import { HAVOC } from "../havoc.ts";
 import { byInvocation, type HistorySpec, type Operation } from "../history.ts";
-import type { Budget } from "./budget.ts";
+import type { StepBudget } from "./budget.ts";
 import {
   candidateSources,
   closureOf,
-  type Groups,
+  type Alternatives,
   type GroupsOf,
   sourcesIn,
   supportIn,
@@ -60,7 +60,7 @@ export class Subsets {
    * For each value that an operation observed, the writes that may have produced it. A
    * counterexample includes one write per value.
    */
-  sourcesOf(operation: Operation): Groups {
+  sourcesOf(operation: Operation): Alternatives {
     return candidateSources(operation, this.#sourcesOf);
   }
 
@@ -95,7 +95,7 @@ export class Subsets {
    */
   async isConflict(
     some: Iterable<Operation>,
-    budget: Budget,
+    budget: StepBudget,
     effort: Effort = {},
   ): Promise<boolean | null> {
     const required = byInvocation(closureOf(some, (one) => this.#onlySourcesOf(one, budget)));
@@ -119,7 +119,7 @@ export class Subsets {
    * The writes that an operation must have read. Charged to the step budget, since a long string
    * may consist of thousands of appends.
    */
-  #onlySourcesOf(operation: Operation, budget: Budget): Groups {
+  #onlySourcesOf(operation: Operation, budget: StepBudget): Alternatives {
     const groups = budget.isSpent ? [] : this.#sourcesOf(operation);
     budget.spend(groups.length / OPERATIONS_PER_STEP);
     return groups.filter(({ length }) => length === 1);
@@ -128,7 +128,7 @@ export class Subsets {
   async #isOrderedWith(
     required: readonly Operation[],
     supported: readonly Operation[],
-    budget: Budget,
+    budget: StepBudget,
     { isApproximate = false, steps }: Effort,
   ): Promise<boolean | null> {
     const spec = this.#spec;
