@@ -7,7 +7,7 @@ import * as language from "../../models/language/protocol.ts";
 import { type DefectLocation, InvalidModel, OutsideSchema, WrongCall } from "../base/errors.ts";
 import { beginCall, endCall } from "../base/host/host.ts";
 import { misspelt } from "../base/names.ts";
-import { isPromise } from "../base/values.ts";
+import { isPromise, orNull } from "../base/values.ts";
 import {
   enterModel,
   expectDeterministic,
@@ -41,7 +41,8 @@ export const applyRule = (
   } catch (error) {
     throw toInvalidModel(error, place, () => {
       const copy = structuredClone({ state, event });
-      attempt(() => rule(copy.state, copy.event, context));
+      // Only its writes to the unfrozen copy matter.
+      orNull(() => rule(copy.state, copy.event, context));
       return firstDifference({ state, event }, copy);
     });
   } finally {
@@ -88,15 +89,6 @@ const toInvalidModel = (
   if (!isMutation(error)) return new InvalidModel(`it throws: ${text}`, place);
   const field = mutated() ?? place.field ?? /property '?([A-Za-z_]\w*)/.exec(text)?.[1];
   return new InvalidModel(`it mutates its input: ${text}`, { ...place, ...(field && { field }) });
-};
-
-/** Runs a function and ignores exceptions. Used to observe a rule's writes to an unfrozen copy. */
-const attempt = (act: () => unknown): void => {
-  try {
-    act();
-  } catch {
-    return;
-  }
 };
 
 export const checkedOutcome = (result: unknown, place: DefectLocation): RuleResult => {

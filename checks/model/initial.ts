@@ -64,12 +64,13 @@ export const mayStart = (
   );
 };
 
-/** The Cartesian product of the ranges `0..count - 1`; the last index varies fastest. */
-export function* combinations(counts: readonly number[]): Generator<readonly number[]> {
+/** The Cartesian product of some lists, lazily; the last one varies fastest. */
+export function* combinations<T>(lists: readonly (readonly T[])[]): Generator<readonly T[]> {
+  const counts = lists.map(({ length }) => length);
   const chosen = counts.map(() => 0);
   if (counts.includes(0)) return;
   for (;;) {
-    yield [...chosen];
+    yield lists.map((list, at) => list[chosen[at]!]!);
     let at = counts.length - 1;
     while (at >= 0 && ++chosen[at]! === counts[at]) chosen[at--] = 0;
     if (at < 0) return;

@@ -71,7 +71,7 @@ import { codecOf, type Codec } from "./schema/codec.ts";
 import { withFractions } from "./schema/countdowns.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
 import { type Shape } from "./schema/shape.ts";
-import { named } from "./validation/named.ts";
+import { named, chosenScenario } from "./validation/named.ts";
 import { validate, validateBug, validateScenario } from "./validation/validate.ts";
 import { guardedContext } from "./warnings.ts";
 
@@ -199,7 +199,7 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
   if (choice.bug !== undefined) validateBug(model, choice.bug);
   if (Object.keys(model.scenarios).length === 0)
     throw new UsageError(`${model.name} has no scenario, so the number of nodes is undefined`);
-  const scenarioName = choice.scenario ?? bug?.in ?? Object.keys(model.scenarios)[0] ?? "";
+  const scenarioName = chosenScenario(model, choice);
   const scenario = withParametersOf(bug, named("scenario", model.scenarios, scenarioName, model));
   validateScenario(model, scenarioName);
   const parameters = deepFreeze(

@@ -7,6 +7,7 @@ import type { InvalidModel } from "../../base/errors.ts";
 import { digestOf, locateRules } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
 import { Stuck } from "../../model/stuck.ts";
+import { chosenScenario } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import type { CheckOptions } from "../../results/report.ts";
 
@@ -29,7 +30,7 @@ export const identityOf = (model: Model, { scenario, bug }: Selection) => {
     version: 1 as const,
     model: model.name,
     digest: modelDigest(model),
-    scenario: scenario ?? model.bugs[bug ?? ""]?.in ?? Object.keys(model.scenarios)[0] ?? "",
+    scenario: chosenScenario(model, { scenario, bug }),
     bug: bug ?? null,
   };
 };

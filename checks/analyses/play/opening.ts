@@ -66,8 +66,7 @@ export class Opening implements Run {
   #allowedStarts(): Choice {
     const all = this.#outcomes.map((named) => [...named]);
     const options: Choice["options"][number][] = [];
-    for (const chosen of combinations(all.map(({ length }) => length))) {
-      const picked = all.map((some, node) => some[chosen[node]!]!);
+    for (const picked of combinations(all)) {
       if (
         !mayStart(
           this.#instance,
@@ -112,8 +111,7 @@ export class Opening implements Run {
       [...this.#outcomes[index]!].filter(([, { state }]) => sameJson(toJson(state), initial[id]!)),
     );
     // Initial states may be equal, and differ only in what they send.
-    for (const chosen of combinations(alike.map(({ length }) => length))) {
-      const picked = alike.map((some, node) => some[chosen[node]!]!);
+    for (const picked of combinations(alike)) {
       const parts = picked.filter((_, node) => this.#outcomes[node]!.size > 1);
       const name = joined([START, ...coalition, ...parts.map(([one]) => one)]);
       const outcomes = picked.map(([, outcome]) => outcome);
@@ -134,8 +132,7 @@ const choiceOf = (label: string, prefix: string, named: ReadonlyMap<string, unkn
 
 const namedOutcomes = (instance: Instance): readonly ReadonlyMap<string, Outcome<object>>[] => {
   const all = initialOutcomes(instance);
-  for (const chosen of combinations(all.map(({ length }) => length))) {
-    const first = all.map((some, node) => some[chosen[node]!]!);
+  for (const first of combinations(all)) {
     if (!mayStart(instance, first)) continue;
     return instance.nodes.map(({ id, index }) => {
       const states = all[index]!.map(({ state }) => toJson(state));

@@ -5,11 +5,11 @@
  */
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { StateGraph } from "../search/search.ts";
+import type { IsOver, StateGraph } from "../search/search.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
 import { goalAndTrigger } from "./marks.ts";
 import { truncationReason, type LivenessResult } from "./result.ts";
-import { sweep, type IsOver } from "./sweeps.ts";
+import { sweep } from "./sweeps.ts";
 import type { FoundStates } from "../search/found.ts";
 
 const REACHES_GOAL = 1;

@@ -4,14 +4,13 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { follow } from "../../semantics/traces/counterexample.ts";
 import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
-import type { StateGraph } from "../search/search.ts";
+import type { IsOver, StateGraph } from "../search/search.ts";
 import { checkAlwaysPossible } from "./always-possible.ts";
 import { Cycles } from "./fair-cycles.ts";
 import { buildLasso } from "./lasso.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
 import { Mark, LivenessMarks } from "./marks.ts";
 import { truncationReason, limitedCycleReason, type LivenessResult } from "./result.ts";
-import type { IsOver } from "./sweeps.ts";
 
 /**
  * Looks for a violation in a graph that may be incomplete. Only expanded states count, and all

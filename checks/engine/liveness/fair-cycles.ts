@@ -12,10 +12,10 @@ import { type Classes, isStrong, Starvation } from "../../semantics/fairness.ts"
 import { NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined } from "../../semantics/network/inbox.ts";
 import { lowerBound } from "../search/levels.ts";
-import type { StateGraph } from "../search/search.ts";
+import type { IsOver, StateGraph } from "../search/search.ts";
 import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
 import { type Tables, traitorsOf } from "../states/tables.ts";
-import { ROWS_APART, type IsOver } from "./sweeps.ts";
+import { ROWS_APART } from "./sweeps.ts";
 
 /** State indices in ascending order. */
 type Rows = readonly number[];

@@ -4,13 +4,13 @@
  */
 import { Interrupted } from "../../base/errors.ts";
 import { isStrong, Starvation } from "../../semantics/fairness.ts";
-import type { StateGraph } from "../search/search.ts";
+import type { IsOver, StateGraph } from "../search/search.ts";
 import type { NumberedAction } from "../states/path.ts";
 import { stepsFrom, type ClassifiedStep } from "./fair-cycles.ts";
 import type { LimitBlockedActions } from "./limit-blocked.ts";
 import { Mark, type LivenessMarks } from "./marks.ts";
 import type { Lasso } from "./result.ts";
-import { ROWS_APART, type IsOver } from "./sweeps.ts";
+import { ROWS_APART } from "./sweeps.ts";
 
 /** The maximum number of SCC entry states that are tried in search of a short cycle. */
 const MAX_STARTS = 16;

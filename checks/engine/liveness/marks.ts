@@ -3,12 +3,13 @@
  * pending in each, and whether a run can cycle or stutter from there without reaching the goal.
  * No single state meets the goal of `eventuallyAlways`, so for it all states are marked.
  */
+import type { IsOver } from "../search/search.ts";
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import { View } from "../evaluation/view.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { Tables } from "../states/tables.ts";
-import { sweep, type IsOver } from "./sweeps.ts";
+import { sweep } from "./sweeps.ts";
 
 /** Bit flags for a state in which the liveness goal is false. */
 export const Mark = {

@@ -2,9 +2,7 @@
 import { Interrupted } from "../../base/errors.ts";
 import { AHEAD, type Edges } from "../expand/edge-reader.ts";
 import type { FoundStates } from "../search/found.ts";
-
-/** Polled often; returns true once a time or memory limit is reached. */
-export type IsOver = () => Promise<boolean>;
+import type { IsOver } from "../search/search.ts";
 
 /** The number of states between two limit checks, in loops that are slow per state. */
 export const ROWS_APART = 64;

@@ -431,3 +431,6 @@ export interface Saver {
   /** Compares a restored search with the model, once its initial states are known. @throws UsageError */
   verify(): void;
 }
+
+/** Polled often; returns true once a time or memory limit is reached. */
+export type IsOver = () => Promise<boolean>;

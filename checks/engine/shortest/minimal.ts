@@ -5,13 +5,12 @@
 import { Interrupted } from "../../base/errors.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { PropertyChecker } from "../evaluation/property-checker.ts";
-import type { Search } from "../search/search.ts";
+import type { IsOver, Search } from "../search/search.ts";
 import { type Path, pathFrom, type Successor, successors } from "../states/path.ts";
 import { distinctStarts, type Start } from "../states/starts.ts";
 import { settlingPaths, type PartialPath } from "./partial-paths.ts";
 import {
   type Edge,
-  type IsOver,
   MAX_COMPARED,
   ROWS_BETWEEN_PAUSES,
   SETTLED_BY_STEP,

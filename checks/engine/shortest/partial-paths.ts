@@ -9,8 +9,9 @@ import { toJson } from "../../model/schema/to-json.ts";
 import type { Json } from "../../results/trace.ts";
 import { isFault, type Action } from "../../semantics/actions.ts";
 import { eventOf } from "../../semantics/traces/counterexample.ts";
+import type { IsOver } from "../search/search.ts";
 import type { Tables } from "../states/tables.ts";
-import { SETTLED_BY_STEP, type Edge, type IsOver, type ShortestGraph } from "./shortest-graph.ts";
+import { SETTLED_BY_STEP, type Edge, type ShortestGraph } from "./shortest-graph.ts";
 
 /** A path from an initial state, as a linked list that shares its prefix with other paths. */
 export interface PartialPath {

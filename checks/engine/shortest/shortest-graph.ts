@@ -8,7 +8,7 @@ import type { Action } from "../../semantics/actions.ts";
 import { successors, type Successor } from "../states/path.ts";
 import { isQuiescent } from "../states/quiescence.ts";
 import type { FoundStates } from "../search/found.ts";
-import type { Search } from "../search/search.ts";
+import type { IsOver, Search } from "../search/search.ts";
 import type { PropertyChecker } from "../evaluation/property-checker.ts";
 
 /** Counterexamples are minimised only if the search generated at most this many transitions. */
@@ -34,9 +34,6 @@ export interface ShortestGraph {
    */
   readonly levels: readonly ReadonlyMap<number, readonly Edge[]>[];
 }
-
-/** Polled often; returns true once a time or memory limit is reached. */
-export type IsOver = () => Promise<boolean>;
 
 /**
  * Builds the DAG of shortest paths to a violation or witness.

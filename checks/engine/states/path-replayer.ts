@@ -84,8 +84,7 @@ const mostTruthful = (instance: Instance, { strategy, turns }: StrategyPrefix): 
     strategy.traitors.includes(node) ? outcomes : [strategy.outcomes[node]!],
   );
   let best = { strategy, lies: Infinity };
-  for (const chosen of combinations(choices.map(({ length }) => length))) {
-    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+  for (const outcomes of combinations(choices)) {
     const candidate = { ...strategy, outcomes };
     const { lies } = new RoundRun(instance, candidate).run(turns);
     if (lies < best.lies) best = { strategy: candidate, lies };

@@ -27,13 +27,11 @@ export function* startsOf(tables: Tables): Generator<Start> {
     // An `initially` predicate can read every node, so enumerate initial states even for traitors
     // whose state is otherwise ignored.
     const isFree = tables.instance.model.initially === undefined;
-    const counts = choices.map(({ length }, node) =>
-      isFree && cells[node]!.isStateless(coalition) ? 1 : length,
+    const tried = choices.map((some, node) =>
+      isFree && cells[node]!.isStateless(coalition) ? some.slice(0, 1) : some,
     );
-    for (const chosen of combinations(counts)) {
-      const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+    for (const outcomes of combinations(tried))
       if (mayStart(tables.instance, outcomes)) yield startFrom(tables, coalition, outcomes);
-    }
   }
 }
 

@@ -109,10 +109,8 @@ export class Specification {
   }
 
   *#allowedAmong(choices: readonly (readonly Outcome<object>[])[]) {
-    for (const chosen of combinations(choices.map(({ length }) => length))) {
-      const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+    for (const outcomes of combinations(choices))
       if (mayStart(this.instance, outcomes)) yield outcomes;
-    }
   }
 
   #keyIfValid(node: number, state: object): string | null {

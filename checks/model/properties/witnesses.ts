@@ -6,7 +6,7 @@ import { UsageError } from "../../base/errors.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { declaredName } from "../instance/for-each.ts";
 import { isWitnessKind } from "../kinds.ts";
-import { named } from "../validation/named.ts";
+import { named, chosenScenario } from "../validation/named.ts";
 
 /** Whether a property is a witness (reachability goal) that the scenario must reach. */
 export const isWitnessIn = (model: Model, property: string, scenario: string): boolean =>
@@ -38,7 +38,7 @@ export const assertNotWitness = (
 ): void => {
   const declared = declaredName(model, property);
   named("property", model.properties, declared, model);
-  const name = scenario ?? model.bugs[bug ?? ""]?.in ?? Object.keys(model.scenarios)[0] ?? "";
+  const name = chosenScenario(model, { scenario, bug });
   if (!isWitnessIn(model, declared, name)) return;
   throw new UsageError(
     `${property} of ${model.name} is a witness: it is reached or not, and never violated`,

@@ -33,3 +33,9 @@ export const unknownPart = (
       },
     }),
   );
+
+/** The scenario that is asked for, or else that of the bug, or else the first. */
+export const chosenScenario = (
+  { bugs, scenarios }: Model,
+  { scenario, bug }: { readonly scenario?: string | undefined; readonly bug?: string | undefined },
+): string => scenario ?? bugs[bug ?? ""]?.in ?? Object.keys(scenarios)[0] ?? "";

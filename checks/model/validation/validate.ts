@@ -26,7 +26,7 @@ export const isModel = (value: unknown): value is Model =>
  */
 export const validate = (model: Model): void => {
   validateParts(model);
-  rejectUnsupported(model);
+  if (model.vocabulary.synchronous) refuseInRounds(model);
   const ending = model.vocabulary.synchronous ? ["Round"] : [];
   for (const [role, { receives, timers, requests }] of Object.entries(model.vocabulary.roles)) {
     if (typeof model.initial[role] !== "function")
@@ -238,10 +238,6 @@ const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): v
     if (fault in faults && isRefused("countsVotes", fault))
       refuse(`leave out faults.${fault}, which concerns single votes`);
   if (apart !== undefined) refuse("leave out apart, which concerns single votes");
-};
-
-const rejectUnsupported = (model: Model): void => {
-  if (model.vocabulary.synchronous) refuseInRounds(model);
 };
 
 /** Rejects model features that are meaningless or not yet supported in synchronous rounds. */

@@ -9,7 +9,15 @@ import { shapeOf } from "../../model/schema/read.ts";
 import type { Field, Shape } from "../../model/schema/shape.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
 import { isList } from "../../model/schema/truncate.ts";
-import type { Counterexample, Json, Message, Read, Sent, Step } from "../../results/trace.ts";
+import {
+  actsOnMessage,
+  type Counterexample,
+  type Json,
+  type Message,
+  type Read,
+  type Sent,
+  type Step,
+} from "../../results/trace.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import type { World } from "../../semantics/interpreter/world.ts";
@@ -252,7 +260,7 @@ const actionOf = (instance: Instance, step: Step): Itf => {
     ...(side.length === 0 ? [] : field("side", setOf(side))),
     ...(partners.length === 0 ? [] : field("partners", setOf(partners.map((one) => one.node)))),
     ...(["duration", "drift"] as const).flatMap((name) => amount(name, step[name])),
-    ...(MESSAGES.has(action) ? ageOf(instance, step.age ?? 0) : []),
+    ...(actsOnMessage(action) ? ageOf(instance, step.age ?? 0) : []),
     ...(node === null ? [] : field("sends", sent(step.sends))),
     ...field("unsent", unsent && sent(unsent)),
   ];
@@ -296,13 +304,11 @@ const sentOf = (instance: Instance, sent: Sent): Itf =>
     ["message", receivedOf(instance, sent.to, sent)],
   ]);
 
-const MESSAGES: ReadonlySet<Step["action"]> = new Set(["deliver", "discard", "drop", "duplicate"]);
-
 /**
  * Encodes what triggers a trace step: a message, timer, request or atomic action of several nodes.
  */
 const eventOf = (instance: Instance, { action, node }: Step, tagged: Tagged): Itf => {
-  if (MESSAGES.has(action)) return receivedOf(instance, node, tagged);
+  if (actsOnMessage(action)) return receivedOf(instance, node, tagged);
   const inputs = nodeOf(instance, node)?.inputs ?? [];
   return typed(tagged, inputs.find(({ tag }) => tag === tagged.tag)?.shape);
 };

@@ -275,10 +275,8 @@ export const minRounds = (instance: Instance): number => {
   if (known !== undefined) return known;
   const choices = initialOutcomes(instance);
   let most = 0;
-  for (const chosen of combinations(choices.map(({ length }) => length))) {
-    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+  for (const outcomes of combinations(choices))
     most = Math.max(most, loyalRun(instance, outcomes).round);
-  }
   MIN_ROUNDS.set(instance, most);
   return most;
 };

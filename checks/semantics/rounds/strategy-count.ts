@@ -26,7 +26,7 @@ export const countStrategies = (instance: Instance): number | null => {
   const choices = initialOutcomes(instance);
   const coalitions = coalitionsOf(instance);
   let sum = 0;
-  for (const chosen of combinations(choices.map(({ length }) => length))) {
+  for (const chosen of combinations(choices.map((some) => [...some.keys()]))) {
     const outcomes = choices.map((some, node) => some[chosen[node]!]!);
     const spoken = slotsIn(instance, outcomes);
     if (spoken === null) return null;

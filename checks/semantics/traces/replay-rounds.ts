@@ -36,9 +36,7 @@ export const followRounds = (
   let refusal: unknown = null;
   // A node's `initial` may have several results with the recorded state that differ in the messages
   // sent.
-  const starts = [...combinations(choices.map(({ length }) => length))].map((chosen) =>
-    choices.map((some, node) => some[chosen[node]!]!),
-  );
+  const starts = [...combinations(choices)];
   const strategies = starts.map((outcomes) => ({ traitors, outcomes, said }));
   for (const strategy of matchingFirst(strategies, sent, (one) => sentAt(instance, one)))
     try {

@@ -179,10 +179,8 @@ function* startsOf(
   interpreter: Interpreter,
   choices: readonly (readonly Outcome<object>[])[],
 ): Generator<readonly Outcome<object>[]> {
-  for (const chosen of combinations(choices.map(({ length }) => length))) {
-    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
+  for (const outcomes of combinations(choices))
     if (mayStart(interpreter.instance, outcomes)) yield outcomes;
-  }
 }
 
 const takeStep = (

@@ -21,8 +21,8 @@ const pairsOfStrategies = (instance: Instance): ReadonlySet<string> => {
   const pairs = new Set<string>();
   const choices = initialOutcomes(instance);
   for (const traitors of coalitionsOf(instance))
-    for (const chosen of combinations(choices.map(({ length }) => length))) {
-      const states = choices.map((some, node) => some[chosen[node]!]!.state);
+    for (const chosen of combinations(choices)) {
+      const states = chosen.map(({ state }) => state);
       const none = instance.nodes.map(() => []);
       followTurns(
         { instance, traitors, pairs, round: 0, anyRuleFired: false, states, now: none, next: none },

@@ -55,13 +55,9 @@ const isPossible = (interpreter: Interpreter, world: World, action: Action): boo
 export function* reachableStates(interpreter: Interpreter): Generator<ReachableState> {
   const outcomes = initialOutcomes(interpreter.instance);
   const lost = interpreter.instance.nodes.map(() => false);
-  const open = Array.from(
-    combinations(outcomes.map(({ length }) => length)),
-    (chosen): ReachableState => {
-      const starts = outcomes.map((some, node) => some[chosen[node]!]!);
-      return { world: interpreter.start(starts), lost };
-    },
-  );
+  const open = Array.from(combinations(outcomes), (starts): ReachableState => {
+    return { world: interpreter.start(starts), lost };
+  });
   const seen = new Set<string>();
   for (let place = open.pop(); place !== undefined; place = open.pop()) {
     const key = keyOf(place);

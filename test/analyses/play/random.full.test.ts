@@ -26,8 +26,8 @@ const MAX_STATES = 2_000;
 
 function* namesIn({ run, end }: Position): Generator<string> {
   for (const { head, choices } of end === null ? run.moves : [])
-    for (const chosen of combinations(choices.map(({ options }) => options.length)))
-      yield joined([head, ...choices.flatMap(({ options }, at) => options[chosen[at]!]!.parts)]);
+    for (const chosen of combinations(choices.map(({ options }) => options)))
+      yield joined([head, ...chosen.flatMap(({ parts }) => parts)]);
 }
 
 /** The fewest moves to a goal; Infinity if there is none, and null if there are too many plays. */

@@ -74,10 +74,9 @@ const endsOf = (instance: Instance): ReadonlySet<Facts> => {
   const ends = new Set<Facts>();
   const starts = initialOutcomes(instance);
   for (const traitors of coalitionsOf(instance))
-    for (const chosen of combinations(starts.map(({ length }) => length)))
+    for (const outcomes of combinations(starts))
       for (const round of [1, 2])
         for (const said of allSaid(instance, [...traitors][0]!, round)) {
-          const outcomes = starts.map((some, node) => some[chosen[node]!]!);
           const run = new RoundRun(instance, { traitors: [...traitors], outcomes, said });
           ends.add(factsOfRun(run.run(1000)));
         }

@@ -128,10 +128,7 @@ export const bruteForce = (model: Model, query: Query): Minimum | null => {
 
 function* startsOf(instance: Instance) {
   const choices = initialOutcomes(instance);
-  for (const chosen of combinations(choices.map((some) => some.length))) {
-    const outcomes = choices.map((some, node) => some[chosen[node]!]!);
-    if (mayStart(instance, outcomes)) yield outcomes;
-  }
+  for (const outcomes of combinations(choices)) if (mayStart(instance, outcomes)) yield outcomes;
 }
 
 interface Trial {

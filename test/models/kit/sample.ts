@@ -104,10 +104,7 @@ const actionsIn = ({ nodes, joint }: Instance, { inboxes }: World): Action[] => 
 
 const startsOf = (interpreter: Interpreter): readonly World[] => {
   const choices = initialOutcomes(interpreter.instance);
-  const all = [...combinations(choices.map(({ length }) => length))];
-  return all.map((chosen) =>
-    interpreter.start(choices.map((outcomes, at) => outcomes[chosen[at]!]!)),
-  );
+  return Array.from(combinations(choices), (outcomes) => interpreter.start(outcomes));
 };
 
 function* callsIn(

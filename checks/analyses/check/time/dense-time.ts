@@ -10,7 +10,7 @@ import { IN_PART } from "../../../engine/reductions/assumptions.ts";
 import {
   isClosed,
   respectsRegions,
-  unitOfThresholds,
+  ThresholdScan,
 } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf, type Probe } from "../../../engine/reductions/digitization/probes.ts";
 import { limitsOf } from "../../../engine/search/limits.ts";
@@ -30,8 +30,6 @@ import { stoppingTimers } from "./timer-limits.ts";
 
 type Result = Partial<CheckReport>;
 
-/** The most calls that look for thresholds at every time between two units. */
-export const MAX_SCANNED = 1_000_000;
 /** A finer search has a successor for each unit of the longest duration, so it may have this many. */
 const MAX_REFINED_UNITS = 1_000;
 /** A search in half units is followed by one in quarters if it has at most this many states. */
@@ -124,16 +122,15 @@ class DenseTime {
   /** The largest unit of which the model's thresholds and its drift are multiples. */
   async #thresholds(tables: Tables) {
     const { instance, options } = this.#task;
-    let unit = driftsOf(instance.scenario).filter(Number.isFinite).reduce(gcd, this.#unit);
-    let reader = DRIFT;
-    let [calls, isThorough] = [0, true];
-    const count = (more: number): void => void (calls += more);
+    const ofDrift = driftsOf(instance.scenario).filter(Number.isFinite).reduce(gcd, this.#unit);
+    const scan = new ThresholdScan(this.#unit, ofDrift, DRIFT);
+    let isThorough = true;
     for (const probe of this.#unit === 1 ? [] : probesOf(tables, this.#open)) {
-      isThorough &&= calls < MAX_SCANNED || options.verifyReductions === true;
-      if (unit === 1 || (this.#pacer.shouldYield && (await this.#pacer.isOver()))) break;
-      const divisor = gcd(unit, unitOfThresholds(probe, this.#unit, isThorough, count));
-      if (divisor < unit) [unit, reader] = [divisor, probe.name];
+      isThorough &&= scan.hasCallsLeft || options.verifyReductions === true;
+      if (scan.unit === 1 || (this.#pacer.shouldYield && (await this.#pacer.isOver()))) break;
+      scan.add(probe, isThorough);
     }
+    const { unit, reader } = scan;
     return { unit, reader, isThorough: isThorough && this.#pacer.stopped === null };
   }
 

@@ -1,6 +1,5 @@
 /** The phase of `check` that verifies that a verdict does not depend on how the search passes time. */
-import { gcd } from "../../../base/values.ts";
-import { unitOfThresholds } from "../../../engine/reductions/digitization/constraints.ts";
+import { ThresholdScan } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf } from "../../../engine/reductions/digitization/probes.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";
@@ -9,7 +8,7 @@ import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { assuming, claimsAbsence, type Recheck } from "../second-search.ts";
 import type { CheckTask } from "../task.ts";
-import { fallbackOf, MAX_SCANNED, verifyDenseTime } from "./dense-time.ts";
+import { fallbackOf, verifyDenseTime } from "./dense-time.ts";
 import { passBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer-limits.ts";
 
 export const verifyTime = async (
@@ -50,22 +49,19 @@ const withSkippedDeadlines = async (
   const { resolution, longest } = instance.time!;
   const isFixed = instance.scenario.discrete ?? instance.timing.isLast ?? options.from;
   if (resolution <= 1 || isFixed !== undefined) return null;
-  let [unit, reader] = [resolution, ""];
-  let calls = 0;
-  const count = (more: number): void => void (calls += more);
+  const scan = new ThresholdScan(resolution);
   const starved = properties.filter(
     ({ name, definition }) =>
       isLiveness(definition.kind) &&
       reports.some((one) => one.name === name && one.status === "violated"),
   );
   for (const probe of probesOf(tables, starved)) {
-    if (unit === 1) break;
+    if (scan.unit === 1) break;
     if (probe.isDeadline !== true && starved.length === 0) continue;
     // A deadline stays due, so the ends of a unit tell; a goal may be true only in between.
-    const isThorough = starved.length > 0 && calls < MAX_SCANNED;
-    const divisor = gcd(unit, unitOfThresholds(probe, resolution, isThorough, count));
-    if (divisor < unit) [unit, reader] = [divisor, probe.name];
+    scan.add(probe, starved.length > 0 && scan.hasCallsLeft);
   }
+  const { unit, reader } = scan;
   if (unit === resolution || longest > MAX_UNITS * unit) return null;
   const { checkpoints: _, timeout, ...rest } = options;
   const left = timeout === undefined ? {} : { timeout: timeout - seconds };

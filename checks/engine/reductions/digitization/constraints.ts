@@ -51,12 +51,41 @@ const leadsOf = (count: number, unit: number): readonly (readonly number[])[] =>
   return count === 1 ? alike : [...alike, ascending, ascending.toReversed()];
 };
 
+/** The most calls that look for thresholds at every time between two units. */
+const MAX_SCANNED = 1_000_000;
+
+/** Finds the largest divisor of a resolution of which the thresholds of some calls are multiples. */
+export class ThresholdScan {
+  unit: number;
+  /** The function whose threshold has last made the unit finer. */
+  reader: string;
+  readonly #resolution: number;
+  #calls = 0;
+
+  constructor(resolution: number, unit = resolution, reader = "") {
+    this.#resolution = resolution;
+    this.unit = unit;
+    this.reader = reader;
+  }
+
+  /** Whether the limit on calls still allows a thorough scan. */
+  get hasCallsLeft(): boolean {
+    return this.#calls < MAX_SCANNED;
+  }
+
+  add(probe: Probe, isThorough: boolean): void {
+    const count = (more: number): void => void (this.#calls += more);
+    const divisor = gcd(this.unit, unitOfThresholds(probe, this.#resolution, isThorough, count));
+    if (divisor < this.unit) [this.unit, this.reader] = [divisor, probe.name];
+  }
+}
+
 /**
  * Returns the largest divisor of the unit that the thresholds of a call are multiples of.
  * @param isThorough whether to try every time between two units, or only both ends.
  * @param count is told the number of calls.
  */
-export const unitOfThresholds = (
+const unitOfThresholds = (
   probe: Probe,
   unit: number,
   isThorough: boolean,
