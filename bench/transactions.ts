@@ -28,7 +28,12 @@ export const measureTransactions = (
       for (const [store, level] of LEVELS) {
         const simulation = { writes, store, transactions };
         await pipeline(linesOf(simulated(simulation)), createWriteStream(file));
-        const timing = await time(join(root, "dist"), ["transactions", file, "--level", level]);
+        const timing = await time(join(root, "dist"), [
+          "transactions",
+          file,
+          "--consistency",
+          level,
+        ]);
         timings.push({ ...simulation, ...timing });
       }
     return timings;

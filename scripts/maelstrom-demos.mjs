@@ -8,11 +8,10 @@ import { tmpdir } from "node:os";
 import { extname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const SHORT = "--node-count 3 --time-limit 5";
-const PARTITIONED = "--node-count 5 --time-limit 20 --rate 20 --nemesis partition";
+const SHORT = "--nodes 3 --time-limit 5";
+const PARTITIONED = "--nodes 5 --time-limit 20 --rate 20 --fault partition";
 /** With this seed, the one partition cuts n1 and n2 from the other three. */
-const SPLIT =
-  "--node-count 5 --time-limit 18 --rate 5 --nemesis partition --nemesis-interval 8 --seed 3";
+const SPLIT = "--nodes 5 --time-limit 18 --rate 5 --fault partition --nemesis-interval 8 --seed 3";
 /** How often a demo is run to show its bug, which may depend on who is elected. */
 const ATTEMPTS = 12;
 
@@ -28,7 +27,7 @@ const DEMOS = [
   ["js/multi_key_txn.js", "txn-list-append", SHORT],
   ["python/echo.py", "echo", SHORT],
   ["python/broadcast.py", "broadcast", PARTITIONED],
-  ["python/raft.py", "lin-kv", "--node-count 3 --time-limit 15"],
+  ["python/raft.py", "lin-kv", "--nodes 3 --time-limit 15"],
   // A closure credits acknowledgements to the wrong peer, so a leader in a minority commits writes.
   ["python/raft.py", "lin-kv", SPLIT, "violated"],
   ["ruby/echo.rb", "echo", SHORT],

@@ -29,7 +29,7 @@ const opened = async (command, file) => {
 };
 
 try {
-  const play = await opened("explore --out play.html", "play.html");
+  const play = await opened("explore --output-file play.html", "play.html");
   await play.getByRole("radio", { name: "retreat" }).check();
   await play.getByRole("button", { name: "Send" }).click();
   await play.locator(".is-over").waitFor();

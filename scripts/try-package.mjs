@@ -138,7 +138,7 @@ function tryTraces(project, model) {
   expectIn(strategos(...again.split(" ")), /^violates fenced \(/m);
   expectIn(strategos("simulate", model), /^nothing found$/m);
   expectIn(strategos("simulate", model, ...bug), /^violated: fenced$/m);
-  strategos("explore", model, "--out", "play.html");
+  strategos("explore", model, "--output-file", "play.html");
   assertSize("the playground", bytesOf(join(project, "play.html")), LIMITS.playground);
   const several = strategos("check", model, ...bug, "--counterexamples", "2");
   expectIn(several, /^another counterexample: \d+ actions$/m);

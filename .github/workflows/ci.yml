@@ -92,10 +92,10 @@ jobs:
           merge-multiple: true
       # Failures are annotated here and not in each shard: only the merged result shows a rule that
       # never fires.
-      - run: npx strategos merge shards/*.json --reporter github
-      - run: npx strategos merge shards/*.json --reporter markdown >> "$GITHUB_STEP_SUMMARY"
+      - run: npx strategos merge shards/*.json --format github
+      - run: npx strategos merge shards/*.json --format markdown >> "$GITHUB_STEP_SUMMARY"
         if: ${{ !cancelled() }}
-      - run: npx strategos merge shards/*.json --reporter junit --output-file junit.xml
+      - run: npx strategos merge shards/*.json --format junit --output-file junit.xml
         if: ${{ !cancelled() }}
       - uses: actions/upload-artifact@v6
         if: ${{ !cancelled() }}

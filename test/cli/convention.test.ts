@@ -1,11 +1,11 @@
 /** Walks all commands, and compares their options with the convention of `docs/CLI.md`. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { COMMANDS } from "../../checks/cli/dispatch.ts";
 import { flagOf, longName, OLDER_SPELLINGS } from "../../checks/cli/options/declaration.ts";
 import { programOf } from "../../checks/cli/program.ts";
-import { strategosHere, temporaryFolder } from "./strategos.ts";
+import { root, strategosHere, temporaryFolder } from "./strategos.ts";
 
 const commands = Object.values(COMMANDS).flatMap((group) => group.map(({ declared }) => declared));
 
@@ -149,6 +149,29 @@ describe("older spellings", () => {
       expect(words.filter((word) => word in OLDER_SPELLINGS)).toEqual([]);
     }
     expect(having("--max-states")).not.toContain("validate");
+  });
+
+  it("are in no guide, except in their table", () => {
+    const guides = ["docs", "templates", ".github"]
+      .flatMap((folder) =>
+        readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) =>
+          join(folder, name),
+        ),
+      )
+      .filter((name) => /\.(?:md|yml)$/.test(name));
+    const ofOneCommand = /validate [^`\n]*--max-states|explore [^`\n]*--out \S+html/.source;
+    const older = new RegExp(
+      `(?:${Object.keys(OLDER_SPELLINGS).join("|")})(?![\\w=-])|${ofOneCommand}`,
+    );
+    for (const guide of [...guides, "README.md", "SKILL.md", "examples/nodes/README.md"]) {
+      const [before = "", table = "", after = ""] = readFileSync(join(root, guide), "utf8").split(
+        /(### Older spellings[^#]*)/,
+      );
+      expect((before + after).match(older), guide).toBeNull();
+      if (guide === join("docs", "CLI.md"))
+        for (const [was, is] of Object.entries(OLDER_SPELLINGS))
+          expect(table).toContain(`| \`${was}\` | \`${is}\` |`);
+    }
   });
 
   it("are in no command that is printed from parsed flags", () => {
