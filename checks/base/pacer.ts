@@ -4,7 +4,7 @@
  * results.
  */
 import { Interrupted, OutOfMemory } from "./errors.ts";
-import type { Host } from "./host/host.ts";
+import { type Host, host as machine } from "./host/host.ts";
 
 /** Length of a time slice: seconds between yields to the event loop. */
 const SLICE = 0.03;
@@ -13,11 +13,32 @@ const CLOCK_INTERVAL = 8;
 /** `exhausted` samples memory usage, which needs a system call, once per this many calls. */
 export const MEMORY_INTERVAL = 64;
 
-export interface PacerOptions {
+/** Why work was cancelled from outside: by its time limit, or by its abort signal. */
+export type Cancellation = "time" | "interrupt";
+/** Why work has stopped early. `heap` is V8's heap, which holds objects but no typed arrays. */
+export type StopReason = Cancellation | "memory" | "heap";
+
+/** The limits that all long work shares. */
+export interface Limits {
   /** The time limit in seconds. */
   readonly timeout: number;
   /** Memory limit for the whole process, in bytes. */
-  readonly maxMemory?: number;
+  readonly maxMemory: number;
+}
+
+/** Returns a function that says why work that starts now must stop, or null. */
+export const cancellationBy = (given: {
+  readonly timeout?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}): (() => Cancellation | null) => {
+  const deadline = machine.now() + (given.timeout ?? Infinity);
+  return () => {
+    if (given.signal?.aborted === true) return "interrupt";
+    return machine.now() > deadline ? "time" : null;
+  };
+};
+
+export interface PacerOptions extends Pick<Limits, "timeout">, Partial<Pick<Limits, "maxMemory">> {
   /** Bytes about to be allocated by growing arrays; counted against the memory limit. */
   readonly ahead?: () => number;
   readonly signal?: AbortSignal | undefined;
@@ -40,7 +61,7 @@ export class Pacer {
   static exhaustions = 0;
   readonly host: Host;
   /** The reason why `isOver` stopped the work; null while it is running. */
-  stopped: "time" | "interrupt" | null = null;
+  stopped: Cancellation | null = null;
   /** Whether the time slice had ended at the last check; a plain field, cheap for inner loops. */
   wasSliceOver = false;
   readonly #options: PacerOptions;
@@ -102,13 +123,13 @@ export class Pacer {
    * The resource that is exhausted, or null. Memory is sampled on every 64th call, or always with
    * `mustSample`.
    */
-  exhausted(mustSample = false): "time" | "memory" | "heap" | null {
+  exhausted(mustSample = false): Exclude<StopReason, "interrupt"> | null {
     const resource = this.#exhausted(mustSample);
     if (resource !== null) Pacer.exhaustions++;
     return resource;
   }
 
-  #exhausted(mustSample: boolean): "time" | "memory" | "heap" | null {
+  #exhausted(mustSample: boolean): Exclude<StopReason, "interrupt"> | null {
     const { timeout } = this.#options;
     if (timeout !== Infinity && this.seconds >= timeout) return "time";
     if (this.host.isHeapFull()) return "heap";

@@ -1,251 +1,242 @@
-/**
- * A process pool for checks. The main process runs checks itself, and forks workers if the run
- * lasts. Results and their order are the same as in a sequential run.
- */
-import type { Model } from "../../models/language/protocol.ts";
-import { modelDigest } from "../analyses/check/identity.ts";
-import { nameOf } from "../analyses/suite/model-checks.ts";
-import {
-  runWithMemoryShare,
-  runSuiteCheck,
-  interruptedOutcome,
-  runSequentially,
-  type CheckOutcome,
-  type CheckRunner,
-  type SuiteCheck,
-} from "../analyses/suite/runner.ts";
+/** The executor on forked processes. The main process works too, and forks if the batch lasts. */
 import { host } from "../base/host/host.ts";
 import { shownFiles } from "../base/host/paths.ts";
-import type { Loaded } from "../io/loaders/load-model.ts";
 import { adoptReads } from "../io/modules/reads.ts";
-import { printError } from "../io/process/print-error.ts";
-import { print } from "../model/schema/print.ts";
-import { progressLine } from "../reports/render/progress.ts";
-import type { Progress } from "../results/report.ts";
-import type { Reply } from "./messages.ts";
-import { jobsOf, startWorker, type Worker } from "./start-worker.ts";
-import { coresForEach, withThreads } from "./workers.ts";
+import { printWarning } from "../io/process/print-error.ts";
+import type { Batch, Listener, Share } from "./job.ts";
+import { type Reply, WorkerProcess } from "./worker-process.ts";
 
-/**
- * The delay before forking workers. They take most of a second to start, so short runs skip them.
- */
-const WORKER_DELAY_MS = 1_000;
+type Outcome<Value> = { readonly value: Value } | { readonly error: unknown };
 
-/** How many checks run in parallel, and on how many threads each. By default they fill the cores. */
-export interface CoreFlags {
-  readonly jobs?: number;
-  readonly workers?: number;
-}
+/** How many repeatable jobs per process the main process may be ahead of the awaited one. */
+const MAX_LEAD = 16;
+/** The index of a process that has no job. */
+const IDLE = -1;
 
-/** Returns a check runner for these models: a process pool, or sequential if there is one job. */
-export const runnerFor = (
-  { jobs: requested, workers }: CoreFlags,
-  subjects: readonly Loaded[],
-): CheckRunner => {
-  const jobs = jobsOf(requested ?? coresForEach(workers ?? 1));
-  const names = new Map(subjects.map(({ model, module }) => [model, module ?? model.name]));
-  return (given, signal) => {
-    const checks = given.map(({ model, options }) => ({
-      model,
-      options: { ...options, ...(workers && { workers }) },
-    }));
-    const parallel = Math.min(jobs, checks.length);
-    return parallel < 2
-      ? runSequentially(
-          checks.map((check) => oneOf(1, check)),
-          signal,
-        )
-      : new Pool(checks, { jobs: parallel, names, signal }).outcomes();
-  };
+/** Workers take most of a second to start, so a shorter batch forks none. */
+export const afterOneSecond = (): (() => boolean) => {
+  const due = host.now() + 1;
+  return () => host.now() >= due;
 };
 
-const oneOf = (searches: number, { model, options }: SuiteCheck): SuiteCheck => ({
-  model,
-  options: withThreads(options, searches),
-});
-
-interface PoolOptions {
-  /** The number of parallel checks; at least 2. */
-  readonly jobs: number;
-  /** The name or path by which a worker loads each model. */
-  readonly names: ReadonlyMap<Model, string>;
-  readonly signal: AbortSignal | undefined;
-}
-
-/**
- * A deferred result of one check; resolves to null if an interrupt came before the check started.
- */
-class Slot {
-  resolve!: (outcome: CheckOutcome | null) => void;
-  reject!: (error: unknown) => void;
-  readonly outcome = new Promise<CheckOutcome | null>((resolve, reject) => {
-    this.resolve = resolve;
-    this.reject = reject;
-  });
-
-  constructor() {
-    // The promise may reject before it is awaited; avoid an unhandled rejection.
-    this.outcome.catch(() => undefined);
-  }
-}
-
-class Pool {
-  readonly #checks: readonly SuiteCheck[];
-  readonly #conditions: PoolOptions;
-  readonly #slots: readonly Slot[];
-  /** Aborted once the caller has stopped reading check results from the process pool. */
-  readonly #closed = new AbortController();
-  readonly #signal: AbortSignal;
-  readonly #workers = new Set<Worker>();
-  /** One promise per running worker, resolved when that worker has no more checks to run. */
-  readonly #working: Promise<void>[] = [];
-  /** The index of the next check to start. */
-  #next = 0;
-  /** The index of the check whose result is to be yielded next. */
+export class Pool<Value> {
+  readonly #batch: Batch<Value>;
+  readonly #isRepeatable: boolean;
+  readonly #size: number;
+  /** The number of processes that share the machine. */
+  #processes: number;
+  #forking: NodeJS.Timeout | undefined;
+  /** The running workers, each with the index of its job. */
+  readonly #workers = new Map<WorkerProcess, number>();
+  /** The job of the main process. */
+  #own = { index: IDLE, controller: new AbortController() };
+  /** The outcomes that are not yielded yet, by index. */
+  readonly #outcomes = new Map<number, Outcome<Value>>();
+  /** The value with which the main process has met a limit of the whole batch. */
+  #partial: Value | null = null;
+  /** Jobs whose worker has failed. The main process repeats them, and reports any error itself. */
+  readonly #failed = new Set<number>();
+  /** Jobs that have exceeded their share of the memory, and wait to run alone. */
+  readonly #oversized = new Set<number>();
+  /** The index of the value to be yielded next, and the first from which on no job has begun. */
   #awaited = 0;
-  /** Checks that a worker failed to complete, to be rerun in the main process. */
-  readonly #retries: number[] = [];
-  /** Checks that exceeded their share of the memory, to be rerun alone at the end. */
-  readonly #oversized: number[] = [];
+  #unbegun = 0;
+  /** Jobs from this index on are not needed. */
+  #end: number;
+  #isClosed = false;
+  readonly #waiting: (() => void)[] = [];
 
-  constructor(checks: readonly SuiteCheck[], conditions: PoolOptions) {
-    this.#checks = checks;
-    this.#conditions = conditions;
-    this.#slots = checks.map(() => new Slot());
-    const { signal } = conditions;
-    this.#signal = AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]);
+  constructor(batch: Batch<Value>, size: number) {
+    this.#batch = batch;
+    this.#isRepeatable = batch.kind.isRepeatable;
+    this.#size = size;
+    // A job that begins before the workers may still be running beside them, unless it is short.
+    this.#processes = this.#isRepeatable ? 1 : size;
+    this.#end = batch.count;
   }
 
-  async *outcomes(): AsyncGenerator<CheckOutcome, void> {
-    const joining = setTimeout(() => this.#startWorkers(), WORKER_DELAY_MS);
-    this.#signal.addEventListener("abort", () => {
-      for (const worker of this.#workers) worker.interrupt();
-    });
+  /** @throws the error of the first job that has thrown one, after the values before it. */
+  async *values(): AsyncGenerator<Value, void> {
+    const { signal, isForkDue = afterOneSecond() } = this.#batch;
+    const interrupt = (): void => this.#interrupt();
+    signal.addEventListener("abort", interrupt);
+    if (signal.aborted) interrupt();
+    this.#forking = setInterval(() => isForkDue() && this.#fork(), 20);
     const work = this.#work();
     try {
-      for (const { outcome } of this.#slots) {
-        const found = await outcome;
-        if (found === null) return;
-        yield found;
-        this.#awaited++;
+      while (this.#awaited < this.#end) {
+        const outcome = this.#outcomes.get(this.#awaited);
+        if (outcome !== undefined) {
+          if ("error" in outcome) throw outcome.error;
+          yield outcome.value;
+          this.#outcomes.delete(this.#awaited++);
+          this.#notify();
+        } else if (this.#partial === null) await this.#change();
+        else return yield* [this.#partial, ...this.#complete()];
       }
     } finally {
-      clearTimeout(joining);
-      this.#closed.abort();
+      this.#isClosed = true;
+      signal.removeEventListener("abort", interrupt);
+      this.#own.controller.abort();
       this.#endWorkers();
       await work;
     }
   }
 
+  #complete(): readonly Value[] {
+    const inOrder = [...this.#outcomes].toSorted(([a], [b]) => a - b);
+    return inOrder.flatMap(([, outcome]) => ("error" in outcome ? [] : [outcome.value]));
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  #notify(): void {
+    for (const wake of this.#waiting.splice(0)) wake();
+  }
+
+  /** A repeatable batch ends with the partial value of the main process; others with all begun. */
+  #interrupt(): void {
+    this.#own.controller.abort();
+    if (this.#isRepeatable) return;
+    this.#end = Math.min(this.#end, this.#unbegun);
+    for (const worker of this.#workers.keys()) worker.interrupt();
+    this.#notify();
+  }
+
+  /** The first job before `end` without an outcome that passes a test; `IDLE` if there is none. */
+  #first(end: number, passes: (index: number) => boolean): number {
+    for (let index = this.#awaited; index < Math.min(end, this.#end); index++)
+      if (!this.#outcomes.has(index) && passes(index)) return index;
+    return IDLE;
+  }
+
+  #isFree(index: number): boolean {
+    const running = [this.#own.index, ...this.#workers.values()];
+    return !running.includes(index) && !this.#oversized.has(index);
+  }
+
+  /** Begins a job. Only the one whose value is awaited shows its progress. */
+  #begin(index: number): Share & Listener {
+    const [{ maxMemory, onProgress, onPile }, processes] = [this.#batch, this.#processes];
+    this.#unbegun = Math.max(this.#unbegun, index + 1);
+    return {
+      processes,
+      maxMemory: maxMemory && maxMemory / processes,
+      onProgress: (progress) => void (index === this.#awaited && onProgress?.(index, progress)),
+      onPile: (pile) => onPile?.(index, pile),
+    };
+  }
+
   async #work(): Promise<void> {
-    const { jobs } = this.#conditions;
-    for (let at = this.#take(); at !== null; at = this.#take()) {
-      await this.#runHere(at, () =>
-        runWithMemoryShare(oneOf(jobs, this.#watched(at)), jobs, this.#signal),
-      );
-      // Small checks never yield to the event loop; yield here so that idle workers get work.
+    while (!this.#isClosed && this.#partial === null) {
+      const index = this.#nextHere();
+      await (index === IDLE ? this.#change() : this.#runHere(index));
+      // Small jobs never yield to the event loop, where workers get their next ones.
       await host.pause();
     }
-    await Promise.all(this.#working);
+  }
+
+  /**
+   * If no repeatable job is free nearby, the main process races a worker for the first, and so
+   * still notices a timeout, an interrupt or a worker that hangs.
+   */
+  #nextHere(): number {
+    const near = this.#isRepeatable ? this.#awaited + MAX_LEAD * this.#processes : Infinity;
+    const free = this.#first(near, (index) => this.#isFree(index));
+    if (free !== IDLE) return free;
+    if (this.#isRepeatable) return this.#first(near, () => true);
+    if ([...this.#workers.values()].some((index) => index !== IDLE)) return IDLE;
+    // Only oversized jobs are left.
     this.#endWorkers();
-    const left = this.#closed.signal.aborted ? [] : [...this.#retries, ...this.#oversized];
-    for (const at of left)
-      await this.#runHere(at, () => runSuiteCheck(oneOf(1, this.#watched(at)), this.#signal));
-    for (const { resolve } of this.#slots) resolve(null);
+    return this.#first(near, () => true);
   }
 
-  /** The index of the next check for the main process; null if none is left. */
-  #take(): number | null {
-    return this.#retries.shift() ?? this.#begin();
-  }
-
-  #begin(): number | null {
-    return this.#signal.aborted || this.#next >= this.#checks.length ? null : this.#next++;
-  }
-
-  async #runHere(at: number, request: () => Promise<CheckOutcome | null>): Promise<void> {
-    const { resolve, reject } = this.#slots[at]!;
+  async #runHere(index: number): Promise<void> {
+    const [{ runHere, kind, signal }, controller] = [this.#batch, new AbortController()];
+    this.#own = { index, controller };
+    if (signal.aborted) controller.abort();
     try {
-      const outcome = await request();
-      if (outcome === null) this.#oversized.push(at);
-      else resolve(outcome);
+      const value = await runHere(index, { ...this.#begin(index), signal: controller.signal });
+      if (value === null) this.#postpone(index);
+      else if (kind.statusOf(value) !== "partial") this.#receive(index, { value });
+      else if (this.#isNeeded(index)) this.#partial = value;
     } catch (error) {
-      reject(error);
-      // Start no more checks: this error ends the run once the earlier results are yielded.
-      this.#next = this.#checks.length;
+      this.#receive(index, { error });
     }
+    this.#own = { index: IDLE, controller };
+    this.#notify();
   }
 
-  /**
-   * Wraps one of several parallel checks so that it shows progress only while its result is the
-   * next one to be reported.
-   */
-  #watched(at: number) {
-    const { model, options } = this.#checks[at]!;
-    const onProgress = (progress: Progress): void => {
-      if (at === this.#awaited) options.onProgress?.(progress);
-    };
-    return { model, options: { ...options, onProgress } };
+  #isNeeded(index: number): boolean {
+    return index >= this.#awaited && index < this.#end && !this.#outcomes.has(index);
   }
 
-  #startWorkers(): void {
-    const left = this.#checks.slice(this.#next, this.#next + this.#conditions.jobs - 1);
-    for (const { model } of left) {
-      const worker = startWorker("worker", this.#conditions.names.get(model)!);
-      this.#workers.add(worker);
-      void worker.started.then(({ kind }) => {
-        if (kind === "ready") this.#working.push(this.#keepBusy(worker));
-      });
+  #receive(index: number, outcome: Outcome<Value>): void {
+    if (!this.#isNeeded(index)) return;
+    this.#outcomes.set(index, outcome);
+    if ("error" in outcome || this.#batch.kind.statusOf(outcome.value) === "final")
+      this.#end = index + 1;
+    if (!this.#isNeeded(this.#own.index)) this.#own.controller.abort();
+  }
+
+  /** The parts of one search need about the same memory, so the others would not fit either. */
+  #postpone(index: number): void {
+    if (this.#isRepeatable) this.#endWorkers();
+    else this.#oversized.add(index);
+  }
+
+  #fork(): void {
+    clearInterval(this.#forking);
+    const workers = Math.max(0, Math.min(this.#size - 1, this.#end - this.#unbegun));
+    if (this.#isRepeatable) this.#processes = 1 + workers;
+    for (let at = 0; at < workers; at++) void this.#keepBusy(this.#unbegun + at);
+  }
+
+  /** @param likely the job whose module the worker loads before it takes any. */
+  async #keepBusy(likely: number): Promise<void> {
+    const worker = new WorkerProcess();
+    this.#workers.set(worker, IDLE);
+    let isUsable = (await worker.load(this.#batch.jobAt(likely))).kind === "ready";
+    while (isUsable && this.#workers.has(worker)) {
+      const index = this.#first(Infinity, (one) => this.#isFree(one) && !this.#failed.has(one));
+      if (index === IDLE) break;
+      this.#workers.set(worker, index);
+      const reply = await worker.run(this.#batch.jobAt(index), this.#begin(index));
+      isUsable = this.#workers.has(worker) && (await this.#accept(index, reply));
+      this.#notify();
     }
-  }
-
-  #endWorkers(): void {
-    for (const worker of this.#workers) worker.end();
-    this.#workers.clear();
-  }
-
-  async #keepBusy(worker: Worker): Promise<void> {
-    for (let at = this.#begin(); at !== null; at = this.#begin()) {
-      const { model, options } = this.#watched(at);
-      const { onProgress, onPile, ...data } = options;
-      const { jobs, names } = this.#conditions;
-      const request = { kind: "check", model: names.get(model)!, options: data, jobs } as const;
-      const reply = await worker.run(request, { onProgress, ...(onPile && { onPile }) });
-      if (reply.kind === "answer") this.#receive(at, reply);
-      else if (reply.kind === "ended") return this.#handleExit(at, reply.signal);
-    }
+    this.#workers.delete(worker);
     worker.end();
+    this.#notify();
   }
 
-  #receive(at: number, { outcome, files, reads }: Extract<Reply, { kind: "answer" }>): void {
-    adoptReads(reads);
-    for (const [path, file] of files) shownFiles.set(path, file);
-    if (outcome === null) this.#oversized.push(at);
-    // If the model's file changed before the worker loaded it, rerun the check in this process.
-    else if (outcome.report.digest !== modelDigest(this.#checks[at]!.model)) this.#retries.push(at);
-    else this.#slots[at]!.resolve(outcome);
+  /** Returns whether the worker may go on. */
+  async #accept(index: number, reply: Reply): Promise<boolean> {
+    adoptReads(reply.reads);
+    if (reply.kind === "done") {
+      for (const [path, file] of reply.files) shownFiles.set(path, file);
+      this.#receive(index, { value: reply.value as Value });
+    } else if (reply.kind === "oversized") this.#postpone(index);
+    else if (reply.kind === "ended" && reply.signal !== null && !this.#isRepeatable) {
+      // What has killed the worker might kill the main process too.
+      const value = await this.#batch.unfinished(index, "interrupt");
+      printWarning(
+        `${this.#batch.nameOf(index, value)}: no result: its worker process was killed by ` +
+          `${reply.signal}; --jobs 1 needs less memory`,
+      );
+      this.#receive(index, { value });
+    } else this.#failed.add(index);
+    return reply.kind === "done" || reply.kind === "oversized";
   }
 
-  /**
-   * Handles a check whose worker process died: the main process retries it, unless a signal killed
-   * the worker.
-   */
-  async #handleExit(at: number, signal: string | null): Promise<void> {
-    if (this.#closed.signal.aborted) return;
-    if (signal === null) return void this.#retries.push(at);
-    const check = this.#checks[at]!;
-    const outcome = await interruptedOutcome(check);
-    progressLine("").clear();
-    printError(
-      `${nameOfCheck(check, outcome)}: no result: its worker process was killed by ${signal}; ` +
-        "--jobs 1 needs less memory",
-    );
-    this.#slots[at]!.resolve(outcome);
+  /** Leaves all jobs and all memory to the main process. */
+  #endWorkers(): void {
+    clearInterval(this.#forking);
+    for (const worker of this.#workers.keys()) worker.end();
+    this.#workers.clear();
+    this.#processes = 1;
+    this.#notify();
   }
 }
-
-/** Names a check in a message, with the parameters that tell the cells of a grid apart. */
-export const nameOfCheck = ({ options }: SuiteCheck, { report }: CheckOutcome): string => {
-  const values = Object.entries(options.parameters ?? {});
-  return [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)].join(", ");
-};

@@ -1,38 +1,102 @@
-/** What all worker processes have in common. */
-import { Worker } from "node:worker_threads";
-import { shared } from "../base/host/watchdog.ts";
-import { readsSoFar, RECORDING } from "../io/modules/reads.ts";
-import { recordReads } from "../io/modules/recorder.ts";
-import type { FromWorker } from "./messages.ts";
+/** A forked process that runs jobs, as its parent sees it. The pool and queue workers use it. */
+import { type ChildProcess, fork } from "node:child_process";
+import type { Writable } from "node:stream";
+import { cacheFolder, moduleFile } from "../base/host/paths.ts";
+import { environmentOfWorker, type Reads } from "../io/modules/reads.ts";
+import type { Progress, UnboundedChannel } from "../results/report.ts";
+import type { Listener, PortableJob, Share } from "./job.ts";
 
-/**
- * Kills this worker when the parent exits and so closes the pipe. Data on the pipe means Ctrl-C.
- * It runs in a separate thread, to work even if the user's code loops forever.
- */
-const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
-  .on("close", () => process.kill(process.pid, "SIGKILL"))
-  .on("data", () => Atomics.store(require("node:worker_threads").workerData, 0, 1));`;
+export type ToWorker =
+  | { readonly kind: "load"; readonly job: PortableJob }
+  | { readonly kind: "job"; readonly job: PortableJob; readonly share: Share }
+  | { readonly kind: "interrupt" };
 
-/** Leaves the end of this process, Ctrl-C and the reporting of errors to the parent. */
-export const attachToParent = (): void => {
-  new Worker(UNTIL_PARENT_ENDS, {
-    eval: true,
-    execArgv: [],
-    workerData: shared.interrupted,
-  }).unref();
-  // Ignore SIGINT: the terminal sends Ctrl-C to all processes, and the parent forwards it over IPC.
-  process.on("SIGINT", () => {});
-  // Exit silently: the parent reruns the failed request and reports the error itself.
-  process.on("uncaughtException", () => process.exit(1));
-  if (RECORDING in process.env) recordReads();
-};
+export type Reply = {
+  /** All that the user's code has read in the worker, if that is recorded. */
+  readonly reads?: Reads;
+} & (
+  | { readonly kind: "ready" }
+  /** The module gives another model or world than the job's, as after its file was saved. */
+  | { readonly kind: "different" }
+  | {
+      readonly kind: "done";
+      readonly value: unknown;
+      readonly isLasting: boolean;
+      /** Maps the display paths in the value to the source files that they stand for. */
+      readonly files: readonly (readonly [path: string, file: string])[];
+    }
+  /** The job needs more than its share of the machine's memory. */
+  | { readonly kind: "oversized" }
+  /** The worker has exited before it replied; `signal` is null unless it was killed. */
+  | { readonly kind: "ended"; readonly signal: NodeJS.Signals | null }
+);
 
-export const send = (message: FromWorker): void => {
-  const isNews = message.kind === "progress" || message.kind === "pile";
-  process.send?.(isNews ? message : { ...message, reads: readsSoFar() });
-};
+export type FromWorker =
+  | { readonly kind: "progress"; readonly progress: Progress }
+  | { readonly kind: "pile"; readonly pile: UnboundedChannel }
+  | Reply;
 
-/** Suppresses what a module logs while it loads, which the parent has already printed. */
+export class WorkerProcess {
+  readonly #child: ChildProcess = fork(moduleFile("checks/jobs/worker"), {
+    execArgv: process.execArgv.filter((word) => !word.startsWith("--inspect")),
+    env: { NODE_COMPILE_CACHE: cacheFolder, ...environmentOfWorker() },
+    // Structured cloning preserves sets, maps and Infinity, unlike JSON.
+    serialization: "advanced",
+    // The worker's stdout goes to stderr, to keep the report clean. The extra pipe closes when this
+    // process exits, which lets the worker notice.
+    stdio: ["ignore", 2, 2, "ipc", "pipe"],
+  });
+  #listener: Listener = {};
+  #take: (reply: Reply) => void = () => {};
+  /** Racing each reply against the exit would retain all replies until the worker exits. */
+  #ended: Reply | null = null;
+
+  constructor() {
+    const onExit = (signal: NodeJS.Signals | null): void =>
+      this.#take((this.#ended ??= { kind: "ended", signal }));
+    this.#child
+      .on("exit", (_, signal) => onExit(signal))
+      .on("error", () => onExit(null))
+      .on("message", (message: FromWorker) => {
+        if (message.kind === "progress") this.#listener.onProgress?.(message.progress);
+        else if (message.kind === "pile") this.#listener.onPile?.(message.pile);
+        else this.#take(message);
+      });
+  }
+
+  /** Loads the module of a job, without running the job. */
+  load(job: PortableJob): Promise<Reply> {
+    return this.#request({ kind: "load", job });
+  }
+
+  run(job: PortableJob, { processes, maxMemory, ...listener }: Share & Listener): Promise<Reply> {
+    this.#listener = listener;
+    return this.#request({ kind: "job", job, share: { processes, maxMemory } });
+  }
+
+  /** Makes the worker stop its job and reply with the partial value. */
+  interrupt(): void {
+    this.#send({ kind: "interrupt" });
+    // A worker in a rule that never returns reads no message, but its thread reads the pipe.
+    (this.#child.stdio[4] as Writable | null)?.on("error", () => {}).write("!");
+  }
+
+  end(): void {
+    this.#child.kill("SIGKILL");
+  }
+
+  async #request(message: ToWorker): Promise<Reply> {
+    this.#send(message);
+    return this.#ended ?? new Promise((resolve) => (this.#take = resolve));
+  }
+
+  /** Ignores errors such as sending to a worker that has just exited. */
+  #send(message: ToWorker): void {
+    if (this.#child.connected) this.#child.send(message, () => {});
+  }
+}
+
+/** Suppresses what a module logs while a worker loads it, which the parent has already printed. */
 export const quietly = async <T>(load: () => Promise<T>): Promise<T> => {
   const { error } = console;
   console.error = () => {};

@@ -1,68 +1,65 @@
-/** Entry point of a worker process, which runs the checks or searches that its parent sends. */
-import type { Model } from "../../models/language/protocol.ts";
-import { modelDigest, selectionOf } from "../analyses/check/identity.ts";
-import type { Searcher } from "../analyses/simulate/guided/searcher.ts";
-import { runWithMemoryShare } from "../analyses/suite/runner.ts";
+/** Entry point of a worker process, which runs the jobs that its parent sends. */
+import { Worker } from "node:worker_threads";
 import { shownFiles } from "../base/host/paths.ts";
-import { startWatchdog } from "../base/host/watchdog.ts";
-import { loadModel } from "../io/loaders/load-model.ts";
-import { instanceOf } from "../model/instance.ts";
-import type { UnboundedChannel, Progress } from "../results/report.ts";
-import type { CheckRequest, SearchRequest, SimulateRequest, ToWorker } from "./messages.ts";
-import { attachToParent, quietly, send } from "./worker-process.ts";
-import { withThreads } from "./workers.ts";
+import { shared } from "../base/host/watchdog.ts";
+import { readsSoFar, RECORDING } from "../io/modules/reads.ts";
+import { recordReads } from "../io/modules/recorder.ts";
+import type { JobKind, JobOf, PortableJob } from "./job.ts";
+import type { FromWorker, Reply, ToWorker } from "./worker-process.ts";
 
-attachToParent();
-startWatchdog();
-
-const models = new Map<string, Promise<Model>>();
-const modelNamed = (name: string): Promise<Model> => {
-  const model = models.get(name) ?? quietly(async () => (await loadModel(name)).model);
-  models.set(name, model);
-  return model;
+/** Loaded on demand, since a world needs no engine, and a check no simulator. */
+const KINDS = {
+  check: async () => (await import("./kinds/checks.ts")).checks,
+  search: async () => (await import("./kinds/simulations.ts")).guidedSearches,
+  simulate: async () => (await import("./kinds/simulations.ts")).unguidedSimulations,
+  world: async () => (await import("./kinds/worlds.ts")).worlds,
+} satisfies {
+  [Kind in PortableJob["kind"]]: () => Promise<{ load: (job: JobOf<Kind>) => unknown }>;
 };
 
+type AnyKind = JobKind<PortableJob, unknown>;
+
+const loaded = new Map<string, ReturnType<AnyKind["load"]>>();
 const interrupt = new AbortController();
+const send = (message: FromWorker): void => void process.send?.(message);
 
-const handleRequest = async ({ model, options, jobs }: CheckRequest): Promise<void> => {
-  const watched = {
-    ...withThreads(options, jobs),
-    onProgress: (progress: Progress) => send({ kind: "progress", progress }),
-    onPile: (pile: UnboundedChannel) => send({ kind: "pile", pile }),
-  };
-  const check = { model: await modelNamed(model), options: watched };
-  if (options.checkpoints !== undefined) {
-    const { receivedCheckpoints } = await import("./checkpoint/checkpoints.ts");
-    watched.checkpoints = receivedCheckpoints(options.checkpoints, model);
-  }
-  const found = await runWithMemoryShare(check, jobs, interrupt.signal);
-  send({ kind: "answer", outcome: found, files: [...shownFiles] });
+const replyTo = async (request: Exclude<ToWorker, { kind: "interrupt" }>): Promise<Reply> => {
+  const { job } = request;
+  const kind = (await KINDS[job.kind]()) as unknown as AnyKind;
+  const key = `${job.kind} ${job.model} ${job.digest}`;
+  if (!loaded.has(key)) loaded.set(key, kind.load(job));
+  const run = await loaded.get(key)!;
+  if (run === null) return { kind: "different" };
+  if (request.kind === "load") return { kind: "ready" };
+  const value = await run(job, {
+    ...request.share,
+    signal: interrupt.signal,
+    onProgress: (progress) => send({ kind: "progress", progress }),
+    onPile: (pile) => send({ kind: "pile", pile }),
+  });
+  if (value === null) return { kind: "oversized" };
+  return { kind: "done", value, isLasting: kind.isLasting(value), files: [...shownFiles] };
 };
 
-let searcher: Searcher | undefined;
+/**
+ * Kills this worker when the parent exits and so closes the pipe. Data on the pipe means Ctrl-C.
+ * It runs in a separate thread, to work even if the user's code loops forever.
+ */
+const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
+  .on("close", () => process.kill(process.pid, "SIGKILL"))
+  .on("data", () => Atomics.store(require("node:worker_threads").workerData, 0, 1));`;
+new Worker(UNTIL_PARENT_ENDS, { eval: true, execArgv: [], workerData: shared.interrupted }).unref();
 
-const handleSearch = async (request: SearchRequest): Promise<void> => {
-  const { options, index, maxMemory } = request;
-  const model = await modelNamed(request.model);
-  const guided = await import("../analyses/simulate/guided/searcher.ts");
-  searcher ??= new guided.Searcher(instanceOf(model, selectionOf(options)), options);
-  const searched = await searcher.search(index, { timeout: Infinity, maxMemory });
-  send({ kind: "searched", searched, digest: modelDigest(model) });
-};
-
-const handleSimulate = async ({ model, options }: SimulateRequest): Promise<void> => {
-  const { simulate } = await import("../analyses/simulate/simulate.ts");
-  const report = await simulate(await modelNamed(model), options);
-  send({ kind: "simulated", report, files: [...shownFiles] });
-};
+/** Silent, since the parent reruns the failed job and reports the error itself. */
+const exit = (): never => process.exit(1);
+process.on("uncaughtException", exit);
+// The terminal sends Ctrl-C to all processes, and the parent forwards it over IPC.
+process.on("SIGINT", () => {});
+if (RECORDING in process.env) recordReads();
 
 process.on("message", (message: ToWorker) => {
-  if (message.kind === "interrupt") interrupt.abort();
-  else if (message.kind === "search") void handleSearch(message);
-  else if (message.kind === "simulate") void handleSimulate(message);
-  else void handleRequest(message);
+  if (message.kind === "interrupt") return interrupt.abort();
+  replyTo(message)
+    .then((reply) => send({ ...reply, reads: readsSoFar() }))
+    .catch(exit);
 });
-
-const [, , first = ""] = process.argv;
-await modelNamed(first);
-send({ kind: "ready" });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withThreads } from "../../checks/jobs/workers.ts";
+import { withThreads } from "../../checks/jobs/cores.ts";
 import { root } from "../cli/strategos.ts";
 import { runNode } from "../support/processes.ts";
 
@@ -29,9 +29,8 @@ const inContainer = (quota: string | null): string => `
   os.availableParallelism = () => 8;
   syncBuiltinESMExports();
   process.argv[1] = "checks/cli/main.ts";
-  const { jobsOf } = await import("./checks/jobs/start-worker.ts");
-  const { withThreads } = await import("./checks/jobs/workers.ts");
-  console.log(JSON.stringify({ jobs: jobsOf(undefined), threads: withThreads({}).workers, reads }));`;
+  const { processesFor, withThreads } = await import("./checks/jobs/cores.ts");
+  console.log(JSON.stringify({ jobs: processesFor(undefined), threads: withThreads({}).workers, reads }));`;
 
 it.each([
   { quota: "250000 100000\n", cores: 3 },

@@ -11,7 +11,7 @@ import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import { runnerFor } from "../../jobs/pool.ts";
+import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { print } from "../../model/schema/print.ts";
@@ -40,9 +40,7 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
   const options = optionsOf(model, flags);
   const { axes } = planGrid(model, options);
   return execute(flags, pageLayout("bounds"), async (session) => {
-    const runner = flags.queue
-      ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, [loaded])
-      : runnerFor(flags, [loaded]);
+    const runner = checkRunnerFor(flags, [loaded]);
     const checked = await checkGrid(session, runner, model, options, { name, axes });
     if (checked === null) return { conclusion: "invalid" };
     const { report, failures } = checked;

@@ -10,7 +10,7 @@ import { withoutUndefined } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { updatesOf } from "../../io/pins/updates.ts";
-import { runnerFor } from "../../jobs/pool.ts";
+import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
@@ -57,9 +57,7 @@ const checkAll = async (
       if (hasLines) session.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
     },
   };
-  let runner = flags.queue
-    ? (await import("../../jobs/queue/runners.ts")).checkRunnerOn(flags.queue, subjects)
-    : runnerFor(flags, subjects);
+  let runner = checkRunnerFor(flags, subjects);
   if (flags.checkpoint !== undefined)
     runner = (await import("../../jobs/checkpoint/checkpoints.ts")).withSubfolders(
       runner,

@@ -14,7 +14,7 @@ import { commandLine } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
-import { withThreads } from "../../jobs/workers.ts";
+import { withThreads } from "../../jobs/cores.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
 import { assignmentsOf, choiceWords, pathLines } from "../../reports/render/command-lines.ts";

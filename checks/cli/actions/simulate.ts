@@ -120,13 +120,10 @@ const search = async (
   { jobs, queue }: SimulateFlags,
 ): Promise<SimulateReport> => {
   const { model } = loaded;
-  const { simulateWith } = await import("../../analyses/simulate/simulate.ts");
-  const { searchRunnerFor } = await import("../../jobs/search-pool.ts");
+  const { simulateOn } = await import("../../jobs/kinds/simulations.ts");
   const { signal, progress } = session;
   const { showText } = progress(model.name);
-  if (queue !== undefined)
-    return (await import("../../jobs/queue/runners.ts")).simulateOn(queue, loaded, options, signal);
-  return simulateWith(searchRunnerFor(jobs, loaded, signal), model, {
+  return simulateOn({ jobs, queue }, loaded, {
     ...options,
     signal,
     onRuns: (done, seconds) => showText?.(counted(done, "schedule"), seconds),

@@ -2,10 +2,10 @@
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
+import { processesFor } from "../../jobs/cores.ts";
 import { Checkout } from "../../jobs/queue/checkout.ts";
 import { connect } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
-import { jobsOf } from "../../jobs/start-worker.ts";
 import type { WorkerFlags } from "../commands/projects.ts";
 import type { ExitStatus } from "../execute.ts";
 
@@ -21,7 +21,7 @@ export const runWorker = async (
     );
   const checkout = await Checkout.of(modules);
   const connection = await connect(queue);
-  const [processes, { signal }] = [jobsOf(jobs), stopSignal()];
+  const [processes, { signal }] = [processesFor(jobs), stopSignal()];
   const served = ["the catalogue", ...checkout.modules].join(", ");
   say(`serves ${served} for ${queue.url}, ${counted(processes, "job")} at a time`);
   try {

@@ -5,7 +5,7 @@ import { commandLine, counted } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import { recordedModule } from "../../io/modules/recorded-module.ts";
-import { worldRunnerFor } from "../../jobs/world-pool.ts";
+import { simulateWorldOn } from "../../jobs/kinds/worlds.ts";
 import type { WorldDocument } from "../../reports/documents/world-document.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { paint, sanitize } from "../../reports/render/terminal.ts";
@@ -13,7 +13,6 @@ import { worldFiles } from "../../reports/world/world-files.ts";
 import { worldProblemText, worldText } from "../../reports/world/world-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
-import { simulateWith } from "../../sim/search/simulate.ts";
 import type { SimulateFlags } from "../commands/checking.ts";
 import type { ReplayFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus, type CommandOutcome, type CommandSession } from "../execute.ts";
@@ -105,13 +104,7 @@ const search = async (
     most = Math.max(most, done);
     showText?.(`${counted(most, "run")}, ${secondsText(seconds)}`, seconds);
   };
-  const runner = queue
-    ? (await import("../../jobs/queue/runners.ts")).worldRunnerOn(queue, loaded, {
-        ...options,
-        signal,
-      })
-    : worldRunnerFor(jobs, loaded);
-  return simulateWith(runner, world, { ...options, signal, onRuns });
+  return simulateWorldOn({ jobs, queue }, loaded, { ...options, signal, onRuns });
 };
 
 /** @param commands the command line that found the violation, then those that replay it. */

@@ -1,3 +1,5 @@
+/** Errors and warnings on standard error. */
+import { progressLine } from "../../reports/render/progress.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
 
 /** Formats a one-line error or warning, escaping control characters. */
@@ -5,4 +7,10 @@ export const errorLine = (text: string): string => `strategos: ${sanitize(text)}
 
 export const printError = (text: string): void => {
   process.stderr.write(errorLine(text));
+};
+
+/** Prints a warning in place of the progress line. */
+export const printWarning = (text: string): void => {
+  progressLine("").clear();
+  printError(text);
 };

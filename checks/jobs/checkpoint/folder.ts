@@ -7,8 +7,7 @@ import { join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { readsSoFar } from "../../io/modules/reads.ts";
-import { printError } from "../../io/process/print-error.ts";
-import { progressLine } from "../../reports/render/progress.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import type {
   Block,
   CheckpointLog,
@@ -50,8 +49,7 @@ export class CheckpointFolder implements Checkpoints {
   }
 
   note(text: string): void {
-    progressLine("").clear();
-    printError(`${this.settings.folder}: ${text}`);
+    printWarning(`${this.settings.folder}: ${text}`);
   }
 }
 

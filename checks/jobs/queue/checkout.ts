@@ -2,7 +2,6 @@
  * Compares the sources of a coordinator and a worker. A name from the queue is only ever looked up
  * among those that the worker was started with, so it cannot make the worker read any other file.
  */
-import { relative, resolve, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { moduleFile } from "../../base/host/paths.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
@@ -10,12 +9,9 @@ import { isModule } from "../../io/loaders/load-model.ts";
 import { ABSENT, stampOf } from "../../io/modules/module-files.ts";
 import { firstDifference, variablesIn } from "../../io/modules/named-variables.ts";
 import { readEngine, readSources } from "../../io/modules/source-digest.ts";
+import { nameOfModule } from "../job.ts";
 import { FORMAT, type Manifest } from "./format.ts";
 import { hashOf } from "./run-stream.ts";
-
-/** The name of a module in the queue, which is the same on all operating systems. */
-export const nameOfModule = (path: string): string =>
-  relative("", resolve(path)).replaceAll(sep, "/");
 
 export const titleOf = ({ subject }: Partial<Manifest>): string => subject ?? "the catalogue";
 

@@ -4,8 +4,7 @@ import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
 import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
 import { UsageError } from "../../base/errors.ts";
 import { readText } from "../../io/files/text-file.ts";
-import { printError } from "../../io/process/print-error.ts";
-import { progressLine } from "../../reports/render/progress.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 
 export interface QueueAddress {
   /** Without the settings below. It holds no secret, and may be printed. */
@@ -32,12 +31,6 @@ export interface Connection {
   readonly attempt: <T>(operation: () => Promise<T>) => Promise<T | undefined>;
   readonly close: () => Promise<void>;
 }
-
-/** Prints a warning in place of the progress line. */
-export const warn = (text: string): void => {
-  progressLine("").clear();
-  printError(text);
-};
 
 /**
  * Once it is established, the connection is restored whenever it breaks.
@@ -68,7 +61,7 @@ export const connect = async ({ url }: QueueAddress): Promise<Connection> => {
     for await (const { type } of nats.status()) {
       if (type !== (isUp ? "disconnect" : "reconnect")) continue;
       isUp = !isUp;
-      warn(
+      printWarning(
         `${url}: ${isUp ? "connected again" : "the connection is lost; waiting for the server"}`,
       );
     }

@@ -1,32 +1,81 @@
 /**
- * Hands numbered jobs to the workers of a queue, and yields their results in order. It keeps no
- * state of its own: the same jobs on the same sources are the same run, which it continues.
+ * The executor that hands jobs to the workers of a queue. It keeps no state of its own: the same
+ * jobs on the same sources are the same run, which it continues.
  */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { packageRoot, shownFiles } from "../../base/host/paths.ts";
 import { commandLine, counted, grouped } from "../../base/text.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
-import { readsSoFar, type Reads } from "../../io/modules/reads.ts";
+import {
+  adoptReads,
+  describeRead,
+  firstChanged,
+  readsSoFar,
+  type Reads,
+} from "../../io/modules/reads.ts";
 import { readSources } from "../../io/modules/source-digest.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import { progressLine } from "../../reports/render/progress.ts";
-import type { UnboundedChannel } from "../../results/report.ts";
 import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
+import { type Batch, type Executor, type PortableJob, runAlone } from "../job.ts";
 import { manifestOf, titleOf } from "./checkout.ts";
-import { connect, TOO_SMALL, warn, type Connection, type QueueAddress } from "./connection.ts";
-import { decode, encode, type Job, type Manifest, type News, type Result } from "./format.ts";
+import { connect, TOO_SMALL, type Connection, type QueueAddress } from "./connection.ts";
+import { decode, encode, type Manifest, type News, type StoredResult } from "./format.ts";
 import { hashOf, listRuns, RunStream } from "./run-stream.ts";
 
-export interface Batch {
-  readonly subject: Manifest["subject"];
-  readonly count: number;
-  readonly jobAt: (index: number) => Job;
+export const onQueue = (address: QueueAddress): Executor =>
+  async function* <Value>(batch: Batch<Value>) {
+    const { kind, count, jobAt, stopped } = batch;
+    if (count === 0) return;
+    // The first part of a search determines all others.
+    const key = Array.from({ length: kind.isRepeatable ? 1 : count }, (_, index) => jobAt(index));
+    const warned = new Set<string>();
+    const valueOf = async (index: number, result: StoredResult | null): Promise<Value> => {
+      if (result === null || result.kind === "lost") {
+        const value = await batch.unfinished(index, stopped() ?? "interrupt");
+        if (result) printWarning(`${batch.nameOf(index, value)}: no result: ${result.why}`);
+        return value;
+      }
+      if (result.kind === "failed") return runAlone(batch, index);
+      // A rule may have read something that loading the module does not.
+      const changed = firstChanged(result.reads);
+      if (changed !== undefined) {
+        if (!warned.has(changed))
+          printWarning(
+            `${describeRead(changed)} differs here from what a job has read; repeating such jobs here`,
+          );
+        warned.add(changed);
+        return runAlone(batch, index);
+      }
+      adoptReads(result.reads);
+      for (const path of result.paths) locate(path);
+      return result.value as Value;
+    };
+    let index = 0;
+    for await (const result of resultsOf(address, { ...batch, key })) {
+      const value = await valueOf(index++, result);
+      yield value;
+      if (kind.statusOf(value) === "partial" && stopped() === null) return;
+    }
+  };
+
+/** Finds this machine's copy of a source file that a worker has named, for excerpts in reports. */
+const locate = (path: string): void => {
+  if (shownFiles.has(path) || path.split(/[\\/]/).includes("..")) return;
+  const folders = [process.cwd(), packageRoot, join(process.cwd(), "node_modules")];
+  const file = folders.map((folder) => join(folder, path)).find((one) => existsSync(one));
+  if (file !== undefined) shownFiles.set(path, file);
+};
+
+interface QueuedBatch extends Pick<
+  Batch<unknown>,
+  "subject" | "count" | "jobAt" | "stopped" | "onPile" | "onAssumption"
+> {
   /** Determines all jobs. */
   readonly key: unknown;
-  /** Why the results are no longer awaited; null while they are. */
-  readonly stopped: () => "time" | "interrupt" | null;
-  readonly onPile?: (index: number, pile: UnboundedChannel) => void;
-  /** Called if the results of an earlier coordinator rest on an assumption. */
-  readonly onAssumption?: (text: string) => void;
 }
 
 /** The number of jobs that are queued ahead of the awaited one. A simulation may have millions. */
@@ -44,8 +93,8 @@ const [TICK, CHECK_UP, SILENCE] = [0.25, 1, 5];
  */
 export async function* resultsOf(
   address: QueueAddress,
-  batch: Batch,
-): AsyncGenerator<Result | null, void> {
+  batch: QueuedBatch,
+): AsyncGenerator<StoredResult | null, void> {
   const manifest = await manifestOf(batch.subject);
   const connection = await connect(address);
   try {
@@ -60,7 +109,7 @@ class Coordinator {
   readonly #connection: Connection;
   readonly #address: QueueAddress;
   readonly #manifest: Manifest;
-  readonly #batch: Batch;
+  readonly #batch: QueuedBatch;
   readonly #run: RunStream;
   readonly #line = progressLine("queue");
   readonly #since = host.now();
@@ -80,7 +129,12 @@ class Coordinator {
   readonly #refusals = new Set<string>();
   #wake = (): void => {};
 
-  constructor(connection: Connection, address: QueueAddress, manifest: Manifest, batch: Batch) {
+  constructor(
+    connection: Connection,
+    address: QueueAddress,
+    manifest: Manifest,
+    batch: QueuedBatch,
+  ) {
     this.#connection = connection;
     this.#address = address;
     this.#manifest = manifest;
@@ -92,7 +146,7 @@ class Coordinator {
     );
   }
 
-  async *results(): AsyncGenerator<Result | null, void> {
+  async *results(): AsyncGenerator<StoredResult | null, void> {
     const { nats, attempt } = this.#connection;
     nats.subscribe(this.#run.subject("news"), {
       callback: (error, message) => this.#hear(error ? null : (decode(message.string()) as News)),
@@ -115,7 +169,7 @@ class Coordinator {
   }
 
   /** Waits for the awaited result; null if the batch is stopped first. */
-  async #next(): Promise<Result | null> {
+  async #next(): Promise<StoredResult | null> {
     const { attempt } = this.#connection;
     while (this.#batch.stopped() === null) {
       if (this.#isFull) throw new UsageError(`${this.#address.url}: ${TOO_SMALL}`);
@@ -139,7 +193,7 @@ class Coordinator {
     return null;
   }
 
-  async *#rest(): AsyncGenerator<Result | null, void> {
+  async *#rest(): AsyncGenerator<StoredResult | null, void> {
     const { attempt } = this.#connection;
     const stored = this.#isAttached ? await attempt(() => this.#run.finished()) : undefined;
     const finished = stored ?? new Set<number>();
@@ -154,7 +208,10 @@ class Coordinator {
   async #supply(): Promise<void> {
     if (!this.#isAttached || (await this.#isStalled())) await this.#attach();
     const { count } = this.#batch;
-    const jobAt = (index: number): Job => ({ ...this.#batch.jobAt(index), reads: this.#reads });
+    const jobAt = (index: number): PortableJob => ({
+      ...this.#batch.jobAt(index),
+      reads: this.#reads,
+    });
     if (this.#queued >= Math.min(count, this.#awaited + WINDOW / 2)) return;
     const end = Math.min(count, this.#awaited + WINDOW);
     while (this.#queued < end && this.#batch.stopped() === null) {
@@ -182,7 +239,7 @@ class Coordinator {
     }
     this.#finished = await this.#run.finished();
     if (!this.#isAttached && this.#finished.size > 0)
-      warn(`continuing a run in the queue, which has finished ${this.#progress()}`);
+      printWarning(`continuing a run in the queue, which has finished ${this.#progress()}`);
     this.#queued = this.#awaited;
     this.#isAttached = true;
   }
@@ -218,7 +275,9 @@ class Coordinator {
     if (news.kind === "full") return void (this.#isFull = true);
     if (news.kind === "refusal") {
       if (!this.#refusals.has(news.why))
-        warn(`the worker on ${news.worker} refuses ${titleOf(this.#manifest)}: ${news.why}`);
+        printWarning(
+          `the worker on ${news.worker} refuses ${titleOf(this.#manifest)}: ${news.why}`,
+        );
       return void this.#refusals.add(news.why);
     }
     this.#heardAt = host.now();
@@ -239,6 +298,8 @@ class Coordinator {
     const { subject } = this.#manifest;
     const modules = subject !== null && isPath(subject) ? [subject] : [];
     const command = commandLine("worker", "--queue", this.#address.url, ...modules);
-    warn(`no worker is taking the jobs; still waiting. Start one in this checkout: ${command}`);
+    printWarning(
+      `no worker is taking the jobs; still waiting. Start one in this checkout: ${command}`,
+    );
   }
 }

@@ -1,12 +1,10 @@
 /** What coordinators and workers tell each other through the queue. It is data, and never code. */
-import type { SearchOptions } from "../../analyses/simulate/guided/searcher.ts";
 import type { Variables } from "../../io/modules/named-variables.ts";
 import type { Reads } from "../../io/modules/reads.ts";
 import type { UnboundedChannel } from "../../results/report.ts";
-import type { Settings } from "../../sim/search/settings.ts";
-import type { CheckRequest, JobRequest, SimulateRequest } from "../messages.ts";
+import type { JobOf, PortableJob } from "../job.ts";
 
-/** The version of all types in this file. A worker refuses a run that has another. */
+/** The version of `PortableJob` and all types in this file. A worker refuses a run that has another. */
 export const FORMAT = 2;
 
 /** Describes a run: the jobs of one command line on one set of sources. */
@@ -20,32 +18,6 @@ export interface Manifest {
   readonly variables: Variables;
 }
 
-/** A request to a worker process, without what depends on the worker's machine. */
-export type Job = {
-  readonly model: string;
-  /** The digest of the loaded model, or the fingerprint of the world, in the coordinator. */
-  readonly digest: string;
-  /** What the module has read in the coordinator. */
-  readonly reads?: Reads;
-} & (
-  | Pick<CheckRequest, "kind" | "options">
-  | Pick<SimulateRequest, "kind" | "options">
-  | {
-      readonly kind: "world";
-      readonly exported: string;
-      readonly settings: Settings;
-      /** Consecutive jobs of the search. The result has their tallies, up to the first finding. */
-      readonly jobs: readonly JobRequest["job"][];
-    }
-  | {
-      readonly kind: "search";
-      readonly options: SearchOptions;
-      readonly index: number;
-      /** In MiB; null for a share of what the machine has. */
-      readonly maxMemory: number | null;
-    }
-);
-
 /** The options of a check that may come from a queue. Others name folders, as checkpoints do. */
 const CHECK_OPTIONS: readonly string[] = [
   "scenario",
@@ -56,15 +28,15 @@ const CHECK_OPTIONS: readonly string[] = [
   "maxMemory",
   "maxStrategies",
   "timeout",
-] satisfies (keyof CheckRequest["options"])[];
+] satisfies (keyof JobOf<"check">["options"])[];
 
-export const hasPlainOptions = (job: Job): boolean =>
+export const hasPlainOptions = (job: PortableJob): boolean =>
   job.kind === "world" ||
   job.kind === "search" ||
   job.kind === "simulate" ||
   Object.keys({ ...job.options }).every((name) => CHECK_OPTIONS.includes(name));
 
-export type Result =
+export type StoredResult =
   | {
       readonly kind: "done";
       readonly value: unknown;

@@ -7,10 +7,12 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConsumerInfo, JsMsg } from "@nats-io/jetstream";
 import { host } from "../../base/host/host.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
+import type { PortableJob } from "../job.ts";
 import { titleOf, type Checkout, type Verified } from "./checkout.ts";
-import { isFull, warn, type Connection } from "./connection.ts";
-import { decode, hasPlainOptions, type Job, type Manifest, type Result } from "./format.ts";
+import { isFull, type Connection } from "./connection.ts";
+import { decode, hasPlainOptions, type Manifest, type StoredResult } from "./format.ts";
 import { JobProcess, type Attempt } from "./job-process.ts";
 import { listRuns, type RunStream } from "./run-stream.ts";
 import { SharedLock } from "./shared-lock.ts";
@@ -95,7 +97,8 @@ export class QueueWorker {
   }
 
   #refuse({ stream, title }: Pick<Run, "stream" | "title">, why: string): void {
-    if (this.#refusals.get(stream.id)?.why !== why) warn(`this worker refuses ${title}: ${why}`);
+    if (this.#refusals.get(stream.id)?.why !== why)
+      printWarning(`this worker refuses ${title}: ${why}`);
     this.#refusals.set(stream.id, { why, at: host.now() });
     stream.tell({ kind: "refusal", worker: hostname(), why });
   }
@@ -163,7 +166,7 @@ export class QueueWorker {
     if (closed.signal.reason === GONE) return;
     if (closed.signal.aborted) return tryTo(() => stream.release(message));
     if (attempt?.kind === "killed") {
-      warn(`job ${index + 1} of ${run.title}: its process was killed by ${attempt.signal}`);
+      printWarning(`job ${index + 1} of ${run.title}: its process was killed by ${attempt.signal}`);
       return tryTo(async () => message.nak());
     }
     if (attempt?.kind === "result" && !(await this.#store(run, index, attempt))) return;
@@ -172,7 +175,7 @@ export class QueueWorker {
   }
 
   async #attempt(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<Attempt> {
-    const job = decode(message.string()) as Job | null;
+    const job = decode(message.string()) as PortableJob | null;
     if (job === null || !run.verified.names.includes(job.model))
       return lost("its job names nothing that the worker serves in this run");
     if (!hasPlainOptions(job)) return lost("its job has an option that workers do not take");
@@ -181,7 +184,8 @@ export class QueueWorker {
     const runAmong = async (processes: number): Promise<Attempt> =>
       run.closed.signal.aborted || !run.verified.isUnchanged()
         ? lost("the run is closed")
-        : child.run(job, processes, {
+        : child.run(job, {
+            processes,
             onPile: (pile) => run.stream.tell({ kind: "pile", index, pile }),
           });
     const attempt = await this.#memory.shared(() => runAmong(this.#processes.length));
@@ -213,6 +217,6 @@ export class QueueWorker {
 }
 
 const lost = (why: string): Attempt => {
-  const result: Result = { kind: "lost", why };
+  const result: StoredResult = { kind: "lost", why };
   return { kind: "result", result, isLasting: false };
 };

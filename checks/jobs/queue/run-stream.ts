@@ -5,8 +5,9 @@
  */
 import { createHash } from "node:crypto";
 import type { ConsumerInfo, JsMsg, StreamInfo } from "@nats-io/jetstream";
+import type { PortableJob } from "../job.ts";
 import type { Connection, QueueAddress } from "./connection.ts";
-import { decode, encode, type Job, type Manifest, type News, type Result } from "./format.ts";
+import { decode, encode, type Manifest, type News, type StoredResult } from "./format.ts";
 
 const PREFIX = "strategos-";
 const CONSUMER = "workers";
@@ -118,7 +119,7 @@ export class RunStream {
   }
 
   /** Does nothing if the job is queued or running. */
-  async enqueue(index: number, job: Job): Promise<void> {
+  async enqueue(index: number, job: PortableJob): Promise<void> {
     await this.#put(this.subject("job", index), encode(job));
   }
 
@@ -134,7 +135,7 @@ export class RunStream {
   }
 
   /** @param isLasting false if it depends on the moment or the machine, as a timeout does. */
-  async store(index: number, result: Result, isLasting: boolean): Promise<void> {
+  async store(index: number, result: StoredResult, isLasting: boolean): Promise<void> {
     const subject = this.subject(isLasting ? "result" : "provisional", index);
     const text = encode(result);
     const bytes = Buffer.from(text);
@@ -151,11 +152,11 @@ export class RunStream {
   }
 
   /** Null if the job has no result yet. */
-  async result(index: number): Promise<Result | null> {
+  async result(index: number): Promise<StoredResult | null> {
     for (const subject of ["result", "provisional"].map((kind) => this.subject(kind, index))) {
       const stored = await this.#get(subject);
       if (stored === null) continue;
-      const head = decode(stored.toString()) as Result | Parts | null;
+      const head = decode(stored.toString()) as StoredResult | Parts | null;
       const result = head?.kind === "parts" ? await this.#joined(head) : head;
       if (result !== null) return result;
       // It is damaged, or a part has expired: the job must run again.
@@ -164,14 +165,14 @@ export class RunStream {
     return null;
   }
 
-  async #joined({ hash, count }: Parts): Promise<Result | null> {
+  async #joined({ hash, count }: Parts): Promise<StoredResult | null> {
     const parts: Buffer[] = [];
     for (let at = 0; at < count; at++) {
       const part = await this.#get(this.subject("part", hash, at));
       if (part === null) return null;
       parts.push(part);
     }
-    return decode(Buffer.concat(parts).toString()) as Result | null;
+    return decode(Buffer.concat(parts).toString()) as StoredResult | null;
   }
 
   dropProvisional(): Promise<void> {

@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe } from "vitest";
+import type { PortableJob } from "../../../checks/jobs/job.ts";
 import { resultsOf } from "../../../checks/jobs/queue/coordinator.ts";
-import { encode, type Job } from "../../../checks/jobs/queue/format.ts";
+import { encode } from "../../../checks/jobs/queue/format.ts";
 import { counter } from "../../cli/counter.ts";
 import { write } from "../../cli/strategos.ts";
 import { IS_SHORT_RUN } from "../../support/tiers.ts";
@@ -99,7 +100,7 @@ describe.concurrent("a run in a queue", () => {
       {
         subject: "paxos",
         count: 4,
-        jobAt: () => ({}) as Job,
+        jobAt: () => ({}) as PortableJob,
         key: null,
         stopped: () => (found.length > 0 ? "time" : null),
       },

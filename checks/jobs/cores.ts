@@ -1,6 +1,19 @@
-/** The option `--threads`: the threads within one search. */
+/** Shares the cores among processes, and among the threads within one search. */
+import { realpathSync } from "node:fs";
 import { usableCores } from "../base/host/cores.ts";
+import { moduleFile } from "../base/host/paths.ts";
+import { orNull } from "../base/values.ts";
 import type { CheckOptions } from "../results/report.ts";
+
+/**
+ * The number of processes to use. An in-process test, unlike the real CLI, cannot fork workers.
+ * @param requested by default, the number of usable cores.
+ */
+export const processesFor = (requested: number | undefined): number =>
+  orNull(isProgram) ? (requested ?? usableCores()) : 1;
+
+const isProgram = (): boolean =>
+  realpathSync(process.argv[1] ?? "") === realpathSync(moduleFile("checks/cli/main"));
 
 /** Threads take time to start and to warm up, which a shorter search would not win back. */
 const DEFAULT_AFTER_SECONDS = 1;

@@ -1,0 +1,32 @@
+/** Chooses where the jobs of a command run. */
+import { processesFor } from "./cores.ts";
+import { type Executor, runAlone } from "./job.ts";
+import { Pool } from "./pool.ts";
+import type { QueueAddress } from "./queue/connection.ts";
+
+export interface ExecutorOptions {
+  /** The number of processes; by default, the number of cores. */
+  readonly jobs?: number | undefined;
+  readonly queue?: QueueAddress | undefined;
+}
+
+/** No more processes share a batch's memory limit than can have this many bytes each. */
+const MIN_SHARE = 2 ** 29;
+
+export const executorFor = ({ jobs, queue }: ExecutorOptions): Executor =>
+  async function* (batch) {
+    if (queue !== undefined)
+      return yield* (await import("./queue/coordinator.ts")).onQueue(queue)(batch);
+    const { count, maxMemory = Infinity } = batch;
+    const processes = Math.min(processesFor(jobs), count, Math.floor(maxMemory / MIN_SHARE));
+    yield* processes < 2 ? inThisProcess(batch) : new Pool(batch, processes).values();
+  };
+
+const inThisProcess: Executor = async function* (batch) {
+  const { kind, count, signal } = batch;
+  for (let index = 0; index < count; index++) {
+    const value = await runAlone(batch, index);
+    yield value;
+    if (kind.isRepeatable ? kind.statusOf(value) !== "complete" : signal.aborted) return;
+  }
+};

@@ -1,0 +1,87 @@
+/** The checks of a suite as jobs. */
+import { nameOf } from "../../analyses/suite/model-checks.ts";
+import {
+  type CheckOutcome,
+  type CheckRunner,
+  interruptedOutcome,
+  runWithMemoryShare,
+  type SuiteCheck,
+} from "../../analyses/suite/runner.ts";
+import { cancellationBy } from "../../base/pacer.ts";
+import type { Loaded } from "../../io/loaders/load-model.ts";
+import { print } from "../../model/schema/print.ts";
+import { coresForEach, withThreads } from "../cores.ts";
+import { executorFor, type ExecutorOptions } from "../executors.ts";
+import type { JobKind, JobOf } from "../job.ts";
+import { loadReferenced, referenceTo } from "./model-jobs.ts";
+
+export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
+  isRepeatable: false,
+  load: async (reference) => {
+    const model = await loadReferenced(reference);
+    if (model === null) return null;
+    return async (job, { processes, signal, maxMemory: _, ...listener }) => {
+      const options = { ...withThreads(job.options, processes), ...listener };
+      if (options.checkpoints !== undefined) {
+        const { receivedCheckpoints } = await import("../checkpoint/checkpoints.ts");
+        options.checkpoints = receivedCheckpoints(options.checkpoints, job.model);
+      }
+      return runWithMemoryShare({ model, options }, processes, signal);
+    };
+  },
+  statusOf: () => "complete",
+  isLasting: ({ isReproducible }) => isReproducible === true,
+};
+
+/** How many checks run in parallel, and on how many threads each. By default they fill the cores. */
+interface CheckRunnerOptions extends ExecutorOptions {
+  readonly workers?: number;
+}
+
+/** Returns a runner for checks of these models. */
+export const checkRunnerFor = (
+  { workers, jobs = coresForEach(workers ?? 1), queue }: CheckRunnerOptions,
+  subjects: readonly Loaded[],
+): CheckRunner =>
+  async function* (given, signal = new AbortController().signal) {
+    const all = given.map(({ model, options }) => ({
+      model,
+      options: { ...options, ...(workers && { workers }) },
+    }));
+    const assumed = new Set<string>();
+    const execute = executorFor({ jobs, queue });
+    const outcomes = execute({
+      kind: checks,
+      subject: subjects.length === 1 ? referenceTo(subjects[0]!).model : null,
+      count: all.length,
+      jobAt: (index) => {
+        const { onProgress: _, onPile: __, ...options } = all[index]!.options;
+        const loaded = subjects.find(({ model }) => model === all[index]!.model)!;
+        return { kind: "check", ...referenceTo(loaded), options };
+      },
+      runHere: (index, { processes, signal: own, onProgress }) => {
+        const { model, options } = all[index]!;
+        const shared = { ...withThreads(options, processes), ...(onProgress && { onProgress }) };
+        return runWithMemoryShare({ model, options: shared }, processes, own);
+      },
+      unfinished: (index) => interruptedOutcome(all[index]!),
+      nameOf: (index, outcome) => nameOfCheck(all[index]!, outcome),
+      signal,
+      stopped: cancellationBy({ signal }),
+      onProgress: (index, progress) => all[index]!.options.onProgress?.(progress),
+      onPile: (index, pile) => all[index]?.options.onPile?.(pile),
+      onAssumption: (text) => assumed.add(text),
+    });
+    for await (const outcome of outcomes) {
+      const assumptions = [...(outcome.report.assumptions ?? []), ...assumed];
+      yield assumed.size === 0
+        ? outcome
+        : { ...outcome, report: { ...outcome.report, assumptions } };
+    }
+  };
+
+/** Names a check in a message, with the parameters that tell the cells of a grid apart. */
+const nameOfCheck = ({ options }: SuiteCheck, { report }: CheckOutcome): string => {
+  const values = Object.entries(options.parameters ?? {});
+  return [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)].join(", ");
+};
