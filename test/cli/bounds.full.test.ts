@@ -33,7 +33,7 @@ describe("bounds", () => {
     const args = [...generals, "--nodes", "3..4", "--traitors", "1..2", "--format", "json"];
     const { out } = await strategosHere(args);
     const { cells, ...head } = JSON.parse(out) as { cells: readonly Cell[] };
-    expect(head).toEqual({ version: 1, model: "oral-messages", bug: null });
+    expect(head).toEqual({ version: 1, model: "oral-messages", bug: null, conclusion: "passed" });
     expect(cells.map(({ nodes, traitors }) => [nodes, traitors])).toEqual([
       [3, 1],
       [3, 2],

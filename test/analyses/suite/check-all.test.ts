@@ -25,7 +25,8 @@ const timeless = (results: readonly object[]): readonly object[] =>
 describe("checkAll", () => {
   it("returns the document that check --all prints as JSON", async () => {
     const report = await checkAll(twoPhaseCommit);
-    const { results, ...head } = await document(["check", "--all", "two-phase-commit"]);
+    const { results, conclusion, ...head } = await document(["check", "--all", "two-phase-commit"]);
+    expect(conclusion).toBe("passed");
     expect(report).toMatchObject(head);
     expect(Object.keys(report)).toEqual(["version", "results"]);
     expect(timeless(report.results)).toEqual(timeless(results as readonly object[]));
