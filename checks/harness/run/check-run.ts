@@ -6,6 +6,7 @@ import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import { LimitedCheck } from "../../histories/transactions/check-transactions.ts";
 import type { Level } from "../../histories/transactions/levels.ts";
+import { type AnyVerdict, type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import type { ValidateReport } from "../../results/validate-report.ts";
 import { withoutIdleAssumptions } from "./assumptions.ts";
 import { operationOf, type Recorder } from "./recorder.ts";
@@ -24,8 +25,10 @@ export interface CheckRunOptions {
 
 export const RUN_INTERRUPTED = "the run was interrupted";
 
+type Verdict = RunReport["verdict"];
+
 interface Checked extends Pick<RunReport, "history" | "transactions" | "conflict"> {
-  readonly verdict: RunReport["verdict"];
+  readonly verdict: Verdict;
   /** Why the checker's verdict is neither a pass nor a violation, unless `history` says it. */
   readonly reasons: readonly string[];
 }
@@ -77,15 +80,16 @@ const unchecked = (calls: number): Checked => ({
   conflict: [],
 });
 
-/** The verdicts of both checkers. */
-const VERDICTS = {
-  yes: "nothing-found",
-  possible: "nothing-found",
-  no: "violated",
-  excluded: "violated",
+const VERDICTS: Readonly<Record<Conclusion, Verdict>> = {
+  passed: "nothing-found",
+  failed: "violated",
   vacuous: "vacuous",
-  unknown: "budget-exceeded",
-} as const;
+  invalid: "invalid-model",
+  incomplete: "budget-exceeded",
+};
+
+/** The verdict of a run for that of its history or its logs. */
+const runVerdict = (verdict: AnyVerdict): Verdict => VERDICTS[conclusionOf(verdict)];
 
 const checkCalls = async (
   recorder: Recorder,
@@ -100,7 +104,7 @@ const checkCalls = async (
   const options = { ...check, failed, marksFinalReads: true, seconds, signal };
   const result = await checkHistory(recorder.operations(), options);
   return {
-    verdict: VERDICTS[result.verdict],
+    verdict: runVerdict(result.verdict),
     reasons: result.verdict === "vacuous" ? [result.reason!] : [],
     history: { ...check, guarantee, ...result },
     transactions: [],
@@ -130,7 +134,7 @@ const checkTransactions = async (
   const isVacuous = worst.verdict === "possible" && !recorder.calls.some(readsAnothersWrite);
   const reason = isVacuous ? "no transaction read what another had written" : worst.reason;
   return {
-    verdict: isVacuous ? "vacuous" : VERDICTS[worst.verdict!],
+    verdict: isVacuous ? "vacuous" : runVerdict(worst.verdict!),
     reasons: worst.isExcluded || !reason ? [] : [reason],
     history: null,
     transactions,
@@ -138,19 +142,8 @@ const checkTransactions = async (
   };
 };
 
-type Verdict = RunReport["verdict"];
-
 /** The first of these that the history or the logs get is the verdict of the run. */
 const PRECEDENCE = ["violated", "invalid-model", "budget-exceeded", "vacuous"] as const;
-
-const VERDICTS_OF_LOGS = {
-  explained: "nothing-found",
-  "not-explained": "violated",
-  violated: "violated",
-  vacuous: "vacuous",
-  "budget-exceeded": "budget-exceeded",
-  "invalid-model": "invalid-model",
-} as const;
 
 export const worsenVerdict = (run: RunReport, verdict: Verdict, ...reasons: string[]): RunReport =>
   withoutIdleAssumptions({
@@ -166,7 +159,7 @@ export const withValidation = async (
 ): Promise<RunReport> => {
   try {
     const validation = await validate();
-    return { ...worsenVerdict(run, VERDICTS_OF_LOGS[validation.verdict]), validation };
+    return { ...worsenVerdict(run, runVerdict(validation.verdict)), validation };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return worsenVerdict(run, "invalid-model", `the logs cannot be validated: ${error.message}`);
