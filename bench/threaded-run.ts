@@ -4,7 +4,7 @@
  * worker can.
  */
 import { check } from "../checks/analyses/check/check.ts";
-import { tuning } from "../checks/engine/parallel/coordinator.ts";
+import { threadTuning } from "../checks/engine/parallel/coordinator.ts";
 import raft from "../models/consensus/raft.ts";
 import twoPhase from "../test/reference/two-phase.ts";
 import { peakMemory, threadSeconds } from "./usage.ts";
@@ -20,7 +20,7 @@ export interface ThreadedRun {
 }
 
 const [name = "", threads, mode] = process.argv.slice(2);
-if (mode === "--delegate") tuning.lead = 0;
+if (mode === "--delegate") threadTuning.lead = 0;
 const isRaft = name in raft.scenarios;
 let waited = 0;
 const before = threadSeconds();

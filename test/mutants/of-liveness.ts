@@ -8,7 +8,7 @@ export const LIVENESS: readonly Mutant[] = [
     name: "terminating-run-satisfies-liveness",
     class: "wrong liveness verdict",
     file: "checks/engine/liveness/marks.ts",
-    find: "if (canStutter) this.mark(row, Mark.canStutter);",
+    find: "if (canStutter) this.mark(row, LivenessMark.canStutter);",
     replace: "",
     tests,
   },

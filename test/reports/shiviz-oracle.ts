@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Instance } from "../../checks/model/instance.ts";
 import type { Counterexample, Step } from "../../checks/results/trace.ts";
-import { pastOf } from "../../checks/semantics/explanation/causal-past.ts";
+import { causalPastOf } from "../../checks/semantics/explanation/causal-past.ts";
 import { predecessorsOf } from "../../checks/semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../checks/semantics/explanation/circumstances.ts";
 import { isWithin, type LogEvent } from "./shiviz-log.ts";
@@ -40,7 +40,7 @@ export const expectCausalClocks = (
   for (const step of shown) {
     const { clock } = events[step - 1]!;
     const covered = shown.filter((other) => isWithin(events[other - 1]!.clock, clock));
-    const past = pastOf([step], followed).filter((other) => shown.includes(other));
+    const past = causalPastOf([step], followed).filter((other) => shown.includes(other));
     expect(covered, `the past of step ${step}`).toEqual(past);
   }
 };

@@ -10,7 +10,11 @@ import { instanceOf, type Instance } from "../../checks/model/instance.ts";
 import { driftOf, isFault, type Action } from "../../checks/semantics/actions.ts";
 import { forgeriesFor } from "../../checks/semantics/adversary/forgeries.ts";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
-import { Impossible, keyOf, type World } from "../../checks/semantics/interpreter/world.ts";
+import {
+  Impossible,
+  globalStateKey,
+  type World,
+} from "../../checks/semantics/interpreter/world.ts";
 import { traceOf } from "../../checks/semantics/traces/counterexample.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { endOf } from "../../checks/semantics/traces/replay.ts";
@@ -120,7 +124,9 @@ const walk = (instance: Instance, prng: Prng): readonly string[] => {
     counterexample,
   };
   const recorded = JSON.parse(JSON.stringify(recordedOf(report, [])!.counterexample));
-  expect(keyOf(instance, endOf(interpreter, recorded).world)).toBe(keyOf(instance, world));
+  expect(globalStateKey(instance, endOf(interpreter, recorded).world)).toBe(
+    globalStateKey(instance, world),
+  );
   return [...seen];
 };
 
@@ -227,7 +233,7 @@ const omissions = (
   expect(texts(ofEngine).filter((text) => !ours.has(text))).toEqual([]);
   const effectOf = (action: Action): string => {
     const { world: after, sends } = interpreter.take(world, action);
-    return `${action.node} ${keyOf(instance, after)} ${sends.join()}`;
+    return `${action.node} ${globalStateKey(instance, after)} ${sends.join()}`;
   };
   const stutters = (action: Action): boolean => {
     const { sends, cutOff = [] } = interpreter.take(world, action);

@@ -1,18 +1,18 @@
 /** Runs checks with worker threads that take part even in tiny searches. */
 import { strict as assert } from "node:assert";
-import { tuning } from "../../checks/engine/parallel/coordinator.ts";
+import { threadTuning } from "../../checks/engine/parallel/coordinator.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 
-export type Tuning = Partial<typeof tuning>;
+export type Tuning = Partial<typeof threadTuning>;
 
 /** Chunks of two states, all of which are left to the workers. */
 const EAGER: Tuning = { chunkBits: 1, lead: 0, patience: 120 };
 
 /** Returns the report, and the number of states that worker threads expanded. */
 export const checkOnThreads = async (model: Model, options: CheckOptions, tuned: Tuning = {}) => {
-  const before = { ...tuning };
-  Object.assign(tuning, EAGER, tuned);
+  const before = { ...threadTuning };
+  Object.assign(threadTuning, EAGER, tuned);
   let expanded = 0;
   try {
     const report = await check(model, {
@@ -25,7 +25,7 @@ export const checkOnThreads = async (model: Model, options: CheckOptions, tuned:
     });
     return { report, expanded };
   } finally {
-    Object.assign(tuning, before);
+    Object.assign(threadTuning, before);
   }
 };
 

@@ -13,7 +13,7 @@ import { successors } from "../states/path.ts";
  * before is repeated, so nothing is counted twice.
  * @param samples the number of states to expand again.
  */
-export const disagreementOf = (search: Search, samples: number): string | null => {
+export const checkpointDisagreement = (search: Search, samples: number): string | null => {
   const { found, tables } = search;
   const { starts, size } = found;
   const isStart = (row: number): boolean => row < size && found.parentOf(row) < 0;

@@ -9,8 +9,8 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
 import type { Limits } from "../search/limits.ts";
-import type { Position, Saver } from "../search/search.ts";
-import { changedSince, disagreementOf } from "./agreement.ts";
+import type { SearchPosition, Saver } from "../search/search.ts";
+import { changedSince, checkpointDisagreement } from "./agreement.ts";
 import { findingsOf, restoreFindings, type Findings } from "./findings.ts";
 import { internTablesOf, type InternTable } from "./intern-tables.ts";
 import { Journal } from "./journal.ts";
@@ -32,7 +32,7 @@ interface Setting {
 }
 
 /** The last block of each checkpoint, as JSON. */
-interface Head extends Omit<Position, "layout">, Findings {
+interface Head extends Omit<SearchPosition, "layout">, Findings {
   readonly layout: readonly (readonly number[])[];
 }
 
@@ -117,11 +117,11 @@ class Checkpointer implements Saver {
 
   verify(): void {
     const samples = this.#log.isForeign ? SAMPLES.foreign : SAMPLES.own;
-    const difference = disagreementOf(this.#search, samples);
+    const difference = checkpointDisagreement(this.#search, samples);
     if (difference !== null) throw this.#differing(difference);
   }
 
-  save(position: Position, isFinished: boolean): void {
+  save(position: SearchPosition, isFinished: boolean): void {
     const { store, found } = this.#search;
     const isSame = store.size === this.#saved.size && found.expanded === this.#saved.expanded;
     if (isSame && (!isFinished || this.#log.last?.isFinished === true)) return;
@@ -138,7 +138,7 @@ class Checkpointer implements Saver {
     this.#dueAt = this.#setting.host.now() + (this.#log.interval ?? INTERVAL);
   }
 
-  *#blocks(position: Position): Generator<Block> {
+  *#blocks(position: SearchPosition): Generator<Block> {
     for (const [name, table] of this.#tables) yield* named(name, this.#newEntries(name, table));
     yield* named("journal", this.#journal.take());
     yield* named("rows", rowBlocks(this.#search.store, this.#saved.size));

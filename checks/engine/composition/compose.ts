@@ -16,10 +16,10 @@ import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { Limits } from "../search/limits.ts";
 import type { Watching } from "../search/search.ts";
-import { Outcomes, type Part, type ReachableOutcomes } from "./outcomes.ts";
-import { type Roles, rolesOf, type Starts, startsOf, votingOf } from "./recursion.ts";
+import { Outcomes, type RecursiveCall, type ReachableOutcomes } from "./outcomes.ts";
+import { type Roles, rolesOf, type Starts, commanderStartsOf, votingOf } from "./recursion.ts";
 import { readsOf } from "./strategies.ts";
-import { type Setup, strategyOf } from "./strategy.ts";
+import { type ComposedInstance, strategyReaching } from "./strategy.ts";
 import { numbers } from "./vote-automaton.ts";
 
 export interface Composition {
@@ -68,7 +68,7 @@ interface MinimalViolation {
 /** A combination of final decisions that violates a property or satisfies a reachability goal. */
 interface SettlingOutcome {
   readonly property: CheckedProperty;
-  readonly part: Part;
+  readonly part: RecursiveCall;
   readonly outcome: readonly number[];
   readonly lies: number;
   readonly length: number;
@@ -89,7 +89,7 @@ export const compose = async (
 ): Promise<Composition> => {
   rejectUnsupported(properties);
   const roles = rolesOf(instance);
-  const starts = startsOf(instance, roles);
+  const starts = commanderStartsOf(instance, roles);
   const outcomes = new Outcomes(votingOf(roles.recursion));
   const run = new LimitedRun(outcomes, limits, host, watching);
   const parts = partsOf(roles, starts);
@@ -114,11 +114,14 @@ export const compose = async (
  * Lists the top-level calls of OM(m): each command (attack, retreat), with a loyal and a traitorous
  * commander.
  */
-const partsOf = (roles: Roles, starts: Starts): readonly Part[] => {
+const partsOf = (roles: Roles, starts: Starts): readonly RecursiveCall[] => {
   const { lieutenants, traitors, relays, commanderIs } = roles;
   const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {
-    const part = (commander: Part["commander"], below: number): readonly Part[] => {
+    const part = (
+      commander: RecursiveCall["commander"],
+      below: number,
+    ): readonly RecursiveCall[] => {
       if (commander !== (commanderIs ?? commander)) return [];
       const loyal = lieutenants.length - below;
       return loyal < 0 || below < 0 ? [] : [{ commander, loyal, traitors: below, relays, order }];
@@ -128,9 +131,9 @@ const partsOf = (roles: Roles, starts: Starts): readonly Part[] => {
 };
 
 const casesOf = (
-  setup: Pick<Setup, "roles" | "starts">,
+  setup: Pick<ComposedInstance, "roles" | "starts">,
   properties: readonly CheckedProperty[],
-  part: Part,
+  part: RecursiveCall,
   reaches: ReachableOutcomes,
 ): readonly SettlingOutcome[] => {
   const length = part.loyal * readsOf(setup.roles.lieutenants.length, setup.roles.relays);
@@ -152,7 +155,7 @@ const statusOf = (property: CheckedProperty, cases: readonly SettlingOutcome[]):
 };
 
 const minimalViolationOf = (
-  setup: Setup,
+  setup: ComposedInstance,
   properties: readonly CheckedProperty[],
   cases: readonly SettlingOutcome[],
 ): MinimalViolation | null => {
@@ -166,7 +169,7 @@ const minimalViolationOf = (
     )[0];
   if (worst === undefined) return null;
   const { property, lies, length, part, outcome } = worst;
-  return { property, lies, length, strategy: strategyOf(setup, part, outcome) };
+  return { property, lies, length, strategy: strategyReaching(setup, part, outcome) };
 };
 
 /** Runs a compositional check within the limits on states, time and memory. */
@@ -241,9 +244,9 @@ const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
  * symmetric, so one assignment of decisions to nodes represents all.
  */
 const settles = (
-  setup: Pick<Setup, "roles" | "starts">,
+  setup: Pick<ComposedInstance, "roles" | "starts">,
   { definition, name }: CheckedProperty,
-  part: Part,
+  part: RecursiveCall,
   outcome: readonly number[],
 ): boolean => {
   const { commander, lieutenants } = setup.roles;

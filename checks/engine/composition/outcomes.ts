@@ -9,7 +9,7 @@
 import { VoteAutomaton, multisets, numbers, type Voting } from "./vote-automaton.ts";
 
 /** A recursive call of OM(m), reduced to what the receivers' decisions depend on: the memo key. */
-export interface Part {
+export interface RecursiveCall {
   readonly commander: "loyal" | "traitor";
   /** The number of loyal receivers, and of traitors among the receivers. */
   readonly loyal: number;
@@ -28,7 +28,7 @@ export interface ReachableOutcome {
   /** The command, such as "attack", that the commander sends to each loyal receiver. */
   readonly sent: readonly number[];
   /** The receivers' votes after all relays; null if they decide without any relay. */
-  readonly tally: Tally | null;
+  readonly tally: RelayTally | null;
 }
 export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
 
@@ -36,11 +36,11 @@ export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
  * The vote tallies of OM(m)'s loyal receivers after some have relayed the commander's order. Loyal
  * receivers relay first, sorted by initial state; the traitors follow.
  */
-export interface Tally {
+export interface RelayTally {
   /** Sorted, so that receivers that have not yet relayed the commander's order come first. */
   readonly receiverStates: readonly number[];
   readonly lies: number;
-  readonly before: Tally | null;
+  readonly before: RelayTally | null;
   /**
    * The order (such as attack) that each receiver got from the last relay, indexed like
    * `before.receiverStates`; -1 for the relaying node.
@@ -49,7 +49,8 @@ export interface Tally {
 }
 
 /** A canonical key for the receivers' decisions, invariant under permutation of the receivers. */
-export const keyOf = (outcome: readonly number[]): string => outcome.toSorted(ascending).join();
+export const decisionsKey = (outcome: readonly number[]): string =>
+  outcome.toSorted(ascending).join();
 
 const ascending = (a: number, b: number): number => a - b;
 
@@ -112,7 +113,7 @@ export class Outcomes {
   }
 
   /** Returns the memoised decisions reachable in a call of OM(m); undefined if not computed. */
-  known(part: Part): ReachableOutcomes | undefined {
+  known(part: RecursiveCall): ReachableOutcomes | undefined {
     return this.#reached.get(keyOfPart(part));
   }
 
@@ -120,7 +121,7 @@ export class Outcomes {
    * Computes the decisions reachable in a call of OM(m), memoised. Pauses at a `yield` at least
    * every few thousand tuples.
    */
-  *reach(part: Part): Steps<ReachableOutcomes> {
+  *reach(part: RecursiveCall): Steps<ReachableOutcomes> {
     const known = this.known(part);
     if (known !== undefined) return known;
     const { commander, loyal, order } = part;
@@ -147,7 +148,7 @@ export class Outcomes {
    * Computes the decisions that loyal generals can reach in OM(m) for given messages of the
    * commander. Their costs count only the false messages of other traitors.
    */
-  *#reachAfter(sent: readonly number[], part: Part): Steps<readonly ReachableOutcome[]> {
+  *#reachAfter(sent: readonly number[], part: RecursiveCall): Steps<readonly ReachableOutcome[]> {
     const { loyal, traitors, relays, order } = part;
     if (relays === 0 || loyal === 0 || loyal + traitors === 1)
       return [{ outcome: sent, lies: 0, sent, tally: null }];
@@ -166,10 +167,12 @@ export class Outcomes {
   }
 
   /** Computes all possible vote tallies after every receiver has relayed the commander's order. */
-  *#tallies(sent: readonly number[], part: Part): Steps<readonly Tally[]> {
+  *#tallies(sent: readonly number[], part: RecursiveCall): Steps<readonly RelayTally[]> {
     const receiverStates = this.receiverStatesAmong(part.loyal + part.traitors);
     const first = sent.map((own) => receiverStates.first(own)).toSorted(ascending);
-    let tallies: readonly Tally[] = [{ receiverStates: first, lies: 0, before: null, said: [] }];
+    let tallies: readonly RelayTally[] = [
+      { receiverStates: first, lies: 0, before: null, said: [] },
+    ];
     const smaller = yield* this.#smaller(sent, part);
     for (let turn = 0; turn < part.loyal + part.traitors; turn++) {
       const isLoyal = turn < part.loyal;
@@ -191,7 +194,7 @@ export class Outcomes {
    */
   *#smaller(
     sent: readonly number[],
-    { loyal, traitors, relays, order }: Part,
+    { loyal, traitors, relays, order }: RecursiveCall,
   ): Steps<ReadonlyMap<number, ReachableOutcomes>> {
     const found = new Map<number, ReachableOutcomes>();
     for (const own of new Set(sent)) {
@@ -206,9 +209,15 @@ export class Outcomes {
 
 /** The recursive call of OM(m) in which a loyal receiver relays its order to all the others. */
 export const smallerOfLoyal = (
-  { loyal, traitors, relays }: Pick<Part, "loyal" | "traitors" | "relays">,
+  { loyal, traitors, relays }: Pick<RecursiveCall, "loyal" | "traitors" | "relays">,
   own: number,
-): Part => ({ commander: "loyal", loyal: loyal - 1, traitors, relays: relays - 1, order: own });
+): RecursiveCall => ({
+  commander: "loyal",
+  loyal: loyal - 1,
+  traitors,
+  relays: relays - 1,
+  order: own,
+});
 
 /**
  * The recursive call of OM(m) in which a traitor relays its order. Traitors do not lie to each
@@ -219,7 +228,7 @@ export const smallerOfTraitor = ({
   traitors,
   relays,
   order,
-}: Omit<Part, "commander">): Part => ({
+}: Omit<RecursiveCall, "commander">): RecursiveCall => ({
   commander: "traitor",
   loyal,
   traitors: traitors - 1,
@@ -227,7 +236,7 @@ export const smallerOfTraitor = ({
   order,
 });
 
-const keyOfPart = ({ commander, loyal, traitors, relays, order }: Part): string =>
+const keyOfPart = ({ commander, loyal, traitors, relays, order }: RecursiveCall): string =>
   `${commander}:${loyal}:${traitors}:${relays}:${order}`;
 
 /**
@@ -237,7 +246,7 @@ const keyOfPart = ({ commander, loyal, traitors, relays, order }: Part): string 
 class BestTallies {
   /** The number of vote tallies added since the caller last reset this counter. */
   uncounted = 0;
-  readonly #best = new Map<string, Tally>();
+  readonly #best = new Map<string, RelayTally>();
   readonly #receiverStates: ReceiverStates;
   readonly #orders: number;
   /**
@@ -251,7 +260,7 @@ class BestTallies {
     this.#isLoyal = isLoyal;
   }
 
-  get tallies(): readonly Tally[] {
+  get tallies(): readonly RelayTally[] {
     return [...this.#best.values()];
   }
 
@@ -259,7 +268,7 @@ class BestTallies {
    * Extends a vote tally by the result of one recursive call of OM(m), trying every assignment of
    * its decisions to the receivers.
    */
-  add(before: Tally, { outcome, lies }: ReachableOutcome): void {
+  add(before: RelayTally, { outcome, lies }: ReachableOutcome): void {
     const { receiverStates } = before;
     const left = numbers(this.#orders).map((order) => outcome.filter((o) => o === order).length);
     const said = receiverStates.map(() => -1);
@@ -278,7 +287,7 @@ class BestTallies {
     distribute(first);
   }
 
-  #keepCheapest(before: Tally, said: readonly number[], lies: number): void {
+  #keepCheapest(before: RelayTally, said: readonly number[], lies: number): void {
     const receiverStates = receiverStatesAfter(
       this.#receiverStates,
       before.receiverStates,

@@ -45,7 +45,8 @@ export interface Roles {
  */
 export const rolesOf = (instance: Instance): Roles => {
   const recursion = recursionOf(instance);
-  if (recursion === null) throw new InvalidModel("it declares no recursion", placeOf("relays"));
+  if (recursion === null)
+    throw new InvalidModel("it declares no recursion", recursionPlace("relays"));
   validateNames(instance, recursion);
   const commanders = instance.nodes.filter(({ role }) => role === recursion.commander);
   const lieutenants = instance.nodes.filter(({ role }) => role === recursion.lieutenants);
@@ -105,12 +106,12 @@ export const votingOf = ({ orders, vote }: Recursion): Voting => {
  * @throws InvalidModel that names the field, if the function throws.
  */
 export const callRecursion = <T>(field: string, call: () => T): T =>
-  callModel(call, placeOf(field));
+  callModel(call, recursionPlace(field));
 
-export const placeOf = (field: string) => ({ rule: "recursion", field });
+export const recursionPlace = (field: string) => ({ rule: "recursion", field });
 
 const mismatch = (field: string, expected: string, actual: string): InvalidModel =>
-  new InvalidModel(`expected ${expected}, actual ${actual}`, placeOf(field));
+  new InvalidModel(`expected ${expected}, actual ${actual}`, recursionPlace(field));
 
 /**
  * For each order, such as "attack": the commander's initial state, and the node states that
@@ -130,7 +131,7 @@ export interface Starts {
  * Derives the commander's initial states, and the node states that represent each order.
  * @throws InvalidModel if an initial state of the commander represents no order.
  */
-export const startsOf = (instance: Instance, roles: Roles): Starts => {
+export const commanderStartsOf = (instance: Instance, roles: Roles): Starts => {
   const { commander, lieutenants } = roles;
   const shown = statesOf(roles, commander);
   const keys = shown.map((state) => keyOf(commander, state));
@@ -141,7 +142,7 @@ export const startsOf = (instance: Instance, roles: Roles): Starts => {
   if (startKeys.some((key) => !keys.includes(key)))
     throw new InvalidModel(
       "expected every state in which the commander may start, actual not all of them",
-      placeOf(`shows.${commander.role}`),
+      recursionPlace(`shows.${commander.role}`),
     );
   return {
     outcomes: keys.map((key) => starts[startKeys.indexOf(key)] ?? null),
@@ -152,7 +153,7 @@ export const startsOf = (instance: Instance, roles: Roles): Starts => {
 
 /** Returns, for each order such as "attack", the canonical node state that represents it. */
 const statesOf = ({ recursion }: Roles, { role, state }: Node): readonly object[] => {
-  const place = placeOf(`shows.${role}`);
+  const place = recursionPlace(`shows.${role}`);
   return recursion.orders.map((order) => {
     const shown = callRecursion(`shows.${role}`, () => recursion.shows[role]!(order));
     const bytes = insideSchema(`shows.${role}`, place, () => state.encode(shown));

@@ -8,19 +8,19 @@ import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import {
-  keyOf,
+  decisionsKey,
   type Outcomes,
-  type Part,
+  type RecursiveCall,
   type ReachableOutcome,
   receiverStatesAfter,
   smallerOfLoyal,
   smallerOfTraitor,
-  type Tally,
+  type RelayTally,
 } from "./outcomes.ts";
-import { callRecursion, placeOf, type Roles, type Starts } from "./recursion.ts";
+import { callRecursion, recursionPlace, type Roles, type Starts } from "./recursion.ts";
 
 /** A model instance, with the decisions that compositional checking has found reachable in it. */
-export interface Setup {
+export interface ComposedInstance {
   readonly instance: Instance;
   readonly roles: Roles;
   readonly starts: Starts;
@@ -31,7 +31,11 @@ export interface Setup {
  * Returns the traitors' messages that lead the loyal lieutenants to the target decisions with the
  * fewest lies. The traitors are the last lieutenants and, depending on `part`, the commander.
  */
-export const strategyOf = (setup: Setup, part: Part, target: readonly number[]): Strategy => {
+export const strategyReaching = (
+  setup: ComposedInstance,
+  part: RecursiveCall,
+  target: readonly number[],
+): Strategy => {
   const { commander, lieutenants } = setup.roles;
   const loyal = lieutenants.slice(0, part.loyal);
   const traitors = lieutenants.slice(part.loyal);
@@ -50,12 +54,15 @@ export const strategyOf = (setup: Setup, part: Part, target: readonly number[]):
 
 const indices = (nodes: readonly Node[]): readonly number[] => nodes.map(({ index }) => index);
 
-const saidOf = ({ instance, roles }: Setup, { path, to, order }: TraitorMessage): Said => {
+const saidOf = (
+  { instance, roles }: ComposedInstance,
+  { path, to, order }: TraitorMessage,
+): Said => {
   const { recursion, commander } = roles;
   const { nodes } = instance;
   const receiver = nodes[to]!;
   const names = Object.freeze(path.map((index) => nodes[index]!.id));
-  const place = placeOf("tells");
+  const place = recursionPlace("tells");
   const send = callRecursion("tells", () =>
     recursion.tells(receiver.id, names, recursion.orders[order]!),
   );
@@ -81,7 +88,7 @@ export interface TraitorMessage {
 
 /** A recursive call of OM(m), with the concrete nodes that take part in it. */
 export interface NamedPart {
-  readonly part: Part;
+  readonly part: RecursiveCall;
   readonly path: readonly number[];
   readonly loyal: readonly number[];
   readonly traitors: readonly number[];
@@ -96,7 +103,7 @@ export const rebuild = (
   { part, path, loyal, traitors }: NamedPart,
   target: readonly number[],
 ): readonly TraitorMessage[] => {
-  const reached = outcomes.known(part)?.get(keyOf(target));
+  const reached = outcomes.known(part)?.get(decisionsKey(target));
   if (reached === undefined) throw new Error("the target outcome was never reached");
   const { own, turns } = assigned(outcomes, part, reached, target);
   const sent = own.map((order, at) => ({ path, to: loyal[at]!, order }));
@@ -131,7 +138,7 @@ interface RelayTurn {
  */
 const assigned = (
   outcomes: Outcomes,
-  part: Part,
+  part: RecursiveCall,
   { sent, tally }: ReachableOutcome,
   target: readonly number[],
 ): { readonly own: readonly number[]; readonly turns: readonly RelayTurn[] } => {
@@ -157,13 +164,14 @@ const assigned = (
  */
 const replay = (
   outcomes: Outcomes,
-  { loyal, traitors }: Part,
+  { loyal, traitors }: RecursiveCall,
   sent: readonly number[],
-  last: Tally,
+  last: RelayTally,
 ) => {
   const receiverStates = outcomes.receiverStatesAmong(loyal + traitors);
-  const tallies: Tally[] = [];
-  for (let tally: Tally | null = last; tally !== null; tally = tally.before) tallies.unshift(tally);
+  const tallies: RelayTally[] = [];
+  for (let tally: RelayTally | null = last; tally !== null; tally = tally.before)
+    tallies.unshift(tally);
   let places = sent.map((_, place) => place);
   let before = tallies[0]!.receiverStates;
   const own = before.map((receiverState) => receiverStates.own(receiverState));

@@ -8,7 +8,7 @@ import { View } from "./view.ts";
 /** V8 aborts the process when an array grows much beyond this length. */
 const MAX_OUTSIDE = 10 ** 8;
 
-export class Bounds {
+export class StateConstraint {
   /** The indices of the states that violate the state constraint, ascending. */
   readonly outside: number[] = [];
   readonly #within: View | null;

@@ -12,7 +12,7 @@ import { RENAMING } from "../states/verification.ts";
 import { type Projection, STANDINGS, TRAITOR } from "./projections.ts";
 
 /** The image of a class whose orbit was too large to enumerate. */
-export const UNKNOWN = -1;
+export const UNKNOWN_IMAGE = -1;
 
 /** What one projection is applied to: a node's `standingOf`, or the id of a history value. */
 interface Member {
@@ -30,7 +30,7 @@ export class ObservedClasses {
   readonly values: readonly number[][];
   /** By projection and class: one of its inputs. */
   readonly inputs: readonly number[][];
-  /** By generator, projection and class: the class of the image, or `UNKNOWN`. */
+  /** By generator, projection and class: the class of the image, or `UNKNOWN_IMAGE`. */
   readonly images: readonly (readonly number[][])[];
   /**
    * By projection and class: the class that it becomes in each projection, if that depends only on
@@ -127,7 +127,7 @@ export class ObservedClasses {
       classes.set(key, this.values[at]!.push(value) - 1);
       this.inputs[at]!.push(input);
       this.placements[at]!.push(null);
-      for (const images of this.images) images[at]!.push(UNKNOWN);
+      for (const images of this.images) images[at]!.push(UNKNOWN_IMAGE);
     }
     this.#ofInput[at]!.set(input, classes.get(key)!);
     return classes.get(key)!;

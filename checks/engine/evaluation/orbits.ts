@@ -12,7 +12,7 @@ import { asymmetry } from "../../model/reductions.ts";
 import { charge } from "../memos/work-meter.ts";
 import type { Symmetry } from "../states/symmetry.ts";
 import type { Tables } from "../states/tables.ts";
-import { ObservedClasses, UNKNOWN } from "./observed-classes.ts";
+import { ObservedClasses, UNKNOWN_IMAGE } from "./observed-classes.ts";
 import {
   type Predicate,
   type ProjectedObservation,
@@ -176,7 +176,7 @@ class Orbits {
     return bits;
   }
 
-  /** Interns the image of a tuple, and returns its id; `UNKNOWN` if that of a class is. */
+  /** Interns the image of a tuple, and returns its id; `UNKNOWN_IMAGE` if that of a class is. */
   #imageOf(id: number, generator: number): number {
     const { moves, images } = this.#sources.classes;
     const [move, imageOf] = [moves[generator]!, images[generator]!];
@@ -184,8 +184,8 @@ class Orbits {
     this.#tuples.copy(id, tuple);
     for (let base = 0; base < tuple.length; base += move.length)
       for (let at = 0; at < move.length; at++)
-        if ((image[base + move[at]!] = imageOf[at]![tuple[base + at]!]!) === UNKNOWN)
-          return UNKNOWN;
+        if ((image[base + move[at]!] = imageOf[at]![tuple[base + at]!]!) === UNKNOWN_IMAGE)
+          return UNKNOWN_IMAGE;
     return this.#tuples.internPrefix(image, image.length);
   }
 

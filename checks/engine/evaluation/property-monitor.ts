@@ -11,7 +11,7 @@ import { isDeadlock } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH } from "../store/batch.ts";
 import { columnsAt } from "../store/layout.ts";
-import type { Arrivals, Store } from "../store/store.ts";
+import type { CandidateStates, Store } from "../store/store.ts";
 import type { Predicate } from "./projections.ts";
 import { PropertyChecker } from "./property-checker.ts";
 import { MAX_PREDICATES, StepView, View } from "./view.ts";
@@ -66,7 +66,7 @@ export class PropertyMonitor implements Observer {
   readonly #steps: readonly StepGroup[];
   /** Scratch buffer with a number for each state or transition of a batch. */
   readonly #marks = new Int32Array(BATCH);
-  readonly stepping: ((store: Store, arrivals: Arrivals) => void) | null;
+  readonly stepping: ((store: Store, arrivals: CandidateStates) => void) | null;
 
   constructor(tables: Tables, properties: readonly CheckedProperty[]) {
     this.#tables = tables;
@@ -146,7 +146,7 @@ export class PropertyMonitor implements Observer {
   }
 
   /** Checks action properties on a batch of transitions, before their targets are stored. */
-  #checkSteps(store: Store, arrivals: Arrivals): void {
+  #checkSteps(store: Store, arrivals: CandidateStates): void {
     // phase: judging
     const { items, pending } = arrivals;
     const { layout, rows } = store;

@@ -9,7 +9,7 @@ import type { SharedProjection } from "../memos/observer.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH } from "../store/batch.ts";
 import type { Layout } from "../store/layout.ts";
-import type { Arrivals, Store } from "../store/store.ts";
+import type { CandidateStates, Store } from "../store/store.ts";
 import { observedIn } from "./orbits.ts";
 import type { Predicate, ProjectedObservation } from "./projections.ts";
 
@@ -184,7 +184,11 @@ export class StepView {
    * Sets `changes[i]` to 0 if transition `i` of a batch changes no value that the predicates read.
    * Most change none, so this fast path goes column by column and interns no tuple.
    */
-  findChanges({ rows, layout }: Store, { items, pending }: Arrivals, changes: Int32Array): void {
+  findChanges(
+    { rows, layout }: Store,
+    { items, pending }: CandidateStates,
+    changes: Int32Array,
+  ): void {
     const { words } = layout;
     changes.fill(0, 0, pending);
     for (const { column, ids } of this.#projections) {

@@ -33,7 +33,7 @@ export interface Pacing {
 }
 
 /** Why `expand` stopped early; null if it did not, or only paused. */
-export type Stop = "limit" | "interrupted" | null;
+export type ExpansionStop = "limit" | "interrupted" | null;
 
 export class Expander {
   readonly store: Store;
@@ -54,7 +54,7 @@ export class Expander {
   readonly #stepper: RowStepper;
   /** The index of the state that is being expanded. */
   #row = 0;
-  #stop: Stop = null;
+  #stop: ExpansionStop = null;
   /** Whether a flush made the inner loop abandon the state that it was expanding. */
   #mustRetry = false;
   readonly #pace = {
@@ -122,7 +122,7 @@ export class Expander {
    * Expands the states `from..to - 1`. Returns the first unexpanded state, and the reason for
    * stopping.
    */
-  expand(from: number, to: number): { row: number; stop: Stop } {
+  expand(from: number, to: number): { row: number; stop: ExpansionStop } {
     this.#row = from;
     this.#stop = null;
     this.#pace.shouldPause = false;

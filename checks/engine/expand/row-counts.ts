@@ -6,7 +6,7 @@
 import { grown } from "../../base/memory/byte-table.ts";
 import { isEnabled } from "../states/path.ts";
 import type { Tables } from "../states/tables.ts";
-import { COUNTER, entriesOf, GATE_COUNTER } from "../store/entries.ts";
+import { COUNTER, listEntries, GATE_COUNTER } from "../store/entries.ts";
 import { Counters } from "./counters.ts";
 
 export class RowCounts extends Counters {
@@ -42,7 +42,7 @@ export class RowCounts extends Counters {
       this.reserve();
       const { words } = lists.pool;
       this.rows[words[start + COUNTER]!]!--;
-      for (const entry of entriesOf(words, start))
+      for (const entry of listEntries(words, start))
         if (entry.gate !== null && isEnabled(this.#tables, columns, entry))
           this.rows[words[entry.at + GATE_COUNTER]!]!--;
     }

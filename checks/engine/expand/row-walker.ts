@@ -8,7 +8,7 @@ import type { Tables } from "../states/tables.ts";
 import { Batch, BATCH } from "../store/batch.ts";
 import { type Layout, packInto, unpackInto } from "../store/layout.ts";
 import type { ListPool } from "../store/list-pool.ts";
-import type { Arrivals, Store } from "../store/store.ts";
+import type { CandidateStates, Store } from "../store/store.ts";
 import { RowCounts } from "./row-counts.ts";
 import { RowStepper } from "./row-stepper.ts";
 import { WalkAny } from "./walk-any.ts";
@@ -114,7 +114,7 @@ class Rewriter {
   }
 
   /** Computes the replacements. The batch is not changed, so it stays valid if this throws. */
-  rewrite({ items, pending }: Arrivals): void {
+  rewrite({ items, pending }: CandidateStates): void {
     // phase: symmetry
     const { urgent, symmetry } = this.#tables;
     const { layout, rows } = this.#store;
@@ -138,7 +138,7 @@ class Rewriter {
   }
 
   /** Writes the replacements to the batch, in the store's current bit layout. */
-  pack({ items, pending }: Arrivals): void {
+  pack({ items, pending }: CandidateStates): void {
     // phase: symmetry
     const { layout } = this.#store;
     const { words } = layout;

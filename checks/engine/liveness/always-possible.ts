@@ -5,7 +5,7 @@
  */
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { IsOver, StateGraph } from "../search/search.ts";
+import type { IsOver, FoundGraph } from "../search/search.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
 import { goalAndTrigger } from "./marks.ts";
 import { truncationReason, type LivenessResult } from "./result.ts";
@@ -20,7 +20,7 @@ const REACHES_GOAL = 1;
 const TRUNCATED = 2;
 
 export const checkAlwaysPossible = async (
-  { found, tables }: StateGraph,
+  { found, tables }: FoundGraph,
   property: CheckedProperty,
   isOver: IsOver,
 ): Promise<LivenessResult> => {

@@ -4,12 +4,12 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { follow } from "../../semantics/traces/counterexample.ts";
 import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
-import type { IsOver, StateGraph } from "../search/search.ts";
+import type { IsOver, FoundGraph } from "../search/search.ts";
 import { checkAlwaysPossible } from "./always-possible.ts";
 import { Cycles } from "./fair-cycles.ts";
 import { buildLasso } from "./lasso.ts";
 import { LimitBlockedActions } from "./limit-blocked.ts";
-import { Mark, LivenessMarks } from "./marks.ts";
+import { LivenessMark, LivenessMarks } from "./marks.ts";
 import { truncationReason, limitedCycleReason, type LivenessResult } from "./result.ts";
 
 /**
@@ -19,11 +19,11 @@ import { truncationReason, limitedCycleReason, type LivenessResult } from "./res
  * @throws Interrupted if the time or memory limit is reached.
  */
 export const seekViolation = async (
-  graph: StateGraph,
+  graph: FoundGraph,
   property: CheckedProperty,
   isOver: IsOver,
 ): Promise<Extract<LivenessResult, { status: "violated" | "inconclusive" }> | null> => {
-  const { reachesCycle, canStutter } = Mark;
+  const { reachesCycle, canStutter } = LivenessMark;
   const result = await checkLivenessProperty(graph, property, isOver, [reachesCycle, canStutter]);
   return result.status === "violated" || result.status === "inconclusive" ? result : null;
 };
@@ -33,10 +33,14 @@ export const seekViolation = async (
  * @throws Interrupted if the time or memory limit is reached.
  */
 export const checkLivenessProperty = async (
-  search: StateGraph,
+  search: FoundGraph,
   property: CheckedProperty,
   isOver: IsOver,
-  suspect: readonly number[] = [Mark.reachesCycle, Mark.canStutter, Mark.truncated],
+  suspect: readonly number[] = [
+    LivenessMark.reachesCycle,
+    LivenessMark.canStutter,
+    LivenessMark.truncated,
+  ],
 ): Promise<LivenessResult> => {
   const { instance, symmetry } = search.tables;
   const { lossy, countsVotes } = instance.scenario;
@@ -71,7 +75,7 @@ const DEPENDS_ON = {
  * and has not met its goal since. Undefined if the search began in the initial states.
  */
 const isPendingAfterTrace = (
-  { continuesTrace, found, tables }: StateGraph,
+  { continuesTrace, found, tables }: FoundGraph,
   property: CheckedProperty,
 ): boolean | undefined => {
   if (!continuesTrace) return undefined;
@@ -88,7 +92,7 @@ const isPendingAfterTrace = (
  * product with a tableau that TLC builds.
  */
 const checkFairRuns = async (
-  search: StateGraph,
+  search: FoundGraph,
   property: CheckedProperty,
   isOver: IsOver,
   suspect: readonly number[],
@@ -102,7 +106,7 @@ const checkFairRuns = async (
   await marks.trimAcyclic(isOver);
   if (!marks.hasAny(suspect.reduce((all, mark) => all | mark))) return { status: "holds" };
   await marks.propagateObligations(isOver);
-  const hasPending = (mark: number): boolean => marks.find(mark | Mark.obligated) >= 0;
+  const hasPending = (mark: number): boolean => marks.find(mark | LivenessMark.obligated) >= 0;
   if (!suspect.some(hasPending)) return { status: "holds" };
   // Symmetry reduction does not preserve fairness, so the reduced graph is conclusive only if it
   // has no potential counterexample, fair or not.
@@ -110,12 +114,14 @@ const checkFairRuns = async (
 
   const limited = new LimitBlockedActions(tables, true);
   const isBlocked = (row: number): boolean => limited.actions(found.columns(row)).length > 0;
-  const isFailing = (row: number): boolean => !marks.has(row, Mark.holdsForNow);
+  const isFailing = (row: number): boolean => !marks.has(row, LivenessMark.holdsForNow);
   const canStutter = (row: number): boolean =>
-    marks.has(row, Mark.canStutter | Mark.obligated) && isFailing(row) && !isBlocked(row);
+    marks.has(row, LivenessMark.canStutter | LivenessMark.obligated) &&
+    isFailing(row) &&
+    !isBlocked(row);
   const cycles = new Cycles(
     search,
-    [...marks.rowsWith(Mark.reachesCycle | Mark.obligated)],
+    [...marks.rowsWith(LivenessMark.reachesCycle | LivenessMark.obligated)],
     isOver,
   );
   // An action that only its limit disables counts as enabled: the cycle must not rely on a bound.
@@ -123,7 +129,10 @@ const checkFairRuns = async (
     isAccepting: isFailing,
     alsoEnabled: (row) => limited.classes(found.columns(row)),
   });
-  if (marks.find(Mark.canStutter | Mark.obligated, canStutter) >= 0 || components.length > 0) {
+  if (
+    marks.find(LivenessMark.canStutter | LivenessMark.obligated, canStutter) >= 0 ||
+    components.length > 0
+  ) {
     const targets = { canStutter, components, isFailing, limited };
     const lasso = await buildLasso(search, marks, targets, isOver);
     return { status: "violated", row: lasso.prefix.at(-1)!, lasso };
@@ -131,13 +140,16 @@ const checkFairRuns = async (
   const [loop] = await cycles.fairComponents({ isAccepting: isBlocked, alsoEnabled: () => [] }, 1);
   if (loop !== undefined)
     return { status: "undecided", reason: limitedCycleReason(search, limited, loop) };
-  const outside = marks.find(Mark.truncated | Mark.obligated);
-  const end = outside >= 0 ? outside : marks.find(Mark.canStutter | Mark.obligated, isBlocked);
+  const outside = marks.find(LivenessMark.truncated | LivenessMark.obligated);
+  const end =
+    outside >= 0
+      ? outside
+      : marks.find(LivenessMark.canStutter | LivenessMark.obligated, isBlocked);
   if (end >= 0)
     return { status: "undecided", reason: truncationReason(found, limited, end, property) };
   // The `countsVotes` reduction delivers a quorum of votes in one action. A cycle that is unfair to
   // that action may still be fair to each single delivery.
-  return tables.instance.scenario.countsVotes === true && hasPending(Mark.reachesCycle)
+  return tables.instance.scenario.countsVotes === true && hasPending(LivenessMark.reachesCycle)
     ? inconclusive("countsVotes", property)
     : { status: "holds" };
 };

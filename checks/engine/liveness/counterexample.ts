@@ -8,7 +8,7 @@ import { stepBetween } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
 import { continued, pathText, type Path } from "../states/path.ts";
 import { withoutShadows, withShadows } from "../states/shadows.ts";
-import { explainUnreachableGoal, type Explored } from "./explain-unreachable.ts";
+import { explainUnreachableGoal, type SearchedPart } from "./explain-unreachable.ts";
 import type { Lasso, LivenessViolation } from "./result.ts";
 
 /**
@@ -46,7 +46,7 @@ interface ViolatingRun {
 
 /** @throws Error if the replayed run does not violate the property, which is an engine bug. */
 export const counterexampleAlong = (
-  explored: Explored,
+  explored: SearchedPart,
   properties: readonly CheckedProperty[],
   property: CheckedProperty,
   { path, loop, continuesTrace = false, isPartial = false }: ViolatingRun,

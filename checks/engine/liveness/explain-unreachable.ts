@@ -15,7 +15,7 @@ import { componentsOf } from "../../base/scc.ts";
 const MAX_STATES = 5_000;
 
 /** The part of the state space in which an explanation may look for the goal. */
-export interface Explored {
+export interface SearchedPart {
   readonly tables: Tables;
   readonly has: (columns: readonly number[]) => boolean;
   /** Whether a state may be expanded: beyond that, rules may throw and states may be infinite. */
@@ -24,7 +24,7 @@ export interface Explored {
 
 /** @param path from an initial state to the first state from which the goal is unreachable. */
 export const explainUnreachableGoal = (
-  explored: Explored,
+  explored: SearchedPart,
   property: CheckedProperty,
   interpreter: Interpreter,
   path: Path,
@@ -48,7 +48,7 @@ export const explainUnreachableGoal = (
 
 /** Determines whether a fault or a traitor's message could still make the goal reachable. */
 const escapeFrom = (
-  explored: Explored,
+  explored: SearchedPart,
   from: readonly number[],
   goal: StatePredicate,
 ): Pick<UnreachableGoalReport, "escape"> => {
@@ -71,7 +71,7 @@ const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | 
 
 /** BFS for a shortest path to the goal; null if there is none, undefined if inconclusive. */
 const pathToGoal = (
-  { has, mayExpand }: Explored,
+  { has, mayExpand }: SearchedPart,
   from: readonly number[],
   goal: StatePredicate,
   stepsFrom: (columns: readonly number[]) => Iterable<Successor>,

@@ -12,7 +12,7 @@ import { type Classes, isStrong, Starvation } from "../../semantics/fairness.ts"
 import { NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined } from "../../semantics/network/inbox.ts";
 import { lowerBound } from "../search/levels.ts";
-import type { IsOver, StateGraph } from "../search/search.ts";
+import type { IsOver, FoundGraph } from "../search/search.ts";
 import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
 import { type Tables, traitorsOf } from "../states/tables.ts";
 import { ROWS_APART } from "./sweeps.ts";
@@ -28,7 +28,7 @@ interface Wanted {
 }
 
 export class Cycles {
-  readonly #search: StateGraph;
+  readonly #search: FoundGraph;
   readonly #isOver: IsOver;
   /** Each state's vertex in the subgraph that is being decomposed, or -1. */
   readonly #vertices: Int32Array;
@@ -37,7 +37,7 @@ export class Cycles {
   #visited = 0;
 
   /** @param rows the states to which cycles are confined. */
-  constructor(search: StateGraph, rows: Rows, isOver: IsOver) {
+  constructor(search: FoundGraph, rows: Rows, isOver: IsOver) {
     this.#search = search;
     this.#isOver = isOver;
     this.#vertices = new Int32Array(rows.length === 0 ? 0 : search.found.size).fill(-1);
@@ -120,7 +120,7 @@ export interface ClassifiedStep extends NumberedAction, Classes {
 
 /** @param row an expanded state within the scenario's bounds. */
 export const stepsFrom = (
-  { found, tables }: StateGraph,
+  { found, tables }: FoundGraph,
   row: number,
 ): readonly ClassifiedStep[] => {
   const from = found.columns(row);

@@ -4,11 +4,11 @@
  */
 import { Interrupted } from "../../base/errors.ts";
 import { isStrong, Starvation } from "../../semantics/fairness.ts";
-import type { IsOver, StateGraph } from "../search/search.ts";
+import type { IsOver, FoundGraph } from "../search/search.ts";
 import type { NumberedAction } from "../states/path.ts";
 import { stepsFrom, type ClassifiedStep } from "./fair-cycles.ts";
 import type { LimitBlockedActions } from "./limit-blocked.ts";
-import { Mark, type LivenessMarks } from "./marks.ts";
+import { LivenessMark, type LivenessMarks } from "./marks.ts";
 import type { Lasso } from "./result.ts";
 import { ROWS_APART } from "./sweeps.ts";
 
@@ -30,7 +30,7 @@ interface LassoTargets {
 }
 
 export const buildLasso = async (
-  search: StateGraph,
+  search: FoundGraph,
   marks: LivenessMarks,
   { canStutter, components: fair, isFailing, limited }: LassoTargets,
   isOver: IsOver,
@@ -66,13 +66,13 @@ interface Nearest {
  * length.
  */
 const nearestEnds = async (
-  { found }: StateGraph,
+  { found }: FoundGraph,
   marks: LivenessMarks,
   isEnd: (row: number) => boolean,
   isOver: IsOver,
 ): Promise<Nearest> => {
   const parents = new Map<number, number>();
-  const starts = marks.rowsWith(Mark.triggered);
+  const starts = marks.rowsWith(LivenessMark.triggered);
   let start = starts.next();
   let reached: readonly number[] = [];
   for (let level = 1; reached.length > 0 || start.done !== true; level++) {
@@ -93,7 +93,7 @@ const nearestEnds = async (
       const { to, begin, end } = found.edges(row);
       for (let at = begin; at < end; at++) {
         const other = to[at]!;
-        if (!marks.has(other, Mark.unmet) || parents.has(other)) continue;
+        if (!marks.has(other, LivenessMark.unmet) || parents.has(other)) continue;
         parents.set(other, row);
         next.push(other);
       }
@@ -109,7 +109,7 @@ const nearestEnds = async (
  * way back may enable further strong classes.
  */
 const fairCycleFrom = (
-  search: StateGraph,
+  search: FoundGraph,
   limited: LimitBlockedActions,
   rows: readonly number[],
   origin: number,

@@ -4,7 +4,7 @@
  */
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { actionOf, kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
-import { entriesOf, type ReadEntry } from "../store/entries.ts";
+import { listEntries, type ReadEntry } from "../store/entries.ts";
 import { jointGate } from "../transitions/environment-lists.ts";
 import { afterEntry, sendsOf } from "../states/path.ts";
 import { isSame } from "../states/quiescence.ts";
@@ -65,7 +65,7 @@ export class LimitBlockedActions {
   *#timers(columns: readonly number[]): Generator<Action> {
     const { cells, lists, environment } = this.#tables;
     for (const node of cells.keys())
-      for (const entry of entriesOf(lists.pool.words, lists.listAt(node, columns))) {
+      for (const entry of listEntries(lists.pool.words, lists.listAt(node, columns))) {
         if (kindOf(entry.action) !== "timer" || entry.gate === null) continue;
         if (!environment.isShutBy(columns[cells.length]!, entry.gate, this.#pools)) continue;
         // A transition without a memoised result stands for a rule that throws; assume it changes

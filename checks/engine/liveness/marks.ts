@@ -12,7 +12,7 @@ import type { Tables } from "../states/tables.ts";
 import { sweep } from "./sweeps.ts";
 
 /** Bit flags for a state in which the liveness goal is false. */
-export const Mark = {
+export const LivenessMark = {
   unmet: 1,
   /** The liveness property's premise holds in this state: P, for P ~> Q. */
   triggered: 2,
@@ -83,17 +83,19 @@ export class LivenessMarks {
     found.eachHolding(view, found.size, (row, bits) => {
       const isTrigger = triggers(row, bits);
       this.isEverTriggered ||= isTrigger;
-      const marks = Mark.unmet | Mark.reachesCycle | (isTrigger ? Mark.triggered : 0);
+      const marks =
+        LivenessMark.unmet | LivenessMark.reachesCycle | (isTrigger ? LivenessMark.triggered : 0);
       if ((bits & 1) === 0) this.#marks[row] = marks;
-      else if (definition.kind === "eventuallyAlways") this.#marks[row] = marks | Mark.holdsForNow;
+      else if (definition.kind === "eventuallyAlways")
+        this.#marks[row] = marks | LivenessMark.holdsForNow;
     });
     for (const row of found.outside) this.#truncate(row);
     for (let row = found.expanded; row < found.size; row++) this.#truncate(row);
   }
 
   #truncate(row: number): void {
-    if (this.has(row, Mark.unmet))
-      this.#marks[row] = (this.#marks[row]! & ~Mark.reachesCycle) | Mark.truncated;
+    if (this.has(row, LivenessMark.unmet))
+      this.#marks[row] = (this.#marks[row]! & ~LivenessMark.reachesCycle) | LivenessMark.truncated;
   }
 
   /** Whether a state has all the given liveness flags; false for an unstored state (index -1). */
@@ -129,7 +131,7 @@ export class LivenessMarks {
       this.#found,
       "down",
       {
-        shouldVisit: (row) => (marks[row]! & Mark.reachesCycle) !== 0,
+        shouldVisit: (row) => (marks[row]! & LivenessMark.reachesCycle) !== 0,
         visit: (row, { to, flags, begin, end }) => {
           let canStutter = true;
           let reachesCycle = false;
@@ -139,11 +141,11 @@ export class LivenessMarks {
             // Under symmetry reduction, a self-loop may lead to another state of the same orbit.
             const changes = next !== row || this.#isSymmetric;
             if (changes && (flags[at]! & (FAULT | UNFAIR)) === 0) canStutter = false;
-            if (next < 0) this.mark(row, Mark.truncated);
-            else if ((marks[next]! & Mark.reachesCycle) !== 0) reachesCycle = true;
+            if (next < 0) this.mark(row, LivenessMark.truncated);
+            else if ((marks[next]! & LivenessMark.reachesCycle) !== 0) reachesCycle = true;
           }
-          if (canStutter) this.mark(row, Mark.canStutter);
-          if (!reachesCycle) marks[row]! &= ~Mark.reachesCycle;
+          if (canStutter) this.mark(row, LivenessMark.canStutter);
+          if (!reachesCycle) marks[row]! &= ~LivenessMark.reachesCycle;
           return !reachesCycle;
         },
       },
@@ -154,19 +156,21 @@ export class LivenessMarks {
   /** For P ~> Q, flags as `obligated` every state reachable from a P state while Q stays false. */
   async propagateObligations(isOver: IsOver): Promise<void> {
     const marks = this.#marks;
-    for (const row of this.rowsWith(Mark.triggered)) this.mark(row, Mark.obligated | Mark.queued);
+    for (const row of this.rowsWith(LivenessMark.triggered))
+      this.mark(row, LivenessMark.obligated | LivenessMark.queued);
     await sweep(
       this.#found,
       "up",
       {
-        shouldVisit: (row) => (marks[row]! & Mark.queued) !== 0,
+        shouldVisit: (row) => (marks[row]! & LivenessMark.queued) !== 0,
         visit: (row, { to, begin, end }) => {
-          marks[row]! &= ~Mark.queued;
+          marks[row]! &= ~LivenessMark.queued;
           let hasPropagated = false;
           for (let at = begin; at < end; at++) {
             const next = to[at]!;
-            if (!this.has(next, Mark.unmet) || this.has(next, Mark.obligated)) continue;
-            this.mark(next, Mark.obligated | Mark.queued);
+            if (!this.has(next, LivenessMark.unmet) || this.has(next, LivenessMark.obligated))
+              continue;
+            this.mark(next, LivenessMark.obligated | LivenessMark.queued);
             hasPropagated = true;
           }
           return hasPropagated;

@@ -4,7 +4,7 @@ import type { Fallback } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import type { FoundStates } from "../search/found.ts";
-import type { StateGraph } from "../search/search.ts";
+import type { FoundGraph } from "../search/search.ts";
 import type { NumberedAction } from "../states/path.ts";
 import { stepsFrom } from "./fair-cycles.ts";
 import type { LimitBlockedActions } from "./limit-blocked.ts";
@@ -58,7 +58,7 @@ export const truncationReason = (
 
 /** Explains an undecided result: a cycle is fair only because an action limit is exhausted. */
 export const limitedCycleReason = (
-  search: StateGraph,
+  search: FoundGraph,
   blocked: LimitBlockedActions,
   rows: readonly number[],
 ): string => {

@@ -7,7 +7,7 @@ import type { IsOver } from "../search/search.ts";
 /** The number of states between two limit checks, in loops that are slow per state. */
 export const ROWS_APART = 64;
 
-export interface Visitor {
+export interface SweepVisitor {
   /** Whether to visit a state in the current pass of the fixpoint iteration. */
   readonly shouldVisit: (row: number) => boolean;
   /**
@@ -23,7 +23,7 @@ export interface Visitor {
 export const sweep = async (
   found: FoundStates,
   first: "down" | "up",
-  visitor: Visitor,
+  visitor: SweepVisitor,
   isOver: IsOver,
 ): Promise<void> => {
   const blocks = Math.ceil(found.expanded / AHEAD);
@@ -42,7 +42,7 @@ const visitBlock = (
   found: FoundStates,
   from: number,
   isDown: boolean,
-  { shouldVisit, visit }: Visitor,
+  { shouldVisit, visit }: SweepVisitor,
 ): boolean => {
   const rows: number[] = [];
   const to = Math.min(from + AHEAD, found.expanded);

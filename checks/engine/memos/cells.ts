@@ -169,7 +169,7 @@ export class CellTable {
 
   /**
    * Interns an inbox, and returns its id.
-   * @param messages in the canonical order that `enter` produces.
+   * @param messages in the canonical order that `withMessage` produces.
    * @param known the signed values that traitors know, in any order.
    */
   internInbox(messages: Inbox, known: Inbox = []): number {

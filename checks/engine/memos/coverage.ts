@@ -21,7 +21,7 @@ export interface RuleCoverage {
   readonly declined: number;
 }
 
-export class Coverage implements Observer {
+export class CoverageCounts implements Observer {
   readonly #names: string[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #times: number[] = [];

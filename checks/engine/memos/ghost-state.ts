@@ -32,7 +32,7 @@ interface Recording {
 }
 
 /** Interns history values; id 0 is the initial value, and the only one if nothing is recorded. */
-export class History implements Journalled {
+export class HistoryMemo implements Journalled {
   /** An entry has the old value, a step or the complement of a joint effect, and the new value. */
   onEntry: Journalled["onEntry"] = null;
   /**

@@ -25,7 +25,7 @@ export class InboxTable {
   }
 
   /**
-   * @param messages in the canonical order that `enter` produces.
+   * @param messages in the canonical order that `withMessage` produces.
    * @param known the signed values that traitors know, in any order.
    */
   intern(messages: Inbox, known: Inbox = []): number {

@@ -3,10 +3,10 @@ import { hasPartitions } from "../../model/faults/partitions.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import type { History } from "./ghost-state.ts";
+import type { HistoryMemo } from "./ghost-state.ts";
 import type { StepMemo } from "./steps.ts";
 
-export interface Lie {
+export interface ForgedStep {
   readonly envelope: number;
   readonly step: number;
   /** A key for the receiver's reaction. Forged messages with equal keys lead to the same state. */
@@ -17,7 +17,7 @@ interface Sources {
   readonly instance: Instance;
   readonly steps: StepMemo;
   readonly envelopes: EnvelopeTable;
-  readonly history: History;
+  readonly history: HistoryMemo;
 }
 
 export class Lies {
@@ -30,9 +30,9 @@ export class Lies {
   /**
    * Filters forged messages to those with distinct effects on the receiver, keeping their order.
    */
-  among(said: readonly number[], node: Node, local: number): readonly Lie[] {
+  among(said: readonly number[], node: Node, local: number): readonly ForgedStep[] {
     const { instance, steps, envelopes, history } = this.#sources;
-    const all: Lie[] = [];
+    const all: ForgedStep[] = [];
     for (const envelope of said) {
       if (node.receives[envelopes.tag(envelope)]!.votes !== null) continue;
       const step = steps.stepOnLie(node.index, local, envelope);
@@ -55,8 +55,8 @@ export class Lies {
 }
 
 /** Deduplicates forged messages by effect, keeping the first of each. */
-export const distinct = (lies: readonly Lie[]): readonly Lie[] => {
-  const found = new Map<string, Lie>();
+export const distinct = (lies: readonly ForgedStep[]): readonly ForgedStep[] => {
+  const found = new Map<string, ForgedStep>();
   for (const lie of lies) if (!found.has(lie.effect)) found.set(lie.effect, lie);
   return [...found.values()];
 };

@@ -1,5 +1,5 @@
 /** Callbacks of a search. An observer can end the search, but never affects what is explored. */
-import type { Arrivals, Store } from "../store/store.ts";
+import type { CandidateStates, Store } from "../store/store.ts";
 
 /** A memo that another thread can read: id of a state component -> id of what is observed of it. */
 export interface SharedProjection {
@@ -12,7 +12,7 @@ export interface Observer {
    * Called with each batch of successors before it is stored, including visited states; self-loops
    * may be left out. If null, recent duplicates can be dropped early.
    */
-  readonly stepping?: ((store: Store, arrivals: Arrivals) => void) | null;
+  readonly stepping?: ((store: Store, arrivals: CandidateStates) => void) | null;
   /**
    * Lets worker threads withhold transitions from `stepping`. For each list of projections, it needs
    * only the first transition between any two different tuples of their values.

@@ -30,7 +30,7 @@ import { print } from "../../model/schema/print.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
-import { Coverage } from "./coverage.ts";
+import { CoverageCounts } from "./coverage.ts";
 import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
@@ -59,7 +59,7 @@ export class StepMemo implements Journalled {
   /** The policy for rerunning calls to detect nondeterminism, shared by all memos. */
   readonly repeats = new Repeats();
   readonly #sample = new Sample<SampledCall>(SAMPLE_SIZE);
-  readonly coverage: Coverage;
+  readonly coverage: CoverageCounts;
   /** Memos of the forged messages that rules reject, by node and message type. */
   readonly #declined: readonly RejectionCache[][];
   readonly #values: readonly Map<number, object>[];
@@ -68,7 +68,7 @@ export class StepMemo implements Journalled {
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
     this.#envelopes = envelopes;
-    this.coverage = new Coverage(instance);
+    this.coverage = new CoverageCounts(instance);
     this.#locals = instance.nodes.map(() => new ByteTable());
     this.#memo = instance.nodes.map(() => new PairMap());
     this.#declined = instance.nodes.map(() => []);

@@ -32,12 +32,12 @@ export const Word = {
 export const Status = { free: 0, claimed: -1, done: -2 } as const;
 
 /** What a worker did with a state. `skipped` is set beforehand, for a state outside the bounds. */
-export const Outcome = { expanded: 0, quiescent: 1, handedBack: 2, skipped: 3 } as const;
+export const RowOutcome = { expanded: 0, quiescent: 1, handedBack: 2, skipped: 3 } as const;
 
 export interface Chunk {
   /** One word; see `Status`. */
   readonly status: Int32Array;
-  /** For each state: its `Outcome`, its transitions, and how many of its successors remain. */
+  /** For each state: its `RowOutcome`, its transitions, and how many of its successors remain. */
   readonly outcomes: Int32Array;
   readonly generated: Int32Array;
   readonly remaining: Int32Array;

@@ -10,7 +10,7 @@ import { GateMemo } from "../memos/gate-memo.ts";
 import { BATCH, Batch } from "../store/batch.ts";
 import { Store } from "../store/store.ts";
 import { VisitedSet } from "../store/visited.ts";
-import { Outcome, type Chunk } from "./board.ts";
+import { RowOutcome, type Chunk } from "./board.ts";
 import { FILTER_BITS, Prefilter } from "./prefilter.ts";
 import { ReadingStepper, ReadingSymmetry } from "./readers.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -82,15 +82,15 @@ export class ChunkExpander implements Pace {
     chunk.remaining.fill(0);
     this.#flush();
     for (let row = first, to = first; row < end;) {
-      if (outcomes[row - first] === Outcome.skipped) row++;
-      else if (this.shouldPause) outcomes[row++ - first] = Outcome.handedBack;
+      if (outcomes[row - first] === RowOutcome.skipped) row++;
+      else if (this.shouldPause) outcomes[row++ - first] = RowOutcome.handedBack;
       else {
         to = Math.max(to, row);
-        while (to < end && outcomes[to - first] !== Outcome.skipped) to++;
+        while (to < end && outcomes[to - first] !== RowOutcome.skipped) to++;
         row = this.#walk.rows(row, to);
         if (row !== this.#open) continue;
         this.#batch.rollBackRow();
-        outcomes[row++ - first] = Outcome.handedBack;
+        outcomes[row++ - first] = RowOutcome.handedBack;
       }
     }
     this.#begin(-1);
@@ -98,7 +98,7 @@ export class ChunkExpander implements Pace {
   }
 
   quiescent(row: number): void {
-    this.#chunk.outcomes[row - this.#first] = Outcome.quiescent;
+    this.#chunk.outcomes[row - this.#first] = RowOutcome.quiescent;
   }
 
   /** A state whose successors overflow the batch is handed back. */

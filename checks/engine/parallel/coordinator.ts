@@ -16,7 +16,7 @@ import { BATCH, type Batch } from "../store/batch.ts";
 import {
   boardOf,
   claim,
-  Outcome,
+  RowOutcome,
   rehashParts,
   Status,
   Word,
@@ -27,7 +27,7 @@ import { Snapshots } from "./snapshot.ts";
 import { MAX_COUNTERS, Workers } from "./workers.ts";
 
 /** Tests change these, so that the workers take part in tiny searches. */
-export const tuning = {
+export const threadTuning = {
   /** A chunk has 2^10 states. */
   chunkBits: 10,
   /**
@@ -82,7 +82,7 @@ class Coordinator implements Lookahead {
 
   private constructor(parts: SearchParts, threads: readonly Thread[]) {
     const { tables, expander, observers } = parts;
-    const { chunkBits, lead } = tuning;
+    const { chunkBits, lead } = threadTuning;
     const all = threads.length + 1;
     this.#parts = parts;
     this.#columns = new Columns(tables);
@@ -112,7 +112,7 @@ class Coordinator implements Lookahead {
     if (this.#chunk === null) return end;
     const { outcomes } = this.#chunk;
     let next = row;
-    while (next < end && outcomes[next - first]! >= Outcome.handedBack) next++;
+    while (next < end && outcomes[next - first]! >= RowOutcome.handedBack) next++;
     return next;
   }
 
@@ -126,8 +126,8 @@ class Coordinator implements Lookahead {
     let [at, pending, counted] = [from - first, begin, 0];
     let isQuiescent = false;
     for (; at < end && !isQuiescent; at++) {
-      if (outcomes[at]! >= Outcome.handedBack || pending + remaining[at]! >= BATCH) break;
-      isQuiescent = outcomes[at] === Outcome.quiescent;
+      if (outcomes[at]! >= RowOutcome.handedBack || pending + remaining[at]! >= BATCH) break;
+      isQuiescent = outcomes[at] === RowOutcome.quiescent;
       pending += remaining[at]!;
       counted += generated[at]!;
     }
@@ -177,7 +177,7 @@ class Coordinator implements Lookahead {
     this.#chunk = null;
     this.#offer();
     const isOffered = Atomics.load(chunks[number % chunks.length]!.status, 0) !== Status.free;
-    if (!isOffered || (tuning.lead > 0 && this.#withdraw(number))) return;
+    if (!isOffered || (threadTuning.lead > 0 && this.#withdraw(number))) return;
     this.#chunk = this.#await(number);
     [this.#row, this.#offset, this.#takenBefore] = [number << chunkBits, 0, this.#taken];
   }
@@ -199,8 +199,12 @@ class Coordinator implements Lookahead {
     const { store } = expander;
     const { pool } = tables.lists;
     const end = Math.min(this.#number + chunks.length, store.size >> chunkBits);
-    const from = Math.max(this.#offered, this.#number + Math.max(1, tuning.lead), this.#restsUntil);
-    Atomics.store(control, Word.first, this.#number + tuning.lead);
+    const from = Math.max(
+      this.#offered,
+      this.#number + Math.max(1, threadTuning.lead),
+      this.#restsUntil,
+    );
+    Atomics.store(control, Word.first, this.#number + threadTuning.lead);
     // A list that was derived outside the search may lead to ids that do not fit the layout.
     if (from >= end || pool.counters > MAX_COUNTERS || this.#columns.overflow(store.layout)) return;
     expander.stepper.reserve();
@@ -211,13 +215,13 @@ class Coordinator implements Lookahead {
     for (let number = from; number < end; number++) {
       const { outcomes, status } = chunks[number % chunks.length]!;
       const first = number << chunkBits;
-      outcomes.fill(Outcome.expanded);
+      outcomes.fill(RowOutcome.expanded);
       for (
         let at = firstIndex(outside, (row) => row >= first);
         (outside[at] ?? Infinity) < first + outcomes.length;
         at++
       )
-        outcomes[outside[at]! - first] = Outcome.skipped;
+        outcomes[outside[at]! - first] = RowOutcome.skipped;
       Atomics.store(status, 0, number + 1);
     }
     this.#offered = end;
@@ -233,7 +237,7 @@ class Coordinator implements Lookahead {
 
   #await(number: number): Chunk {
     const chunk = this.#board.chunks[number % this.#board.chunks.length]!;
-    this.#workers.waitFor(chunk.status, 0, Status.done, tuning.patience);
+    this.#workers.waitFor(chunk.status, 0, Status.done, threadTuning.patience);
     return chunk;
   }
 
@@ -247,21 +251,21 @@ class Coordinator implements Lookahead {
     const { outcomes } = chunks[number % chunks.length]!;
     const first = number << chunkBits;
     for (let row = from; row < first + outcomes.length; row++)
-      if (outcomes[row - first]! < Outcome.handedBack) this.#parts.expander.stepper.uncount(row);
+      if (outcomes[row - first]! < RowOutcome.handedBack) this.#parts.expander.stepper.uncount(row);
   }
 
   /** Rehashes the visited set on all threads; returns false if it is too small for that to pay. */
   #rehash(): boolean {
     const { control, threads: parts } = this.#board;
     const { store } = this.#parts.expander;
-    if (store.size < MIN_REHASHED && tuning.lead > 0) return false;
+    if (store.size < MIN_REHASHED && threadTuning.lead > 0) return false;
     this.#workers.inform(this.#recalls);
     Atomics.store(control, Word.states, store.size);
     Atomics.store(control, Word.partsUnfinished, parts);
     Atomics.store(control, Word.partsLeft, parts);
     this.#workers.wake();
     rehashParts(this.#board, (part) => store.visited.rehash(store, part, parts));
-    const patience = tuning.patience + store.size * REHASH_SECONDS;
+    const patience = threadTuning.patience + store.size * REHASH_SECONDS;
     this.#workers.waitFor(control, Word.partsUnfinished, 0, patience);
     return true;
   }
@@ -320,7 +324,7 @@ export class Threading {
   /** Call it between the expansions of two states. */
   startIfDue(seconds: number): void {
     const { size } = this.#parts.expander.store;
-    if (this.#wanted < 1 || seconds < this.#after || size >> tuning.chunkBits === 0) return;
+    if (this.#wanted < 1 || seconds < this.#after || size >> threadTuning.chunkBits === 0) return;
     this.#coordinator = Coordinator.start(this.#parts, this.#wanted);
     this.#wanted = 0;
   }

@@ -8,7 +8,7 @@ import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { SharedProjection } from "../memos/observer.ts";
 import { BATCH, type Batch } from "../store/batch.ts";
 import { packInto, unpackInto } from "../store/layout.ts";
-import type { Arrivals, Store } from "../store/store.ts";
+import type { CandidateStates, Store } from "../store/store.ts";
 import type { ReadingSymmetry } from "./readers.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -134,7 +134,7 @@ class StepFilter {
   mark(
     projections: readonly SharedProjection[],
     store: Store,
-    batch: Arrivals,
+    batch: CandidateStates,
     isDue: Uint8Array,
   ): void {
     const [change, ids, differences] = [this.#change, this.#ids, this.#differences];
@@ -155,7 +155,7 @@ class StepFilter {
   #project(
     projections: readonly SharedProjection[],
     { rows, layout }: Store,
-    { items, pending }: Arrivals,
+    { items, pending }: CandidateStates,
   ): void {
     const { words } = layout;
     const [all, differences] = [this.#ids, this.#differences.fill(0, 0, pending)];

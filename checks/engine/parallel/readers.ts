@@ -7,7 +7,7 @@ import { SparseTable } from "../../base/memory/sparse-table.ts";
 import type { Permutation } from "../../model/instance/permutations.ts";
 import { Change, OVERFLOW, Stepper, type Effects, type WalkerParts } from "../expand/stepper.ts";
 import { FORBIDDEN, GateMemo } from "../memos/gate-memo.ts";
-import { Group, Mapping, numberIn } from "../states/group.ts";
+import { PermutationGroup, Mapping, numberIn } from "../states/group.ts";
 import { addArcs, Labelling, type NodeHashes } from "../states/labelling.ts";
 import type { SharedSymmetry } from "../states/symmetry.ts";
 import { COUNTER } from "../store/entries.ts";
@@ -143,7 +143,10 @@ export class ReadingSymmetry implements NodeHashes {
   constructor(shared: SharedSymmetry) {
     const { colours, images } = shared;
     const memos = images.map((slots) => new PairMap(slots));
-    const group = new Group(colours.length, (order) => new ReadingMapping(memos, order, this));
+    const group = new PermutationGroup(
+      colours.length,
+      (order) => new ReadingMapping(memos, order, this),
+    );
     this.shared = shared;
     this.#labelling = new Labelling(colours, this, group);
   }

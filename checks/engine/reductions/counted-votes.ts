@@ -19,7 +19,7 @@ import type { IsOver, Search } from "../search/search.ts";
 import type { Path } from "../states/path.ts";
 import type { Tables } from "../states/tables.ts";
 import { ExclusiveVotes } from "./exclusive-votes.ts";
-import { type Pair, VoteSimulation } from "./vote-simulation.ts";
+import { type VotePair, VoteSimulation } from "./vote-simulation.ts";
 
 /**
  * Verifying the `countsVotes` reduction may try this many rule inputs, or 1/16 of the number of
@@ -63,10 +63,10 @@ export const verifyCountedVotes = async (
    * The worklist, bucketed by the number of votes received. Each pair holds a node's state with the
    * vote-counting reduction and without it.
    */
-  const buckets: { readonly at: number; readonly pair: Pair }[][] = [];
+  const buckets: { readonly at: number; readonly pair: VotePair }[][] = [];
   const seen = new ListInterner();
   let pairs = 0;
-  const add = (at: number, pair: Pair): void => {
+  const add = (at: number, pair: VotePair): void => {
     if (seen.intern([at, pair.coalition, pair.counted, pair.single, ...pair.received]) < pairs)
       return;
     pairs++;
@@ -94,7 +94,7 @@ export const verifyCountedVotes = async (
  * A rule may throw when votes are delivered one at a time. Only a search without the vote-counting
  * reduction can then show whether the error is reachable.
  */
-const successorsOf = (simulation: VoteSimulation, pair: Pair): readonly Pair[] => {
+const successorsOf = (simulation: VoteSimulation, pair: VotePair): readonly VotePair[] => {
   try {
     return simulation.successors(pair);
   } catch (error) {

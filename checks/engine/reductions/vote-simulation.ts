@@ -16,7 +16,7 @@ import type { ExclusiveVotes } from "./exclusive-votes.ts";
 import { type SentVotes, VoteContexts } from "./vote-contexts.ts";
 import { VoteViews } from "./vote-views.ts";
 
-export interface Pair {
+export interface VotePair {
   readonly coalition: number;
   /** The node's local state under the reduction that delivers a quorum of votes in one step. */
   readonly counted: number;
@@ -92,7 +92,7 @@ export class VoteSimulation {
    * one step, one where votes are delivered singly. @throws NotReducible if the first cannot
    * simulate the second.
    */
-  successors(pair: Pair): readonly Pair[] {
+  successors(pair: VotePair): readonly VotePair[] {
     const { coalition, counted, single } = pair;
     const all = this.#contexts.sent(coalition, counted);
     this.work += all.length / 16;
@@ -103,7 +103,7 @@ export class VoteSimulation {
     const observer = this.#views.distinguishing(counted, single);
     if (observer !== null)
       throw refuted(`${observer} reads the votes that a ${this.#node.role} holds`);
-    const next: Pair[] = [];
+    const next: VotePair[] = [];
     for (const event of this.#contexts.events(counted).others)
       next.push(...this.#afterOther(pair, inboxes, event));
     for (const vote of this.#deliverable(pair, inboxes))
@@ -114,12 +114,12 @@ export class VoteSimulation {
     return next;
   }
 
-  #traitorsOf({ coalition }: Pair): readonly number[] {
+  #traitorsOf({ coalition }: VotePair): readonly number[] {
     return this.#traitors[coalition]!;
   }
 
   /** Whether an inbox is consistent with the delivered votes: it retains all non-obsolete ones. */
-  #contains({ direct }: SentVotes, pair: Pair): boolean {
+  #contains({ direct }: SentVotes, pair: VotePair): boolean {
     const { coalitions, envelopes } = this.#tables;
     return pair.received.every(
       (vote) =>
@@ -131,7 +131,7 @@ export class VoteSimulation {
   }
 
   /** Whether a vote may have been dropped as obsolete, in its direct or its forwarded form. */
-  #mayHaveLeft(pair: Pair, vote: number): boolean {
+  #mayHaveLeft(pair: VotePair, vote: number): boolean {
     const { voteGroups } = this.#tables;
     const hasLeft = (form: number | null): boolean =>
       form !== null && this.#contexts.isObsolete(pair.counted, form);
@@ -142,7 +142,7 @@ export class VoteSimulation {
   }
 
   /** Returns the deliverable votes: sent by loyal nodes, or cast or forwarded by traitors. */
-  #deliverable(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
+  #deliverable(pair: VotePair, inboxes: readonly SentVotes[]): readonly number[] {
     const key = [pair.coalition, pair.counted, ...inboxes.map(({ number }) => number)];
     return (this.#deliverableVotes[this.#deliverableKeys.intern(key)] ??= this.#votesFor(
       pair,
@@ -150,7 +150,7 @@ export class VoteSimulation {
     ));
   }
 
-  #votesFor(pair: Pair, inboxes: readonly SentVotes[]): readonly number[] {
+  #votesFor(pair: VotePair, inboxes: readonly SentVotes[]): readonly number[] {
     const { voteGroups } = this.#tables;
     const traitors = this.#traitorsOf(pair);
     const sent = [...new Set(inboxes.flatMap(({ inbox }) => inbox))];
@@ -163,7 +163,7 @@ export class VoteSimulation {
     return [...new Set([...sent, ...own, ...forwarded])];
   }
 
-  #afterOther(pair: Pair, inboxes: readonly SentVotes[], event: number): readonly Pair[] {
+  #afterOther(pair: VotePair, inboxes: readonly SentVotes[], event: number): readonly VotePair[] {
     const { steps } = this.#tables;
     const first = attempt(() => steps.step(this.#node.index, pair.counted, event));
     // The rule throws, but never did during the search, so the event cannot occur in this state.
@@ -186,7 +186,7 @@ export class VoteSimulation {
     );
   }
 
-  #afterVote(before: Pair, inboxes: readonly SentVotes[], vote: number): readonly Pair[] {
+  #afterVote(before: VotePair, inboxes: readonly SentVotes[], vote: number): readonly VotePair[] {
     const { voteGroups, steps } = this.#tables;
     const step = this.#step(before, messageEvent(vote));
     if (step === NONE) return [];
@@ -205,7 +205,7 @@ export class VoteSimulation {
     throw refuted(`${name} depends on more than the number of equal votes`);
   }
 
-  #afterPowerLoss(pair: Pair): readonly Pair[] {
+  #afterPowerLoss(pair: VotePair): readonly VotePair[] {
     if (this.#node.faults.powerLoss < 0) return [];
     const [counted, single] = [pair.counted, pair.single].map((local) =>
       this.#tables.steps.afterLoss(this.#node, local),
@@ -215,7 +215,7 @@ export class VoteSimulation {
     throw refuted(`a power loss of a ${this.#node.role} depends on the votes that it holds`);
   }
 
-  #step({ single }: Pair, event: number): number {
+  #step({ single }: VotePair, event: number): number {
     this.work++;
     return this.#tables.steps.step(this.#node.index, single, event);
   }
@@ -226,11 +226,11 @@ export class VoteSimulation {
    * @param first the steps that handle the same event under the reduction.
    */
   #follow(
-    pair: Pair,
+    pair: VotePair,
     inboxes: readonly SentVotes[],
     step: number,
     first: Steps,
-  ): readonly Pair[] | null {
+  ): readonly VotePair[] | null {
     const single = this.#tables.steps.after(step);
     const isExact = (some: Steps): boolean => this.#views.keepsOwn(endOf(pair, some), single);
     if (isExact(first) && this.#matches(pair, step, first))
@@ -258,7 +258,7 @@ export class VoteSimulation {
    * Yields the step sequence `first` and its extensions by steps that deliver a quorum of votes at
    * once, in BFS order, as long as they send at most `sends` messages.
    */
-  *#continuations(pair: Pair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
+  *#continuations(pair: VotePair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
     const { steps } = this.#tables;
     const queue = [first];
     const seen = new Set<string>();
@@ -282,7 +282,7 @@ export class VoteSimulation {
    * Returns the enabled steps that deliver a quorum of votes at once, given a local state, an inbox
    * and the votes that traitors can cast.
    */
-  #counts(pair: Pair, sent: SentVotes, local: number): readonly Counts[] {
+  #counts(pair: VotePair, sent: SentVotes, local: number): readonly Counts[] {
     const { voteGroups } = this.#tables;
     const values = pair.received
       .filter((vote) => !this.#contexts.isObsolete(local, vote))
@@ -293,7 +293,7 @@ export class VoteSimulation {
 
   /** @param received the values of the votes that were delivered, and are not obsolete. */
   #countsFor(
-    pair: Pair,
+    pair: VotePair,
     { inbox }: SentVotes,
     local: number,
     received: readonly number[],
@@ -315,7 +315,7 @@ export class VoteSimulation {
    * Whether a sequence of steps under the `countsVotes` reduction has the same effect as one step
    * of the unreduced model.
    */
-  #matches(pair: Pair, single: number, some: Steps): boolean {
+  #matches(pair: VotePair, single: number, some: Steps): boolean {
     const { steps, envelopes, history } = this.#tables;
     const all = some.map(({ step }) => step);
     const isSame =
@@ -343,7 +343,7 @@ export class VoteSimulation {
    * node can accept one of those votes; otherwise the reduction could hide a lack of progress.
    * Returns the (reduced, unreduced) states after such steps that only record the node's own vote.
    */
-  #expectProgress(pair: Pair, sent: SentVotes): readonly Pair[] {
+  #expectProgress(pair: VotePair, sent: SentVotes): readonly VotePair[] {
     const { envelopes, steps } = this.#tables;
     const isLoyal = (vote: number): boolean =>
       !this.#traitorsOf(pair).includes(envelopes.sender(vote));
@@ -364,11 +364,11 @@ export class VoteSimulation {
   }
 
   /** Whether the node accepts a new vote. Redelivery is no progress: it could repeat forever. */
-  #canTake(pair: Pair, vote: number): boolean {
+  #canTake(pair: VotePair, vote: number): boolean {
     return !pair.received.includes(vote) && this.#step(pair, messageEvent(vote)) !== NONE;
   }
 
-  #pairOf(before: Pair, counted: number, single: number): Pair {
+  #pairOf(before: VotePair, counted: number, single: number): VotePair {
     const isKept = (vote: number): boolean =>
       !this.#contexts.isObsolete(counted, vote) || this.#views.holds(single, vote);
     return {
@@ -380,6 +380,6 @@ export class VoteSimulation {
   }
 }
 
-const endOf = ({ counted }: Pair, some: Steps): number => some.at(-1)?.local ?? counted;
+const endOf = ({ counted }: VotePair, some: Steps): number => some.at(-1)?.local ?? counted;
 
 const refuted = (reason: string): NotReducible => new NotReducible("countsVotes", reason);

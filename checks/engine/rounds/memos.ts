@@ -18,14 +18,14 @@ const RESTORED = 2 ** 31 - 1;
 export class MenuEffects implements Journalled {
   /** An entry has a node, its local state, and the key of a menu. */
   onEntry: Journalled["onEntry"] = null;
-  readonly #steps: Steps;
+  readonly #steps: StepSource;
   /**
    * Memo per node: (local state, list of forgeable messages) -> index of their effects in `#lists`.
    */
   readonly #known: readonly PairMap[];
   readonly #lists: Int32Array[] = [];
 
-  constructor({ nodes }: Instance, steps: Steps) {
+  constructor({ nodes }: Instance, steps: StepSource) {
     this.#steps = steps;
     this.#known = nodes.map(() => new PairMap());
   }
@@ -53,7 +53,7 @@ export class MenuEffects implements Journalled {
 }
 
 /** Memoises the results of rules, keyed by the ids of node, local state and event. */
-export interface Steps {
+export interface StepSource {
   /** Returns the id of the step that an event causes, or `NONE` if no rule is enabled. */
   step(node: number, local: number, event: number): number;
   /** Like `step`, but does not memoise that no rule is enabled: the caller caches that. */
@@ -66,7 +66,7 @@ export interface Steps {
 }
 
 /** Returns the signatures that traitors learn from sends, as pseudo-messages to loyal nodes. */
-export interface Learning {
+export interface SignatureLearning {
   from(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[];
 }
 

@@ -10,19 +10,19 @@ import {
   LieCounter,
   openKey,
 } from "../../semantics/adversary/lie-counter.ts";
-import type { Adversary, Menu, Speaker } from "../../semantics/adversary/menus.ts";
+import type { AdversaryMenus, Menu, Speaker } from "../../semantics/adversary/menus.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
 import { charge } from "../memos/work-meter.ts";
-import type { Learning, MenuEffects, Steps } from "./memos.ts";
+import type { SignatureLearning, MenuEffects, StepSource } from "./memos.ts";
 
 export interface ReadingSources {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
-  readonly steps: Steps;
-  readonly adversary: Adversary;
+  readonly steps: StepSource;
+  readonly adversary: AdversaryMenus;
   readonly effects: MenuEffects;
-  readonly learning: Learning;
+  readonly learning: SignatureLearning;
   /**
    * Whether lies are counted. If so, each traitor also runs the protocol as a loyal node would, and
    * lies are the deviations from the messages that this loyal copy sends.
@@ -42,7 +42,7 @@ export interface TurnInput {
   readonly start: Draft;
 }
 
-export class Reader {
+export class InboxReader {
   readonly #sources: ReadingSources;
 
   constructor(sources: ReadingSources) {

@@ -8,7 +8,7 @@
 import type { Node } from "../../model/instance.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
 import type { Cells } from "./memos.ts";
-import { draftOf, Reader, type ReadingSources } from "./reading.ts";
+import { draftOf, InboxReader, type ReadingSources } from "./reading.ts";
 
 /** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {
@@ -36,7 +36,7 @@ export interface TurnSources extends ReadingSources {
 
 export class Turns {
   readonly counting: boolean;
-  readonly reader: Reader;
+  readonly reader: InboxReader;
   readonly #sources: TurnSources;
   /** For each set of traitors, the nodes that take a step in each synchronous round, in order. */
   readonly #players: readonly (readonly number[])[];
@@ -46,7 +46,7 @@ export class Turns {
   constructor(sources: TurnSources) {
     const { instance, coalitions, counting } = sources;
     this.counting = counting;
-    this.reader = new Reader(sources);
+    this.reader = new InboxReader(sources);
     this.#sources = sources;
     this.#known = instance.nodes.map(() => new Map());
     const all = instance.nodes.map(({ index }) => index);

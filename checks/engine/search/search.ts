@@ -6,7 +6,7 @@ import { Interrupted, InvalidModel, OutOfMemory } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
 import { MEMORY_INTERVAL, Pacer, unlessExhausted } from "../../base/pacer.ts";
 import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
-import { Bounds } from "../evaluation/bounds.ts";
+import { StateConstraint } from "../evaluation/bounds.ts";
 import { Expander } from "../expand/expander.ts";
 import type { Observer } from "../memos/observer.ts";
 import { metered, type WorkMeter } from "../memos/work-meter.ts";
@@ -16,7 +16,7 @@ import { inOrder, startsOf, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH } from "../store/batch.ts";
 import type { Layout } from "../store/layout.ts";
-import { MAX_STATES, type Store } from "../store/store.ts";
+import { MAX_STORED, type Store } from "../store/store.ts";
 import { FoundStates } from "./found.ts";
 import { ESTIMATED_FROM, estimateSize, lowerBound, statesByLevel } from "./levels.ts";
 import type { Limits } from "./limits.ts";
@@ -27,7 +27,7 @@ export type Watching = Pick<
 >;
 
 /** The states and transitions that a search has found, or a prefix of them. */
-export type StateGraph = Pick<Search, "found" | "tables" | "continuesTrace">;
+export type FoundGraph = Pick<Search, "found" | "tables" | "continuesTrace">;
 
 type Yield = () => Promise<void>;
 
@@ -70,12 +70,12 @@ export class Search {
     this.#limits = limits;
     const ahead = (): number => this.#expander.store.bytesFor(ROWS_AHEAD);
     this.#pacer = new Pacer(host, { ...limits, ahead });
-    const bounds = new Bounds(tables);
+    const bounds = new StateConstraint(tables);
     this.#expander = new Expander(tables, bounds, this.#observers, {
       interrupted: () => this.#isExhausted(),
       sliceOver: () => this.#pacer.isSliceOver || this.stopped !== null,
     });
-    this.#expander.limit = Math.min(limits.maxStates, MAX_STATES);
+    this.#expander.limit = Math.min(limits.maxStates, MAX_STORED);
     this.#threading = new Threading({
       tables,
       expander: this.#expander,
@@ -115,7 +115,7 @@ export class Search {
   }
 
   /** Moves to the position of a checkpoint. `run` then restores its states. */
-  restore({ layout, generated, levels, levelEnd, expanded, seconds }: Position): void {
+  restore({ layout, generated, levels, levelEnd, expanded, seconds }: SearchPosition): void {
     this.#expander.restore(layout, generated);
     for (const first of levels) this.found.levels.push(first);
     [this.#levelEnd, this.found.expanded, this.#secondsBefore] = [levelEnd, expanded, seconds];
@@ -404,7 +404,7 @@ export class Search {
 }
 
 /** How far a search has come. No state is half expanded, and no successor waits to be stored. */
-export interface Position {
+export interface SearchPosition {
   readonly layout: Layout;
   /** The number of transitions generated from expanded states. */
   readonly generated: number;
@@ -427,7 +427,7 @@ export interface Saver {
   /** Polled after a limit is reached: whether there is still time to finish the current state. */
   mayFinishState(): boolean;
   /** @param isFinished whether the search has ended, and not at a limit. @throws UsageError */
-  save(position: Position, isFinished: boolean): void;
+  save(position: SearchPosition, isFinished: boolean): void;
   /** Compares a restored search with the model, once its initial states are known. @throws UsageError */
   verify(): void;
 }

@@ -46,7 +46,7 @@ export abstract class Mapping {
   protected abstract missing(column: number, id: number): number;
 }
 
-export class Group<M extends Mapping> {
+export class PermutationGroup<M extends Mapping> {
   readonly identity: M;
   readonly #nodes: number;
   readonly #make: (permutation: Permutation, number: number) => M;

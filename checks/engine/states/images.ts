@@ -12,7 +12,7 @@ import type { Shape } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { bits, membersOf, type Environment } from "../memos/environment.ts";
-import type { History } from "../memos/ghost-state.ts";
+import type { HistoryMemo } from "../memos/ghost-state.ts";
 import type { StepMemo } from "../memos/steps.ts";
 import { Mapping } from "./group.ts";
 
@@ -23,7 +23,7 @@ export interface ImageSources {
   readonly coalitions: readonly ReadonlySet<number>[];
   readonly cells: readonly CellTable[];
   readonly environment: Environment;
-  readonly history: History;
+  readonly history: HistoryMemo;
 }
 
 export const memosFor = ({ instance: { nodes }, coalitions }: ImageSources): Memos => ({

@@ -7,7 +7,7 @@ import { mix } from "../../base/memory/hash.ts";
 import { shared } from "../../base/memory/sharing.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { colouringOf } from "../../model/instance/permutations.ts";
-import { outlineOf } from "../../model/schema/outline.ts";
+import { valueOutlineOf } from "../../model/schema/outline.ts";
 import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { membersOf } from "../memos/environment.ts";
@@ -25,14 +25,14 @@ const INBOX_BITS = 13;
 /** The owner of a value that belongs to no node. */
 const NOBODY = -1;
 
-/** The memos of `Invariants`, for other threads. */
+/** The memos of `NodeInvariants`, for other threads. */
 export interface SharedInvariants {
   readonly keys: readonly Int32Array[];
   readonly starts: readonly Int32Array[];
   readonly arcs: Int32Array;
 }
 
-export class Invariants {
+export class NodeInvariants {
   readonly #sources: ImageSources;
   readonly #colours: readonly number[];
   /** By node and cell: the sort key; 0 if it is not computed yet. */
@@ -200,7 +200,7 @@ export class Invariants {
 
   #of(shape: Shape, value: unknown, owner: number): Invariant {
     const { indexOf } = this.#sources.instance;
-    const { hash, mentions, pairs } = outlineOf(shape, value, (id) =>
+    const { hash, mentions, pairs } = valueOutlineOf(shape, value, (id) =>
       indexOf.get(id) === owner ? NOBODY : this.#colours[indexOf.get(id)!]!,
     );
     const nodes = mentions.map(({ id }) => indexOf.get(id)!);

@@ -9,7 +9,7 @@
  * an image of the state, so different orbits never do.
  */
 import { mix } from "../../base/memory/hash.ts";
-import type { Group, Mapping } from "./group.ts";
+import type { PermutationGroup, Mapping } from "./group.ts";
 
 /** The search among orders of tied nodes. A branch is a list of the nodes that were put first. */
 interface TieBreak {
@@ -26,7 +26,7 @@ export interface NodeHashes {
 export class Labelling {
   /** After `of`, the representative; until then, the state with its nodes in the current order. */
   readonly image: Int32Array;
-  readonly #group: Group<Mapping>;
+  readonly #group: PermutationGroup<Mapping>;
   readonly #invariants: NodeHashes;
   /** The partition into classes of interchangeable nodes, and the nodes in classes of several. */
   readonly #classes: Partition;
@@ -42,7 +42,11 @@ export class Labelling {
   readonly ranks: readonly Map<number, number>[];
 
   /** @param colours for each node, the first that is interchangeable with it. */
-  constructor(colours: readonly number[], invariants: NodeHashes, group: Group<Mapping>) {
+  constructor(
+    colours: readonly number[],
+    invariants: NodeHashes,
+    group: PermutationGroup<Mapping>,
+  ) {
     this.#group = group;
     this.#invariants = invariants;
     this.#classes = new Partition(colours);

@@ -2,7 +2,7 @@
 import { type Action, driftingNode, subjectOf } from "../../semantics/actions.ts";
 import type { JointEffect } from "../memos/joint-memo.ts";
 import type { TurnOutcome } from "../rounds/turns.ts";
-import { entriesOf, type ReadEntry } from "../store/entries.ts";
+import { listEntries, type ReadEntry } from "../store/entries.ts";
 import { isGlobalStepEnabled, takeGlobalStep } from "./global-steps.ts";
 import type { Start } from "./starts.ts";
 import { type Tables, traitorsOf } from "./tables.ts";
@@ -82,7 +82,7 @@ export function* successors(
   for (let place = 0; place < lists.pool.firsts.length; place++) {
     const node = lists.columnOf(place);
     const start = lists.listAt(place, from);
-    for (const entry of entriesOf(lists.pool.words, start)) {
+    for (const entry of listEntries(lists.pool.words, start)) {
       const columns = afterEntry(tables, from, node, entry);
       if (columns === null) continue;
       yield { action: decodedAction(tables, node, entry.action), columns, entry };

@@ -11,7 +11,7 @@ import {
   subjectOf,
 } from "../../semantics/actions.ts";
 import { retransmits } from "../../semantics/fairness.ts";
-import { entriesOf } from "../store/entries.ts";
+import { listEntries } from "../store/entries.ts";
 import { isEnabled, sendsOf, type Successor, successors } from "./path.ts";
 import { type Tables, traitorsOf } from "./tables.ts";
 
@@ -81,7 +81,7 @@ export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean 
     };
     const start = lists.listAt(place, columns);
     const { words } = lists.pool;
-    for (const entry of entriesOf(words, start))
+    for (const entry of listEntries(words, start))
       if (isLasting(entry.action) && isEnabled(tables, columns, entry)) return false;
     // Actions that change nothing are stored after the other transitions, and count as enabled too.
     for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)

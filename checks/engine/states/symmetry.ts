@@ -10,9 +10,9 @@ import {
   symmetryClasses,
   type Permutation,
 } from "../../model/instance/permutations.ts";
-import { Group } from "./group.ts";
+import { PermutationGroup } from "./group.ts";
 import { Images, memosFor, type ImageSources, type Memos } from "./images.ts";
-import { Invariants, type SharedInvariants } from "./invariants.ts";
+import { NodeInvariants, type SharedInvariants } from "./invariants.ts";
 import { Labelling } from "./labelling.ts";
 import { RENAMING, Verification } from "./verification.ts";
 
@@ -29,11 +29,11 @@ export class Symmetry {
   /** The generators of the symmetry group, as mappings on interned ids. */
   readonly generators: readonly Images[];
   readonly verification: Verification;
-  readonly invariants: Invariants;
+  readonly invariants: NodeInvariants;
   readonly #sources: ImageSources;
   readonly #colours: readonly number[];
   readonly #memos: Memos;
-  readonly #group: Group<Images>;
+  readonly #group: PermutationGroup<Images>;
   readonly #labelling: Labelling;
 
   /** @throws UsageError if the scenario has no symmetry. */
@@ -45,12 +45,12 @@ export class Symmetry {
     this.verification = new Verification(this.order);
     this.#colours = colouringOf(instance);
     this.#memos = memosFor(sources);
-    this.#group = new Group(
+    this.#group = new PermutationGroup(
       instance.nodes.length,
       (permutation, number) => new Images(sources, this.#memos, permutation, number),
     );
     this.generators = generatorsOf(instance).map((generator) => this.#group.of(generator));
-    this.invariants = new Invariants(sources);
+    this.invariants = new NodeInvariants(sources);
     this.#labelling = new Labelling(this.#colours, this.invariants, this.#group);
   }
 

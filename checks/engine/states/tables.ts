@@ -3,14 +3,14 @@ import type { Instance } from "../../model/instance.ts";
 import { MidSteps } from "../../semantics/actions.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { Forwarding } from "../../semantics/adversary/forwarding.ts";
-import { type Adversary, Menus } from "../../semantics/adversary/menus.ts";
+import { type AdversaryMenus, Menus } from "../../semantics/adversary/menus.ts";
 import { Fairness } from "../../semantics/fairness.ts";
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { SignatureLearner } from "../../semantics/network/known-signatures.ts";
 import { VoteGroups } from "../../semantics/network/votes.ts";
 import { CellTable, type Loyalty } from "../memos/cells.ts";
 import { bits, Environment } from "../memos/environment.ts";
-import { History } from "../memos/ghost-state.ts";
+import { HistoryMemo } from "../memos/ghost-state.ts";
 import { JointMemo } from "../memos/joint-memo.ts";
 import { Learning } from "../memos/learning.ts";
 import { Lies } from "../memos/lies.ts";
@@ -32,12 +32,12 @@ export interface Tables {
   /** The intern table of (state, inbox) cells for each node. */
   readonly cells: readonly CellTable[];
   readonly environment: Environment;
-  readonly history: History;
+  readonly history: HistoryMemo;
   readonly lists: TransitionMemo;
   readonly sending: SendMemo;
   /** Every possible set of Byzantine nodes. States refer to one by its index in this list. */
   readonly coalitions: readonly ReadonlySet<number>[];
-  readonly adversary: Adversary;
+  readonly adversary: AdversaryMenus;
   readonly effects: MenuEffects;
   readonly turns: Turns;
   readonly joint: JointMemo;
@@ -118,7 +118,7 @@ const tablesOver = (
   const { learn } = new SignatureLearner(instance, envelopes);
   const cut = bits(instance.apart.links);
   const environment = new Environment({ left, down, paused: 0n, cut, known: [] }, learn);
-  const history = new History(instance, steps, keepsHistory);
+  const history = new HistoryMemo(instance, steps, keepsHistory);
   const learning = new Learning(base);
   const turns = new Turns({ ...base, cells, coalitions, counting, learning });
   const joint = new JointMemo({ instance, envelopes, steps, cells, obsolete });

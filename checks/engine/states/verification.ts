@@ -5,7 +5,7 @@
 import type { Entry, Journalled } from "../../base/journal.ts";
 
 /** The model functions whose symmetry is verified. */
-export type Subject = "rules" | "properties";
+export type SymmetrySubject = "rules" | "properties";
 
 /** In a group of at most this order, every orbit of values is enumerated. */
 const SMALL_GROUP = 720;
@@ -24,7 +24,7 @@ export class Verification implements Journalled {
   /** Set to verify symmetry on all inputs, however many there are. */
   isExhaustive = false;
   /** The functions that were verified only on some inputs, which a verdict has to say. */
-  readonly sampled = new Set<Subject>();
+  readonly sampled = new Set<SymmetrySubject>();
   readonly isGroupSmall: boolean;
   /** The work spent on large orbits; the rule inputs seen, and those skipped beyond the limit. */
   readonly work = { rules: 0, properties: 0, inputs: 0, skipped: 0 };
@@ -34,7 +34,7 @@ export class Verification implements Journalled {
   }
 
   /** Whether to enumerate one more member of an orbit that has `size` members so far. */
-  admits(subject: Subject, size: number, work = 1): boolean {
+  admits(subject: SymmetrySubject, size: number, work = 1): boolean {
     if (this.isExhaustive || this.isGroupSmall || size < SMALL_ORBIT) return true;
     if ((this.work[subject] += work) <= MAX_WORK) return true;
     this.sampled.add(subject);

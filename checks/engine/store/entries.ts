@@ -56,7 +56,7 @@ export interface ReadEntry {
 }
 
 /** Decodes the memoised list of transitions at offset `start`. */
-export function* entriesOf(pool: Int32Array, start: number): Generator<ReadEntry> {
+export function* listEntries(pool: Int32Array, start: number): Generator<ReadEntry> {
   const end = pool[start + 1]!;
   for (let at = start + HEADER; at < end;) {
     const flags = pool[at]!;

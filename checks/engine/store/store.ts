@@ -6,7 +6,7 @@ import { resized, withCapacity } from "../../base/memory/capacity.ts";
 import { hashRow } from "../../base/memory/hash.ts";
 import { alike, shared } from "../../base/memory/sharing.ts";
 import { packInto, repackRows, type Layout } from "./layout.ts";
-import { TABLE_BITS, VisitedSet, type Arrivals, type Slots } from "./visited.ts";
+import { TABLE_BITS, VisitedSet, type CandidateStates, type Slots } from "./visited.ts";
 
 /** Parent pointers form blocks of 64; the first of each block is stored in full, not as a delta. */
 const BLOCK_BITS = 6;
@@ -70,11 +70,11 @@ export class Parents {
   }
 }
 
-export type { Arrivals };
+export type { CandidateStates };
 
 const FIRST_ROWS = 1024;
 /** States are numbered by signed 32-bit integers; a margin is left for ranges that end after them. */
-export const MAX_STATES: number = 2 ** 31 - 2 ** 20;
+export const MAX_STORED: number = 2 ** 31 - 2 ** 20;
 
 /** What another thread needs to look up states. */
 export interface SharedStore {
@@ -118,7 +118,7 @@ export class Store {
    * Inserts the unvisited states of a batch, in order, while fewer than `limit` states are stored.
    * Returns the number of candidates processed: all, unless the limit was reached.
    */
-  insert(arrivals: Arrivals, limit: number): number {
+  insert(arrivals: CandidateStates, limit: number): number {
     const { items, pending } = arrivals;
     const { words } = this.layout;
     this.#ensureCapacity(pending);
@@ -126,7 +126,7 @@ export class Store {
     return words === 2 ? this.#insertTwo(arrivals, limit) : this.#insertAny(arrivals, limit);
   }
 
-  #insertTwo({ items, pending }: Arrivals, limit: number): number {
+  #insertTwo({ items, pending }: CandidateStates, limit: number): number {
     // phase: probing
     const { rows, parents } = this;
     const { tables, tableBits, inTable, inBlock, rowBits, rowMask } = this.visited;
@@ -160,7 +160,7 @@ export class Store {
     return done;
   }
 
-  #insertAny({ items, pending }: Arrivals, limit: number): number {
+  #insertAny({ items, pending }: CandidateStates, limit: number): number {
     const { rows, parents } = this;
     const { words } = this.layout;
     const { tables, tableBits, inTable, inBlock, rowBits, rowMask } = this.visited;
@@ -240,7 +240,7 @@ export class Store {
     const needed = this.size + count;
     if (needed > this.#capacity)
       withCapacity(this.#capacity, needed, (capacity) => {
-        this.#reserve(Math.min(capacity, Math.max(needed, MAX_STATES)));
+        this.#reserve(Math.min(capacity, Math.max(needed, MAX_STORED)));
       });
     if (needed < this.visited.maxRows) return;
     this.visited = this.visited.grownFor(needed);

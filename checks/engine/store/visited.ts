@@ -22,7 +22,7 @@ const MAX_LOAD = 0.65;
 const CHUNK = 1024;
 
 /** Candidate states. Each item holds a packed state, its hash, and its parent. */
-export interface Arrivals {
+export interface CandidateStates {
   readonly items: Int32Array;
   readonly pending: number;
 }
@@ -137,7 +137,7 @@ export class VisitedSet implements Slots {
    */
   find(
     { rows, size, layout }: Rows,
-    { items, pending }: Arrivals,
+    { items, pending }: CandidateStates,
     numbers: Int32Array,
     place: number,
   ): void {

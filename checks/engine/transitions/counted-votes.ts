@@ -9,7 +9,7 @@ import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { CellTable } from "../memos/cells.ts";
-import type { History } from "../memos/ghost-state.ts";
+import type { HistoryMemo } from "../memos/ghost-state.ts";
 import type { StepMemo } from "../memos/steps.ts";
 
 interface Sources {
@@ -17,7 +17,7 @@ interface Sources {
   readonly envelopes: EnvelopeTable;
   readonly voteGroups: VoteGroups;
   readonly steps: StepMemo;
-  readonly history: History;
+  readonly history: HistoryMemo;
   readonly cells: readonly CellTable[];
   readonly coalitions: readonly ReadonlySet<number>[];
 }

@@ -9,7 +9,7 @@ import { isDeliverable } from "../../semantics/network/inbox.ts";
 import { NO_GATE, type Gate } from "../memos/environment.ts";
 import { Detector } from "./detection.ts";
 import type { ListSources } from "./list-writer.ts";
-import type { Offer, OfferWriter } from "./offers.ts";
+import type { RuleOffer, OfferWriter } from "./offers.ts";
 
 /**
  * The maximum number of sends in a step that may crash half-way, since all subsets are explored.
@@ -152,7 +152,7 @@ export class NodeFaults {
   }
 
   /** The entries have no step, so that the history does not record the interrupted rule. */
-  #fileCrashes({ action, step, gate, inbox }: Offer): void {
+  #fileCrashes({ action, step, gate, inbox }: RuleOffer): void {
     const { steps, midSteps, environment, envelopes } = this.#sources;
     const { node, table, list, cell } = this.#writer;
     // A node that crashes while it restarts stays down.
@@ -177,7 +177,7 @@ export class NodeFaults {
   }
 
   /** Writes one mid-step crash for each subset of the step's sends, in binary counting order. */
-  #midStep({ action, step, gate, local, inbox }: Offer): void {
+  #midStep({ action, step, gate, local, inbox }: RuleOffer): void {
     const { steps, midSteps, environment, envelopes } = this.#sources;
     const { node, table, list, cell } = this.#writer;
     const sent = steps.sends(step);

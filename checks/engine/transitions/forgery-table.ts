@@ -7,13 +7,13 @@ import { ListInterner } from "../../base/memory/list-interner.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Menu } from "../../semantics/adversary/menus.ts";
-import { distinct, type Lie } from "../memos/lies.ts";
+import { distinct, type ForgedStep } from "../memos/lies.ts";
 import type { VoteSteps, CountedVotes } from "./counted-votes.ts";
 import type { ListSources } from "./list-writer.ts";
 
 /** The messages that traitors can forge for a node in one local state. */
 export interface Forgeries {
-  readonly lies: readonly Lie[];
+  readonly lies: readonly ForgedStep[];
   /**
    * Steps in which the node counts several votes at once, for values that only traitors vote for.
    */

@@ -8,15 +8,15 @@ import {
   subjectOf,
 } from "../../semantics/actions.ts";
 import type { Forwarding } from "../../semantics/adversary/forwarding.ts";
-import type { Adversary } from "../../semantics/adversary/menus.ts";
+import type { AdversaryMenus } from "../../semantics/adversary/menus.ts";
 import type { Fairness } from "../../semantics/fairness.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { CellTable } from "../memos/cells.ts";
-import type { Coverage } from "../memos/coverage.ts";
+import type { CoverageCounts } from "../memos/coverage.ts";
 import { type Environment, NO_GATE } from "../memos/environment.ts";
-import type { History } from "../memos/ghost-state.ts";
+import type { HistoryMemo } from "../memos/ghost-state.ts";
 import type { Learning } from "../memos/learning.ts";
 import type { Lies } from "../memos/lies.ts";
 import type { ObsoleteMessages } from "../memos/obsolete.ts";
@@ -57,8 +57,8 @@ export interface ListHead {
 export interface WriterSources {
   readonly envelopes: EnvelopeTable;
   readonly steps: StepMemo;
-  readonly history: History;
-  readonly coverage: Coverage;
+  readonly history: HistoryMemo;
+  readonly coverage: CoverageCounts;
   readonly fairness: Fairness;
 }
 
@@ -191,7 +191,7 @@ export interface ListSources extends WriterSources {
   readonly environment: Environment;
   readonly turns: Turns;
   readonly midSteps: MidSteps;
-  readonly adversary: Adversary;
+  readonly adversary: AdversaryMenus;
   readonly lies: Lies;
   readonly learning: Learning;
   readonly forwarding: Forwarding;

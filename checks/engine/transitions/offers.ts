@@ -4,7 +4,7 @@ import { PairMap } from "../../base/memory/pair-map.ts";
 import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Node } from "../../model/instance.ts";
 import { kindOf, subjectOf } from "../../semantics/actions.ts";
-import { causeOf, connectedSends, signalsOf } from "../../semantics/network/connections.ts";
+import { causeOfSends, connectedSends, signalsOf } from "../../semantics/network/connections.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { NO_GATE } from "../memos/environment.ts";
@@ -14,7 +14,7 @@ import type { ListSources, ListWriter } from "./list-writer.ts";
 const FAILED = -2;
 
 /** An action in which a rule runs. */
-export interface Offer {
+export interface RuleOffer {
   readonly action: number;
   readonly step: number;
   readonly gate: number;
@@ -43,9 +43,9 @@ export class OfferWriter {
   messages = new Int32Array(16);
   messageCount = 0;
   /** The offers written for the cell; collected only if the node may crash in mid-step. */
-  written: Offer[] = [];
+  written: RuleOffer[] = [];
   /** The same, but for counted votes; collected only if the node has files and may crash. */
-  withFiles: Offer[] = [];
+  withFiles: RuleOffer[] = [];
   readonly #sources: ListSources;
   readonly #hasLearners: boolean;
   /** The gate that is shut while the node is paused. */
@@ -139,7 +139,7 @@ export class OfferWriter {
   connected(sends: readonly number[], action: number, inbox: number): readonly number[] {
     const { envelopes } = this.#sources;
     if (!envelopes.hasNotices) return sends;
-    const cause = causeOf(kindOf(action), subjectOf(action));
+    const cause = causeOfSends(kindOf(action), subjectOf(action));
     return [
       ...(cause === "restart" ? signalsOf(this.node.index, cause, envelopes) : []),
       ...connectedSends(sends, this.table.envelopesIn(inbox), cause, envelopes),

@@ -4,7 +4,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { OutsideSchema, UsageError, InvalidParameter } from "../../base/errors.ts";
 import type { Json } from "../../results/report.ts";
 import { callModel } from "../apply.ts";
-import { ANY, type Bounds, declaredBounds } from "../schema/bounds.ts";
+import { ANY, type DeclaredBounds, declaredBounds } from "../schema/bounds.ts";
 import { schemaErrorOf } from "../schema/explain.ts";
 import { fromJson } from "../schema/json.ts";
 import { print } from "../schema/print.ts";
@@ -180,7 +180,7 @@ const sentence = (message: string): string =>
 
 // ── Parameter ranges, whose bounds may refer to other parameters ────────────────────────────────
 
-const namedBounds = (ast: AST.AST): Bounds | null => {
+const namedBounds = (ast: AST.AST): DeclaredBounds | null => {
   const bounds = declaredBounds(ast);
   return typeof bounds?.min === "string" || typeof bounds?.max === "string" ? bounds : null;
 };

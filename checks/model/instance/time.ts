@@ -5,7 +5,7 @@ import { grouped } from "../../base/text.ts";
 import type { TraceTiming } from "../../results/trace.ts";
 import type { AnyRule } from "../apply.ts";
 import { isStabilising } from "../faults/budgets.ts";
-import { resolved } from "../schema/bounds.ts";
+import { resolveBounds } from "../schema/bounds.ts";
 import { holdsCountdown, holdsFixedCountdown, longestCountdown } from "../schema/countdowns.ts";
 import { shapeOf } from "../schema/read.ts";
 import type { Shape } from "../schema/shape.ts";
@@ -69,7 +69,7 @@ export const MAX_UNITS = 100_000;
 
 /** The value of a duration that names a parameter. @throws UsageError */
 export const durationOf = (name: string, parameters: object, path = ""): number =>
-  resolved({ min: name, max: name }, parameters, path).min;
+  resolveBounds({ min: name, max: name }, parameters, path).min;
 
 /** Replaces the names of parameters in `delay` and `faults.drift`. */
 export const withDurations = <Timed extends Pick<Scenario, "delay" | "faults">>(
@@ -101,7 +101,7 @@ interface TimedNode {
  * Returns null if neither the model nor the scenario measures time.
  * @throws UsageError for options that contradict time, or have no meaning without it.
  */
-export const timeOf = (
+export const instanceTimeOf = (
   { vocabulary }: Model,
   scenario: Scenario,
   nodes: readonly TimedNode[],

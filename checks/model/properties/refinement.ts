@@ -12,7 +12,7 @@ import { rangesOf } from "../instance/parameters.ts";
 import { described } from "../schema/print.ts";
 import { toJsonRecord } from "../schema/to-json.ts";
 import { validateParts } from "../validation/parts.ts";
-import { keyOf, Specification, type AbstractState } from "./specification.ts";
+import { abstractStateKey, Specification, type AbstractState } from "./specification.ts";
 
 /** The most steps of a specification that are memoised; a long log can visit any number. */
 const MAX_MEMOISED = 2 ** 18;
@@ -70,8 +70,8 @@ export class RefinementChecker {
     if (before instanceof OutsideSchema || after instanceof OutsideSchema) return false;
     if (after === undefined)
       return this.#inSpecification(() => this.specification.isInitial(before!));
-    if (keyOf(before!) === keyOf(after)) return true;
-    const rules = this.#stepsFrom(before!).get(keyOf(after));
+    if (abstractStateKey(before!) === abstractStateKey(after)) return true;
+    const rules = this.#stepsFrom(before!).get(abstractStateKey(after));
     for (const rule of rules ?? []) this.taken.add(rule);
     return rules !== undefined;
   };
@@ -109,16 +109,16 @@ export class RefinementChecker {
   }
 
   #stepsFrom(before: AbstractState): ReadonlyMap<string, readonly string[]> {
-    const known = this.#steps.get(keyOf(before));
+    const known = this.#steps.get(abstractStateKey(before));
     if (known !== undefined) return known;
     const steps = new Map<string, readonly string[]>();
     for (const { rule, after } of this.#inSpecification(() => this.specification.moves(before)))
-      steps.set(keyOf(after), [...(steps.get(keyOf(after)) ?? []), rule]);
+      steps.set(abstractStateKey(after), [...(steps.get(abstractStateKey(after)) ?? []), rule]);
     if ((this.#memoised += steps.size + 1) > MAX_MEMOISED) {
       this.#steps.clear();
       this.#memoised = 0;
     }
-    this.#steps.set(keyOf(before), steps);
+    this.#steps.set(abstractStateKey(before), steps);
     return steps;
   }
 

@@ -28,7 +28,7 @@ export interface AbstractMove {
   readonly after: AbstractState;
 }
 
-export const keyOf = ({ keys }: AbstractState): string => keys.join(";");
+export const abstractStateKey = ({ keys }: AbstractState): string => keys.join(";");
 
 export class Specification {
   readonly instance: Instance;
@@ -102,7 +102,7 @@ export class Specification {
         throw new InvalidModel("it sends a message that no role receives", { rule: name });
       const changed = outcomes.map(({ state }) => state);
       const after = unlessOutside(() => this.#with(before, nodes, changed));
-      return after === null || keyOf(after) === keyOf(before)
+      return after === null || abstractStateKey(after) === abstractStateKey(before)
         ? []
         : [{ rule: name, tag, payload, nodes, after }];
     });

@@ -6,12 +6,12 @@ import { unknownName } from "../../base/names.ts";
 
 /** A range bound: a number, a parameter's name, or a parameter plus or minus a number. */
 type Bound = number | string;
-export interface Bounds {
+export interface DeclaredBounds {
   readonly min: Bound;
   readonly max: Bound;
 }
 
-export interface Range {
+export interface ResolvedBounds {
   readonly min: number;
   readonly max: number;
 }
@@ -19,7 +19,7 @@ export interface Range {
 /**
  * The bounds that `int` and `list` of the model language attach to a schema; null if it has none.
  */
-export const declaredBounds = ({ annotations }: AST.Annotated): Bounds | null => {
+export const declaredBounds = ({ annotations }: AST.Annotated): DeclaredBounds | null => {
   const found = annotations[BoundsId];
   if (typeof found !== "object" || found === null || !("min" in found && "max" in found))
     return null;
@@ -33,7 +33,11 @@ const isBound = (value: unknown): value is Bound =>
  * Resolves bounds that refer to parameters to numbers.
  * @throws UsageError for an unknown parameter, or a value that is not an integer.
  */
-export const resolved = (bounds: Bounds, parameters: object, path: string): Range => ({
+export const resolveBounds = (
+  bounds: DeclaredBounds,
+  parameters: object,
+  path: string,
+): ResolvedBounds => ({
   min: wholeOf(bounds.min, parameters, path),
   max: wholeOf(bounds.max, parameters, path),
 });
@@ -61,7 +65,7 @@ const amountOf = (bound: Bound, parameters: object, path: string): number => {
 };
 
 /** The integer range of a numeric schema filter; null for other filters, which stay predicates. */
-export const rangeOfNumber = (ast: AST.Refinement): Range | null => {
+export const rangeOfNumber = (ast: AST.Refinement): ResolvedBounds | null => {
   const { schemaId, json } = annotationsOf(ast);
   if (IMPLIED_BY_WHOLE.has(schemaId)) return ANY;
   if (!COMPARISONS.has(schemaId)) return null;
@@ -71,18 +75,18 @@ export const rangeOfNumber = (ast: AST.Refinement): Range | null => {
 };
 
 /** The length range of a schema filter on lists; null for other filters. */
-export const rangeOfLength = (ast: AST.Refinement): Range | null => {
+export const rangeOfLength = (ast: AST.Refinement): ResolvedBounds | null => {
   const { schemaId, json } = annotationsOf(ast);
   if (!LENGTHS.has(schemaId)) return null;
   return { min: largest(json["minItems"]), max: smallest(json["maxItems"]) };
 };
 
-export const isWhole = (ast: AST.Refinement): boolean =>
+export const isIntegerRefinement = (ast: AST.Refinement): boolean =>
   annotationsOf(ast).schemaId === S.IntSchemaId;
 
-export const ANY: Range = { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER };
+export const ANY: ResolvedBounds = { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER };
 
-export const narrowed = (a: Range, b: Range): Range => ({
+export const narrowed = (a: ResolvedBounds, b: ResolvedBounds): ResolvedBounds => ({
   min: Math.max(a.min, b.min),
   max: Math.min(a.max, b.max),
 });

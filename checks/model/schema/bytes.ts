@@ -68,7 +68,7 @@ export class Output {
 }
 
 /** A read cursor that decodes the primitives written by `Output`. */
-export class Input {
+export class ByteReader {
   bytes: Uint8Array = new Uint8Array(0);
   at = 0;
 

@@ -2,7 +2,7 @@
  * Canonical encoding: two values are equal if and only if their bytes are, whatever the order of
  * their fields, set members or map entries. State identity depends on this.
  */
-import { Input, Output } from "./bytes.ts";
+import { ByteReader, Output } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
 import { encoderOf } from "./encoder.ts";
 import { assertMatches } from "./explain.ts";
@@ -31,7 +31,7 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
   const write = encoderOf(shape, nodes);
   const read = decoderOf(shape, nodes);
   const out = new Output();
-  const input = new Input();
+  const input = new ByteReader();
   let permute: Permute | null = null;
   const mayReject = refinesNodes(shape);
   const codec: Codec = {

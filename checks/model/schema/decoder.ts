@@ -1,11 +1,11 @@
 /** Compiles a schema to a decoder for the bytes that `encoderOf` writes. */
-import { type Input, widthOf } from "./bytes.ts";
+import { type ByteReader, widthOf } from "./bytes.ts";
 import type { Field, Shape } from "./shape.ts";
 
-export type Read = (input: Input) => unknown;
+export type Decoder = (input: ByteReader) => unknown;
 
-export const decoderOf = (shape: Shape, nodes: readonly string[]): Read => {
-  const decoder = (inner: Shape): Read => decoderOf(inner, nodes);
+export const decoderOf = (shape: Shape, nodes: readonly string[]): Decoder => {
+  const decoder = (inner: Shape): Decoder => decoderOf(inner, nodes);
   switch (shape.kind) {
     case "literal":
       return oneOf(shape.values);
@@ -44,19 +44,19 @@ export const decoderOf = (shape: Shape, nodes: readonly string[]): Read => {
   }
 };
 
-const oneOf = (values: readonly unknown[]): Read => {
+const oneOf = (values: readonly unknown[]): Decoder => {
   const width = widthOf(values.length);
   return width === 1 ? (input) => values[input.byte()] : (input) => values[input.number(width)];
 };
 
-const whole = (min: number, max: number): Read => {
+const whole = (min: number, max: number): Decoder => {
   if (!Number.isSafeInteger(max - min))
     return (input) => (input.number(3) - 2 ** 21) * 2 ** 32 + input.number(4);
   const width = widthOf(max - min + 1);
   return width === 1 ? (input) => min + input.byte() : (input) => min + input.number(width);
 };
 
-const struct = (fields: readonly Field[], decoders: readonly Read[]): Read => {
+const struct = (fields: readonly Field[], decoders: readonly Decoder[]): Decoder => {
   const names = fields.map(({ name }) => name);
   const optional = fields.map((field) => field.optional);
   return (input) => {
@@ -68,7 +68,7 @@ const struct = (fields: readonly Field[], decoders: readonly Read[]): Read => {
 };
 
 const list =
-  (read: Read): Read =>
+  (read: Decoder): Decoder =>
   (input) => {
     const items: unknown[] = [];
     for (let left = input.length(); left > 0; left--) items.push(read(input));
@@ -76,15 +76,15 @@ const list =
   };
 
 const set =
-  (read: Read): Read =>
+  (read: Decoder): Decoder =>
   (input) => {
     const members = new Set<unknown>();
     for (let left = input.length(); left > 0; left--) members.add(read(input));
     return members;
   };
 
-const map = ({ record }: Shape & { kind: "map" }, key: Read, item: Read): Read => {
-  const entries = (input: Input): [unknown, unknown][] => {
+const map = ({ record }: Shape & { kind: "map" }, key: Decoder, item: Decoder): Decoder => {
+  const entries = (input: ByteReader): [unknown, unknown][] => {
     const pairs: [unknown, unknown][] = [];
     for (let left = input.length(); left > 0; left--) pairs.push([key(input), item(input)]);
     return pairs;

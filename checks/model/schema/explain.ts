@@ -14,7 +14,7 @@ import {
   itemPath,
   items,
   literalText,
-  shortened,
+  shortenedText,
 } from "./wording.ts";
 
 /** The valid node ids; null if they are unknown, in which case any string is accepted. */
@@ -78,7 +78,7 @@ export const schemaErrorOf = (
         within(shape.of, value, path) ??
         (shape.holds(value)
           ? null
-          : new OutsideSchema(path, shape.expected, shortened(refinedText(value))))
+          : new OutsideSchema(path, shape.expected, shortenedText(refinedText(value))))
       );
   }
 };
@@ -158,8 +158,10 @@ const errorInEntries = (
     const error = within(shape.key, key, shape.record ? fieldPath(path, String(key)) : path);
     if (error !== null) return error;
     if (entries.slice(0, i).some(([other]) => sameJson(toJson(other), toJson(key))))
-      return new OutsideSchema(path, "keys that differ", `${shortened(print(key))} twice`);
-    const at = shape.record ? fieldPath(path, String(key)) : itemPath(path, shortened(print(key)));
+      return new OutsideSchema(path, "keys that differ", `${shortenedText(print(key))} twice`);
+    const at = shape.record
+      ? fieldPath(path, String(key))
+      : itemPath(path, shortenedText(print(key)));
     return within(shape.value, item, at);
   });
 };

@@ -4,7 +4,7 @@ import { chooserOf, type Choose } from "./members.ts";
 import { mix } from "../../base/memory/hash.ts";
 import type { Shape } from "./shape.ts";
 
-export interface Outline {
+export interface ValueOutline {
   /** A hash of the value, in which each node id counts only as its colour. */
   readonly hash: number;
   /** Each occurrence of a node id, with a hash of where in the value it occurs. */
@@ -14,11 +14,11 @@ export interface Outline {
 }
 
 /** @param value must match the schema. */
-export const outlineOf = (
+export const valueOutlineOf = (
   shape: Shape,
   value: unknown,
   colourOf: (id: string) => number,
-): Outline => {
+): ValueOutline => {
   const outliner = new Outliner(colourOf);
   const hash = outliner.hashOf(shape, value);
   return { hash, mentions: outliner.mentions, pairs: outliner.pairs };

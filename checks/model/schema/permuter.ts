@@ -2,13 +2,13 @@
  * Compiles a schema to a function that permutes the node ids in an encoded value, in place. It is
  * several times faster than decoding, renaming and encoding, and does not validate the result.
  */
-import { type Input, widthOf } from "./bytes.ts";
+import { type ByteReader, widthOf } from "./bytes.ts";
 import { decoderOf } from "./decoder.ts";
 import { holdsNode } from "./map-leaves.ts";
 import type { Shape } from "./shape.ts";
 
 /** Rewrites the value at the cursor, and moves past it. `to` maps a node's index to its image's. */
-export type Permute = (input: Input, to: readonly number[]) => void;
+export type Permute = (input: ByteReader, to: readonly number[]) => void;
 
 export const permuterOf = (shape: Shape, nodes: readonly string[]): Permute => {
   const permuter = (inner: Shape): Permute => permuterOf(inner, nodes);

@@ -9,12 +9,12 @@ import { callUser } from "../../base/host/host.ts";
 import {
   ANY,
   declaredBounds,
-  isWhole,
+  isIntegerRefinement,
   narrowed,
-  type Range,
+  type ResolvedBounds,
   rangeOfLength,
   rangeOfNumber,
-  resolved,
+  resolveBounds,
 } from "./bounds.ts";
 import { bareShapes } from "./members.ts";
 import type { Field, Literal, Shape, StructShape } from "./shape.ts";
@@ -122,7 +122,7 @@ const signingOf = (
   if (typeof signed !== "symbol") return {};
   const needed = declaredBounds({ annotations });
   if (needed === null) return { signed };
-  return { signed, needed: resolved(needed, place.parameters, place.path).min };
+  return { signed, needed: resolveBounds(needed, place.parameters, place.path).min };
 };
 
 const field = (signature: AST.PropertySignature, place: ReadContext): Field => {
@@ -190,7 +190,7 @@ const list = (ast: AST.TupleType, place: ReadContext): Shape => {
   const bounds = declaredBounds(ast);
   return bounds === null
     ? shape
-    : bounded(shape, resolved(bounds, place.parameters, place.path), place);
+    : bounded(shape, resolveBounds(bounds, place.parameters, place.path), place);
 };
 
 const collection = (ast: AST.Declaration, place: ReadContext): Shape => {
@@ -220,7 +220,7 @@ const constructorOf = (ast: AST.Declaration): string => {
  */
 const refined = (outermost: AST.Refinement, place: ReadContext): Shape => {
   const [base, steps] = unwound(outermost);
-  const whole = !isNode(base) && base._tag === "NumberKeyword" && steps.some(isWhole);
+  const whole = !isNode(base) && base._tag === "NumberKeyword" && steps.some(isIntegerRefinement);
   const isCountdown = steps.some(({ annotations }) => annotations[CountdownId] === true);
   const plain: Shape = whole
     ? { kind: "int", ...ANY, ...(isCountdown && { countdown: true }) }
@@ -229,7 +229,10 @@ const refined = (outermost: AST.Refinement, place: ReadContext): Shape => {
   const rangeOf = plain.kind === "int" ? rangeOfNumber : rangeOfLength;
   const bounds = steps.flatMap((step) => {
     const declared = declaredBounds(step);
-    const ranges = [rangeOf(step), declared && resolved(declared, place.parameters, place.path)];
+    const ranges = [
+      rangeOf(step),
+      declared && resolveBounds(declared, place.parameters, place.path),
+    ];
     return ranges.filter((range) => range !== null);
   });
   const shape = bounds.reduce<Shape>((wider, range) => bounded(wider, range, place), plain);
@@ -243,7 +246,7 @@ const unwound = (ast: AST.AST): readonly [AST.AST, readonly AST.Refinement[]] =>
   return [base, [...steps, ast]];
 };
 
-const bounded = (shape: Shape, range: Range, { path }: ReadContext): Shape => {
+const bounded = (shape: Shape, range: ResolvedBounds, { path }: ReadContext): Shape => {
   if (shape.kind !== "int" && shape.kind !== "list") return shape;
   const { min, max } = narrowed(shape, range);
   if (min <= max) return { ...shape, min, max };

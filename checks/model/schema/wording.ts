@@ -35,7 +35,7 @@ export const expectedOf = (shape: Shape, nodes: readonly string[] | null): strin
 
 /** Describes an invalid value. Composites are named by type only: they may be huge or cyclic. */
 export const actualOf = (value: unknown): string => {
-  if (typeof value === "string") return shortened(quote(value));
+  if (typeof value === "string") return shortenedText(quote(value));
   if (typeof value !== "object" || value === null) return print(value);
   if (Array.isArray(value)) return "a list";
   if (value instanceof Set) return "a set";
@@ -50,7 +50,7 @@ export const literalText = (value: unknown): string =>
   typeof value === "string" ? quote(value) : String(value);
 
 /** Truncates a string to 200 characters. */
-export const shortened = (text: string): string =>
+export const shortenedText = (text: string): string =>
   text.length <= 200 ? text : `${text.slice(0, 199)}…`;
 
 const wholeNumber = (min: number, max: number): string => {

@@ -23,7 +23,7 @@ interface Optional {
 export const optional = (form: Validator): Optional => ({ optional: form });
 
 /** One validator per field of `T`. Fields that are optional in `T` must be optional here. */
-export type Parts<T> = {
+export type FieldValidators<T> = {
   readonly [K in keyof T]-?: Record<never, never> extends Pick<T, K>
     ? Optional
     : Validator | Optional;
@@ -78,7 +78,7 @@ export const oneOf =
  * @param made the function call that builds such a record, to suggest in error messages.
  */
 export const record =
-  <T>(parts: Parts<T>, made?: string): Validator =>
+  <T>(parts: FieldValidators<T>, made?: string): Validator =>
   (value, of, part) => {
     const entries = Object.entries<Validator | Optional>(parts);
     const known = entries.map(([name]) => name);

@@ -39,7 +39,7 @@ export interface Speaker {
   readonly known: readonly number[];
 }
 
-export interface Adversary extends Journalled {
+export interface AdversaryMenus extends Journalled {
   menu(reader: Node, speaker: Speaker): Menu;
   /**
    * Returns the messages of one type that a Byzantine node can forge. Of the signatures it has
@@ -53,7 +53,7 @@ export interface Adversary extends Journalled {
   readonly widths: Map<string, number>;
 }
 
-export class Menus implements Adversary {
+export class Menus implements AdversaryMenus {
   /** Logs the menus of synchronous rounds, whose keys `MenuEffects` refers to. */
   onEntry: Journalled["onEntry"] = null;
   readonly widths = new Map<string, number>();

@@ -3,7 +3,7 @@ import { OutsideSchema } from "../../base/errors.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { observe, type Snapshot } from "../../model/properties/evaluate.ts";
 import {
-  keyOf,
+  abstractStateKey,
   type AbstractMove,
   type AbstractState,
   type Specification,
@@ -35,9 +35,11 @@ export const abstractRunOf = (
   const [last, before] = [states.at(-1)!, states.at(-2)];
   const steps = states.map((state, at) => {
     const previous = states[at - 1];
-    const hasMoved = previous && state && keyOf(previous) !== keyOf(state);
+    const hasMoved = previous && state && abstractStateKey(previous) !== abstractStateKey(state);
     const move = hasMoved
-      ? specification.moves(previous).find(({ after }) => keyOf(after) === keyOf(state))
+      ? specification
+          .moves(previous)
+          .find(({ after }) => abstractStateKey(after) === abstractStateKey(state))
       : undefined;
     return { step: first + at, ...stepOf(specification, state, move) };
   });
@@ -75,10 +77,11 @@ const alternativesAfter = (
   const found = new Map<string, Alternative>();
   if (before !== undefined) {
     for (const move of specification.moves(before))
-      if (!found.has(keyOf(move.after))) found.set(keyOf(move.after), { after: move.after, move });
+      if (!found.has(abstractStateKey(move.after)))
+        found.set(abstractStateKey(move.after), { after: move.after, move });
   } else
     for (const after of specification.initialStates())
-      if (found.set(keyOf(after), { after }).size === MAX_STARTS) break;
+      if (found.set(abstractStateKey(after), { after }).size === MAX_STARTS) break;
   return [...found.values()];
 };
 

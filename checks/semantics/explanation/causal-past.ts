@@ -3,7 +3,7 @@ import type { Counterexample, Step } from "../../results/trace.ts";
 import { actorsOf, isSilent } from "./causality.ts";
 
 /** Returns the causal past of the given steps, including these steps, in ascending order. */
-export const pastOf = (
+export const causalPastOf = (
   targets: Iterable<number>,
   predecessors: readonly (readonly number[])[],
 ): readonly number[] => {

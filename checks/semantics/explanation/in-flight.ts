@@ -11,7 +11,7 @@ export interface InFlightMessage {
   readonly payload: Json;
 }
 
-interface Copy extends Origin {
+interface Copy extends FlightOrigin {
   /** The step that sent or duplicated the message; 0 if initially in flight. */
   readonly since: number;
   isTaken: boolean;
@@ -21,7 +21,7 @@ interface Copy extends Origin {
   isDelivered: boolean;
 }
 
-export interface Origin {
+export interface FlightOrigin {
   /** The step that sent the message; 0 if initially in flight. */
   readonly sent: number;
   /**
@@ -32,7 +32,7 @@ export interface Origin {
 }
 
 /** A message that is no longer in flight. */
-export interface Ended extends InFlightMessage, Origin {
+export interface Ended extends InFlightMessage, FlightOrigin {
   readonly from: string;
 }
 
@@ -112,7 +112,7 @@ export class InFlightMessages {
   /**
    * Returns the sending step of a message's earliest copy; null if no step has sent such a message.
    */
-  earliest(from: string, message: InFlightMessage): Origin | null {
+  earliest(from: string, message: InFlightMessage): FlightOrigin | null {
     const channel = this.#channelOf(from, message);
     if (channel === undefined) return null;
     const { sent, since } = copiesIn(channel)[0] ?? { sent: channel.first, since: channel.first };

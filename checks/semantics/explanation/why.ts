@@ -16,7 +16,7 @@ import {
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
 import { abstractRunOf } from "./abstract-run.ts";
-import { finalClocks, lastStepsOf, pastOf } from "./causal-past.ts";
+import { finalClocks, lastStepsOf, causalPastOf } from "./causal-past.ts";
 import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { culpritsOf } from "./culprits.ts";
@@ -46,7 +46,7 @@ export const whyOf = (ending: Ending): Why => {
       value: toJson(unmarked(value)),
     })),
     truths: truthsOf(properties, snapshots, ending.outOfReach),
-    past: pastOf(targetsOf(ending, needed, causes), causes.predecessors),
+    past: causalPastOf(targetsOf(ending, needed, causes), causes.predecessors),
     heard: finalClocks(trace, causes.predecessors),
     ...abstractRunOf(property, snapshots),
   };

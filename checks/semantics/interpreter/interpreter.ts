@@ -14,7 +14,7 @@ import { Forwarding } from "../adversary/forwarding.ts";
 import { retransmits, type Transition } from "../fairness.ts";
 import {
   afterDelivery,
-  causeOf,
+  causeOfSends,
   connectedSends,
   needsLink,
   signalsOf,
@@ -334,7 +334,7 @@ export class Interpreter {
     const { leaving } = action;
     const sending = (from: World, some: readonly number[]): Omit<ActionResult, "unsent"> => {
       if (!this.envelopes.hasNotices) return { world: this.#send(from, some), sends: some };
-      const cause = causeOf(action.kind, action.subject);
+      const cause = causeOfSends(action.kind, action.subject);
       const connected = connectedSends(some, from.inboxes[node.index]!, cause, this.envelopes);
       const cutOff = some.filter((sent) => !connected.includes(sent));
       return { world: this.#send(from, connected), sends: some, cutOff };

@@ -4,7 +4,7 @@ import { callModel } from "../../model/apply.ts";
 import type { Action } from "../actions.ts";
 import { type Knowledge, learntFrom, missingFor } from "../adversary/knowledge.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
-import { enter, without, twice, type Envelopes, type Inbox } from "../network/inbox.ts";
+import { withMessage, without, twice, type Envelopes, type Inbox } from "../network/inbox.ts";
 import { afterBreak, afterCrash, afterSignal, canBreak } from "../network/connections.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 
@@ -164,7 +164,7 @@ export const deliverAll = (
     if (envelopes.isSignal(envelope))
       inboxes[to] = afterSignal(inboxes[to]!, envelope, world.up[to]!, envelopes);
     else if (scenario.resetsLinks !== true || world.up[to])
-      inboxes[to] = enter(inboxes[to]!, envelope, envelopes);
+      inboxes[to] = withMessage(inboxes[to]!, envelope, envelopes);
   }
   return { ...world, inboxes, known };
 };
@@ -290,10 +290,10 @@ export const healed = (world: World, { partitions }: Instance): World => {
 };
 
 export const isSameWorld = (instance: Instance, a: World, b: World): boolean =>
-  keyOf(instance, a) === keyOf(instance, b);
+  globalStateKey(instance, a) === globalStateKey(instance, b);
 
 /** Returns a canonical key for a global state. */
-export const keyOf = (
+export const globalStateKey = (
   { nodes, history: codec }: Instance,
   { states, up, inboxes, left, cut, paused, history, known }: World,
 ): string => {

@@ -8,7 +8,7 @@
  */
 import type { Notice } from "../../model/faults/connections.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
-import { enter, leave, type Inbox } from "./inbox.ts";
+import { withMessage, leave, type Inbox } from "./inbox.ts";
 
 const isFrom = (one: number, peer: number, notice: Notice, envelopes: EnvelopeTable): boolean =>
   envelopes.sender(one) === peer && envelopes.notice(one) === notice;
@@ -24,7 +24,7 @@ const awaits = (inbox: Inbox, peer: number, envelopes: EnvelopeTable): boolean =
 /** What a step reacts to: a message, a restart, or else a timer or request. */
 type Cause = number | "restart" | null;
 
-export const causeOf = (kind: string, subject: number): Cause => {
+export const causeOfSends = (kind: string, subject: number): Cause => {
   if (kind === "restart") return kind;
   return kind === "deliver" ? subject : null;
 };
@@ -50,7 +50,7 @@ export const connectedSends = (
 };
 
 const inboxOf = (all: readonly number[], envelopes: EnvelopeTable): Inbox =>
-  all.reduce<Inbox>((before, one) => enter(before, one, envelopes), []);
+  all.reduce<Inbox>((before, one) => withMessage(before, one, envelopes), []);
 
 /** The numbers of the broken connections from a peer: all, or those that have a notice. */
 const brokenIn = (
@@ -181,7 +181,7 @@ export const afterSignal = (
     (one) => !isFrom(one, peer, "Reconnected", envelopes) || envelopes.late(one) > 0,
   );
   const next = envelopes.internNotice(peer, node, "Reconnected", isCrash ? "awaited" : "open");
-  return enter(others, next, envelopes);
+  return withMessage(others, next, envelopes);
 };
 
 /** Whether two nodes have a connection that one of them has seen open, and so can break. */

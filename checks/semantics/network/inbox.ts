@@ -40,7 +40,7 @@ export interface Envelopes {
 export type Inbox = readonly number[] | Int32Array;
 
 /** Returns the inbox after a message is sent to it. */
-export const enter = (inbox: Inbox, envelope: number, envelopes: Envelopes): Inbox => {
+export const withMessage = (inbox: Inbox, envelope: number, envelopes: Envelopes): Inbox => {
   const buffer = new Int32Array(inbox.length + 1);
   buffer.set(inbox);
   const length = enterInPlace(buffer, inbox.length, envelope, envelopes);
@@ -48,7 +48,7 @@ export const enter = (inbox: Inbox, envelope: number, envelopes: Envelopes): Inb
 };
 
 /**
- * Like `enter`, for the first `length` messages of a buffer with room for one more. Returns the new
+ * Like `withMessage`, for the first `length` messages of a buffer with room for one more. Returns the new
  * length.
  */
 export const enterInPlace = (
@@ -220,7 +220,7 @@ const effectOf = (sends: readonly number[], envelopes: Envelopes): string => {
   const inboxes: Inbox[] = [];
   for (const envelope of sends) {
     const to = envelopes.receiver(envelope);
-    inboxes[to] = enter(inboxes[to] ?? [], envelope, envelopes);
+    inboxes[to] = withMessage(inboxes[to] ?? [], envelope, envelopes);
   }
   // Compare all sent messages, even one that a later message would overwrite: if the node crashes
   // mid-step, any subset may be sent.

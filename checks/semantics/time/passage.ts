@@ -5,7 +5,7 @@
 import { attempt } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
-import { deliverable, discardsDeclined, enter, type Inbox } from "../network/inbox.ts";
+import { deliverable, discardsDeclined, withMessage, type Inbox } from "../network/inbox.ts";
 import type { Clock } from "./clock.ts";
 
 /** What time needs to know of a loyal node's state and inbox. */
@@ -74,7 +74,7 @@ export const agedTo = (of: TimedInbox, later: (left: number) => number): Inbox =
     return left === Infinity
       ? envelope
       : envelopes.aged(envelope, envelopes.age(envelope) + left - later(left));
-  }).reduce<Inbox>((before, envelope) => enter(before, envelope, envelopes), []);
+  }).reduce<Inbox>((before, envelope) => withMessage(before, envelope, envelopes), []);
 };
 
 /** The part of a global state that belongs to no node. */

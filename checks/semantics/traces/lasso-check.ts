@@ -13,7 +13,7 @@ import { whyOf } from "../explanation/why.ts";
 import { type Classes, Fairness, Starvation } from "../fairness.ts";
 import { inputAction } from "../interpreter/enabled.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { Impossible, isSameWorld, keyOf, type World } from "../interpreter/world.ts";
+import { Impossible, isSameWorld, globalStateKey, type World } from "../interpreter/world.ts";
 import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
 import { seesLostMessages } from "./lost-messages.ts";
 
@@ -225,7 +225,7 @@ export const canReach = (
   counted: "generated" | "distinct" = "generated",
 ): boolean | null => {
   if (!isTriggered(interpreter.snapshot(from), property, false)) return true;
-  const worlds = new Map([[keyOf(interpreter.instance, from), from]]);
+  const worlds = new Map([[globalStateKey(interpreter.instance, from), from]]);
   let messages = 0;
   for (const world of worlds.values()) {
     if (!settles(interpreter.snapshot(world), property)) return true;
@@ -236,7 +236,7 @@ export const canReach = (
       // A state that nothing changes is decided however late it is.
       if (worlds.size > 1 && isPastDeadline()) return null;
       const next = interpreter.take(world, action).world;
-      const key = keyOf(interpreter.instance, next);
+      const key = globalStateKey(interpreter.instance, next);
       const isNew = !worlds.has(key);
       if (isNew) worlds.set(key, next);
       if (isNew || counted === "generated")

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { keyOf, Outcomes } from "../../../checks/engine/composition/outcomes.ts";
+import { decisionsKey, Outcomes } from "../../../checks/engine/composition/outcomes.ts";
 import { slotsOf as slotCount } from "../../../checks/engine/composition/strategies.ts";
 import { rebuild } from "../../../checks/engine/composition/strategy.ts";
 import { multisets } from "../../../checks/engine/composition/vote-automaton.ts";
@@ -38,7 +38,7 @@ const composed = (tree: Tree): Record<string, number> => {
   const tuples = arrangements(loyalOf(tree).length, tree.orders);
   return Object.fromEntries(
     tuples.flatMap((tuple) => {
-      const reached = reaches.get(keyOf(tuple));
+      const reached = reaches.get(decisionsKey(tuple));
       return reached === undefined ? [] : [[tuple.join(), reached.lies]];
     }),
   );

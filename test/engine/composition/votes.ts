@@ -5,7 +5,7 @@
 import type { Voting } from "../../../checks/engine/composition/vote-automaton.ts";
 import type {
   Outcomes,
-  Part,
+  RecursiveCall,
   ReachableOutcomes,
 } from "../../../checks/engine/composition/outcomes.ts";
 import type { Tree } from "./brute-force.ts";
@@ -54,7 +54,7 @@ export const votingOf = ({ orders, vote }: Vote): Voting => ({
     ),
 });
 
-export const partOf = ({ nodes, traitors, commanderLies, relays, order }: Tree): Part => {
+export const partOf = ({ nodes, traitors, commanderLies, relays, order }: Tree): RecursiveCall => {
   const below = traitors - (commanderLies ? 1 : 0);
   return {
     commander: commanderLies ? "traitor" : "loyal",
@@ -65,7 +65,7 @@ export const partOf = ({ nodes, traitors, commanderLies, relays, order }: Tree):
   };
 };
 
-export const finished = (outcomes: Outcomes, part: Part): ReachableOutcomes => {
+export const finished = (outcomes: Outcomes, part: RecursiveCall): ReachableOutcomes => {
   const steps = outcomes.reach(part);
   for (;;) {
     const step = steps.next();

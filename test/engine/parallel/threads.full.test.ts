@@ -1,7 +1,7 @@
 /** Searches on threads at the sizes where tables grow, states are repacked, and workers fail. */
 import type { Worker } from "node:worker_threads";
 import { describe, expect, it } from "vitest";
-import { tuning } from "../../../checks/engine/parallel/coordinator.ts";
+import { threadTuning } from "../../../checks/engine/parallel/coordinator.ts";
 import type { Progress } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
 import paxos from "../../reference/paxos.ts";
@@ -10,7 +10,7 @@ import { checkOnThreads, expectSameOnThreads } from "../../support/threads.ts";
 import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
 
 const named = (name: string) => catalogue.find((model) => model.name === name)!;
-const REAL = { chunkBits: tuning.chunkBits, lead: tuning.lead };
+const REAL = { chunkBits: threadTuning.chunkBits, lead: threadTuning.lead };
 
 describe("threads change nothing in the report", () => {
   it.each(sampled([2, 5], 2))("of TwoPhase 7, with %i threads", async (workers) => {

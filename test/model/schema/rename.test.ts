@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { codecOf } from "../../../checks/model/schema/codec.ts";
 import { renamerOf } from "../../../checks/model/schema/map-leaves.ts";
-import { outlineOf } from "../../../checks/model/schema/outline.ts";
+import { valueOutlineOf } from "../../../checks/model/schema/outline.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { NodeId } from "../../../models/language/protocol.ts";
 import { arbitraryOf } from "./arbitrary.ts";
@@ -60,7 +60,7 @@ test("permuting the bytes of a value gives the bytes of the renamed value", () =
 
 test("a renamed value has the same outline, with the mentions renamed", () => {
   const summaryOf = (value: unknown, ids: readonly string[]) => {
-    const { hash, mentions, pairs } = outlineOf(rich, value, () => 0);
+    const { hash, mentions, pairs } = valueOutlineOf(rich, value, () => 0);
     const named = mentions.map(({ id, place }) => `${ids.indexOf(id)} ${place}`);
     const paired = pairs.map((pair) =>
       pair

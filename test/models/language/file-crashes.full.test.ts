@@ -5,7 +5,7 @@ import { Game } from "../../../checks/analyses/play/game.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { keyOf } from "../../../checks/semantics/interpreter/world.ts";
+import { globalStateKey } from "../../../checks/semantics/interpreter/world.ts";
 import { recordedOf } from "../../../checks/semantics/traces/recorded.ts";
 import {
   always,
@@ -251,11 +251,12 @@ describe("a crash within a rule", () => {
       const instance = instanceOf(tested, {});
       const interpreter = new Interpreter(instance, false);
       const start = interpreter.start(initialOutcomes(instance).map(([first]) => first!));
-      const found = new Map([[keyOf(instance, start), start]]);
+      const found = new Map([[globalStateKey(instance, start), start]]);
       for (const world of found.values())
         for (const action of interpreter.enabled.all(world)) {
           const next = interpreter.take(world, action).world;
-          if (!found.has(keyOf(instance, next))) found.set(keyOf(instance, next), next);
+          if (!found.has(globalStateKey(instance, next)))
+            found.set(globalStateKey(instance, next), next);
         }
       expect((await check(tested)).states).toBe(found.size);
     },

@@ -14,7 +14,7 @@ import { successors } from "../../../checks/engine/states/path.ts";
 import { distinctStarts } from "../../../checks/engine/states/starts.ts";
 import { tablesOf } from "../../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
-import type { Adversary } from "../../../checks/semantics/adversary/menus.ts";
+import type { AdversaryMenus } from "../../../checks/semantics/adversary/menus.ts";
 import presumedAbort from "../../../models/commit/presumed-abort.ts";
 import { calls } from "../round-toys.ts";
 
@@ -30,7 +30,7 @@ const learning = () => {
   );
   const tables = tablesOf(instance, false);
   let known = 1;
-  const adversary: Adversary = {
+  const adversary: AdversaryMenus = {
     menu: (reader, speaker) => {
       const { offers } = tables.adversary.menu(reader, speaker);
       return { key: known, offers: offers.slice(0, known) };

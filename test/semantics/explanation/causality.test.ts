@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { causesOf, predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
-import { finalClocks, pastOf } from "../../../checks/semantics/explanation/causal-past.ts";
+import { finalClocks, causalPastOf } from "../../../checks/semantics/explanation/causal-past.ts";
 import {
   requests,
   messageEvent,
@@ -29,9 +29,9 @@ describe("a relay of three nodes", () => {
   });
 
   it("leaves irrelevant steps out of the causal past", () => {
-    expect(pastOf([3], predecessors)).toEqual([1, 3]);
-    expect(pastOf([4], predecessors)).toEqual([1, 2, 3, 4]);
-    expect(pastOf([], predecessors)).toEqual([]);
+    expect(causalPastOf([3], predecessors)).toEqual([1, 3]);
+    expect(causalPastOf([4], predecessors)).toEqual([1, 2, 3, 4]);
+    expect(causalPastOf([], predecessors)).toEqual([]);
   });
 
   it("advances a node's vector clock only through messages", () => {

@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   deliverable,
-  enter,
+  withMessage,
   leave,
   twice,
   without,
@@ -36,7 +36,10 @@ const plain = fc.constantFrom<NetworkKind>("bag", "set", "fifo");
 const nets = fc.constantFrom<NetworkKind>("bag", "set", "fifo", "latest");
 
 const filledBy = (envelopes: Envelopes, sent: readonly number[]): readonly number[] =>
-  sent.reduce<readonly number[]>((inbox, envelope) => [...enter(inbox, envelope, envelopes)], []);
+  sent.reduce<readonly number[]>(
+    (inbox, envelope) => [...withMessage(inbox, envelope, envelopes)],
+    [],
+  );
 const filled = (network: NetworkKind, sent: readonly number[]): readonly number[] =>
   filledBy(
     envelopesOf(() => network),
@@ -179,7 +182,7 @@ test("inboxes are never mutated", () => {
     fc.property(nets, arrivals, fc.nat(11), (network, sent, envelope) => {
       const envelopes = envelopesOf(() => network);
       const inbox = Object.freeze(filled(network, sent));
-      enter(inbox, envelope, envelopes);
+      withMessage(inbox, envelope, envelopes);
       if (inbox.length > 0) {
         leave(inbox, 0, envelopes);
         without(inbox, 0);

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { keyOf, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { globalStateKey, type World } from "../../../checks/semantics/interpreter/world.ts";
 import { eventOf } from "../../../checks/semantics/traces/counterexample.ts";
 import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { prngOf } from "../../fuzz/prng.ts";
@@ -72,7 +72,9 @@ const refused = (events: readonly string[]): readonly string[] | null => {
   let worlds: readonly World[] = [interpreter.start([become({}), become({})])];
   for (const [at, event] of events.entries()) {
     const next = after([...worlds, ...after(worlds, "disconnect")], event);
-    worlds = [...new Map(next.map((one) => [keyOf(instance, { ...one, left: [] }), one])).values()];
+    worlds = [
+      ...new Map(next.map((one) => [globalStateKey(instance, { ...one, left: [] }), one])).values(),
+    ];
     if (worlds.length === 0) return events.slice(0, at + 1);
   }
   return null;

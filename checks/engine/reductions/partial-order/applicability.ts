@@ -79,7 +79,7 @@ export const applicabilityOf = (
 };
 
 /** Switches one reduction off, for a reason that the search has found. */
-export const without = (
+export const withoutReduction = (
   { messages, fallbacks }: Applicability,
   reduction: PartialOrder,
   reason: string,

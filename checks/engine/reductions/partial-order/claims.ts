@@ -2,7 +2,7 @@
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import type { Message } from "../../../model/instance.ts";
 import type { Tables } from "../../states/tables.ts";
-import type { Pair } from "./fixpoint.ts";
+import type { Delivery } from "./fixpoint.ts";
 
 /**
  * A message type is left alone once its refuted claims have cost this many times the states of
@@ -82,7 +82,7 @@ export interface Inference {
  */
 export const imagesIn = ({ symmetry, envelopes }: Tables) => {
   const generators = symmetry?.generators ?? [];
-  return (local: number, envelope: number): readonly Pair[] =>
+  return (local: number, envelope: number): readonly Delivery[] =>
     generators.map((images) => [
       images.localOf(envelopes.receiver(envelope), local),
       images.envelopeOf(envelope),

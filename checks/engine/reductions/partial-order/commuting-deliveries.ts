@@ -9,7 +9,7 @@ import { inputEvent, messageEvent, NONE } from "../../../semantics/network/event
 import { areSameSends, discardsDeclined } from "../../../semantics/network/inbox.ts";
 import type { Tables } from "../../states/tables.ts";
 import { imagesIn, type Inference } from "./claims.ts";
-import { GreatestFixpoint, type Pair } from "./fixpoint.ts";
+import { GreatestFixpoint, type Delivery } from "./fixpoint.ts";
 import { FAILS, type Probe } from "./probe.ts";
 
 /** A delivery does not count as confluent if more local states than this would have to be tested. */
@@ -22,7 +22,7 @@ interface Tested {
   /** The number of the node's events that it commutes with. */
   events: number;
   /** The same delivery in the other local states that those events lead to. */
-  readonly next: Pair[];
+  readonly next: Delivery[];
 }
 
 export class CommutingDeliveries implements Inference {
@@ -70,7 +70,7 @@ export class CommutingDeliveries implements Inference {
   }
 
   /** Tests a delivery in one local state, and returns the same delivery after each other event. */
-  #dependencies(local: number, envelope: number): readonly Pair[] | null {
+  #dependencies(local: number, envelope: number): readonly Delivery[] | null {
     const node = this.#probe.tables.envelopes.receiver(envelope);
     const delivery = this.#probe.step(node, local, messageEvent(envelope));
     if (!this.#isInvisible(local, envelope, delivery)) return null;

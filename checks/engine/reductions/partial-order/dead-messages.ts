@@ -6,7 +6,7 @@ import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import type { Tables } from "../../states/tables.ts";
 import { imagesIn, type Inference } from "./claims.ts";
-import { GreatestFixpoint, type Pair } from "./fixpoint.ts";
+import { GreatestFixpoint, type Delivery } from "./fixpoint.ts";
 import { FAILS, type Probe } from "./probe.ts";
 
 export class DeadMessages implements Inference {
@@ -40,14 +40,14 @@ export class DeadMessages implements Inference {
     this.#dead.invalidate();
   }
 
-  #dependencies(local: number, envelope: number): readonly Pair[] | null {
+  #dependencies(local: number, envelope: number): readonly Delivery[] | null {
     const { instance, envelopes, steps } = this.#tables;
     const node = instance.nodes[envelopes.receiver(envelope)]!;
     if (!this.#hasNoEffect(node.index, local, envelope)) return null;
     const lost = node.faults.powerLoss < 0 ? local : attempt(() => steps.afterLoss(node, local));
     if (lost instanceof InvalidModel) return null;
     const next = [lost, ...(this.#successors[node.index]![local] ?? [])];
-    return [...next.map((one): Pair => [one, envelope]), ...this.#images(local, envelope)];
+    return [...next.map((one): Delivery => [one, envelope]), ...this.#images(local, envelope)];
   }
 
   #hasNoEffect(node: number, local: number, envelope: number): boolean {

@@ -4,10 +4,10 @@
  */
 import { PairMap } from "../../../base/memory/pair-map.ts";
 
-export type Pair = readonly [local: number, envelope: number];
+export type Delivery = readonly [local: number, envelope: number];
 
 /** Returns the pairs that a pair depends on; null if it fails the local test. */
-type Dependencies = (local: number, envelope: number) => readonly Pair[] | null;
+type Dependencies = (local: number, envelope: number) => readonly Delivery[] | null;
 
 /** Bounds the work for one pair, whose orbit can be huge if many nodes are symmetric. */
 const MAX_PAIRS = 2 ** 17;
@@ -35,7 +35,7 @@ export class GreatestFixpoint {
   }
 
   /** Searches the dependencies breadth-first for a pair that fails. */
-  #decide(root: Pair): boolean {
+  #decide(root: Delivery): boolean {
     const [pairs, parents, seen] = [[root], [-1], new PairMap()];
     seen.set(...root, 0);
     for (const [at, pair] of pairs.entries()) {

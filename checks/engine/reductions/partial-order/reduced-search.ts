@@ -13,7 +13,7 @@ import { CheckingSearch } from "../../search/checking-search.ts";
 import type { Limits } from "../../search/limits.ts";
 import { successors, type Path } from "../../states/path.ts";
 import type { Tables } from "../../states/tables.ts";
-import { applicabilityOf, without, type Applicability } from "./applicability.ts";
+import { applicabilityOf, withoutReduction, type Applicability } from "./applicability.ts";
 import { Claims } from "./claims.ts";
 import { CommutingDeliveries } from "./commuting-deliveries.ts";
 import { DeadMessages } from "./dead-messages.ts";
@@ -67,7 +67,7 @@ const convergent = ({ applicability }: Inferred): Applicability => {
   const reason = "messages keep causing each other";
   if (applicability.messages.commutingDeliveries.size === 0)
     throw new NotReducible("reduce", reason);
-  return without(applicability, "commutingDeliveries", reason);
+  return withoutReduction(applicability, "commutingDeliveries", reason);
 };
 
 const inferredFor = (
