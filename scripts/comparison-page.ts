@@ -3,7 +3,7 @@
  * in the catalogue, with example runs.
  */
 import { fileURLToPath } from "node:url";
-import { comparedProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
+import { measureProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
 import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
 import { commandLine } from "../checks/base/text.ts";
 import { check } from "../checks/index.ts";
@@ -28,7 +28,7 @@ export const comparisonPage = async (): Promise<string> => {
   const modelOf = ({ model }: { readonly model: string }) =>
     catalogue.find(({ name }) => name === model)!;
   for (const agreement of agreements)
-    protocols.push(withoutLines(await comparedProtocol(modelOf(agreement), agreement, check)));
+    protocols.push(withoutLines(await measureProtocol(modelOf(agreement), agreement, check)));
   const registers = withoutLines(await sideBySide(modelOf(capAndBase), capAndBase, check));
   const paragraphs = [
     "# Agreement protocols compared",

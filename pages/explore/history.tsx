@@ -1,5 +1,5 @@
 /** The moves of the current line, the other branches, and how to repeat this moment elsewhere. */
-import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
+import { fragmentOf, type PlayLink } from "../../checks/analyses/play/link.ts";
 import { commandLine, counted, sanitize } from "../../checks/base/text.ts";
 import type { PositionView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
@@ -7,7 +7,7 @@ import { inWords } from "../trace/values.ts";
 type Line = readonly string[];
 
 interface Props {
-  readonly link: Link;
+  readonly link: PlayLink;
   readonly position: PositionView | null;
   readonly module: string | null;
   readonly lines: readonly Line[];

@@ -1,7 +1,7 @@
 /** Says whether the goal is reached, still reachable or out of reach, and offers the hint. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
+import { fragmentOf, type PlayLink } from "../../checks/analyses/play/link.ts";
 import { counted } from "../../checks/base/text.ts";
 import type { ModelView, PositionView } from "../../checks/reports/explore/document.ts";
 import { inWords } from "../trace/values.ts";
@@ -9,7 +9,7 @@ import { useAnswer, type Checker } from "./checker.ts";
 
 interface Props {
   readonly checker: Checker;
-  readonly link: Link;
+  readonly link: PlayLink;
   readonly model: ModelView | undefined;
   /** Null until the worker has played the link, or if it could not: then `problem` says why. */
   readonly position: PositionView | null;

@@ -1,17 +1,17 @@
 /** What the URL of the playground selects: a link, and perhaps the stop of a tour that it began in. */
 import {
-  fieldsOf,
+  linkFieldsOf,
   fragmentOf,
   isLink,
   linkIn,
-  type Link,
+  type PlayLink,
 } from "../../checks/analyses/play/link.ts";
 import type { ExplorePage } from "../../checks/reports/explore/document.ts";
 import { TOURS } from "./tours/index.ts";
 import type { Stop, Tour } from "./tours/tour.ts";
 
 export interface Place {
-  readonly link: Link;
+  readonly link: PlayLink;
   readonly visit: Visit | null;
 }
 
@@ -24,7 +24,7 @@ export interface Visit {
 
 /** @throws UsageError for a link of another version. */
 export const placeOf = (hash: string, { start, module }: ExplorePage): Place => {
-  const fields = fieldsOf(hash);
+  const fields = linkFieldsOf(hash);
   const named = module === null ? TOURS.find(({ name }) => name === fields.get("tour")) : undefined;
   if (named === undefined && (isLink(hash) || start !== null))
     return { link: linkIn(isLink(hash) ? hash : start!), visit: null };

@@ -1,5 +1,5 @@
 /** Chooses the model, its scenario, a bug, the goal and parameters. */
-import { fragmentOf, type Link } from "../../checks/analyses/play/link.ts";
+import { fragmentOf, type PlayLink } from "../../checks/analyses/play/link.ts";
 import { sanitize } from "../../checks/base/text.ts";
 import { groupedBy } from "../../checks/base/values.ts";
 import type {
@@ -11,13 +11,13 @@ import { Select } from "./select.tsx";
 
 interface Props {
   readonly page: ExplorePage;
-  readonly link: Link;
+  readonly link: PlayLink;
   readonly model: ModelView | undefined;
   readonly position: PositionView | null;
 }
 
 export const SettingForm = ({ page, link, model, position }: Props) => {
-  const open = (next: Link): void => location.assign(fragmentOf(next));
+  const open = (next: PlayLink): void => location.assign(fragmentOf(next));
   /** The moves are kept, to show how far the same run gets. */
   const change = (field: "bug" | "property", value: string): void => {
     const { [field]: _, ...rest } = link;

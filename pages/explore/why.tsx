@@ -1,12 +1,12 @@
 /** Shows, on request, why a Byzantine model's decision rule works, or why none can. */
 import { useState } from "preact/hooks";
-import type { Link } from "../../checks/analyses/play/link.ts";
+import type { PlayLink } from "../../checks/analyses/play/link.ts";
 import { ScenesBody } from "../scenes/scenes-page.tsx";
 import { useAnswer, type Checker } from "./checker.ts";
 
 interface Props {
   readonly checker: Checker;
-  readonly link: Link;
+  readonly link: PlayLink;
   /** How a command line names the model. */
   readonly file: string;
   readonly startsOpen: boolean;

@@ -1,5 +1,5 @@
 /** The worker of the playground. `scripts/bundle-checker.mjs` bundles it with the catalogue. */
-import type { Link } from "../../checks/analyses/play/link.ts";
+import type { PlayLink } from "../../checks/analyses/play/link.ts";
 import { InvalidModel, UsageError } from "../../checks/base/errors.ts";
 import { isModel } from "../../checks/model/validation/validate.ts";
 import {
@@ -11,7 +11,7 @@ import {
 import { Session } from "../../checks/reports/explore/session.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 
-export type Question = { readonly link: Link } & (
+export type Question = { readonly link: PlayLink } & (
   | { readonly ask: "position" }
   | { readonly ask: "outlook"; readonly length: "short" | "long" }
   | { readonly ask: "scenes"; readonly file: string }

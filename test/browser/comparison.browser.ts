@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, expect, it } from "vitest";
-import { comparedProtocol } from "../../checks/analyses/compare/compare.ts";
-import type { Checked, RunCheck } from "../../checks/analyses/compare/run-check.ts";
+import { measureProtocol } from "../../checks/analyses/compare/compare.ts";
+import type { CheckedVariant, RunCheck } from "../../checks/analyses/compare/run-check.ts";
 import { checkSplitBrain } from "../../checks/analyses/compare/split-brain.ts";
 import { check } from "../../checks/index.ts";
 import {
@@ -71,13 +71,13 @@ it("a cell of `split-brain` leads to the two leaders, or says that there is none
 });
 
 it("searches that did not finish are unknown, and never green", async () => {
-  const checks: Checked[] = [];
+  const checks: CheckedVariant[] = [];
   const stopping: RunCheck = async (model, options) => {
     const report = await check(model, { ...options, signal: AbortSignal.abort() });
     checks.push({ model, report });
     return report;
   };
-  const compared = await comparedProtocol(twoPhaseCommit, agreements[0]!, stopping);
+  const compared = await measureProtocol(twoPhaseCommit, agreements[0]!, stopping);
   const split = await checkSplitBrain(leLann, elections[0]!, stopping);
   for (const document of [
     pageOfComparison([{ result: compared, checks }], ""),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findDeadRules, markVacuous } from "../../checks/analyses/suite/dead-rules.ts";
 import {
-  differencesOf,
+  unmetExpectations,
   expectationOf,
   type Expectation,
 } from "../../checks/analyses/suite/expectation.ts";
@@ -97,22 +97,22 @@ describe("a result", () => {
       counts: { states: 6, depth: 3 },
       of: "",
     };
-    expect(differencesOf(holds, reportWith({}))).toEqual(["states: expected 6, actual 5"]);
-    expect(differencesOf(holds, reportWith({ stopped: "states" }))).toEqual([]);
-    expect(differencesOf(holds, reportWith({ verdict: "vacuous" }))).toEqual([
+    expect(unmetExpectations(holds, reportWith({}))).toEqual(["states: expected 6, actual 5"]);
+    expect(unmetExpectations(holds, reportWith({ stopped: "states" }))).toEqual([]);
+    expect(unmetExpectations(holds, reportWith({ verdict: "vacuous" }))).toEqual([
       "verdict: expected holds-within-bounds, actual vacuous",
     ]);
     const violated: Expectation = { verdict: "violated", property: "a", counts: {}, of: "" };
-    expect(differencesOf(violated, reportWith({ verdict: "violated", property: "b" }))).toEqual([
-      "property: expected a, actual b",
-    ]);
+    expect(unmetExpectations(violated, reportWith({ verdict: "violated", property: "b" }))).toEqual(
+      ["property: expected a, actual b"],
+    );
   });
 
   it("of a compositional check is compared by trace length, since it has no state count", () => {
     const counts = { states: 6, length: 3 };
     const violated: Expectation = { verdict: "violated", counts, of: "" };
     const found = { verdict: "violated", counterexample: { length: 2 } } as Partial<CheckReport>;
-    expect(differencesOf(violated, reportWith({ ...found, method: "composition" }))).toEqual([
+    expect(unmetExpectations(violated, reportWith({ ...found, method: "composition" }))).toEqual([
       "length: expected 3, actual 2",
     ]);
   });

@@ -1,7 +1,7 @@
 /** `forEach`: one property for each node of a role. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { differencesOf, expectationOf } from "../../checks/analyses/suite/expectation.ts";
+import { unmetExpectations, expectationOf } from "../../checks/analyses/suite/expectation.ts";
 import { check, follow, replay, simulate, type CheckReport } from "../../checks/index.ts";
 import { entryOf } from "../../checks/io/loaders/model-entry.ts";
 import { assertWitness } from "../../checks/model/properties/witnesses.ts";
@@ -78,7 +78,9 @@ describe("forEach", () => {
     const model = team({ works });
     const report = await check(model, { bug });
     expect(statuses(report)).toEqual(["works@worker1 holds", "works@worker2 violated"]);
-    expect(differencesOf(expectationOf(model, { options: { bug } }, "one"), report)).toEqual([]);
+    expect(unmetExpectations(expectationOf(model, { options: { bug } }, "one"), report)).toEqual(
+      [],
+    );
     for (const one of [report, await simulate(model, { bug, guided: true, runs: 20 })]) {
       const counterexample = one.counterexample!;
       const outcome = { outcome: "violates", property: "works@worker2" };
@@ -95,7 +97,9 @@ describe("forEach", () => {
     const model = team({ starts });
     const report = await check(model, { bug });
     expect(report.vacuity).toEqual(["starts@worker2 is never met"]);
-    expect(differencesOf(expectationOf(model, { options: { bug } }, "one"), report)).toEqual([]);
+    expect(unmetExpectations(expectationOf(model, { options: { bug } }, "one"), report)).toEqual(
+      [],
+    );
     expect(() => assertWitness(model, "starts")).toThrow("name one, as in starts@worker1");
     expect((await check(model, { seek: "starts@worker2" })).counterexample?.steps).toMatchObject([
       { node: "worker2" },

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { check, type CheckReport } from "../../checks/index.ts";
 import { countStrategies as strategiesOfRun } from "../../checks/semantics/rounds/strategy-count.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { planOf } from "../../checks/analyses/check/plan.ts";
+import { planCheck } from "../../checks/analyses/check/plan.ts";
 import model from "../../models/traitors/oral-messages.ts";
 import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 
@@ -22,7 +22,8 @@ const sizes = (nodes: readonly number[]): readonly Size[] =>
     upTo(3).flatMap((t) => upTo(3).flatMap((m): Size[] => (n - t < 2 ? [] : [[n, t, m]]))),
   );
 const strategies = (size: Size): number =>
-  planOf(instanceOf(model, { parameters: parameters(size) }), "search").adversary?.strategies ?? 1;
+  planCheck(instanceOf(model, { parameters: parameters(size) }), "search").adversary?.strategies ??
+  1;
 
 describe("three generals, one of them a traitor", () => {
   it("fail after one lie: a lieutenant falsely relays the order to retreat", async () => {
@@ -87,7 +88,7 @@ describe("the checking method", () => {
     [[5, 2, 3], "composition"],
     [[6, 2, 2], "composition"],
   ] as const)("for size %s is %s, chosen by the number of adversary strategies", (size, method) => {
-    expect(planOf(instanceOf(model, { parameters: parameters(size) }), undefined).method).toBe(
+    expect(planCheck(instanceOf(model, { parameters: parameters(size) }), undefined).method).toBe(
       method,
     );
   });
@@ -96,7 +97,7 @@ describe("the checking method", () => {
     "counts the same adversary strategies for size %s by recursion as by loyal messages",
     (_, size) => {
       const instance = instanceOf(model, { parameters: parameters(size) });
-      const counted = size[1] === 0 ? 1 : planOf(instance, "composition").adversary!.strategies;
+      const counted = size[1] === 0 ? 1 : planCheck(instance, "composition").adversary!.strategies;
       expect(size[1] === 0 ? 1 : strategiesOfRun(instance)).toBe(counted);
     },
   );

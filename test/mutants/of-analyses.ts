@@ -21,7 +21,7 @@ export const ANALYSES: readonly Mutant[] = [
   {
     name: "missed-witness-is-not-vacuous",
     class: "witness not collected",
-    file: "checks/analyses/check/vacuity.ts",
+    file: "checks/analyses/check/statuses.ts",
     find: "...missedWitnesses(properties, (property) => monitor.settled.has(property)),",
     replace: "",
     tests: ["test/analyses/check/properties.test.ts"],

@@ -152,7 +152,7 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "unused-budget-is-not-vacuous",
     class: "outcome dropped",
-    file: "checks/analyses/check/vacuity.ts",
+    file: "checks/analyses/check/statuses.ts",
     find: "amount > 0 && !excused.has(unusedName) && !spent.has(at),",
     replace: "amount > 0 && !excused.has(unusedName) && !spent.has(at) && false,",
     tests: ["test/analyses/check/coverage.full.test.ts"],

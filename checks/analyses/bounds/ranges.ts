@@ -6,13 +6,13 @@ import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
 
-export interface Range {
+export interface CountRange {
   readonly least: number;
   readonly most: number;
 }
 
 /** The values that a parameter takes in a sweep: an integer range, or a list of literals. */
-export type Axis = Range | readonly Literal[];
+export type Axis = CountRange | readonly Literal[];
 
 /**
  * The parameters that a sweep varies, with their values. The last forms the result table's columns.
@@ -131,15 +131,15 @@ const chosenAxes = (
 export const valuesOf = (axis: Axis): readonly Literal[] =>
   "least" in axis ? valuesBetween(axis) : axis;
 
-const valuesBetween = ({ least, most }: Range): readonly number[] =>
+const valuesBetween = ({ least, most }: CountRange): readonly number[] =>
   Array.from({ length: most - least + 1 }, (_, index) => least + index);
 
 /** Parses a comma-separated list of ranges and numbers, such as `10,25,40`. @throws UsageError */
 export const rangesOfList = (
   name: string,
   typed: string | number,
-  allowed: Range,
-): readonly Range[] =>
+  allowed: CountRange,
+): readonly CountRange[] =>
   String(typed)
     .split(",")
     .map((part) => rangeOf(name, part, allowed, DEFAULT_SPAN));
@@ -147,9 +147,9 @@ export const rangesOfList = (
 const rangeOf = (
   name: string,
   typed: string | number | undefined,
-  { least, most }: Range,
+  { least, most }: CountRange,
   span: number,
-): Range => {
+): CountRange => {
   const usual = { least, most: Math.min(most, least + span) };
   if (typed === undefined) return usual;
   const text = String(typed);
@@ -171,7 +171,7 @@ export const allowedRange = (
   model: Model,
   name: string,
   known: Readonly<Record<string, unknown>>,
-): Range => {
+): CountRange => {
   const text = rangesOf(model).find((parameter) => parameter.name === name)?.range ?? "..";
   const [first = "", last = ""] = text.split("..");
   const bound = (end: string, otherwise: number): number => {

@@ -9,7 +9,7 @@ import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node
 import {
   allowedRange,
   DEFAULT_SPAN,
-  type Range,
+  type CountRange,
   rangesOfList,
   type AxisOptions,
 } from "./ranges.ts";
@@ -98,7 +98,7 @@ const isRelated = (model: Model, name: string): boolean =>
  * predicts verdicts, to show the trend; otherwise downwards, so that no check of the sweep takes
  * longer than the scenario, unless the scenario names a node that would be missing.
  */
-const rangeNear = (model: Model, name: string, known: Values): Range => {
+const rangeNear = (model: Model, name: string, known: Values): CountRange => {
   const { least, most } = allowedRange(model, name, known);
   const declared = rangesOf(model).find((one) => one.name === name)?.range ?? "";
   // A parameter bounded by another, such as a quorum size, is varied from its minimum.

@@ -95,7 +95,7 @@ const WITHOUT: Partial<Readonly<Record<NotReducible["reduction"], string>>> = {
  * Adds to the report of the check without a reduction what its passes assume.
  * @throws InvalidModel if the model needs the reduction, unless a safety property is violated even so.
  */
-export const qualified = (
+export const qualifyPasses = (
   model: Model,
   { reduction, violated, instead }: NotReducible,
   report: Report,

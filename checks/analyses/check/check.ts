@@ -13,19 +13,19 @@ import { withUnchecked } from "../../model/validation/checkable.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
-import { qualified } from "./caveats.ts";
+import { qualifyPasses } from "./caveats.ts";
 import { verifyConnections } from "./connections.ts";
-import { decide } from "./decide.ts";
-import { defectOf, identityOf, selectionOf } from "./identity.ts";
+import { decideStatuses } from "./decide.ts";
+import { defectOf, reportIdentityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
 import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
-import { hasCountedStrategies, planOf } from "./plan.ts";
+import { hasCountedStrategies, planCheck } from "./plan.ts";
 import { BLANK, composedReportOf, report, unexplored } from "./report.ts";
 import { assertSymmetric, hasSymmetricStart, search } from "./search.ts";
 import type { Recheck } from "./second-search.ts";
 import { verifyTime } from "./time/verify-time.ts";
-import { emptyRolesOfError, warningsOf } from "./warnings.ts";
+import { emptyRolesOfError, collectWarnings } from "./warnings.ts";
 
 /**
  * Explores every behaviour of a model within the bounds of a scenario, and checks its properties.
@@ -33,7 +33,7 @@ import { emptyRolesOfError, warningsOf } from "./warnings.ts";
  */
 export const check = async (model: Model, options: CheckOptions = {}): Promise<CheckReport> => {
   const since = host.now();
-  const named = identityOf(model, options);
+  const named = reportIdentityOf(model, options);
   let chosen = {};
   let instance: Instance | undefined;
   const checked = async (): Promise<CheckReport> => {
@@ -45,7 +45,7 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     const result = await verifyConnections(first, instance, options, recheck);
     const selected = options.seek === undefined ? options.properties : [options.seek];
     const reports = withUnchecked(model, selected, result.properties ?? []);
-    const warnings = warningsOf(instance, result);
+    const warnings = collectWarnings(instance, result);
     const assumptions = [
       ...(result.assumptions ?? []),
       ...(options.checkpoints?.assumptions ?? []),
@@ -98,7 +98,7 @@ const checkWithFallbacks = async (
           { ...options, ...rest },
         ));
     const fallbacks = [{ reduction, property: null, reason }, ...(retried.fallbacks ?? [])];
-    const result = qualified(instance.model, refusal, retried);
+    const result = qualifyPasses(instance.model, refusal, retried);
     return { ...result, fallbacks, seconds: seconds + (retried.seconds ?? 0) };
   };
   try {
@@ -130,7 +130,7 @@ const checkInstance = async (
   assertReducible(instance, properties, options);
   assertSymmetric(instance, properties);
   const limits = limitsOf(options, host);
-  const plan = planOf(instance, options.method);
+  const plan = planCheck(instance, options.method);
   const { strategies = 0 } = hasCountedStrategies(instance) ? (plan.adversary ?? {}) : {};
   if (plan.method === "composition") {
     options.checkpoints?.note("no checkpoints are written: composition visits no states");
@@ -143,7 +143,7 @@ const checkInstance = async (
   const task = { instance, properties, limits, options };
   const explored = withConfirmedVacuity(task, await search(task));
   const liveness = await checkLiveness(task, explored);
-  const decision = await decide(task, explored, liveness);
+  const decision = await decideStatuses(task, explored, liveness);
   const traces = await minimise(task, explored, decision);
   const result = { ...plan, ...report(task, explored, decision, traces) };
   return verifyTime(result, task, explored.search.tables, recheck);

@@ -3,7 +3,7 @@ import type { CheckReport } from "../../results/report.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 import { verifyReductions } from "./soundness.ts";
 import { livenessReport, propertyReport, unviolatedVerdict, vacuousLiveness } from "./statuses.ts";
-import type { CheckTask, Explored } from "./task.ts";
+import type { CheckTask, FinishedSearch } from "./task.ts";
 import { blindProperties, warnOfTrivialGoals } from "./warnings.ts";
 
 export interface Decision {
@@ -11,15 +11,15 @@ export interface Decision {
   /** Assumptions about state-space reductions that could not be verified. */
   readonly unverified: readonly string[];
   /** Fields of the check's report. Their verdict applies only if no counterexample is found. */
-  readonly fields: Explored["counts"] &
-    Explored["coverage"] &
+  readonly fields: FinishedSearch["counts"] &
+    FinishedSearch["coverage"] &
     Pick<CheckReport, "verdict" | "properties" | "seconds" | "stopped">;
 }
 
 /** @throws NotReducible if a reduction may have changed the status of a property. */
-export const decide = async (
+export const decideStatuses = async (
   { instance, properties, options }: CheckTask,
-  { search, counts, coverage }: Explored,
+  { search, counts, coverage }: FinishedSearch,
   liveness: readonly LivenessOutcome[],
 ): Promise<Decision> => {
   const unverified = await verifyReductions(search, properties, liveness, options);

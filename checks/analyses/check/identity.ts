@@ -24,7 +24,7 @@ export const selectionOf = ({ scenario, bug, parameters }: Selection) => ({
  * Report fields that identify the check. The scenario defaults to the bug's, or the model's first.
  * @throws UsageError if a part of the model has the wrong type.
  */
-export const identityOf = (model: Model, { scenario, bug }: Selection) => {
+export const reportIdentityOf = (model: Model, { scenario, bug }: Selection) => {
   validateParts(model);
   return {
     version: 1 as const,

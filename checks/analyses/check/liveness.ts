@@ -5,7 +5,7 @@ import type { LivenessFallback, LivenessResult } from "../../engine/liveness/res
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Sighting } from "./lookout.ts";
-import type { CheckTask, Explored, FoundViolation } from "./task.ts";
+import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
 
 export interface LivenessOutcome {
   readonly property: CheckedProperty;
@@ -20,7 +20,7 @@ export interface LivenessOutcome {
 /** Checks each liveness property, unless a safety violation ended the search early. */
 export const checkLiveness = async (
   { properties, options }: CheckTask,
-  { search: first, searchWithout, lookout }: Explored,
+  { search: first, searchWithout, lookout }: FinishedSearch,
 ): Promise<readonly LivenessOutcome[]> => {
   const checkOne = async (
     property: CheckedProperty,

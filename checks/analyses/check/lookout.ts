@@ -19,7 +19,7 @@ import type { CheckOptions } from "../../results/report.ts";
 import type { Reduction } from "../../results/trace.ts";
 
 /** Tests change these, so that tiny searches are looked at. */
-export const tuning = {
+export const lookoutTuning = {
   /** A search with fewer states is left to finish: the complete graph has the shortest prefix. */
   states: 2 ** 15,
   /** The fewest expanded states that a look covers, if there are as many. */
@@ -98,9 +98,12 @@ export class Lookout {
     let looked = 0;
     search.atDoubling = async () => {
       const { size, expanded } = search.found;
-      const rows = Math.min(expanded, Math.max(tuning.least, expanded / tuning.share));
+      const rows = Math.min(
+        expanded,
+        Math.max(lookoutTuning.least, expanded / lookoutTuning.share),
+      );
       const isUnsafe = this.#watched.some(({ monitor }) => monitor.hasSeenEnough);
-      if (size < tuning.states || rows === looked || isUnsafe) return false;
+      if (size < lookoutTuning.states || rows === looked || isUnsafe) return false;
       looked = rows;
       await search.finish(options, (isOver) => this.#look(subjects, rows, this.#budget(isOver)));
       return subjects.some(({ property }) => this.sightings.has(property));
@@ -123,7 +126,7 @@ export class Lookout {
     const budget = this.#grace();
     // Small prefixes come first, since the grace may not suffice for the whole graph.
     const sizes = [Math.max(...open.map(({ search }) => search.found.expanded))];
-    while (sizes[0]! > tuning.least) sizes.unshift(Math.ceil(sizes[0]! / 8));
+    while (sizes[0]! > lookoutTuning.least) sizes.unshift(Math.ceil(sizes[0]! / 8));
     await unlessExhausted(async () => {
       for (const rows of sizes) await this.#look(open, rows, budget);
     });

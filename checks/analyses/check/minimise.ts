@@ -11,7 +11,7 @@ import type { Decision } from "./decide.ts";
 import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
 import { search as searchPhase } from "./search.ts";
-import type { CheckTask, Explored, FoundViolation } from "./task.ts";
+import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
 
 export interface Traces {
   readonly violation: FoundViolation | null;
@@ -24,7 +24,7 @@ export interface Traces {
  */
 export const minimise = async (
   task: CheckTask,
-  { search, searchWithout }: Explored,
+  { search, searchWithout }: FinishedSearch,
   decision: Decision,
 ): Promise<Traces> => {
   const { instance, properties, options } = task;

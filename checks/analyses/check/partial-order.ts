@@ -11,7 +11,7 @@ import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { PARTIAL_ORDER } from "../../results/trace.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { missedWitnesses } from "./statuses.ts";
-import type { CheckTask, Explored, FoundViolation } from "./task.ts";
+import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
 
 export const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
   reduce ?? scenario.reduce === true;
@@ -37,8 +37,8 @@ export const assertReducible = (
  */
 export const withConfirmedVacuity = (
   { properties, options }: CheckTask,
-  explored: Explored,
-): Explored => {
+  explored: FinishedSearch,
+): FinishedSearch => {
   const { search, coverage } = explored;
   const { tables, monitor } = search;
   if (tables.urgent === null || coverage.vacuity.length === 0) return explored;

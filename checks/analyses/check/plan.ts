@@ -23,13 +23,13 @@ const MAX_MESSAGES = 2_000;
  */
 const MAX_MENU_SIZE = 200;
 
-export interface Plan {
+export interface CheckPlan {
   readonly method: Method;
   readonly adversary: Adversary | null;
 }
 
 /** @throws UsageError if compositional checking is requested and the model does not support it. */
-export const planOf = (instance: Instance, chosen: Method | undefined): Plan => {
+export const planCheck = (instance: Instance, chosen: Method | undefined): CheckPlan => {
   const { traitors, confinement } = instance;
   const refusal = refusalOf(instance);
   if (chosen === "composition" && refusal !== null)

@@ -18,11 +18,11 @@ import type { Decision } from "./decide.ts";
 import type { Traces } from "./minimise.ts";
 import { reductionsOf } from "./partial-order.ts";
 import { missedWitnesses, propertyReport, unviolatedVerdict, vacuousLiveness } from "./statuses.ts";
-import type { CheckTask, Explored, FoundViolation } from "./task.ts";
+import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
 
 export const report = (
   { properties, limits, options }: CheckTask,
-  { search }: Explored,
+  { search }: FinishedSearch,
   decision: Decision,
   { violation, samples }: Traces,
 ): Partial<CheckReport> => ({

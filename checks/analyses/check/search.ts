@@ -20,11 +20,11 @@ import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { Lookout } from "./lookout.ts";
 import { wantsReduction } from "./partial-order.ts";
-import type { CheckTask, Explored } from "./task.ts";
+import { vacuityReasonsOf } from "./statuses.ts";
+import type { CheckTask, FinishedSearch } from "./task.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
-import { vacuityOf } from "./vacuity.ts";
 
-export const search = async (task: CheckTask): Promise<Explored> => {
+export const search = async (task: CheckTask): Promise<FinishedSearch> => {
   const lookout = new Lookout(task, (without, limits, signal, size) =>
     boundedSearch({ ...task, limits }, without, signal, size),
   );
@@ -36,7 +36,7 @@ export const search = async (task: CheckTask): Promise<Explored> => {
     search: first,
     counts: { states, initial: starts.length, generated, cut: outside.length, depth },
     coverage: {
-      vacuity: vacuityOf(task.instance, task.properties, first),
+      vacuity: vacuityReasonsOf(task.instance, task.properties, first),
       rules: rulesOf(first),
       coverage: coverageOf(first),
     },
@@ -82,7 +82,7 @@ const UNSAVED_REDUCTION =
   "no checkpoints are written: partial-order reduction starts again whenever it learns more; " +
   "--no-reduce searches in full, with checkpoints";
 
-const searches = (task: CheckTask, lookout: Lookout): Explored["searchWithout"] => {
+const searches = (task: CheckTask, lookout: Lookout): FinishedSearch["searchWithout"] => {
   const { properties, options } = task;
   const known = new Map<string, Promise<CheckingSearch>>();
   const searched = async (reductions: readonly Reduction[]): Promise<CheckingSearch> => {

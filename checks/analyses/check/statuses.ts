@@ -1,16 +1,21 @@
 /**
- * Derives each property's status and the overall verdict, for both state search and compositional
- * checking.
+ * Derives each property's status, the reasons for vacuity and the overall verdict, for both state
+ * search and compositional checking.
  */
+import type { LivenessViolation } from "../../engine/liveness/result.ts";
+import { stoppedSteps } from "../../engine/reductions/assumptions.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { lowerBound } from "../../engine/search/levels.ts";
+import type { Search } from "../../engine/search/search.ts";
+import type { Instance } from "../../model/instance.ts";
 import {
+  type CheckedProperty,
   isViolation,
   isWitness,
-  type CheckedProperty,
+  propertyScope,
 } from "../../model/properties/checked-property.ts";
-import type { LivenessViolation } from "../../engine/liveness/result.ts";
-import type { Search } from "../../engine/search/search.ts";
-import type { LivenessOutcome } from "./liveness.ts";
 import type { PropertyReport, Verdict } from "../../results/report.ts";
+import type { LivenessOutcome } from "./liveness.ts";
 
 /**
  * Builds the report entry of one property.
@@ -82,4 +87,78 @@ export const missedWitnesses = (
 export const unviolatedVerdict = (stopped: string | null, vacuity: readonly string[]): Verdict => {
   if (stopped !== null) return "budget-exceeded";
   return vacuity.length > 0 ? "vacuous" : "holds-within-bounds";
+};
+
+/**
+ * Lists the reasons why a check is vacuous: unmet witnesses, unused fault budgets, properties never
+ * evaluated. Empty if the search was incomplete.
+ */
+export const vacuityReasonsOf = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+  search: CheckingSearch,
+): readonly string[] => {
+  const { budgets, scenario } = instance;
+  const { isComplete, monitor, tables } = search;
+  if (!isComplete) return [];
+  const unchecked = properties.filter(
+    (property) => property.decides && propertyScope(property) === "final" && !monitor.sawQuiescence,
+  );
+  const excused: ReadonlySet<string> = new Set(scenario.unused);
+  const { spent } = tables.environment;
+  const unused = budgets.pools.filter(
+    ({ amount, unusedName }, at) => amount > 0 && !excused.has(unusedName) && !spent.has(at),
+  );
+  return [
+    ...missedWitnesses(properties, (property) => monitor.settled.has(property)),
+    ...unchecked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
+    ...properties.flatMap((property) =>
+      monitor.settled.has(property) ? [] : idleMapping(property),
+    ),
+    ...unused.map(({ name }) => `${name} is never used`),
+    ...stoppedSteps(instance).map(
+      (tag) => `${tag} never happens: it needs a node that is down, cut off or a traitor`,
+    ),
+    ...(instance.inRounds ? [] : inactivityReasons(instance, properties, search)),
+  ];
+};
+
+/**
+ * A mapping under which every step stutters refines any specification with that initial state. A
+ * scenario that expects this lists the property in `outOfReach`.
+ */
+const idleMapping = ({ name, decides, outOfReach, refinement }: CheckedProperty) => {
+  if (!decides || refinement === undefined || refinement.hasMoved !== outOfReach) return [];
+  const { model } = refinement.report;
+  return outOfReach
+    ? [`${name} takes steps of ${model}, although the scenario lists it in outOfReach`]
+    : [`${name} only stutters: no step changes the state of ${model}`];
+};
+
+/**
+ * Vacuity reasons for a search with no transition inside the bounds, which checks properties on
+ * initial states at most.
+ */
+const inactivityReasons = (
+  { budgets, scenario }: Instance,
+  properties: readonly CheckedProperty[],
+  { states, generated, found: { starts, outside } }: CheckingSearch,
+): readonly string[] => {
+  if (generated > starts.length) {
+    const startsOutside = lowerBound(outside, starts.length);
+    const staysInside = states > starts.length - startsOutside || outside.length === startsOutside;
+    return staysInside ? [] : ["every action leads outside the bounds"];
+  }
+  const stepProperties = properties.filter(
+    (property) => property.decides && propertyScope(property) === "step",
+  );
+  const excused: ReadonlySet<string> = new Set(scenario.unused);
+  const disabled = budgets.pools.filter(
+    ({ amount, unusedName }) => amount === 0 && !excused.has(unusedName),
+  );
+  return [
+    ...stepProperties.map(({ name }) => `${name} is never checked: no action is ever enabled`),
+    ...(states === 0 ? ["all initial states are outside the bounds: none is expanded"] : []),
+    ...disabled.map(({ name }) => `${name} is 0, and no action is ever enabled`),
+  ];
 };

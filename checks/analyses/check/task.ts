@@ -17,7 +17,7 @@ export interface CheckTask {
 }
 
 /** A finished state search. Its statistics are copied, since later phases reuse its caches. */
-export interface Explored {
+export interface FinishedSearch {
   readonly search: CheckingSearch;
   readonly counts: Pick<CheckReport, "states" | "initial" | "generated" | "cut" | "depth">;
   readonly coverage: Pick<CheckReport, "vacuity" | "rules" | "coverage">;

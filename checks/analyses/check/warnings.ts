@@ -12,7 +12,7 @@ import type { CheckReport } from "../../results/report.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 
 /** Collects all warnings. Call it last, since running the model's functions can add warnings. */
-export const warningsOf = (
+export const collectWarnings = (
   instance: Instance,
   result: Partial<CheckReport>,
 ): Pick<CheckReport, "misread" | "warnings"> => {

@@ -87,7 +87,7 @@ const MAX_SERVERS = 6;
  * decide separately. Otherwise agreement is checked without faults, and with any one partition.
  * @throws UsageError if the protocol cannot be measured.
  */
-export const comparedProtocol = async (
+export const measureProtocol = async (
   model: Model,
   agreement: Agreement,
   runCheck: RunCheck,

@@ -13,7 +13,7 @@ import {
   table,
   text,
 } from "../../model/validation/validators.ts";
-import { comparedProtocol, type ComparedProtocol } from "./compare.ts";
+import { measureProtocol, type ComparedProtocol } from "./compare.ts";
 import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
 import type { RunCheck } from "./run-check.ts";
 
@@ -55,7 +55,7 @@ export const compareOwn = (
   if (nodes.filter(({ role }) => role in decided).length < 2)
     throw new UsageError(`${path}: agreement: decided must cover at least two nodes`);
   const because = [given.because ?? [], given.again === undefined ? NEXT : []].flat().join(" ");
-  return comparedProtocol(
+  return measureProtocol(
     model,
     { ...given, model: path, because, scenario, decided },
     runCheck,

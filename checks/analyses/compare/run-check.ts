@@ -7,7 +7,7 @@ import { witnessOf, type WitnessReport } from "../../results/witness-report.ts";
 export type RunCheck = (model: Model, options: CheckOptions) => Promise<CheckReport>;
 
 /** A model variant, and the report of its check. */
-export interface Checked {
+export interface CheckedVariant {
   readonly model: Model;
   readonly report: CheckReport;
 }
@@ -15,7 +15,7 @@ export interface Checked {
 /** The result of an analysis, with all the checks that it ran. */
 export interface Analysed<Result> {
   readonly result: Result;
-  readonly checks: readonly Checked[];
+  readonly checks: readonly CheckedVariant[];
 }
 
 /**

@@ -13,9 +13,9 @@ import type { Instance, Node } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { eventOfAction } from "./actions-walk.ts";
 import { Cores } from "./cores.ts";
-import { type Arrivals, type Interruption, interruptionsOf } from "./interruptions.ts";
+import { type ArrivingEvents, type Interruption, interruptionsOf } from "./interruptions.ts";
 import type { Situation } from "./test-case-runner.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 
 /**
  * An event whose rule is disabled in the model. It is delivered to the implementation, which must
@@ -33,7 +33,7 @@ interface InterruptedEvent extends Pick<Interruption, "first" | "second"> {
   readonly node: number;
 }
 
-export type Step = Action | OffPathEvent | InterruptedEvent;
+export type LockstepStep = Action | OffPathEvent | InterruptedEvent;
 
 /** A node just before an event, from where the event can be interrupted later. */
 export interface Checkpoint {
@@ -65,10 +65,10 @@ const LOSSES: Readonly<Record<FaultWith<{ step: object; stopsNode: true }>, Loss
   "power-loss": "unsynced",
 };
 
-export class ActionsRun {
+export class LockstepActions {
   readonly cores: Cores;
   /** All steps so far, up to the first difference between model and implementation. */
-  readonly steps: Step[] = [];
+  readonly steps: LockstepStep[] = [];
   readonly #instance: Instance;
   readonly #interpreter: Interpreter;
   readonly #enabled: EnabledActions;
@@ -77,7 +77,7 @@ export class ActionsRun {
   readonly #actions: Action[] = [];
   #world: World;
 
-  constructor(sources: Sources, adapter: Adapter, start: RunStart) {
+  constructor(sources: ModelMemos, adapter: Adapter, start: RunStart) {
     const { outcomes, traitors } = start;
     this.#instance = sources.instance;
     this.#start = start;
@@ -145,7 +145,7 @@ export class ActionsRun {
     if (this.cores.found !== null) this.steps.length = steps;
   }
 
-  #arrivals(node: Node): Arrivals {
+  #arrivals(node: Node): ArrivingEvents {
     const { actions, declined } = this.#enabledActions(node);
     const enabled = actions.flatMap((one) =>
       one.kind === "restart" ? [] : (eventOfAction(one) ?? []),
@@ -156,7 +156,7 @@ export class ActionsRun {
   }
 
   /** Replays a step of another run if it is enabled in this run. Used for shrinking. */
-  follow(step: Step): void {
+  follow(step: LockstepStep): void {
     const node = this.#instance.nodes[step.node] ?? null;
     if (step.kind === "interrupted") {
       const checkpoint = this.checkpoint(node!, step.first, true);
@@ -217,7 +217,10 @@ const unmarked = (action: Action): Action => {
 };
 
 /** Returns the step at which the implementation diverged from the model. */
-export const stepOf = ({ sources, found, interrupted }: Cores, { traitors }: RunStart): Step => {
+export const divergingStepOf = (
+  { sources, found, interrupted }: Cores,
+  { traitors }: RunStart,
+): LockstepStep => {
   const { envelopes } = sources;
   const { node, event, step } = found!;
   const [interruption] = interrupted.at(-1) ?? [];

@@ -19,7 +19,7 @@ import { type Interruption, interruptionsOf } from "./interruptions.ts";
 import {
   type EventHistory,
   eventsOf,
-  type Expectation,
+  type ExpectedStep,
   noEvents,
   type Situation,
   type TestCase,
@@ -29,7 +29,7 @@ import {
  * A traversal of the explored states. `visit` yields the conformance test cases that no earlier
  * state has covered.
  */
-export interface Walk {
+export interface TestCaseWalk {
   readonly visit: (row: number) => Iterable<TestCase>;
 }
 
@@ -46,7 +46,7 @@ interface Reached extends Pick<Situation, "node" | "local"> {
   readonly stimuli: readonly Stimulus[];
 }
 
-export class ActionsWalk implements Walk {
+export class ActionsWalk implements TestCaseWalk {
   readonly #search: Search;
   /**
    * Per node, the visited (local state, inbox) pairs; if the model has signatures, each is paired
@@ -142,7 +142,7 @@ export class ActionsWalk implements Walk {
     ];
   }
 
-  #uncovered({ node, local, stimuli }: Reached): readonly Expectation[] {
+  #uncovered({ node, local, stimuli }: Reached): readonly ExpectedStep[] {
     const { steps } = this.#search.tables;
     return stimuli.flatMap(({ event, ...loss }) => {
       const entry = this.#covered[node.index]![loss.loss ?? "nothing"];

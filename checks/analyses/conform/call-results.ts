@@ -58,7 +58,7 @@ export const callImplementation = <T>(field: string | null, call: () => T): T =>
  * Encodes a state returned by the implementation as canonical bytes.
  * @throws InvalidResult naming the field that violates the schema.
  */
-export const encoded = (node: Node, state: unknown, what: "state" | "durable"): Uint8Array => {
+export const encodeState = (node: Node, state: unknown, what: "state" | "durable"): Uint8Array => {
   try {
     return node.state.encode(state);
   } catch (error) {
@@ -70,8 +70,8 @@ export const encoded = (node: Node, state: unknown, what: "state" | "durable"): 
 };
 
 /** Returns a state as rules receive it, with sets and maps in canonical order. */
-export const canonical = (node: Node, state: unknown, what: "state" | "durable"): object =>
-  node.state.decode(encoded(node, state, what)) as object;
+export const canonicalState = (node: Node, state: unknown, what: "state" | "durable"): object =>
+  node.state.decode(encodeState(node, state, what)) as object;
 
 /**
  * Validates the list of outgoing messages that the implementation returned.

@@ -16,8 +16,8 @@ import { areSameSends } from "../../semantics/network/inbox.ts";
 import { messageOf } from "../../semantics/traces/counterexample.ts";
 import {
   callImplementation,
-  canonical,
-  encoded,
+  canonicalState,
+  encodeState,
   fieldsThatDiffer,
   implementationOf,
   InvalidResult,
@@ -28,7 +28,7 @@ import {
 } from "./call-results.ts";
 import { Disks, durableOf } from "./disks.ts";
 import { PlaybackNode, UNOBSERVED } from "./playback.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 
 export type Mismatch = Pick<
   Difference,
@@ -63,12 +63,12 @@ export interface Expected {
 }
 
 export class Comparer {
-  readonly #sources: Sources;
+  readonly #sources: ModelMemos;
   readonly #adapter: Adapter;
   readonly #events: readonly Map<number, NamedEvent>[];
   readonly #disks: Disks;
 
-  constructor(sources: Sources, adapter: Adapter) {
+  constructor(sources: ModelMemos, adapter: Adapter) {
     this.#sources = sources;
     this.#adapter = adapter;
     this.#events = sources.instance.nodes.map(() => new Map());
@@ -120,7 +120,7 @@ export class Comparer {
   #stateMatches(core: Core, node: Node, local: number): boolean {
     const found = callImplementation("state", () => core.running.state());
     if (found === UNOBSERVED) return true;
-    const bytes = encoded(node, found, "state");
+    const bytes = encodeState(node, found, "state");
     return compareBytes(bytes, this.#sources.steps.stateBytes(node.index, local)) === 0;
   }
 
@@ -246,7 +246,7 @@ export class Comparer {
     if (wanted === NONE) return true;
     const kept = this.#afterRestart(core, node, steps.state(node.index, wanted));
     if (kept === null) return true;
-    const bytes = encoded(node, kept, "durable");
+    const bytes = encodeState(node, kept, "durable");
     return compareBytes(bytes, steps.stateBytes(node.index, wanted)) === 0;
   }
 
@@ -270,7 +270,7 @@ export class Comparer {
     const { steps } = this.#sources;
     const wanted = steps.state(node.index, expected.local);
     const shown = callImplementation("state", () => core.running.state());
-    const found = canonical(node, shown, "state");
+    const found = canonicalState(node, shown, "state");
     const durable = this.#explainedDisk(core, node, expected.local);
     const timers = core.running instanceof PlaybackNode ? core.running.observation!.timers : [];
     return {
@@ -291,7 +291,7 @@ export class Comparer {
     const after = this.#disks.kept(node, local);
     const wanted = steps.state(node.index, after === NONE ? local : after);
     const left = after === NONE ? null : this.#afterRestart(core, node, wanted);
-    const kept = canonical(node, left ?? wanted, "durable");
+    const kept = canonicalState(node, left ?? wanted, "durable");
     const names = durableOf(instance, node.role);
     return {
       fields: fieldsThatDiffer("durable", wanted, kept),

@@ -24,10 +24,10 @@ import { defectOf } from "../check/identity.ts";
 import { assertFits, assertNeedsNoHost, isAsync, validateAdapter } from "./adapter.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { Comparer } from "./comparer.ts";
-import { differenceOf } from "./difference.ts";
+import { reportDifference } from "./difference.ts";
 import { exhaustive } from "./exhaustive.ts";
-import { type Implementation, isFound, resolved } from "./implementation.ts";
-import { sourcesOf } from "./sources.ts";
+import { type Implementation, isFound, resolveComparison } from "./implementation.ts";
+import { emptyMemos } from "./sources.ts";
 import { TestCaseRunner } from "./test-case-runner.ts";
 
 export type ConformOptions = Pick<
@@ -125,8 +125,10 @@ const compared = async (
     return result;
   }
   // Imported lazily: the simulator is slow to load, and needs Node.
-  const { simulating } = await import("./async/simulation.ts");
-  return simulating(adapter, instance, (simulated) => comparedWith(instance, simulated, options));
+  const { withSimulator } = await import("./async/simulation.ts");
+  return withSimulator(adapter, instance, (simulated) =>
+    comparedWith(instance, simulated, options),
+  );
 };
 
 const comparedWith = async (
@@ -141,7 +143,7 @@ const comparedWith = async (
     throw new UsageError(
       `scenario ${instance.scenarioName}: fewer than two nodes are loyal, so nothing is compared`,
     );
-  const difference = await resolved(
+  const difference = await resolveComparison(
     implementation,
     () => startDifference(instance, adapter),
     isFound,
@@ -186,7 +188,7 @@ const blank = {
  * Tests every initial state of every node. Returns the first difference from the model, or null.
  */
 const startDifference = (instance: Instance, adapter: Adapter): Difference | null => {
-  const sources = sourcesOf(instance);
+  const sources = emptyMemos(instance);
   const comparer = new Comparer(sources, adapter);
   const runner = new TestCaseRunner(sources, comparer);
   const outcomes = initialOutcomes(instance);
@@ -196,7 +198,7 @@ const startDifference = (instance: Instance, adapter: Adapter): Difference | nul
       const found = runner.checkStart(node, outcome);
       if (found === null) continue;
       const chosen = outcomes.map((some, index) => (index === node.index ? outcome : some[0]!));
-      return differenceOf(sources, comparer, found, emptyTrace(instance, chosen));
+      return reportDifference(sources, comparer, found, emptyTrace(instance, chosen));
     }
   return null;
 };

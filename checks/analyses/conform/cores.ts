@@ -12,10 +12,10 @@ import {
   type EventHistory,
   type Situation,
 } from "./test-case-runner.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 
 export class Cores {
-  readonly sources: Sources;
+  readonly sources: ModelMemos;
   readonly comparer: Comparer;
   /** The model's local state of each node, by node index. */
   readonly locals: number[];
@@ -33,7 +33,7 @@ export class Cores {
   /** For each node: whether it lost its unsynced writes when it last stopped. */
   readonly #losses: Loss[];
 
-  constructor(sources: Sources, adapter: Adapter, states: readonly object[]) {
+  constructor(sources: ModelMemos, adapter: Adapter, states: readonly object[]) {
     this.sources = sources;
     this.comparer = new Comparer(sources, adapter);
     this.locals = states.map((state, node) => sources.steps.internState(node, state));

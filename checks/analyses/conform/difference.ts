@@ -10,15 +10,15 @@ import type { Difference, DeliveredEvent } from "../../results/conform-report.ts
 import type { Counterexample } from "../../results/report.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { Comparer } from "./comparer.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 import { type Divergence, eventsOf } from "./test-case-runner.ts";
 
 /**
  * Builds the report of a difference between implementation and model. The trace must lead up to the
  * event on which they differ.
  */
-export const differenceOf = (
-  { steps }: Sources,
+export const reportDifference = (
+  { steps }: ModelMemos,
   comparer: Comparer,
   { node, past, event, at, local, step, mismatch, overlap }: Divergence,
   { traitors, initial, down, apart, sent, steps: path }: Counterexample,
@@ -63,7 +63,7 @@ const writtenOf = (handler: Handler): AnyRule | null =>
  * whether the rule was enabled, whether the implementation raised an error, and what interrupted
  * it. Shrinking keeps the key, so that it does not slip to a different bug.
  */
-export const kindOf = (steps: StepMemo, found: Divergence): string => {
+export const differenceKindOf = (steps: StepMemo, found: Divergence): string => {
   const { node, event, step, mismatch, overlap } = found;
   const { actual, fields, crashed } = mismatch;
   const rule = event === null ? null : steps.handler(node, event).name;

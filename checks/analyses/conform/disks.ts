@@ -7,7 +7,7 @@ import { restartsOf } from "../../model/faults/restarts.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Input } from "../../model/instance/inputs.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 
 export const durableOf = ({ model }: Instance, role: string): readonly string[] =>
   model.vocabulary.roles[role]!.durable ?? [];
@@ -39,12 +39,12 @@ export const restartsIn = (instance: Instance, { role, state, context, faults }:
 
 /** Computes the model's state after a restart, memoised by local state. */
 export class Disks {
-  readonly #sources: Sources;
+  readonly #sources: ModelMemos;
   /** Per node, the model's `Restart` handler (null if it has none), and a memo of its results. */
   readonly #restarts: readonly (Input | null)[];
   readonly #after: readonly Map<number, number>[];
 
-  constructor(sources: Sources) {
+  constructor(sources: ModelMemos) {
     const { instance } = sources;
     this.#sources = sources;
     this.#restarts = instance.nodes.map((node) =>

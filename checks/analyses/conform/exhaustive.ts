@@ -10,9 +10,9 @@ import { Pacer } from "../../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckOptions, Counterexample, Progress } from "../../results/report.ts";
-import { ActionsWalk, type Walk } from "./actions-walk.ts";
+import { ActionsWalk, type TestCaseWalk } from "./actions-walk.ts";
 import { Comparer } from "./comparer.ts";
-import { differenceOf } from "./difference.ts";
+import { reportDifference } from "./difference.ts";
 import { type Implementation, isFound, type Simulated } from "./implementation.ts";
 import { InterruptionRunner } from "./interruptions.ts";
 import { TestCaseRunner, type Divergence, type TestCase } from "./test-case-runner.ts";
@@ -52,7 +52,7 @@ class Comparison {
   readonly #comparer: Comparer;
   readonly #runner: TestCaseRunner;
   readonly #simulation: Simulated | null;
-  readonly #walk: Walk;
+  readonly #walk: TestCaseWalk;
   readonly #nodes = new Set<string>();
   #pairs = 0;
   /** The number of states still to compare, for progress reports. */
@@ -145,7 +145,7 @@ class Comparison {
     if (this.#found === null) return null;
     const { found, row } = this.#found;
     const trace = traceTo(this.#search, row, found.at);
-    return differenceOf(this.#search.tables, this.#comparer, found, trace);
+    return reportDifference(this.#search.tables, this.#comparer, found, trace);
   }
 
   progress(host: Host): Progress {

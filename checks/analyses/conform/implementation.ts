@@ -23,7 +23,7 @@ export interface Simulated {
 }
 
 /** Runs a comparison with an implementation of either kind. */
-export const resolved = async <T>(
+export const resolveComparison = async <T>(
   { simulation }: Implementation,
   compare: () => T,
   differs?: (result: T) => boolean,

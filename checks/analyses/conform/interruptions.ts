@@ -11,7 +11,7 @@ import { deliverable, discardsDeclined, type Inbox, leave } from "../../semantic
 import type { Comparer, Expected } from "./comparer.ts";
 import { durableOf } from "./disks.ts";
 import type { PlaybackNode } from "./playback.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 import { type Divergence, type Situation, TestCaseRunner } from "./test-case-runner.ts";
 
 /** An event, and what happens while the node handles it. */
@@ -38,7 +38,7 @@ export class InterruptionCounts {
 }
 
 /** A running node of the model, with the events that can reach it next. */
-export interface Arrivals {
+export interface ArrivingEvents {
   readonly node: Node;
   readonly local: number;
   readonly inbox: Inbox;
@@ -47,8 +47,8 @@ export interface Arrivals {
 
 /** Lists the interruptions of an event that the model's network and faults allow. */
 export const interruptionsOf = (
-  sources: Sources,
-  arrivals: Arrivals,
+  sources: ModelMemos,
+  arrivals: ArrivingEvents,
   first: number,
   overlaps: boolean,
 ): readonly Interruption[] => {
@@ -73,7 +73,11 @@ export const interruptionsOf = (
 };
 
 /** The events that can reach a node right after one, with no step of another node in between. */
-const eventsAfter = (sources: Sources, arrivals: Arrivals, event: number): readonly number[] => {
+const eventsAfter = (
+  sources: ModelMemos,
+  arrivals: ArrivingEvents,
+  event: number,
+): readonly number[] => {
   const { envelopes } = sources;
   const { node, local, inbox, events } = arrivals;
   const at = (event & 1) === 0 ? inbox.indexOf(event >> 1) : -1;
@@ -88,7 +92,7 @@ const eventsAfter = (sources: Sources, arrivals: Arrivals, event: number): reado
 };
 
 /** Returns null for a step that makes the model invalid, and is therefore beyond its bounds. */
-const stepOf = ({ steps }: Sources, node: Node, local: number, event: number): number | null => {
+const stepOf = ({ steps }: ModelMemos, node: Node, local: number, event: number): number | null => {
   const step = attempt(() => steps.step(node.index, local, event));
   return step instanceof InvalidModel ? null : step;
 };
@@ -97,12 +101,12 @@ const stepOf = ({ steps }: Sources, node: Node, local: number, event: number): n
 export class InterruptionRunner {
   /** The suspension points that the latest call of `run` has compared. */
   interleavings = 0;
-  readonly #sources: Sources;
+  readonly #sources: ModelMemos;
   readonly #comparer: Comparer;
   readonly #runner: TestCaseRunner;
   readonly #situation: Situation;
 
-  constructor(sources: Sources, comparer: Comparer, situation: Situation) {
+  constructor(sources: ModelMemos, comparer: Comparer, situation: Situation) {
     this.#sources = sources;
     this.#comparer = comparer;
     this.#runner = new TestCaseRunner(sources, comparer);

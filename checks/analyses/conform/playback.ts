@@ -12,7 +12,7 @@ import type { Suspension } from "../../results/conform-report.ts";
 export const UNOBSERVED: readonly never[] = Object.freeze([]);
 
 /** A moment at which a node has begun an event and not finished it. */
-export interface Point {
+export interface SuspensionPoint {
   /** The steps of the event loop that have run; 0 within the first one. */
   readonly steps: number;
   /** Within the first step, the turns of ticks and microtasks that have run. */
@@ -21,7 +21,7 @@ export interface Point {
   readonly slow: number;
 }
 
-export type Move =
+export type NodeMove =
   | { readonly kind: "start" }
   | { readonly kind: "restart"; readonly loss: Loss }
   /** Delivers an event. `survey` also lists its points; `crash` restarts at its first send. */
@@ -30,7 +30,7 @@ export type Move =
       readonly kind: "overlap";
       readonly event: NodeEvent;
       readonly second: NodeEvent;
-      readonly point: Point;
+      readonly point: SuspensionPoint;
     };
 
 /** What a node has done when it is quiescent after a move. Nothing in it is validated yet. */
@@ -41,7 +41,7 @@ export interface Observation {
   failure: { readonly error: unknown; readonly isOfState: boolean } | null;
   /** The durations of the long timers that the move has started, and that are pending. */
   timers: readonly number[];
-  readonly points: Point[];
+  readonly points: SuspensionPoint[];
   /** False if the second event of an overlap is a timer that is not running at that point. */
   isPossible: boolean;
   /** Where the first event of an overlap was suspended. */
@@ -49,24 +49,25 @@ export interface Observation {
 }
 
 /** A history of moves: a node of the trie of all histories that a comparison has asked for. */
-export class Position {
+export class MoveHistory {
   observation: Observation | null = null;
-  readonly children = new Map<string, Position>();
-  readonly move: Move;
+  readonly children = new Map<string, MoveHistory>();
+  readonly move: NodeMove;
 
-  constructor(move: Move) {
+  constructor(move: NodeMove) {
     this.move = move;
   }
 
-  after(move: Move): Position {
+  after(move: NodeMove): MoveHistory {
     const key = keyOf(move);
     let child = this.children.get(key);
-    if (child === undefined) this.children.set(key, (child = new Position(move)));
+    if (child === undefined) this.children.set(key, (child = new MoveHistory(move)));
     return child;
   }
 }
 
-const keyOf = (move: Move): string => (move.kind === "take" ? printed(move.event) : print(move));
+const keyOf = (move: NodeMove): string =>
+  move.kind === "take" ? printed(move.event) : print(move);
 
 const texts = new WeakMap<NodeEvent, string>();
 
@@ -74,11 +75,11 @@ const printed = (event: NodeEvent): string =>
   texts.get(event) ?? texts.set(event, print(event)).get(event)!;
 
 export class PlaybackNode implements RunningNode {
-  #position: Position;
+  #position: MoveHistory;
   /** The position of the next restart, if the node has crashed in the middle of its last event. */
-  #crashed: Position | null = null;
+  #crashed: MoveHistory | null = null;
 
-  constructor(position: Position) {
+  constructor(position: MoveHistory) {
     this.#position = position;
   }
 
@@ -108,7 +109,7 @@ export class PlaybackNode implements RunningNode {
   }
 
   /** Returns a copy of the node after a move. */
-  after(move: Move): PlaybackNode {
+  after(move: NodeMove): PlaybackNode {
     return new PlaybackNode(this.#position.after(move));
   }
 

@@ -11,10 +11,16 @@ import type { Instance, Node } from "../../model/instance.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import { ActionsRun, stepOf, type Checkpoint, type RunStart, type Step } from "./actions-run.ts";
+import {
+  LockstepActions,
+  divergingStepOf,
+  type Checkpoint,
+  type RunStart,
+  type LockstepStep,
+} from "./actions-run.ts";
 import { eventOfAction } from "./actions-walk.ts";
-import { kindOf } from "./difference.ts";
-import { type Implementation, resolved } from "./implementation.ts";
+import { differenceKindOf } from "./difference.ts";
+import { type Implementation, resolveComparison } from "./implementation.ts";
 import {
   differenceIn,
   hasDiverged,
@@ -22,7 +28,7 @@ import {
   type RandomRun,
   type RunResult,
 } from "./random-run.ts";
-import { sourcesOf } from "./sources.ts";
+import { emptyMemos } from "./sources.ts";
 
 /**
  * One scheduling choice. For a mid-step crash, `leaving` is a bit set of the messages that are
@@ -68,7 +74,7 @@ export const randomActions = (
     traitors: coalitions[coalition]!,
   });
   const play = (schedule: Schedule) => {
-    const run = new ActionsRun(sourcesOf(instance), adapter, chosen(schedule));
+    const run = new LockstepActions(emptyMemos(instance), adapter, chosen(schedule));
     return { run, ...played(run, instance, schedule, simulation?.overlaps === true) };
   };
   return {
@@ -83,7 +89,7 @@ export const randomActions = (
       }),
     play,
     explain: async (schedule) => {
-      const { run } = await resolved(implementation, () => play(schedule), hasDiverged);
+      const { run } = await resolveComparison(implementation, () => play(schedule), hasDiverged);
       return shrunk(run, implementation, chosen(schedule));
     },
   };
@@ -133,7 +139,7 @@ const mutableNames = ({ nodes, partitions }: Instance): string[] => {
 };
 
 const played = (
-  run: ActionsRun,
+  run: LockstepActions,
   { nodes }: Instance,
   { muted, choices, ...start }: Schedule,
   overlaps: boolean,
@@ -162,7 +168,7 @@ const played = (
 };
 
 const interrupt = (
-  run: ActionsRun,
+  run: LockstepActions,
   checkpoints: readonly Checkpoint[],
   [event, by]: NonNullable<Schedule["interruption"]>,
 ): void => {
@@ -189,28 +195,30 @@ const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string =
  * implementation and model disappears.
  */
 const shrunk = async (
-  run: ActionsRun,
+  run: LockstepActions,
   implementation: Implementation,
   start: RunStart,
 ): Promise<Difference | null> => {
   const { sources, found } = run.cores;
   if (found === null) return null;
-  const [kind, last] = [kindOf(sources.steps, found), stepOf(run.cores, start)];
-  const again = (steps: readonly Step[]): ActionsRun | null => {
-    const other = new ActionsRun(sources, implementation.adapter, start);
+  const [kind, last] = [differenceKindOf(sources.steps, found), divergingStepOf(run.cores, start)];
+  const again = (steps: readonly LockstepStep[]): LockstepActions | null => {
+    const other = new LockstepActions(sources, implementation.adapter, start);
     const { cores } = other;
     for (const step of [...steps, last]) if (cores.found === null) other.follow(step);
-    return cores.found !== null && kindOf(sources.steps, cores.found) === kind ? other : null;
+    return cores.found !== null && differenceKindOf(sources.steps, cores.found) === kind
+      ? other
+      : null;
   };
   const actions = run.steps.filter((step) => step.kind !== "aside");
   // Events that are disabled in the model are needed to reproduce the failure only if the
   // implementation wrongly changed its state on one.
-  const confirmed = (steps: readonly Step[]): Promise<ActionsRun | null> =>
-    resolved(implementation, () => again(steps), hasDiverged);
+  const confirmed = (steps: readonly LockstepStep[]): Promise<LockstepActions | null> =>
+    resolveComparison(implementation, () => again(steps), hasDiverged);
   const first = (await confirmed(actions)) ?? (await confirmed(run.steps));
   if (first === null) return null;
   const least = await ddminAsync(first.steps, (steps) =>
-    resolved(implementation, () => again(steps)?.steps ?? null),
+    resolveComparison(implementation, () => again(steps)?.steps ?? null),
   );
   const shortest = await confirmed(least);
   return differenceIn(shortest ?? first);

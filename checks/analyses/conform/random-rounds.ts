@@ -11,17 +11,17 @@ import type { Difference } from "../../results/conform-report.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import { kindOf } from "./difference.ts";
-import { type Implementation, resolved } from "./implementation.ts";
+import { differenceKindOf } from "./difference.ts";
+import { type Implementation, resolveComparison } from "./implementation.ts";
 import { differenceIn, hasDiverged, type RandomRun } from "./random-run.ts";
 import {
-  RoundsRun,
-  type RunSetup,
+  LockstepRounds,
+  type RoundsStart,
   type LieSource,
-  type Lie,
+  type LinkLie,
   type RoundLink,
 } from "./rounds-run.ts";
-import { sourcesOf, type Sources } from "./sources.ts";
+import { emptyMemos, type ModelMemos } from "./sources.ts";
 
 /** A change to the messages that one traitor sends to one loyal node in one round. */
 interface Deviation {
@@ -55,13 +55,13 @@ export const randomRounds = (
 ): RandomRun<RandomStrategy> => {
   const outcomes = initialOutcomes(instance);
   const coalitions = coalitionsOf(instance);
-  const setupOf = ({ coalition, starts }: RandomStrategy): RunSetup => ({
+  const setupOf = ({ coalition, starts }: RandomStrategy): RoundsStart => ({
     outcomes: outcomes.map((some, node) => some[starts[node]!]!),
     traitors: coalitions[coalition]!,
   });
-  const runOf = (strategy: RandomStrategy, effective: Deviation[]): RoundsRun => {
-    const [sources, setup] = [sourcesOf(instance), setupOf(strategy)];
-    const run = new RoundsRun(sources, implementation.adapter, setup);
+  const runOf = (strategy: RandomStrategy, effective: Deviation[]): LockstepRounds => {
+    const [sources, setup] = [emptyMemos(instance), setupOf(strategy)];
+    const run = new LockstepRounds(sources, implementation.adapter, setup);
     run.play(liesOf(sources, setup, strategy.deviations, effective));
     return run;
   };
@@ -79,7 +79,7 @@ export const randomRounds = (
       return { cores: run.cores, effective, difference: () => differenceIn(run) };
     },
     explain: async (strategy) => {
-      const run = await resolved(implementation, () => runOf(strategy, []), hasDiverged);
+      const run = await resolveComparison(implementation, () => runOf(strategy, []), hasDiverged);
       return shrunk(run, implementation, setupOf(strategy));
     },
   };
@@ -104,8 +104,8 @@ const deviationsOf = (instance: Instance, steps: number): fc.Arbitrary<readonly 
  * @param effective receives the deviations that actually change a message.
  */
 const liesOf = (
-  sources: Sources,
-  { traitors }: RunSetup,
+  sources: ModelMemos,
+  { traitors }: RoundsStart,
   deviations: readonly Deviation[],
   effective: Deviation[],
 ): LieSource => {
@@ -129,17 +129,17 @@ const liesOf = (
  * effect.
  */
 const lieOf = (
-  { instance, envelopes }: Sources,
+  { instance, envelopes }: ModelMemos,
   traitors: ReadonlySet<number>,
   { round, from, to, signatures }: RoundLink,
   said: readonly number[],
   { change, pick, other }: Deviation,
-): Lie | null => {
+): LinkLie | null => {
   const { receives } = instance.nodes[to]!;
   const menu = forgeriesBy(traitors, signatures, instance, instance.nodes[to]!);
   const number = ({ tag, payload }: (typeof menu)[number]): number =>
     envelopes.intern(from, to, tag, payload, round);
-  const adding = (drop: number | null, add: number | undefined): Lie | null =>
+  const adding = (drop: number | null, add: number | undefined): LinkLie | null =>
     add === undefined || said.includes(add) ? null : { drop, add };
   if (change === "add")
     return menu.length === 0 ? null : adding(null, number(menu[pick % menu.length]!));
@@ -157,27 +157,31 @@ const lieOf = (
 
 /** Shrinks a failing run until it is 1-minimal: removing any one lie loses the difference. */
 const shrunk = async (
-  run: RoundsRun,
+  run: LockstepRounds,
   implementation: Implementation,
-  setup: RunSetup,
+  setup: RoundsStart,
 ): Promise<Difference | null> => {
   const { sources, found } = run.cores;
   if (found === null) return null;
-  const kind = kindOf(sources.steps, found);
-  const again = (lies: readonly Lie[]): RoundsRun | null => {
-    const other = new RoundsRun(sources, implementation.adapter, setup);
+  const kind = differenceKindOf(sources.steps, found);
+  const again = (lies: readonly LinkLie[]): LockstepRounds | null => {
+    const other = new LockstepRounds(sources, implementation.adapter, setup);
     other.play((link) => lies.filter((lie) => isOnLink(sources, lie, link)));
     const { found } = other.cores;
-    return found !== null && kindOf(sources.steps, found) === kind ? other : null;
+    return found !== null && differenceKindOf(sources.steps, found) === kind ? other : null;
   };
   const least = await ddminAsync(run.lies, (lies) =>
-    resolved(implementation, () => again(lies)?.lies ?? null),
+    resolveComparison(implementation, () => again(lies)?.lies ?? null),
   );
-  const shortest = await resolved(implementation, () => again(least), hasDiverged);
+  const shortest = await resolveComparison(implementation, () => again(least), hasDiverged);
   return shortest === null ? null : differenceIn(shortest);
 };
 
-const isOnLink = ({ envelopes }: Sources, { drop, add }: Lie, { round, from, to }: RoundLink) => {
+const isOnLink = (
+  { envelopes }: ModelMemos,
+  { drop, add }: LinkLie,
+  { round, from, to }: RoundLink,
+) => {
   const one = (drop ?? add)!;
   return (
     envelopes.round(one) === round &&

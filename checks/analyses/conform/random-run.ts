@@ -2,7 +2,7 @@
 import type * as fc from "fast-check";
 import type { Counterexample } from "../../results/report.ts";
 import type { Cores } from "./cores.ts";
-import { differenceOf } from "./difference.ts";
+import { reportDifference } from "./difference.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import { noEvents } from "./test-case-runner.ts";
 
@@ -35,7 +35,7 @@ export const hasDiverged = (run: Pick<TracedRun, "cores"> | null): boolean =>
 
 export const differenceIn = (run: TracedRun): Difference | null => {
   const { comparer, sources, found } = run.cores;
-  return found === null ? null : differenceOf(sources, comparer, found, run.trace(found.at));
+  return found === null ? null : reportDifference(sources, comparer, found, run.trace(found.at));
 };
 
 /**
@@ -45,5 +45,5 @@ export const differenceIn = (run: TracedRun): Difference | null => {
 export const roughDifferenceIn = (run: TracedRun): Difference | null => {
   const { comparer, sources, found } = run.cores;
   if (found === null) return null;
-  return differenceOf(sources, comparer, { ...found, past: noEvents }, run.trace(found.at));
+  return reportDifference(sources, comparer, { ...found, past: noEvents }, run.trace(found.at));
 };

@@ -11,10 +11,10 @@ import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.t
 import { minRounds, MAX_ROUNDS, RoundRun } from "../../semantics/rounds/run.ts";
 import { roundTraceOf } from "../../semantics/traces/round-counterexample.ts";
 import { Cores } from "./cores.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 
 /** The set of traitors, and each node's initial state. */
-export interface RunSetup {
+export interface RoundsStart {
   readonly outcomes: readonly Outcome<object>[];
   readonly traitors: ReadonlySet<number>;
 }
@@ -23,7 +23,7 @@ export interface RunSetup {
  * A traitor's lie, as message ids: an honest message that is dropped, a forged one that is added,
  * or both.
  */
-export interface Lie {
+export interface LinkLie {
   readonly drop: number | null;
   readonly add: number | null;
 }
@@ -43,14 +43,14 @@ export interface RoundLink {
  */
 export type LieSource = (
   link: RoundLink,
-) => Iterable<Lie | ((said: readonly number[]) => Lie | null)>;
+) => Iterable<LinkLie | ((said: readonly number[]) => LinkLie | null)>;
 
-export class RoundsRun {
+export class LockstepRounds {
   readonly #instance: Instance;
   readonly #outcomes: readonly Outcome<object>[];
   readonly cores: Cores;
   /** The lies that traitors have sent in this run. */
-  readonly lies: Lie[] = [];
+  readonly lies: LinkLie[] = [];
   readonly #traitors: readonly number[];
   readonly #said: Said[] = [];
   readonly #signatures: HeardSignatures;
@@ -62,7 +62,7 @@ export class RoundsRun {
   #turns = 0;
   #anyRuleFired = false;
 
-  constructor(sources: Sources, adapter: Adapter, { outcomes, traitors }: RunSetup) {
+  constructor(sources: ModelMemos, adapter: Adapter, { outcomes, traitors }: RoundsStart) {
     const { instance, envelopes } = sources;
     this.#instance = instance;
     this.#outcomes = outcomes;
@@ -172,14 +172,14 @@ export class RoundsRun {
   }
 }
 
-const isPossible = ({ drop, add }: Lie, said: readonly number[]): boolean =>
+const isPossible = ({ drop, add }: LinkLie, said: readonly number[]): boolean =>
   (drop === null || said.includes(drop)) && (add === null || !said.includes(add));
 
 /**
  * Applies a lie to a list of messages. A forged message takes the position of the message it
  * replaces.
  */
-const afterLie = ({ drop, add }: Lie, said: readonly number[]): readonly number[] => {
+const afterLie = ({ drop, add }: LinkLie, said: readonly number[]): readonly number[] => {
   const added = add === null ? [] : [add];
   return drop === null ? [...said, ...added] : said.toSpliced(said.indexOf(drop), 1, ...added);
 };

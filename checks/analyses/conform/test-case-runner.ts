@@ -9,7 +9,7 @@ import type { Overlap } from "../../results/conform-report.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { InvalidResult } from "./call-results.ts";
 import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
-import type { Sources } from "./sources.ts";
+import type { ModelMemos } from "./sources.ts";
 
 /** The events delivered to a node, as a persistent linked list with the newest event first. */
 export interface EventHistory extends Stimulus {
@@ -30,7 +30,7 @@ export const eventsOf = (past: EventHistory): readonly EventHistory[] => {
 };
 
 /** An event to test, and the model's transition for it (`NONE` if disabled). */
-export interface Expectation extends Stimulus {
+export interface ExpectedStep extends Stimulus {
   readonly step: number;
 }
 
@@ -46,7 +46,7 @@ export interface Situation {
 }
 
 export interface TestCase extends Situation {
-  readonly expectations: readonly Expectation[];
+  readonly expectations: readonly ExpectedStep[];
 }
 
 export interface Divergence {
@@ -66,10 +66,10 @@ export interface Divergence {
 }
 
 export class TestCaseRunner {
-  readonly #sources: Sources;
+  readonly #sources: ModelMemos;
   readonly #comparer: Comparer;
 
-  constructor(sources: Sources, comparer: Comparer) {
+  constructor(sources: ModelMemos, comparer: Comparer) {
     this.#sources = sources;
     this.#comparer = comparer;
   }
@@ -104,7 +104,7 @@ export class TestCaseRunner {
    * Tests events that are disabled in the model. None may have an effect, so all are delivered to
    * one node. If that fails, they are tested individually to find the culprit.
    */
-  #checkDeclined(testCase: TestCase, declined: readonly Expectation[]): Divergence | null {
+  #checkDeclined(testCase: TestCase, declined: readonly ExpectedStep[]): Divergence | null {
     const { node, local } = testCase;
     const core = (): Core => this.replayed(testCase);
     if (this.#comparer.ignores(core, node, local, declined)) return null;
@@ -119,7 +119,7 @@ export class TestCaseRunner {
     return this.firstDivergence(testCase, all);
   }
 
-  #checkOne(testCase: TestCase, { step, ...stimulus }: Expectation): Divergence | null {
+  #checkOne(testCase: TestCase, { step, ...stimulus }: ExpectedStep): Divergence | null {
     const { node, local, past, at } = testCase;
     const mismatch = this.#guarded(node, local, step, () =>
       this.#comparer.compare(this.replayed(testCase), node, local, stimulus, step),

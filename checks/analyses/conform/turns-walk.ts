@@ -9,15 +9,15 @@ import type { Tables } from "../../engine/states/tables.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
-import type { Walk } from "./actions-walk.ts";
+import type { TestCaseWalk } from "./actions-walk.ts";
 import {
   type EventHistory,
-  type Expectation,
+  type ExpectedStep,
   noEvents,
   type TestCase,
 } from "./test-case-runner.ts";
 
-export class TurnsWalk implements Walk {
+export class TurnsWalk implements TestCaseWalk {
   readonly #search: Search;
   readonly #testCases: TurnTestCases;
   /** Per node, the (local state, inbox) pairs already visited. */
@@ -220,7 +220,7 @@ class TurnTestCases {
     const coveredFrom = this.#coveredFrom[place.node.index]!;
     const known = coveredFrom.get(local, menu.key);
     const end = known < 0 ? menu.offers.length : known;
-    const expectations: Expectation[] = [];
+    const expectations: ExpectedStep[] = [];
     for (const { envelope } of menu.offers.slice(first, end)) {
       const event = messageEvent(envelope);
       if (this.#isNew(place.node, local, event))

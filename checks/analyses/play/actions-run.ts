@@ -9,15 +9,20 @@ import {
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
-import type { Counterexample } from "../../results/trace.ts";
-import { isSameAction, type Action } from "../../semantics/actions.ts";
+import { toJson } from "../../model/schema/to-json.ts";
+import { strikes } from "../../results/faults.ts";
+import { actsOnMessage, type Counterexample } from "../../results/trace.ts";
+import { type Action, isSameAction, isSlowDrift } from "../../semantics/actions.ts";
+import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import type { World } from "../../semantics/interpreter/world.ts";
 import {
   actionReplayer,
+  eventOf,
+  lateOf,
   messageOf,
-  traceOf,
   type PlainPath,
+  traceOf,
 } from "../../semantics/traces/counterexample.ts";
 import {
   canReach,
@@ -29,16 +34,15 @@ import { seesLostMessages } from "../../semantics/traces/lost-messages.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { actionOf } from "../../semantics/traces/trace-actions.ts";
 import { columnsOf } from "../check/continue-trace.ts";
-import { moveOf } from "./action-moves.ts";
 import {
   byName,
   enabledIn,
   joined,
   messageName,
-  type Move,
+  type PlayMove,
   part,
-  partsOf,
-  type Run,
+  nameParts,
+  type PlayedRun,
 } from "./moves.ts";
 import type { Begin } from "./opening.ts";
 
@@ -67,13 +71,13 @@ export const actionsRuns = (
     );
 };
 
-class ActionsRun implements Run {
+class ActionsRun implements PlayedRun {
   readonly isOutside: boolean;
   readonly #context: Context;
   readonly #path: PlainPath;
   /** The current state, then the previous one. */
   readonly #worlds: readonly [World, World?];
-  #enabled: ReadonlyMap<string, { readonly action: Action; readonly move: Move }> | undefined;
+  #enabled: ReadonlyMap<string, { readonly action: Action; readonly move: PlayMove }> | undefined;
 
   constructor(context: Context, path: PlainPath, worlds: readonly [World, World?]) {
     this.#context = context;
@@ -82,7 +86,7 @@ class ActionsRun implements Run {
     this.isOutside = context.isOutside(worlds[0]);
   }
 
-  get moves(): readonly Move[] {
+  get moves(): readonly PlayMove[] {
     return Array.from(this.#actions, ([head, { action, move }]) => ({
       ...move,
       head,
@@ -101,8 +105,8 @@ class ActionsRun implements Run {
     return { ...traceOf(this.#context.interpreter, this.#path), minimal: false };
   }
 
-  after(name: string): Run {
-    const [head = "", ...parts] = partsOf(name);
+  after(name: string): PlayedRun {
+    const [head = "", ...parts] = nameParts(name);
     // A name without a connection also means a late message, if no other fits.
     const late = this.#actions.has(head) ? undefined : this.#actions.get(`${head}, late 1`);
     const listed = (late ?? enabledIn(this.#actions, head)).action;
@@ -180,3 +184,65 @@ class ActionsRun implements Run {
     );
   }
 }
+
+/** Names an action. */
+const moveOf = (interpreter: Interpreter, action: Action, world: World): PlayMove => {
+  const { kind, leaving, said, subject } = action;
+  const { nodes, partitions } = interpreter.instance;
+  const side = strikes(kind, "sides") ? partitions[subject]!.side : [];
+  const rest = nodes.find(({ index }) => !side.includes(index));
+  const node = (2 * side.length > nodes.length ? rest : nodes[side[0] ?? action.node])?.id ?? null;
+  const head = headOf(interpreter, action);
+  if (action.fileCrash !== undefined) {
+    const where = interruptedText(interpreter.fileCrashes(world, action)[action.fileCrash]!);
+    const name = part("crash", node!, "during", `${head}:`, where);
+    return { head: name, kind: "mid-step", node, choices: [] };
+  }
+  if (leaving !== undefined)
+    return { head: part("crash", node!, "during", head), kind: "mid-step", node, choices: [] };
+  return {
+    head: part(head),
+    kind: said === undefined ? kind : "lie",
+    node,
+    ...(actsOnMessage(kind) && { message: messageOf(interpreter, subject) }),
+    choices: [],
+  };
+};
+
+const headOf = (interpreter: Interpreter, action: Action): string => {
+  const { instance, envelopes } = interpreter;
+  const { kind, subject } = action;
+  const ids = (nodes: readonly number[]): string =>
+    nodes.map((index) => instance.nodes[index]!.id).join(", ");
+  const node = action.node < 0 ? "" : ids([action.node]);
+  const event = (): string => {
+    const { tag, payload } = eventOf(interpreter, action)!;
+    return messageName({ tag, payload: toJson(payload) });
+  };
+  if (actsOnMessage(kind)) {
+    const verb = action.said === undefined ? kind : "say";
+    const age = envelopes.age(subject) === 0 ? "" : `, age ${envelopes.age(subject)}`;
+    const { late } = lateOf(interpreter, subject);
+    const which = late === undefined ? age : `, late ${late}`;
+    return `${verb} ${event()} from ${ids([envelopes.sender(subject)])} to ${node}${which}`;
+  }
+  if (kind === "timer" || kind === "request" || strikes(kind, "timer"))
+    return `${kind} ${event()} at ${node}`;
+  if (kind === "resume" || kind === "turn" || strikes(kind, "node")) return `${kind} ${node}`;
+  if (strikes(kind, "sides")) return `${kind} ${ids(instance.partitions[subject]!.side)}`;
+  switch (kind) {
+    case "joint": {
+      const { partners } = instance.joint[subject]!;
+      return `step ${event()} at ${node}${partners.length === 0 ? "" : ` with ${ids(partners)}`}`;
+    }
+    case "disconnect":
+      return `${kind} ${ids(instance.connections[subject]!.ends)}`;
+    case "drift":
+      return `${kind} ${node} ${isSlowDrift(subject) ? "slow" : "fast"}`;
+    case "elapse":
+      return `${kind} ${subject}`;
+    case "heal":
+    case "stabilise":
+      return kind;
+  }
+};

@@ -5,13 +5,13 @@ import { declaredName } from "../../model/instance/for-each.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { isSupported } from "../../model/validation/checkable.ts";
 import { MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
-import { identityOf } from "../check/identity.ts";
+import { reportIdentityOf } from "../check/identity.ts";
 import { gapsOf, type Followed } from "../simulate/follow.ts";
 import { Game } from "./game.ts";
-import type { Link } from "./link.ts";
+import type { PlayLink } from "./link.ts";
 
 /** @throws UsageError naming the first move that is impossible. */
-export const followLink = (model: Model, link: Link): Followed => {
+export const followLink = (model: Model, link: PlayLink): Followed => {
   const game = new Game(model, link, MAX_FOLLOWING);
   const position = game.play(link.moves);
   const { moves, run, refusal } = position;
@@ -29,7 +29,7 @@ export const followLink = (model: Model, link: Link): Followed => {
   const untried = game.notChecked.filter((name) => !names.includes(name));
   const undecided = [position, ...others].flatMap((one) => one.undecided);
   return {
-    ...identityOf(model, game.options),
+    ...reportIdentityOf(model, game.options),
     parameters: toJsonRecord(game.instance.parameters),
     ...(end === null && gapsOf(model, untried, undecided)),
     outcome: end === null ? "holds" : game.seeks ? "meets" : "violates",

@@ -15,14 +15,14 @@ import type { Counterexample } from "../../results/trace.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { actionsRuns } from "./actions-run.ts";
 import type { Setting } from "./link.ts";
-import type { Run } from "./moves.ts";
+import type { PlayedRun } from "./moves.ts";
 import { firstRunOf } from "./opening.ts";
 import { roundsRuns } from "./rounds-run.ts";
 
-export interface Position {
+export interface GamePosition {
   /** The moves that were possible, and the run after them. */
   readonly moves: readonly string[];
-  readonly run: Run;
+  readonly run: PlayedRun;
   /** Set if the run violates a property, or meets the goal. */
   readonly end: { readonly property: CheckedProperty; readonly trace: Counterexample } | null;
   /** Whether no move may follow that end. A lasso is only one way to go on, so a play may leave it. */
@@ -49,7 +49,7 @@ export class Game {
   /** The properties that a run can violate unnoticed: they are no goals, or unsupported in rounds. */
   readonly notChecked: readonly string[];
   /** The positions of the last play, which the next one mostly repeats. */
-  #line: readonly Position[];
+  #line: readonly GamePosition[];
 
   /**
    * @param maxFollowing the states that are explored after each move, to decide an `alwaysPossible`.
@@ -89,7 +89,7 @@ export class Game {
   }
 
   /** @throws InvalidModel */
-  play(moves: readonly string[]): Position {
+  play(moves: readonly string[]): GamePosition {
     const differs = this.#line.at(-1)!.moves.findIndex((name, at) => name !== moves[at]);
     const line = this.#line.slice(0, differs < 0 ? undefined : differs + 1);
     this.#line = line;
@@ -107,9 +107,9 @@ export class Game {
     return line.at(-1)!;
   }
 
-  #positionOf(moves: readonly string[], run: Run, earlier: readonly string[]): Position {
+  #positionOf(moves: readonly string[], run: PlayedRun, earlier: readonly string[]): GamePosition {
     const undecided = new Set(earlier);
-    let end: Position["end"] = null;
+    let end: GamePosition["end"] = null;
     for (const property of this.goals) {
       if (run.isOutside && !ALSO_OUTSIDE.has(property.definition.kind)) continue;
       const trace = run.ending(property);

@@ -14,12 +14,19 @@ export interface Setting {
   readonly parameters?: Readonly<Record<string, string>>;
 }
 
-export interface Link extends Setting {
+export interface PlayLink extends Setting {
   readonly moves: readonly string[];
 }
 
 /** Writes a fragment, with its `#`. It contains nothing that ends a link in a shell or a chat. */
-export const fragmentOf = ({ model, scenario, bug, property, parameters, moves }: Link): string => {
+export const fragmentOf = ({
+  model,
+  scenario,
+  bug,
+  property,
+  parameters,
+  moves,
+}: PlayLink): string => {
   const fields = [
     ...Object.entries({ v: VERSION, model, scenario, bug, property }),
     ...Object.entries(parameters ?? {}).map((pair) => ["param", pair.join("=")]),
@@ -32,14 +39,14 @@ export const fragmentOf = ({ model, scenario, bug, property, parameters, moves }
 const READABLE = /%(?:3A|2C|3B|3D)/g;
 
 /** The fields after the `#` of a URL. */
-export const fieldsOf = (url: string): URLSearchParams =>
+export const linkFieldsOf = (url: string): URLSearchParams =>
   new URLSearchParams(/#(.*)/s.exec(url)?.[1]);
 
-export const isLink = (url: string): boolean => fieldsOf(url).has("model");
+export const isLink = (url: string): boolean => linkFieldsOf(url).has("model");
 
 /** @throws UsageError for a link of another version. */
-export const linkIn = (url: string): Link => {
-  const fields = fieldsOf(url);
+export const linkIn = (url: string): PlayLink => {
+  const fields = linkFieldsOf(url);
   const version = fields.get("v") ?? VERSION;
   if (version !== VERSION)
     throw new UsageError(`link: expected version ${VERSION}, actual "${version}"`);

@@ -9,7 +9,7 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { print } from "../../model/schema/print.ts";
 import type { ActionKind, Counterexample, Message } from "../../results/trace.ts";
 
-export interface Move {
+export interface PlayMove {
   readonly head: string;
   readonly kind: ActionKind | "start" | "lie" | "mid-step";
   /** The node that acts or is affected; of a partition, the first of its smaller side. */
@@ -19,10 +19,10 @@ export interface Move {
   /** Set if an earlier move delivered the message, which a `set` network keeps in flight. */
   readonly isRepeat?: true;
   /** What the player decides; each option adds parts to the name. */
-  readonly choices: readonly Choice[];
+  readonly choices: readonly MoveChoice[];
 }
 
-export interface Choice {
+export interface MoveChoice {
   readonly label: string;
   /** The first is the default: for a traitor's message, the truth. */
   readonly options: readonly { readonly label: string; readonly parts: readonly string[] }[];
@@ -30,7 +30,7 @@ export interface Choice {
 
 export const joined = (parts: readonly string[]): string => parts.join("; ");
 
-export const partsOf = (name: string): readonly string[] => name.split("; ");
+export const nameParts = (name: string): readonly string[] => name.split("; ");
 
 /** Makes a head or a part of words that a model chose. */
 export const part = (...words: readonly (string | number)[]): string =>
@@ -55,14 +55,14 @@ export const byName = <T>(all: readonly T[], nameOf: (one: T) => string): Map<st
  * A run that is played by hand, on the reference interpreter. Immutable. Every member throws
  * `InvalidModel` if a function of the model misbehaves.
  */
-export interface Run {
+export interface PlayedRun {
   /** The enabled moves; none outside the bounds. */
-  readonly moves: readonly Move[];
+  readonly moves: readonly PlayMove[];
   /** Whether the last state violates the scenario's `within` or `caps`. */
   readonly isOutside: boolean;
   readonly trace: Counterexample;
   /** @throws CannotHappen if the move is not enabled. */
-  after(name: string): Run;
+  after(name: string): PlayedRun;
   /**
    * The explained trace, if the run violates or meets the property at its end; else null. Undefined
    * if a liveness property is undecided (`endingOf`).

@@ -10,16 +10,16 @@ import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { differing, type PlainPath } from "../../semantics/traces/counterexample.ts";
 import {
   byName,
-  type Choice,
+  type MoveChoice,
   enabledIn,
   joined,
-  type Move,
+  type PlayMove,
   part,
-  partsOf,
-  type Run,
+  nameParts,
+  type PlayedRun,
 } from "./moves.ts";
 
-export type Begin = (start: Pick<PlainPath, "outcomes" | "traitors">) => Run;
+export type Begin = (start: Pick<PlainPath, "outcomes" | "traitors">) => PlayedRun;
 
 const START = "start";
 
@@ -27,14 +27,14 @@ const START = "start";
 const MAX_STARTS = 200;
 
 /** The run before any move: an `Opening`, or the only start. */
-export const firstRunOf = (instance: Instance, begin: Begin): Run => {
+export const firstRunOf = (instance: Instance, begin: Begin): PlayedRun => {
   const opening = new Opening(instance, begin);
   return opening.moves[0]!.choices.length === 0 ? opening.after(START) : opening;
 };
 
-export class Opening implements Run {
+export class Opening implements PlayedRun {
   readonly isOutside = false;
-  readonly moves: readonly Move[];
+  readonly moves: readonly PlayMove[];
   readonly #instance: Instance;
   readonly #begin: Begin;
   readonly #coalitions: ReadonlyMap<string, readonly number[]>;
@@ -63,9 +63,9 @@ export class Opening implements Run {
   }
 
   /** With `initially`, the nodes' states are chosen together, since most combinations are excluded. */
-  #allowedStarts(): Choice {
+  #allowedStarts(): MoveChoice {
     const all = this.#outcomes.map((named) => [...named]);
-    const options: Choice["options"][number][] = [];
+    const options: MoveChoice["options"][number][] = [];
     for (const picked of combinations(all)) {
       if (
         !mayStart(
@@ -87,8 +87,8 @@ export class Opening implements Run {
   }
 
   /** A choice that the name leaves out has its default. */
-  after(name: string): Run {
-    const [head, ...parts] = partsOf(name);
+  after(name: string): PlayedRun {
+    const [head, ...parts] = nameParts(name);
     enabledIn(new Map([[START, START]]), head);
     const all = [this.#coalitions, ...this.#outcomes];
     for (const one of parts) enabledIn(all.find((some) => some.has(one)) ?? new Map(), one);
@@ -122,7 +122,11 @@ export class Opening implements Run {
   }
 }
 
-const choiceOf = (label: string, prefix: string, named: ReadonlyMap<string, unknown>): Choice => ({
+const choiceOf = (
+  label: string,
+  prefix: string,
+  named: ReadonlyMap<string, unknown>,
+): MoveChoice => ({
   label,
   options: Array.from(named.keys(), (name) => ({
     label: name.slice(prefix.length),

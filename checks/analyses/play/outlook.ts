@@ -13,7 +13,7 @@ import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
 import { check } from "../check/check.ts";
-import { OUTSIDE, type Game, type Position } from "./game.ts";
+import { OUTSIDE, type Game, type GamePosition } from "./game.ts";
 import { Opening } from "./opening.ts";
 import { RoundsRun } from "./rounds-run.ts";
 
@@ -41,7 +41,7 @@ export type OutlookLimits = Required<Pick<CheckOptions, "maxStates">> &
 /** @throws InvalidModel if the search meets a defect of the model. */
 export const outlookOf = async (
   game: Game,
-  position: Position,
+  position: GamePosition,
   limits: OutlookLimits,
 ): Promise<Outlook> => {
   const { instance, options, goals, seeks } = game;
@@ -95,7 +95,7 @@ const unviolated = ({ properties, assumptions }: CheckReport): Outlook => {
 /** Plays the rest of a trace. A goal may come before its end, as when a cycle closes on earlier moves. */
 const reachable = async (
   game: Game,
-  from: Position,
+  from: GamePosition,
   property: string,
   trace: Counterexample,
 ): Promise<Outlook> => {

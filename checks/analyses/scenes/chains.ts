@@ -7,15 +7,15 @@
 import type { SceneTable } from "./scene-table.ts";
 
 /** All runs on shortest indistinguishability chains, grouped by position in the chain. */
-export type Layers = readonly (readonly number[])[];
+export type ChainLayers = readonly (readonly number[])[];
 
 /**
  * Returns the BFS layers of the shortest indistinguishability chains between any two of the
  * commander's orders; null if there is no chain.
  */
-export const shortestLayers = (table: SceneTable): Layers | null => {
+export const shortestLayers = (table: SceneTable): ChainLayers | null => {
   const links = linksOf(table);
-  let shortest: Layers | null = null;
+  let shortest: ChainLayers | null = null;
   for (const order of table.orders.keys()) {
     const found = layersFrom(table, links, order);
     if (found !== null && found.length < (shortest?.length ?? Infinity)) shortest = found;
@@ -23,7 +23,7 @@ export const shortestLayers = (table: SceneTable): Layers | null => {
   return shortest;
 };
 
-const layersFrom = (table: SceneTable, links: Links, order: number): Layers | null => {
+const layersFrom = (table: SceneTable, links: Links, order: number): ChainLayers | null => {
   const scenes = Array.from({ length: table.size }, (_, scene) => scene);
   const isFirst = (scene: number): boolean => table.of(scene).order === order;
   const isLast = (scene: number): boolean => table.of(scene).order >= 0 && !isFirst(scene);
@@ -102,7 +102,7 @@ interface Tail {
  */
 export const cheapestChain = (
   table: SceneTable,
-  layers: Layers,
+  layers: ChainLayers,
   costOf: (scene: number) => number | undefined,
 ): readonly number[] | null => {
   let byView = new Map<number, Tail>();

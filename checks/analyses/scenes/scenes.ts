@@ -20,11 +20,10 @@ import { uncheckableNames } from "../../model/validation/checkable.ts";
 import { UNSTOPPED } from "../../results/report.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planOf } from "../check/plan.ts";
+import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planCheck } from "../check/plan.ts";
 import { casesOf } from "./cases.ts";
-import { chainOf } from "./chain-report.ts";
+import { chainOf, chainWithFewestLies } from "./chain-report.ts";
 import { shortestLayers } from "./chains.ts";
-import { chainWithFewestLies } from "./choose-chain.ts";
 import { SceneTable, SceneReader } from "./scene-table.ts";
 
 /**
@@ -47,7 +46,7 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
     readers: table.readers.map(({ id }) => id),
   };
   if (hasTooFewLoyal(instance)) return { ...named, outcome: "vacuous", verdict: "vacuous" };
-  const { adversary } = planOf(instance, undefined);
+  const { adversary } = planCheck(instance, undefined);
   // A null count of adversary strategies means that the loyal nodes never terminate, so there are
   // no final states.
   const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};

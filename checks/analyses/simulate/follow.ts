@@ -15,7 +15,7 @@ import {
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { uncheckableNames } from "../../model/validation/checkable.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
-import { identityOf } from "../check/identity.ts";
+import { reportIdentityOf } from "../check/identity.ts";
 import { isLiveness, LivenessChecker } from "./liveness.ts";
 import { walk, type PickMove } from "./walk.ts";
 import { PathWalker, type WalkedPath } from "./walker.ts";
@@ -103,7 +103,10 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
     decided ? [] : liveness,
   );
   const property = decided ?? violated[0] ?? settled[0] ?? null;
-  const header = { ...identityOf(model, choice), parameters: toJsonRecord(instance.parameters) };
+  const header = {
+    ...reportIdentityOf(model, choice),
+    parameters: toJsonRecord(instance.parameters),
+  };
   if (violation !== null) return { ...header, outcome: "violates", ...violation };
   return {
     ...header,

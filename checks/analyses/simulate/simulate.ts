@@ -12,7 +12,7 @@ import type {
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
-import { defectOf, identityOf, selectionOf } from "../check/identity.ts";
+import { defectOf, reportIdentityOf, selectionOf } from "../check/identity.ts";
 import { inThisProcess, simulateGuided, type SearchRunner } from "./guided/guided.ts";
 import { explainingWithin, pausedFor } from "./limits.ts";
 import { Simulation, type Outcome, type ViolatingSchedule } from "./simulation.ts";
@@ -51,7 +51,7 @@ export const simulateWith = async (
   const { seed = 1, runs = budget.runs, steps = budget.steps } = options;
   const random = { seed, runs, steps, ...(guided && { guided }) };
   const named = {
-    ...identityOf(model, options),
+    ...reportIdentityOf(model, options),
     parameters: {},
     properties: [],
     partlyChecked: [],

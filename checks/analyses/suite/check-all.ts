@@ -19,8 +19,8 @@ import type {
   Progress,
 } from "../../results/report.ts";
 import { withSources, findDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
-import { differencesOf, expectationOf, predictedOf, withPinnedSize } from "./expectation.ts";
-import { checksOfModel, nameOf, nightlyOf } from "./model-checks.ts";
+import { unmetExpectations, expectationOf, predictedOf, withPinnedSize } from "./expectation.ts";
+import { checksOfModel, checkNameOf, nightlyOf } from "./model-checks.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 
@@ -63,7 +63,7 @@ export const checkAll = (
     options,
   );
 
-export interface Subject {
+export interface SuiteModel {
   readonly model: Model;
   /** The model's file path as shown in results; null for a catalogue model. */
   readonly module: string | null;
@@ -74,14 +74,17 @@ export interface ModelListener {
   /**
    * Returns the model's final results, which differ if `--update` has rewritten expected counts.
    */
-  readonly accepted?: (subject: Subject, results: readonly CheckResult[]) => readonly CheckResult[];
+  readonly accepted?: (
+    subject: SuiteModel,
+    results: readonly CheckResult[],
+  ) => readonly CheckResult[];
   /** Receives the rules that fired in no scenario; empty unless every scenario was checked. */
-  readonly ended?: (subject: Subject, deadRules: readonly SilentRule[]) => void;
+  readonly ended?: (subject: SuiteModel, deadRules: readonly SilentRule[]) => void;
 }
 
 /** Like `checkAll`, but accepts models loaded from files and a custom check runner. */
 export const checkSubjects = async (
-  subjects: readonly Subject[],
+  subjects: readonly SuiteModel[],
   options: CheckAllOptions,
   listener: ModelListener = {},
   runner: CheckRunner = runSequentially,
@@ -127,12 +130,12 @@ export const checkSubjects = async (
 /** The error text for models in which every check is nightly, so that none would run. */
 const ALL_NIGHTLY = "all scenarios and bugs are nightly; --nightly checks them";
 
-interface PlannedSubject extends Subject {
+interface PlannedSubject extends SuiteModel {
   readonly selections: readonly CheckOptions[];
   readonly leftOut: readonly NightlyCheck[];
 }
 
-const planSubject = (subject: Subject, withNightly: boolean): PlannedSubject => {
+const planSubject = (subject: SuiteModel, withNightly: boolean): PlannedSubject => {
   const { model, module } = subject;
   validateParts(model);
   const leftOut = withNightly ? [] : nightlyOf(model);
@@ -149,7 +152,9 @@ const shardOf = (subjects: readonly PlannedSubject[], { index, count }: ShardCho
   checks: subjects.reduce((sum, { selections }) => sum + selections.length, 0),
   models: subjects.map(({ model }) => model.name),
   labels: subjects.flatMap(({ model, selections }) =>
-    selections.map(({ scenario = "", bug = null }) => nameOf({ model: model.name, scenario, bug })),
+    selections.map(({ scenario = "", bug = null }) =>
+      checkNameOf({ model: model.name, scenario, bug }),
+    ),
   ),
 });
 
@@ -211,12 +216,12 @@ const resultsOf = async (
 };
 
 const resultOf = (
-  { model, module }: Subject,
+  { model, module }: SuiteModel,
   selection: CheckOptions,
   { report, memory, marks }: CheckOutcome,
 ): CheckResult => {
   const expected = expectationOf(model, { options: selection }, report.scenario);
-  const differences = differencesOf(expected, report);
+  const differences = unmetExpectations(expected, report);
   return {
     ...report,
     ...(module !== null && { module }),

@@ -34,7 +34,7 @@ export interface ExpectationRequest {
 
 /**
  * Returns the expected result of a check. Pinned counts are valid for one exact search, so they are
- * dropped if parameters or `reduce` are overridden, or properties filtered. `differencesOf` also
+ * dropped if parameters or `reduce` are overridden, or properties filtered. `unmetExpectations` also
  * ignores them if a limit stopped the search.
  */
 export const expectationOf = (
@@ -99,7 +99,10 @@ const ofBug = (model: Model, name: string, scenario: string): Expectation => {
 };
 
 /** Lists the differences between the expected and actual result, one line each. */
-export const differencesOf = (expected: Expectation, report: CheckReport): readonly string[] => {
+export const unmetExpectations = (
+  expected: Expectation,
+  report: CheckReport,
+): readonly string[] => {
   const difference = (what: string, wanted: string | number, found: string | number): string =>
     `${what}: expected ${wanted}, actual ${found}`;
   if (report.verdict !== expected.verdict)

@@ -8,10 +8,10 @@ import type {
   NightlyCheck,
   Shard,
 } from "../../results/check-all-report.ts";
-import { nameOf } from "./model-checks.ts";
+import { checkNameOf } from "./model-checks.ts";
 import { interleaved, sizeOfShard } from "./shards.ts";
 
-export interface Part {
+export interface ReportFile {
   readonly file: string;
   readonly document: CheckAllReport;
 }
@@ -29,7 +29,7 @@ interface MergedReports {
  * Merges the shards of one run, or the reports of several unsharded runs.
  * @throws UsageError naming the offending file.
  */
-export const mergeReports = (parts: readonly Part[]): MergedReports => {
+export const mergeReports = (parts: readonly ReportFile[]): MergedReports => {
   assertNamedOnce(parts);
   const shards = parts.flatMap((part) => {
     const { shard } = part.document;
@@ -57,24 +57,24 @@ export const mergeReports = (parts: readonly Part[]): MergedReports => {
   };
 };
 
-const assertNamedOnce = (parts: readonly Part[]): void => {
+const assertNamedOnce = (parts: readonly ReportFile[]): void => {
   const names = parts.map(({ file }) => file);
   const twice = names.find((name, at) => names.indexOf(name) < at);
   if (twice !== undefined) throw new UsageError(`merge: ${twice} is given twice`);
 };
 
 /** Rejects a run with no checks, since it tested nothing. An individual shard may be empty. */
-const assertNotEmpty = ({ file, document: { shard, results } }: Part): void => {
+const assertNotEmpty = ({ file, document: { shard, results } }: ReportFile): void => {
   if (results.length === 0 && (shard?.checks ?? 0) === 0)
     throw new UsageError(`${file}: contains no checks`);
 };
 
-interface ShardPart extends Part {
+interface ShardPart extends ReportFile {
   readonly shard: Shard;
 }
 
 /** Sorts the shards of one run by index. Throws if a shard is missing, duplicated or foreign. */
-const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Part[] => {
+const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly ReportFile[] => {
   const { count, checks } = first.shard;
   const found = new Map<number, ShardPart>();
   for (const part of parts) {
@@ -122,7 +122,7 @@ const assertAssignedChecks = ({ file, shard, document }: ShardPart, first: Shard
   if (labels.length !== others.length || labels.some((label, place) => label !== others[place]))
     throw new UsageError(`${file}: a shard of a different set of checks than ${first.file}`);
   for (const [at, result] of document.results.entries()) {
-    const [actual, expected] = [nameOf(result), labels[at * count + index - 1] ?? "none"];
+    const [actual, expected] = [checkNameOf(result), labels[at * count + index - 1] ?? "none"];
     if (actual === expected) continue;
     const place = `results[${at}] of shard ${index}/${count}`;
     throw new UsageError(`${file}: ${place}: expected ${expected}, actual ${actual}`);
@@ -133,7 +133,7 @@ const runText = ({ count, checks, models }: Shard): string =>
   `${counted(count, "shard")} of ${counted(checks, "check")} of ${models.join(", ")}`;
 
 /** Rejects duplicate checks, and models whose digest differs between files. */
-const assertDisjoint = (parts: readonly Part[]): void => {
+const assertDisjoint = (parts: readonly ReportFile[]): void => {
   const checked = new Map<string, string>();
   const texts = new Map<string, { readonly digest: string; readonly file: string }>();
   for (const { file, document } of parts)
@@ -142,7 +142,7 @@ const assertDisjoint = (parts: readonly Part[]): void => {
       const check = JSON.stringify([model, result.bug === null, result.bug ?? result.scenario]);
       const before = checked.get(check);
       if (before !== undefined)
-        throw new UsageError(`${file}: ${nameOf(result)} ${twice(before, file)}`);
+        throw new UsageError(`${file}: ${checkNameOf(result)} ${twice(before, file)}`);
       const text = texts.get(model) ?? { digest, file };
       if (text.digest !== digest)
         throw new UsageError(`${file}: ${model} has different source code than in ${text.file}`);

@@ -63,7 +63,7 @@ const isCheckable = (model: Model, { breaks }: ModelCheck): boolean => {
 };
 
 /** The full name of a check, including its model: `two-phase-commit nobody-crashes`. */
-export const nameOf = (check: Pick<CheckReport, "model" | "scenario" | "bug">): string =>
+export const checkNameOf = (check: Pick<CheckReport, "model" | "scenario" | "bug">): string =>
   `${check.model} ${labelOf(check)}`;
 
 /** Names a check within its model: `nobody-crashes`, or `--bug decides-by-majority`. */

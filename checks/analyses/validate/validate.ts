@@ -9,18 +9,18 @@ import { unlessStuck } from "../../model/stuck.ts";
 import type { Logs, LogSource } from "../../results/log.ts";
 import { type Stop, UNSTOPPED } from "../../results/report.ts";
 import type { RuleUse, ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
-import { defectOf, identityOf } from "../check/identity.ts";
+import { defectOf, reportIdentityOf } from "../check/identity.ts";
 import { assumptionsOf, omissionsOf } from "./explanation/assumptions.ts";
 import { rejectionOf } from "./explanation/rejection.ts";
 import { violationExcerpt } from "./explanation/violation.ts";
 import { validateOptions } from "./input/options.ts";
-import { sourcesOf } from "./input/sources.ts";
+import { logSourcesOf } from "./input/sources.ts";
 import { Feed } from "./lines/feed.ts";
 import { isEvent } from "./lines/handlers.ts";
-import { boundsOf, logNameOf, type Setup, setupOf } from "./lines/setup.ts";
-import { Invariants } from "./search/invariants.ts";
-import type { Point } from "./search/run.ts";
-import { Search } from "./search/search.ts";
+import { logBoundsOf, logNameOf, type LogSetup, setupOf } from "./lines/setup.ts";
+import { LogInvariants } from "./search/invariants.ts";
+import type { RunPoint } from "./search/run.ts";
+import { LogSearch } from "./search/search.ts";
 
 /** The seconds between two looks at growing logs that have nothing new. */
 const POLL = 0.02;
@@ -33,8 +33,8 @@ export const validateSources = async (
 ): Promise<ValidateReport> => {
   const since = host.now();
   const { scenario = options.mapping?.scenario, bug } = options;
-  const identity = identityOf(model, { ...(scenario && { scenario }), ...(bug && { bug }) });
-  const named = { ...identity, bounds: boundsOf(options), warnings: [] };
+  const identity = reportIdentityOf(model, { ...(scenario && { scenario }), ...(bug && { bug }) });
+  const named = { ...identity, bounds: logBoundsOf(options), warnings: [] };
   const validated = async (): Promise<ValidateReport> => {
     const setup = setupOf(model, identity.scenario, options);
     const parameters = toJsonRecord(setup.instance.parameters);
@@ -66,18 +66,18 @@ export const validateSources = async (
 class Validation {
   readonly #options: ValidateOptions;
   readonly #feed: Feed;
-  readonly #invariants: Invariants;
+  readonly #invariants: LogInvariants;
   readonly #coverage: Coverage;
-  readonly #search: Search;
+  readonly #search: LogSearch;
   /** Whether the search has taken growing logs for ended, so that a failure is not certain. */
   #isCutShort = false;
 
-  constructor(setup: Setup, sources: readonly LogSource[], options: ValidateOptions) {
+  constructor(setup: LogSetup, sources: readonly LogSource[], options: ValidateOptions) {
     this.#options = options;
-    this.#invariants = new Invariants(setup.instance, options.properties);
+    this.#invariants = new LogInvariants(setup.instance, options.properties);
     this.#coverage = new Coverage(setup);
     this.#feed = new Feed(setup, sources, options.follow !== undefined);
-    this.#search = new Search(setup, this.#feed.logs, this.#invariants, {
+    this.#search = new LogSearch(setup, this.#feed.logs, this.#invariants, {
       maxCalls: options.maxStates ?? 1_000_000,
       onSettled: (point) => this.#coverage.add(point),
     });
@@ -191,7 +191,7 @@ export const validate = async (
 ): Promise<ValidateReport> => {
   validateOptions(options);
   const warnings: string[] = [];
-  const sources = sourcesOf(logs, (warning) => warnings.push(warning));
+  const sources = logSourcesOf(logs, (warning) => warnings.push(warning));
   return { ...(await validateSources(model, sources, options)), warnings };
 };
 
@@ -202,7 +202,7 @@ class Coverage {
   isExercised = false;
   readonly #uses = new Map<string, { -readonly [Name in keyof RuleUse]: RuleUse[Name] }>();
 
-  constructor({ handlers }: Setup) {
+  constructor({ handlers }: LogSetup) {
     for (const handler of handlers.flatMap((ofNode) => [...ofNode.values()])) {
       const { kind, name, rules } = handler;
       if (isEvent(handler) || (kind === "restart" && rules.length > 0))
@@ -214,7 +214,7 @@ class Coverage {
     return [...this.#uses.values()];
   }
 
-  add({ move, before, after }: Point): void {
+  add({ move, before, after }: RunPoint): void {
     if (move!.undoes !== undefined) this.undone += after.cursor - before.cursor - 1;
     for (const { handler, step, isEnabled } of move!.taken) {
       const use = handler === null ? undefined : this.#uses.get(handler.name);

@@ -4,7 +4,7 @@ import {
   type ModelListener,
   type RunningCheck,
 } from "../../analyses/suite/check-all.ts";
-import { nameOf } from "../../analyses/suite/model-checks.ts";
+import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { UsageError } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
@@ -45,7 +45,7 @@ const checkAll = async (
     ...withoutUndefined({ shard: flags.shard, nightly: flags.nightly }),
     ...progressOfChecks<RunningCheck>(
       session,
-      (one) => `${one.place} of ${one.count}, ${nameOf(one)}`,
+      (one) => `${one.place} of ${one.count}, ${checkNameOf(one)}`,
     ),
     onResult: (result: CheckResult) =>
       session.print(reporter.onResult(result, updates?.statusOf(result) ?? null)),

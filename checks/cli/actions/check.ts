@@ -5,7 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { adviceFor } from "../../analyses/check/advice.ts";
 import {
-  differencesOf,
+  unmetExpectations,
   type Expectation,
   expectationOf,
 } from "../../analyses/suite/expectation.ts";
@@ -53,7 +53,7 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
     });
     const request = { options, ...withoutUndefined({ verdict: flags.expect }) };
     const expected = expectationOf(model, request, report.scenario);
-    const differences = differencesOf(expected, report);
+    const differences = unmetExpectations(expected, report);
     const result = { name, flags, model, report, expected, differences };
     const found = commandLine("check", name, ...choicesOf(flags));
     const again = (trace: Counterexample) => pathLines(name, [trace], choiceWords(flags));

@@ -5,11 +5,11 @@
 import { agreements, capAndBase, leftOut } from "../../../models/compare.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { elections } from "../../../models/split-brain.ts";
-import { comparedProtocol } from "../../analyses/compare/compare.ts";
+import { measureProtocol } from "../../analyses/compare/compare.ts";
 import { compareOwn } from "../../analyses/compare/own-agreement.ts";
 import { splitOwn } from "../../analyses/compare/own-election.ts";
 import type { OwnModule } from "../../analyses/compare/own-model.ts";
-import type { Analysed, Checked, RunCheck } from "../../analyses/compare/run-check.ts";
+import type { Analysed, CheckedVariant, RunCheck } from "../../analyses/compare/run-check.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
 import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -57,7 +57,7 @@ export const runCompare = (
   }
   const analyses = selectAnalyses(names, {
     kind: "protocol",
-    catalogue: agreements.map((agreement) => analysisOf(agreement, comparedProtocol)),
+    catalogue: agreements.map((agreement) => analysisOf(agreement, measureProtocol)),
     others: [capAndBase.model],
     own: compareOwn,
   });
@@ -229,7 +229,7 @@ const analyseEach = async <Result>(
 ): Promise<readonly Analysed<Result>[]> => {
   const all: Analysed<Result>[] = [];
   for (const { name, run } of analyses) {
-    const checks: Checked[] = [];
+    const checks: CheckedVariant[] = [];
     const result = await run(async (model, options) => {
       const scenario = options.scenario ?? Object.keys(model.scenarios)[0];
       const limited = { ...options, ...limitsGiven(flags) };

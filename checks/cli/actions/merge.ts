@@ -1,6 +1,6 @@
 /** `strategos merge FILE...`: combines the results of several runs or shards into one report. */
 import { findDeadRules, markVacuous, withRuleSources } from "../../analyses/suite/dead-rules.ts";
-import { mergeReports, type Part } from "../../analyses/suite/merge-reports.ts";
+import { mergeReports, type ReportFile } from "../../analyses/suite/merge-reports.ts";
 import { UsageError } from "../../base/errors.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { AllDocument } from "../../reports/documents/all-document.ts";
@@ -35,7 +35,7 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): Promis
   });
 };
 
-const readPart = (file: string): Part => {
+const readPart = (file: string): ReportFile => {
   const read = readJson(file);
   const { value } = read;
   const found: object = typeof value === "object" && value !== null ? value : {};

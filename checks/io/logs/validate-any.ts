@@ -2,7 +2,7 @@
 import { fileURLToPath } from "node:url";
 import type { Model } from "../../../models/language/protocol.ts";
 import { validateOptions } from "../../analyses/validate/input/options.ts";
-import { sourcesOf } from "../../analyses/validate/input/sources.ts";
+import { logSourcesOf } from "../../analyses/validate/input/sources.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
 import { isRecord } from "../../base/values.ts";
 import type { LogMapping, Logs } from "../../results/log.ts";
@@ -34,7 +34,7 @@ export const validateAny = async (
   const paths = pathsIn(logs);
   const sources =
     paths.length === 0
-      ? [...sourcesOf(logs as Logs, warn)]
+      ? [...logSourcesOf(logs as Logs, warn)]
       : logFilesOf(paths, false, warn).map((file) => logSourceOf(file, { warn }));
   const { mapping: chosen, signal = new AbortController().signal } = given;
   const mapping =

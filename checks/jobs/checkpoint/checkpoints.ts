@@ -1,7 +1,7 @@
 /** Gives checks their folders of checkpoints, each tied to a model's sources and to options. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { identityOf } from "../../analyses/check/identity.ts";
+import { reportIdentityOf } from "../../analyses/check/identity.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { UsageError } from "../../base/errors.ts";
 import { digestOf } from "../../base/host/host.ts";
@@ -136,7 +136,7 @@ const decisiveOf = ({ model }: Loaded, options: CheckOptions): Readonly<Record<s
   return {
     "the model": model.name,
     ...(bug !== undefined && { "--bug": bug }),
-    "--scenario": identityOf(model, options).scenario,
+    "--scenario": reportIdentityOf(model, options).scenario,
     ...(assignments.length > 0 && { "--param": assignments.toSorted().join(" --param ") }),
     ...(properties && { "--property": [...new Set(properties)].toSorted().join(" --property ") }),
     ...(goOn && { "--continue": "" }),

@@ -1,5 +1,5 @@
 /** The checks of a suite as jobs. */
-import { nameOf } from "../../analyses/suite/model-checks.ts";
+import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import {
   type CheckOutcome,
   type CheckRunner,
@@ -83,5 +83,6 @@ export const checkRunnerFor = (
 /** Names a check in a message, with the parameters that tell the cells of a grid apart. */
 const nameOfCheck = ({ options }: SuiteCheck, { report }: CheckOutcome): string => {
   const values = Object.entries(options.parameters ?? {});
-  return [nameOf(report), ...values.map(([name, value]) => `${name} ${print(value)}`)].join(", ");
+  const named = values.map(([name, value]) => `${name} ${print(value)}`);
+  return [checkNameOf(report), ...named].join(", ");
 };

@@ -3,7 +3,7 @@
  * model side by side.
  */
 import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
-import type { Checked } from "../../analyses/compare/run-check.ts";
+import type { CheckedVariant } from "../../analyses/compare/run-check.ts";
 import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
 import { type PartitionResult, scenarioNameOf } from "../../analyses/compare/split-brain.ts";
 import { commandLine, counted } from "../../base/text.ts";
@@ -184,18 +184,18 @@ const remainingText = (remaining: readonly Remaining[]): readonly string[] => {
 
 // Describes the checks behind a result of `compare` or `split-brain`.
 
-export const checkedBounds = ({ model, report }: Checked): readonly string[] =>
+export const checkedBounds = ({ model, report }: CheckedVariant): readonly string[] =>
   [...parametersText(report.parameters), ...boundsOf(model, report)].map(sanitize);
 
-export const partitionBounds = (checks: readonly Checked[], { sides }: PartitionResult) =>
+export const partitionBounds = (checks: readonly CheckedVariant[], { sides }: PartitionResult) =>
   checkedBounds(checks.find(({ report }) => report.scenario === scenarioNameOf(sides))!);
 
-export const assumedBy = (checks: readonly Checked[]): readonly string[] => [
+export const assumedBy = (checks: readonly CheckedVariant[]): readonly string[] => [
   ...new Set(checks.flatMap(({ report }) => report.assumptions ?? [])),
 ];
 
 /** A sentence for each assumption that any of the checks could not verify. */
-export const assumptionsIn = (checks: readonly Checked[]): readonly string[] =>
+export const assumptionsIn = (checks: readonly CheckedVariant[]): readonly string[] =>
   assumedBy(checks).map((assumption) => sanitize(`Some checks assume that ${assumption}.`));
 
 // Renders scenarios of one model side by side: each property's status, and the counterexamples.

@@ -1,6 +1,6 @@
 /** Builds the pages of `compare` and `split-brain`: a table whose cells lead to runs. */
 import type { ComparedProtocol } from "../../analyses/compare/compare.ts";
-import type { Analysed, Checked } from "../../analyses/compare/run-check.ts";
+import type { Analysed, CheckedVariant } from "../../analyses/compare/run-check.ts";
 import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
 import type { PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { capitalised, commandLine } from "../../base/text.ts";
@@ -134,7 +134,7 @@ const electionRow = ({ result, checks }: Analysed<PartitionedElection>): Compare
 
 const findingOf = (
   run: Counterexample,
-  checks: readonly Checked[],
+  checks: readonly CheckedVariant[],
   words: Parameters<typeof traceView>[2],
 ): FindingView => {
   // The analyses annotate copies of a counterexample, which share its initial states.

@@ -1,5 +1,5 @@
 /** The data of the page of `explore`, and the messages from its worker and its server. */
-import type { Move } from "../../analyses/play/moves.ts";
+import type { PlayMove } from "../../analyses/play/moves.ts";
 import type { Outlook } from "../../analyses/play/outlook.ts";
 import type { TraceView } from "../render/page-document.ts";
 
@@ -51,7 +51,7 @@ export interface PositionView {
   readonly moves: readonly MoveView[];
 }
 
-export interface MoveView extends Move {
+export interface MoveView extends PlayMove {
   readonly label: string;
 }
 

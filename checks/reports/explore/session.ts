@@ -1,8 +1,8 @@
 /** Answers the questions of the page of `explore`. It runs in a worker, and so needs no Node. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { Game, type Position } from "../../analyses/play/game.ts";
-import { fragmentOf, type Link } from "../../analyses/play/link.ts";
-import type { Move } from "../../analyses/play/moves.ts";
+import { Game, type GamePosition } from "../../analyses/play/game.ts";
+import { fragmentOf, type PlayLink } from "../../analyses/play/link.ts";
+import type { PlayMove } from "../../analyses/play/moves.ts";
 import { type Outlook, outlookOf } from "../../analyses/play/outlook.ts";
 import { scenes } from "../../analyses/scenes/scenes.ts";
 import { commandLine, counted, listed } from "../../base/text.ts";
@@ -45,12 +45,16 @@ export class Session {
     this.#seconds = seconds;
   }
 
-  async position(link: Link): Promise<PositionView> {
+  async position(link: PlayLink): Promise<PositionView> {
     const { game } = await this.#of(link);
     return positionView(game, game.play(link.moves));
   }
 
-  async outlook(link: Link, length: "short" | "long", signal: AbortSignal): Promise<OutlookView> {
+  async outlook(
+    link: PlayLink,
+    length: "short" | "long",
+    signal: AbortSignal,
+  ): Promise<OutlookView> {
     const current = await this.#of(link);
     const { game, plan } = current;
     const position = game.play(link.moves);
@@ -70,7 +74,7 @@ export class Session {
   }
 
   /** @param file how a command line names the model. */
-  async scenes(link: Link, file: string, signal: AbortSignal): Promise<ScenesPage> {
+  async scenes(link: PlayLink, file: string, signal: AbortSignal): Promise<ScenesPage> {
     const { model, parameters } = (await this.#of(link)).game.instance;
     const report = await scenes(model, {
       parameters: { ...parameters },
@@ -89,7 +93,7 @@ export class Session {
     return { maxStates: factor * MAX_STATES, timeout: factor * this.#seconds };
   }
 
-  async #of(link: Link): Promise<Current> {
+  async #of(link: PlayLink): Promise<Current> {
     const key = fragmentOf({ ...link, moves: [] });
     const model = await this.#load(link.model);
     if (this.#current?.key !== key)
@@ -102,7 +106,7 @@ export class Session {
 
 const positionView = (
   { instance, goals, seeks, notChecked }: Game,
-  { moves, run, end, isFinal, refusal }: Position,
+  { moves, run, end, isFinal, refusal }: GamePosition,
 ): PositionView => {
   const { model, parameters, scenarioName: scenario, bug } = instance;
   const view = traceView(end?.trace ?? run.trace, instance, {
@@ -130,16 +134,17 @@ const positionView = (
   };
 };
 
-const repeatsLast = (a: Move, b: Move): number => Number(a.isRepeat ?? 0) - Number(b.isRepeat ?? 0);
+const repeatsLast = (a: PlayMove, b: PlayMove): number =>
+  Number(a.isRepeat ?? 0) - Number(b.isRepeat ?? 0);
 
 /** Completes the names that would be unclear on a button. */
-const ENDINGS: Partial<Record<Move["kind"], string>> = {
+const ENDINGS: Partial<Record<PlayMove["kind"], string>> = {
   partition: " from the others",
   "one-way": ": block their messages to the others",
   elapse: " (let time pass)",
 };
 
-const moveView = ({ head, choices, ...move }: Move): MoveView => ({
+const moveView = ({ head, choices, ...move }: PlayMove): MoveView => ({
   ...sanitizeReport(move),
   head,
   label: `${sanitize(head)}${move.isRepeat ? " again" : (ENDINGS[move.kind] ?? "")}`,

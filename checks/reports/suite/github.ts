@@ -3,7 +3,7 @@
  * workflow command that annotates the line of the model at fault.
  */
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
-import { nameOf } from "../../analyses/suite/model-checks.ts";
+import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
 import { plain, sanitize, sanitizeReport } from "../render/terminal.ts";
 import type { RerunCommand, Reporter } from "./reporter.ts";
@@ -38,7 +38,7 @@ const unfiredRuleCommand = (model: string, { rule, source }: SilentRule, folder:
 
 const failureCommand = (result: CheckResult, again: string, folder: string): string => {
   const message = [...failureReasonsOf(result), `try ${again}`].join("\n");
-  return errorCommand(nameOf(result), message, placeFrom(failureSource(result), folder));
+  return errorCommand(checkNameOf(result), message, placeFrom(failureSource(result), folder));
 };
 
 const errorCommand = (title: string, message: string, place: SourceLine | null): string => {

@@ -4,7 +4,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
-import { labelOf, nameOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
+import { labelOf, checkNameOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";
@@ -81,8 +81,8 @@ export const uncheckableText = (model: Model): string =>
 const nightlyText = ({ nightly = [] }: CheckAllReport, again: RerunCommand): string =>
   nightly.map((check) => skippedLine(check, `nightly: ${again(check)}`)).join("");
 
-const skippedLine = (check: Parameters<typeof nameOf>[0], why: string): string =>
-  `skip  ${sanitize(`${nameOf(check)}  ${why}`)}\n`;
+const skippedLine = (check: Parameters<typeof checkNameOf>[0], why: string): string =>
+  `skip  ${sanitize(`${checkNameOf(check)}  ${why}`)}\n`;
 
 // Reporter that prints one character for each check, and then each failure with its counterexample.
 

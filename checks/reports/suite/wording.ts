@@ -1,6 +1,6 @@
 /** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
 import { posix } from "node:path";
-import { nameOf } from "../../analyses/suite/model-checks.ts";
+import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
@@ -55,7 +55,7 @@ export const warningTexts = ({ results }: CheckAllReport): readonly string[] => 
   });
   const groups = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
   const warnings = [...groups.values()].map(
-    ([first]) => `${nameOf(first!.result)}  ${first!.text}`,
+    ([first]) => `${checkNameOf(first!.result)}  ${first!.text}`,
   );
   return [...warnings, ...notCachedTexts(results)].map((text) => sanitize(text));
 };
@@ -65,7 +65,7 @@ const notCachedTexts = (results: readonly CheckResult[]): readonly string[] => {
   return [...groupedBy(missed, ({ notCached = "" }) => notCached)].map(
     ([why, [first, ...rest]]) => {
       const others = rest.length === 0 ? "" : ` and ${counted(rest.length, "other check")}`;
-      return `${nameOf(first!)}${others}  not cached: ${why}`;
+      return `${checkNameOf(first!)}${others}  not cached: ${why}`;
     },
   );
 };

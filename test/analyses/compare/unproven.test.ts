@@ -1,6 +1,6 @@
 /** `compare` on a protocol that is not known to be safe, as a user's is. */
 import { expect, it } from "vitest";
-import { comparedProtocol } from "../../../checks/analyses/compare/compare.ts";
+import { measureProtocol } from "../../../checks/analyses/compare/compare.ts";
 import type { RunCheck } from "../../../checks/analyses/compare/run-check.ts";
 import { check } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
@@ -20,6 +20,6 @@ it.each([
   ["no scenario", "side-without-leader"],
 ])("if agreement is unknown in %s, a partition costs %s", async (scenario, expected) => {
   const runCheck = stoppingIn(scenario);
-  const { loss, mayStop } = await comparedProtocol(twoPhaseCommit, agreements[0]!, runCheck, false);
+  const { loss, mayStop } = await measureProtocol(twoPhaseCommit, agreements[0]!, runCheck, false);
   expect([loss, mayStop]).toEqual([expected, 0]);
 });

@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { randomActions } from "../../../checks/analyses/conform/random-actions.ts";
-import { sourcesOf } from "../../../checks/analyses/conform/sources.ts";
+import { emptyMemos } from "../../../checks/analyses/conform/sources.ts";
 import { EnabledActions } from "../../../checks/semantics/interpreter/enabled.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { NONE } from "../../../checks/semantics/network/events.ts";
@@ -70,7 +70,7 @@ const sorted = (actions: readonly Action[]): readonly string[] =>
 
 /** Like a random run, uses memoised rule results to decide whether a rule accepts an event. */
 const drawnFrom = (instance: Instance) => {
-  const { envelopes, steps } = sourcesOf(instance);
+  const { envelopes, steps } = emptyMemos(instance);
   const enabled = new EnabledActions(
     instance,
     envelopes,

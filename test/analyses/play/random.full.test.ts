@@ -3,7 +3,7 @@
  * over the moves that a player has.
  */
 import { describe, expect, it } from "vitest";
-import { Game, type Position } from "../../../checks/analyses/play/game.ts";
+import { Game, type GamePosition } from "../../../checks/analyses/play/game.ts";
 import { joined } from "../../../checks/analyses/play/moves.ts";
 import { outlookOf } from "../../../checks/analyses/play/outlook.ts";
 import { UsageError } from "../../../checks/base/errors.ts";
@@ -24,14 +24,14 @@ const MODELS = sized(60, 600, 8);
 const MAX_POSITIONS = 150;
 const MAX_STATES = 2_000;
 
-function* namesIn({ run, end }: Position): Generator<string> {
+function* namesIn({ run, end }: GamePosition): Generator<string> {
   for (const { head, choices } of end === null ? run.moves : [])
     for (const chosen of combinations(choices.map(({ options }) => options)))
       yield joined([head, ...chosen.flatMap(({ parts }) => parts)]);
 }
 
 /** The fewest moves to a goal; Infinity if there is none, and null if there are too many plays. */
-const distanceFrom = (game: Game, from: Position): number | null => {
+const distanceFrom = (game: Game, from: GamePosition): number | null => {
   const queue = [from];
   for (const position of queue)
     for (const name of namesIn(position)) {

@@ -21,7 +21,7 @@ import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { CheckReport, Fallback } from "../../../results/report.ts";
-import { decide } from "../decide.ts";
+import { decideStatuses } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
 import { search } from "../search.ts";
 import { assuming, optionsAfter, searchAgain, type Recheck } from "../second-search.ts";
@@ -156,7 +156,7 @@ class DenseTime {
     const task = { instance: dense, properties: this.#task.properties, limits, options };
     try {
       const explored = await search(task);
-      const { fields, unverified } = await decide(
+      const { fields, unverified } = await decideStatuses(
         task,
         explored,
         await checkLiveness(task, explored),

@@ -17,7 +17,7 @@ import { Scheduler } from "../../../sim/kernel/scheduler.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import { hostOf } from "../../../sim/world/host.ts";
 import type { Host } from "../../../sim/world/world.ts";
-import type { Move, Observation, Point } from "../playback.ts";
+import type { NodeMove, Observation, SuspensionPoint } from "../playback.ts";
 import type { AsyncNode, NodeHost } from "./async-adapter.ts";
 
 export interface NodeSetup {
@@ -71,7 +71,7 @@ export class SimulatedNode {
   }
 
   /** Makes moves until the node throws or the simulator reports a problem. */
-  *play(moves: readonly Move[]): Steps {
+  *play(moves: readonly NodeMove[]): Steps {
     for (const move of moves) {
       const earlier = new Set(this.#life.timers);
       [this.#sends, this.#latencies, this.#isTimerDue] = [[], 0, false];
@@ -89,7 +89,7 @@ export class SimulatedNode {
     return this.observations.at(-1)!;
   }
 
-  *#make(move: Move): Steps {
+  *#make(move: NodeMove): Steps {
     if (move.kind === "start") this.#begin("starting", () => this.#setup.start(this.#host));
     else if (move.kind === "restart") this.#restart(move.loss);
     else if (move.kind === "overlap") yield* this.#overlap(move.event, move.second, move.point);
@@ -154,7 +154,7 @@ export class SimulatedNode {
     }
   }
 
-  *#overlap(first: NodeEvent, second: NodeEvent, { steps, turns, slow }: Point): Steps {
+  *#overlap(first: NodeEvent, second: NodeEvent, { steps, turns, slow }: SuspensionPoint): Steps {
     const observation = this.#observation;
     const interrupt = (): void => {
       const fired = this.#timersFired;

@@ -13,7 +13,7 @@ import { inSession } from "../../../sim/session.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import type { Implementation, Simulated } from "../implementation.ts";
 import { InterruptionCounts } from "../interruptions.ts";
-import { type Move, type Observation, PlaybackNode, Position } from "../playback.ts";
+import { type NodeMove, type Observation, PlaybackNode, MoveHistory } from "../playback.ts";
 import type { AsyncAdapter, StartAsyncNode } from "./async-adapter.ts";
 import { type NodeSetup, SimulatedNode } from "./simulated-node.ts";
 
@@ -28,7 +28,7 @@ const AUDITS = { first: 12, every: 64 };
 const MAX_PROBES = 4;
 
 /** Runs a comparison while the simulator has taken over the globals, and adds what it covered. */
-export const simulating = async <T>(
+export const withSimulator = async <T>(
   adapter: AsyncAdapter,
   { inRounds }: Instance,
   compare: (implementation: Implementation) => Promise<T>,
@@ -45,7 +45,7 @@ export const simulating = async <T>(
 /** The histories of one node from one initial state. */
 interface Trie {
   readonly setup: NodeSetup;
-  readonly root: Position;
+  readonly root: MoveHistory;
 }
 
 class Simulation implements Simulated {
@@ -57,7 +57,7 @@ class Simulation implements Simulated {
   /** What the current comparison has asked for. */
   readonly #tries = new Map<string, Trie>();
   /** The earliest runs: if they change, a node has left state behind. */
-  readonly #earliest: Played[] = [];
+  readonly #earliest: NodeRun[] = [];
   #runs = 0;
 
   constructor({ roles, file }: AsyncAdapter, shortSleep: number, overlaps: boolean) {
@@ -72,8 +72,8 @@ class Simulation implements Simulated {
 
   async resolve<T>(compare: () => T, differs?: (result: T) => boolean): Promise<T> {
     this.#tries.clear();
-    const runs: (readonly [Played, readonly Position[]])[] = [];
-    let skipped: Set<Position> | null = new Set();
+    const runs: (readonly [NodeRun, readonly MoveHistory[]])[] = [];
+    let skipped: Set<MoveHistory> | null = new Set();
     for (;;) {
       const result = compare();
       const before = runs.length;
@@ -94,7 +94,7 @@ class Simulation implements Simulated {
     }
   }
 
-  async #play(setup: NodeSetup, path: readonly Position[]): Promise<Played> {
+  async #play(setup: NodeSetup, path: readonly MoveHistory[]): Promise<NodeRun> {
     const moves = path.map(({ move }) => move);
     const played = await playMoves(setup, moves, false);
     if (this.#runs < AUDITS.first) this.#earliest.push(played);
@@ -114,7 +114,7 @@ class Simulation implements Simulated {
           shortSleep: this.#shortSleep,
           search: this,
         };
-        this.#tries.set(key, { setup, root: new Position({ kind: "start" }) });
+        this.#tries.set(key, { setup, root: new MoveHistory({ kind: "start" }) });
       }
       return new PlaybackNode(this.#tries.get(key)!.root).succeeded();
     };
@@ -122,7 +122,7 @@ class Simulation implements Simulated {
 }
 
 /** Stores what a run has shown. After a failure, all later moves fail in the same way. */
-const observe = (path: readonly Position[], played: Played): Played => {
+const observe = (path: readonly MoveHistory[], played: NodeRun): NodeRun => {
   const { observations } = played;
   for (const [at, position] of path.entries())
     position.observation = observations[at] ?? observations.at(-1)!;
@@ -135,12 +135,12 @@ const observe = (path: readonly Position[], played: Played): Played => {
  * out none.
  */
 const unobservedPaths = (
-  root: Position,
-  skipped: Set<Position> | null,
-): (readonly Position[])[] => {
-  const [paths, probes]: [Position[][], Position[][]] = [[], []];
-  const path: Position[] = [];
-  const stack: (readonly [Position, number])[] = [[root, 0]];
+  root: MoveHistory,
+  skipped: Set<MoveHistory> | null,
+): (readonly MoveHistory[])[] => {
+  const [paths, probes]: [MoveHistory[][], MoveHistory[][]] = [[], []];
+  const path: MoveHistory[] = [];
+  const stack: (readonly [MoveHistory, number])[] = [[root, 0]];
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     const [position, depth] = top;
     path.splice(depth, Infinity, position);
@@ -158,9 +158,9 @@ const unobservedPaths = (
   return paths;
 };
 
-export interface Played {
+export interface NodeRun {
   readonly setup: NodeSetup;
-  readonly moves: readonly Move[];
+  readonly moves: readonly NodeMove[];
   /** One for each move, up to the first in which the node throws. */
   readonly observations: readonly Observation[];
   readonly digest: number;
@@ -173,9 +173,9 @@ export interface Played {
  */
 const playMoves = async (
   setup: NodeSetup,
-  moves: readonly Move[],
+  moves: readonly NodeMove[],
   isAudited: boolean,
-): Promise<Played> => {
+): Promise<NodeRun> => {
   const node = new SimulatedNode(setup, isAudited ? new Log() : null);
   const { run, observations } = node;
   const steps = node.play(moves);
@@ -202,7 +202,7 @@ const playMoves = async (
  * Plays the same moves again under an audit, and returns that run.
  * @throws UsageError if the two runs differ.
  */
-const playAgain = async (first: Played): Promise<Played> => {
+const playAgain = async (first: NodeRun): Promise<NodeRun> => {
   const again = await playMoves(first.setup, first.moves, true);
   const [ones, others] = [first.observations.map(textOf), again.observations.map(textOf)];
   const at = ones.findIndex((text, index) => text !== others[index]);
@@ -227,7 +227,7 @@ const textOf = ({ state, sends, failure }: Observation): string => {
 const MAX_NAMED = 5;
 
 const problemIn = (
-  { setup, moves }: Played,
+  { setup, moves }: NodeRun,
   count: number,
   message: string,
   place: string | null,
@@ -238,7 +238,7 @@ const problemIn = (
   return new UsageError(`${place === null ? "" : `${place}: `}${setup.id}, ${when}: ${message}`);
 };
 
-const nameOf = (move: Move): string => {
+const nameOf = (move: NodeMove): string => {
   if (move.kind === "overlap") return `${move.event.tag} and meanwhile ${move.second.tag}`;
   if (move.kind === "crash") return `${move.event.tag} and a restart at its first send`;
   return "event" in move ? move.event.tag : `a ${move.kind}`;

@@ -5,8 +5,8 @@ import type { Message } from "../../../model/instance.ts";
 import { isLiveness, isWitnessKind } from "../../../model/kinds.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";
 import type { Feed } from "../lines/feed.ts";
-import type { NodeLog } from "../lines/line.ts";
-import type { Setup } from "../lines/setup.ts";
+import type { NodeLines } from "../lines/line.ts";
+import type { LogSetup } from "../lines/setup.ts";
 
 const deliveryOf = ({ network, duplicate }: Message): string => {
   const isRepeated = network === "set" || duplicate >= 0;
@@ -16,7 +16,7 @@ const deliveryOf = ({ network, duplicate }: Message): string => {
 };
 
 export const assumptionsOf = (
-  { instance, mapping }: Setup,
+  { instance, mapping }: LogSetup,
   { logs, doubtful }: Feed,
 ): readonly string[] => {
   // A mapping that sets the number of nodes may provide more than a system has.
@@ -52,8 +52,8 @@ export const assumptionsOf = (
 
 /** What a pass has not checked, as far as it can hide a violation in these logs. */
 export const omissionsOf = (
-  { instance: { scenario }, mapping }: Setup,
-  logs: readonly NodeLog[],
+  { instance: { scenario }, mapping }: LogSetup,
+  logs: readonly NodeLines[],
   { rules, properties }: Pick<ValidateReport, "rules" | "properties">,
 ): readonly string[] => {
   const open = properties.filter(({ status, kind }) => status !== "holds" && !isWitnessKind(kind));

@@ -5,11 +5,11 @@ import { isPlainObject } from "../../../model/schema/shape.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import { printShort } from "../../../model/schema/truncate.ts";
 import type { Json } from "../../../results/trace.ts";
-import { type Fields, matches, type Names } from "../lines/values.ts";
+import { type LogFields, describesValue, type Names } from "../lines/values.ts";
 
 const [MAX_LENGTH, MAX_DEPTH, MAX_LISTED] = [100, 12, 4];
 
-export interface Difference {
+export interface FieldDifference {
   readonly path: string;
   readonly logged: unknown;
   /** Undefined if the model has no such field. */
@@ -26,31 +26,31 @@ const pruned = (value: unknown, depth: number): unknown => {
   );
 };
 
-export const jsonOf = (value: unknown): Json => toJson(pruned(value, MAX_DEPTH));
+export const prunedJson = (value: unknown): Json => toJson(pruned(value, MAX_DEPTH));
 
 export const short = (value: unknown, most: number = MAX_LENGTH): string => {
   const whole = print(pruned(value, MAX_DEPTH));
-  return whole.length <= most ? whole : truncated(printShort(jsonOf(value), most), 2 * most);
+  return whole.length <= most ? whole : truncated(printShort(prunedJson(value), most), 2 * most);
 };
 
 /** Names a message or an event: `Vote {term: 2}`. */
-export const eventText = (tag: string, fields: object): string =>
+export const loggedEventText = (tag: string, fields: object): string =>
   Object.keys(fields).length === 0 ? tag : `${tag} ${short(fields, 2 * MAX_LENGTH)}`;
 
-export const fieldPath = (path: string, name: string): string =>
+export const loggedPath = (path: string, name: string): string =>
   `${path === "" ? "" : `${path}.`}${short(name, 40)}`;
 
 /** The logged values that do not describe the model's. Of a list, only the first such item. */
-export const differencesOf = (
+export const fieldDifferences = (
   logged: unknown,
   actual: unknown,
   names: Names,
   path = "",
-): readonly Difference[] => {
-  if (logged === undefined || matches(logged, actual, names)) return [];
+): readonly FieldDifference[] => {
+  if (logged === undefined || describesValue(logged, actual, names)) return [];
   if (isPlainObject(logged) && isPlainObject(actual))
     return Object.entries(logged).flatMap(([name, value]) =>
-      differencesOf(value, fieldOf(actual, name, names), names, fieldPath(path, name)),
+      fieldDifferences(value, fieldOf(actual, name, names), names, loggedPath(path, name)),
     );
   const whole = [{ path, logged, actual }];
   if (!Array.isArray(logged) || typeof actual !== "object" || actual === null) return whole;
@@ -58,28 +58,30 @@ export const differencesOf = (
   if (Array.isArray(actual)) {
     const isAsLong = logged.length === actual.length;
     if (!isLong && !isAsLong) return whole;
-    const at = logged.findIndex((item, index) => !matches(item, actual[index], names));
+    const at = logged.findIndex((item, index) => !describesValue(item, actual[index], names));
     const lengths = { path: `${path}.length`, logged: logged.length, actual: actual.length };
     return [
       ...(isAsLong ? [] : [lengths]),
-      ...(at in actual ? differencesOf(logged[at], actual[at], names, `${path}[${at}]`) : []),
+      ...(at in actual ? fieldDifferences(logged[at], actual[at], names, `${path}[${at}]`) : []),
     ];
   }
   if (!isLong || !(actual instanceof Set || actual instanceof Map)) return whole;
   const members: unknown[] = [...actual];
-  const extra = logged.filter((one) => !members.some((other) => matches(one, other, names)));
-  const missing = members.filter((other) => !logged.some((one) => matches(one, other, names)));
+  const extra = logged.filter((one) => !members.some((other) => describesValue(one, other, names)));
+  const missing = members.filter(
+    (other) => !logged.some((one) => describesValue(one, other, names)),
+  );
   if (extra.length + missing.length === 0) return whole;
   return [{ path: `${path}, without the common members,`, logged: extra, actual: missing }];
 };
 
-export const fieldOf = (fields: Fields, name: string, names: Names): unknown => {
+export const fieldOf = (fields: LogFields, name: string, names: Names): unknown => {
   const key = Object.hasOwn(fields, name) ? name : (names.get(name) ?? name);
   return Object.hasOwn(fields, key) ? fields[key] : undefined;
 };
 
 /** @param where the side of `actual`, such as `in the model`. */
-export const differencesText = (differences: readonly Difference[], where: string): string => {
+export const differencesText = (differences: readonly FieldDifference[], where: string): string => {
   const texts = differences.slice(0, MAX_LISTED).map(({ path, logged, actual }) => {
     const other = actual === undefined ? "absent" : short(actual);
     return `${path} is ${short(logged)} in the log, ${other} ${where}`;
@@ -89,7 +91,7 @@ export const differencesText = (differences: readonly Difference[], where: strin
 };
 
 /** The first item with the lowest cost; undefined if there is none. */
-export const cheapest = <T>(items: Iterable<T>, costOf: (item: T) => number): T | undefined => {
+export const minimumBy = <T>(items: Iterable<T>, costOf: (item: T) => number): T | undefined => {
   let best: { item: T; cost: number } | undefined;
   for (const item of items) {
     const cost = costOf(item);

@@ -4,21 +4,21 @@ import { counted } from "../../../base/text.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Reason } from "../../../results/validate-report.ts";
 import { type ExpectedSend, isRestart, type Line } from "../lines/line.ts";
-import { areAmong, type Fields } from "../lines/values.ts";
-import type { Parts } from "../search/moves.ts";
-import type { Path, Taken } from "../search/stepper.ts";
+import { areAmong, type LogFields } from "../lines/values.ts";
+import type { SearchParts } from "../search/moves.ts";
+import type { StepChain, Taken } from "../search/stepper.ts";
 import {
-  cheapest,
-  differencesOf,
+  minimumBy,
+  fieldDifferences,
   differencesText,
-  eventText,
+  loggedEventText,
   fieldOf,
   short,
 } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { guardOf, ruleOf } from "./guard.ts";
-import { claimed, entriesOf, type Entry, placeText, writerIn } from "./past.ts";
-import { optional } from "./reads.ts";
+import { untakenStep, pastStepsOf, type PastStep, linePlaceText, writerIn } from "./past.ts";
+import { unlessThrown } from "./reads.ts";
 
 /** The most ways through a line, and depths of a restart, that are compared. */
 const MAX_TRIED = 500;
@@ -38,10 +38,10 @@ interface Miss {
  * @param past the run before the line, which leaves the node in `state`.
  * @param mayUndo whether the line is also tried after undoing the node's last steps.
  */
-export const disagreementOf = (
-  parts: Parts,
+export const explainMismatch = (
+  parts: SearchParts,
   { node, line, state }: { readonly node: Node; readonly line: Line; readonly state: object },
-  past: readonly Entry[],
+  past: readonly PastStep[],
   mayUndo: boolean = isRestart(line),
 ): Explanation => {
   const own = past.filter((entry) => entry.node === node);
@@ -52,10 +52,10 @@ export const disagreementOf = (
     const miss = missOf(parts, node, undone?.taken.before ?? state, line);
     return miss === undefined ? [] : [{ ...miss, undone }];
   });
-  const miss = cheapest(misses, ({ cost }) => cost);
+  const miss = minimumBy(misses, ({ cost }) => cost);
   if (miss === undefined) return withoutAttempt(parts, node, line, state, past);
   const lost = new Set(revocable.slice(0, revocable.indexOf(miss.undone!) + 1));
-  const steps = entriesOf(node, line, [...miss.agreed, miss.nearest]);
+  const steps = pastStepsOf(node, line, [...miss.agreed, miss.nearest]);
   const before = [...past.filter((entry) => !lost.has(entry)), ...steps];
   const { reason, clues } = reasonOf(parts, before);
   const remarks = [
@@ -79,35 +79,42 @@ export const disagreementOf = (
 };
 
 /** That a restart cannot undo the start of its node goes without saying. */
-const notable = (barrier: Entry | undefined) =>
+const notable = (barrier: PastStep | undefined) =>
   barrier?.line === null || barrier?.taken.handler?.kind === "start" ? undefined : barrier;
 
-const isIrrevocable = ({ taken: { handler, step } }: Entry): boolean =>
+const isIrrevocable = ({ taken: { handler, step } }: PastStep): boolean =>
   (handler === null && step === null) || step?.isSynced === true || handler?.kind === "restart";
 
-const changesDurable = ({ node, taken: { before, after } }: Entry): boolean =>
-  node.durable.some((name) => (before as Fields)[name] !== (after as Fields)[name]);
+const changesDurable = ({ node, taken: { before, after } }: PastStep): boolean =>
+  node.durable.some((name) => (before as LogFields)[name] !== (after as LogFields)[name]);
 
 const restartRemarks = (
-  undone: Entry | undefined,
+  undone: PastStep | undefined,
   count: number,
   depths: number,
-  barrier: Entry | undefined,
+  barrier: PastStep | undefined,
 ): readonly string[] => {
   const remarks =
     undone === undefined
       ? ["undoing earlier steps does not help"].slice(0, depths - 1)
-      : [`it comes nearest by undoing ${counted(count, "step")}, from ${placeText(undone.line)}`];
+      : [
+          `it comes nearest by undoing ${counted(count, "step")}, from ${linePlaceText(undone.line)}`,
+        ];
   if (barrier === undefined) return [...remarks, "older steps have left the window (--window)"];
   if (notable(barrier) === undefined) return remarks;
   const why = barrier.taken.handler?.kind === "restart" ? "restarts too" : "is durable";
-  return [...remarks, `it cannot undo ${placeText(barrier.line)}, which ${why}`];
+  return [...remarks, `it cannot undo ${linePlaceText(barrier.line)}, which ${why}`];
 };
 
 /** The way through a line that gets furthest, and is nearest to the log where it fails. */
-const missOf = (parts: Parts, node: Node, state: object, { steps }: Line): Miss | undefined => {
+const missOf = (
+  parts: SearchParts,
+  node: Node,
+  state: object,
+  { steps }: Line,
+): Miss | undefined => {
   const { stepper, network } = parts;
-  let paths: readonly Path[] = [{ taken: [], state }];
+  let paths: readonly StepChain[] = [{ taken: [], state }];
   for (const [at, step] of steps.entries()) {
     const next = paths.flatMap((path) => stepper.follow(node, path, [step]));
     if (next.length > 0) {
@@ -125,27 +132,30 @@ const missOf = (parts: Parts, node: Node, state: object, { steps }: Line): Miss 
       results: step.handler?.kind === "restart" ? 1 : tried.length,
       cost: steps.length - at - 1 / (1 + distanceOf(parts, node, one.nearest)),
     }));
-    return cheapest(misses, ({ cost }) => cost);
+    return minimumBy(misses, ({ cost }) => cost);
   }
   return undefined;
 };
 
-const distanceOf = (parts: Parts, node: Node, taken: Taken): number =>
+const distanceOf = (parts: SearchParts, node: Node, taken: Taken): number =>
   (taken.isEnabled ? 0 : 1000) +
   stateDifferences(parts, node, taken).length +
   (unmatchedSend(parts, taken) === undefined ? 0 : 1);
 
-const stateDifferences = ({ stepper, setup }: Parts, node: Node, { step, after }: Taken) =>
+const stateDifferences = ({ stepper, setup }: SearchParts, node: Node, { step, after }: Taken) =>
   step!.state === undefined
     ? []
-    : differencesOf(step!.state, stepper.view(node, after), setup.names);
+    : fieldDifferences(step!.state, stepper.view(node, after), setup.names);
 
 /** The first logged send for which the earlier ones leave no counterpart. */
-const unmatchedSend = ({ stepper }: Parts, { step, sends }: Taken): ExpectedSend | undefined =>
+const unmatchedSend = (
+  { stepper }: SearchParts,
+  { step, sends }: Taken,
+): ExpectedSend | undefined =>
   step!.sends.find((_, at, all) => !areAmong(all.slice(0, at + 1), sends, stepper.isSent));
 
 /** The reason against the last step of a run, and the steps that wrote the fields involved. */
-const reasonOf = (parts: Parts, past: readonly Entry[]) => {
+const reasonOf = (parts: SearchParts, past: readonly PastStep[]) => {
   const { instance } = parts.setup;
   const { node, line, taken } = past.at(-1)!;
   const { fields, refusal } = guardOf(instance, node, taken);
@@ -170,15 +180,16 @@ const reasonOf = (parts: Parts, past: readonly Entry[]) => {
   return { reason, clues: [...read, ...clues] };
 };
 
-const stateMiss = (parts: Parts, past: readonly Entry[]) => {
+const stateMiss = (parts: SearchParts, past: readonly PastStep[]) => {
   const { node, taken } = past.at(-1)!;
   const { names } = parts.setup;
   const differences = stateDifferences(parts, node, taken);
   if (differences.length === 0) return undefined;
-  const view = (state: object) => (optional(() => parts.stepper.view(node, state)) ?? {}) as Fields;
+  const view = (state: object) =>
+    (unlessThrown(() => parts.stepper.view(node, state)) ?? {}) as LogFields;
   const shown = view(taken.after);
   const wrong = Object.entries(taken.step!.state!).flatMap(([name, value]) =>
-    differencesOf(value, fieldOf(shown, name, names), names).length > 0 ? [name] : [],
+    fieldDifferences(value, fieldOf(shown, name, names), names).length > 0 ? [name] : [],
   );
   const recent = parts.setup.mapping.view === undefined ? past : past.slice(-MAX_VIEWED);
   const writers = wrong.slice(0, 3).map((name) => writerIn(recent.slice(0, -1), node, name, view));
@@ -193,20 +204,20 @@ const typoText = (name: string, known: readonly string[]): string => {
   return `the compared state has no field ${short(name)}, which is probably a typo ${hint}`;
 };
 
-const sendsText = (parts: Parts, taken: Taken): string | undefined => {
+const sendsText = (parts: SearchParts, taken: Taken): string | undefined => {
   const expected = unmatchedSend(parts, taken);
   if (expected === undefined) return undefined;
   const { instance, names } = parts.setup;
   const { to, tag, fields } = expected;
   const receiver = instance.nodes[to]!.id;
-  const said = `the log sends ${eventText(tag, fields)} to ${receiver}`;
+  const said = `the log sends ${loggedEventText(tag, fields)} to ${receiver}`;
   const { sends } = taken;
   const copies = sends.filter((sent) => parts.stepper.isSent(expected, sent)).length;
   if (copies > 0)
     return `${said} more often than the model, which sends it ${counted(copies, "time")}`;
-  const differences = ({ shown }: (typeof sends)[number]) => differencesOf(fields, shown, names);
+  const differences = ({ shown }: (typeof sends)[number]) => fieldDifferences(fields, shown, names);
   const similar = sends.filter((sent) => sent.tag === tag);
-  const nearest = cheapest(
+  const nearest = minimumBy(
     similar,
     (sent) => differences(sent).length + (sent.to === to ? 0 : 1.5),
   );
@@ -221,11 +232,11 @@ const sendsText = (parts: Parts, taken: Taken): string | undefined => {
 
 /** A step for which the model has no rule to try, such as a restart of a role that never restarts. */
 const withoutAttempt = (
-  { setup }: Parts,
+  { setup }: SearchParts,
   node: Node,
   line: Line,
   state: object,
-  past: readonly Entry[],
+  past: readonly PastStep[],
 ): Explanation => {
   const step = line.steps.find(({ handler }) => handler !== null) ?? line.steps[0]!;
   const { handler } = step;
@@ -233,7 +244,7 @@ const withoutAttempt = (
     handler?.rules.length === 0
       ? `the model has no restart of ${node.role}, since that role declares no durable fields`
       : "no choice of messages and of omitted fields fits all steps of the line";
-  const entry = claimed(node, line, step, state);
+  const entry = untakenStep(node, line, step, state);
   return {
     reasons: [{ kind: "guard", ...ruleOf(setup.instance, node, handler), guard: null, text }],
     past: [...past, entry],

@@ -5,19 +5,19 @@ import { toJson } from "../../../model/schema/to-json.ts";
 import type { ExcerptStep, LogExcerpt } from "../../../results/log-excerpt.ts";
 import type { ActionKind } from "../../../results/trace.ts";
 import type { Reason } from "../../../results/validate-report.ts";
-import { jsonOf } from "./differences.ts";
+import { prunedJson } from "./differences.ts";
 import { ruleOf } from "./guard.ts";
-import { causeOf, type Entry } from "./past.ts";
+import { sendingStepOf, type PastStep } from "./past.ts";
 
 const [MIN_STEPS, MAX_STEPS] = [3, 8];
 
 interface Story {
   /** In the order of the run. The verdict is about the last one. */
-  readonly past: readonly Entry[];
+  readonly past: readonly PastStep[];
   /** The steps that lead to the verdict, the most telling first. Missing ones are skipped. */
-  readonly clues: readonly (Entry | undefined)[];
+  readonly clues: readonly (PastStep | undefined)[];
   /** The steps that the model does not take, and those that a restart undoes. */
-  readonly marks?: ReadonlyMap<Entry, ExcerptStep["status"]>;
+  readonly marks?: ReadonlyMap<PastStep, ExcerptStep["status"]>;
 }
 
 export interface Explanation extends Story {
@@ -25,21 +25,21 @@ export interface Explanation extends Story {
 }
 
 /** The clues and the sends that they receive; if those are few, also the node's previous step. */
-export const excerptOf = (instance: Instance, { past, clues, marks }: Story): LogExcerpt => {
+export const logExcerptOf = (instance: Instance, { past, clues, marks }: Story): LogExcerpt => {
   const last = past.at(-1)!;
   const known = clues.filter((entry) => entry !== undefined);
   const previous = past.findLast(
     (entry) => entry !== last && entry.node === last.node && entry.taken.handler !== null,
   );
-  const causes = known.slice(0, MAX_STEPS).map((entry) => causeOf(past, entry));
-  const wanted = new Set([last, causeOf(past, last), ...known, ...causes]);
+  const causes = known.slice(0, MAX_STEPS).map((entry) => sendingStepOf(past, entry));
+  const wanted = new Set([last, sendingStepOf(past, last), ...known, ...causes]);
   wanted.delete(undefined);
   if (previous !== undefined && wanted.size < MIN_STEPS) wanted.add(previous);
   const chosen = new Set([...wanted].slice(0, MAX_STEPS));
   const entries = past.filter((entry) => chosen.has(entry));
   const steps = entries.map((entry) => ({
     ...stepOf(instance, entry, marks?.get(entry) ?? "taken"),
-    cause: entries.indexOf(causeOf(past, entry)!) + 1 || null,
+    cause: entries.indexOf(sendingStepOf(past, entry)!) + 1 || null,
   }));
   const initial = instance.nodes.flatMap((node) => {
     const first = steps.find((step) => step.node === node.id);
@@ -66,12 +66,12 @@ export const excerptOf = (instance: Instance, { past, clues, marks }: Story): Lo
 
 const stepOf = (
   instance: Instance,
-  { node, line, taken }: Entry,
+  { node, line, taken }: PastStep,
   status: ExcerptStep["status"],
 ): Omit<ExcerptStep, "cause"> => {
   const { handler, step, event, received, before, after, sends } = taken;
   const idOf = (index: number | null) => (index === null ? null : instance.nodes[index]!.id);
-  const payload = jsonOf(received?.payload ?? event);
+  const payload = prunedJson(received?.payload ?? event);
   return {
     action: actionOf(taken, status),
     node: node.id,
@@ -92,7 +92,7 @@ const stepOf = (
   };
 };
 
-const actionOf = ({ handler, isEnabled }: Entry["taken"], status: string): ActionKind => {
+const actionOf = ({ handler, isEnabled }: PastStep["taken"], status: string): ActionKind => {
   if (handler === null || handler.kind === "start") return "turn";
   if (handler.kind !== "message") return handler.kind;
   return isEnabled || status === "rejected" ? "deliver" : "discard";

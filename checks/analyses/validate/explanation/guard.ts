@@ -4,10 +4,10 @@ import { type AnyRule, applyRule } from "../../../model/apply.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { precedingRule } from "../../../model/instance/before-message.ts";
 import type { Reason } from "../../../results/validate-report.ts";
-import { type Handler, isEvent } from "../lines/handlers.ts";
+import { type LogHandler, isEvent } from "../lines/handlers.ts";
 import type { Taken } from "../search/stepper.ts";
 import { short } from "./differences.ts";
-import { fieldsRead, readsOf } from "./reads.ts";
+import { fieldsRead, watchReads } from "./reads.ts";
 
 const [MAX_READS, MAX_OF_FIELD] = [4, 2];
 
@@ -20,7 +20,7 @@ const rulesOf = ({ model, bug }: Instance, { role }: Node): Readonly<Record<stri
 export const ruleOf = (
   instance: Instance,
   node: Node,
-  handler: Handler | null,
+  handler: LogHandler | null,
 ): Pick<Reason, "rule" | "source" | "section"> => {
   const written = handler === null ? undefined : rulesOf(instance, node)[handler.tag];
   return {
@@ -48,7 +48,7 @@ export const guardOf = (instance: Instance, node: Node, taken: Taken): Guard => 
   const hook = precedingRule(instance.model.vocabulary.roles[node.role]!, rules);
   const state = (handler.kind === "message" && hook ? ask(hook, before)?.state : null) ?? before;
   const rule = rules[handler.tag]!;
-  const watched = readsOf(rule, { "": state, [handler.tag]: event }, node.context);
+  const watched = watchReads(rule, { "": state, [handler.tag]: event }, node.context);
   const fields = fieldsRead(watched, "");
   if (ask(rule, state) !== null) return { fields, refusal: unexplained };
   const last = watched.result === null ? watched.reads.slice(-100) : [];

@@ -1,52 +1,55 @@
 /** The steps of a run that are still in the window, and those of them that matter to a step. */
 import { equal } from "../../../../models/language/protocol.ts";
 import type { Node } from "../../../model/instance.ts";
-import type { Line, Step } from "../lines/line.ts";
-import type { Fields } from "../lines/values.ts";
-import type { Parts } from "../search/moves.ts";
-import type { Envelope } from "../search/network.ts";
-import type { Point } from "../search/run.ts";
+import type { Line, LineStep } from "../lines/line.ts";
+import type { LogFields } from "../lines/values.ts";
+import type { SearchParts } from "../search/moves.ts";
+import type { SentMessage } from "../search/network.ts";
+import type { RunPoint } from "../search/run.ts";
 import type { Taken } from "../search/stepper.ts";
 
 /** A step with its node and its line, which is null if the step is not logged. */
-export interface Entry {
+export interface PastStep {
   readonly node: Node;
   readonly line: Line | null;
   readonly taken: Taken;
 }
 
-export const placeText = (line: Line | null): string =>
+export const linePlaceText = (line: Line | null): string =>
   line === null ? "an unlogged step" : `${line.file}:${line.number}`;
 
-export const entriesOf = (node: Node, line: Line | null, steps: readonly Taken[]): Entry[] =>
+export const pastStepsOf = (node: Node, line: Line | null, steps: readonly Taken[]): PastStep[] =>
   steps.map((taken) => ({ node, line: taken.step === null ? null : line, taken }));
 
 /** A step that is in the log, but that the model has not taken. */
-export const claimed = (
+export const untakenStep = (
   node: Node,
   line: Line,
-  step: Step,
+  step: LineStep,
   state: object,
-  received: Envelope | null = null,
-): Entry => {
+  received: SentMessage | null = null,
+): PastStep => {
   const effect = { isEnabled: true, before: state, after: state, sends: [] };
   const taken = { handler: step.handler, step, event: step.fields, received, ...effect };
   return { node, line, taken };
 };
 
-export const pastOf = ({ logs, run }: Parts, points: readonly Point[] = run.points): Entry[] =>
+export const runPastOf = (
+  { logs, run }: SearchParts,
+  points: readonly RunPoint[] = run.points,
+): PastStep[] =>
   points.flatMap(({ move, before }) => {
     if (move === null) return [];
     const { node, line, taken, undoes } = move;
     // A restart that undoes a part of a line begins with the steps of that line that survive.
     const kept = undoes ? taken.findIndex(({ step }) => step === line!.steps[0]) : 0;
     return [
-      ...entriesOf(node, logs[node.index]!.at(before.cursor) ?? null, taken.slice(0, kept)),
-      ...entriesOf(node, line, taken.slice(kept)),
+      ...pastStepsOf(node, logs[node.index]!.at(before.cursor) ?? null, taken.slice(0, kept)),
+      ...pastStepsOf(node, line, taken.slice(kept)),
     ];
   });
 
-export const isSameMessage = (one: Envelope, other: Envelope): boolean =>
+export const isSameMessage = (one: SentMessage, other: SentMessage): boolean =>
   one.hash === other.hash &&
   one.from === other.from &&
   one.to === other.to &&
@@ -54,11 +57,11 @@ export const isSameMessage = (one: Envelope, other: Envelope): boolean =>
   equal(one.payload, other.payload);
 
 /** The last of some steps that sent a message. */
-export const senderIn = (past: readonly Entry[], envelope: Envelope): Entry | undefined =>
+export const senderIn = (past: readonly PastStep[], envelope: SentMessage): PastStep | undefined =>
   past.findLast(({ taken }) => taken.sends.some((sent) => isSameMessage(sent, envelope)));
 
 /** The step that sent the message that an entry received; it may come later than all of `past`. */
-export const causeOf = (past: readonly Entry[], entry: Entry): Entry | undefined => {
+export const sendingStepOf = (past: readonly PastStep[], entry: PastStep): PastStep | undefined => {
   const { received } = entry.taken;
   const at = past.indexOf(entry);
   return received === null ? undefined : senderIn(at < 0 ? past : past.slice(0, at), received);
@@ -66,12 +69,12 @@ export const causeOf = (past: readonly Entry[], entry: Entry): Entry | undefined
 
 /** The last of some steps that changed a field of a node's state, or of what `view` shows of it. */
 export const writerIn = (
-  past: readonly Entry[],
+  past: readonly PastStep[],
   node: Node,
   field: string,
   view: (state: object) => object = (state) => state,
-): Entry | undefined =>
+): PastStep | undefined =>
   past.findLast(({ node: own, taken: { before, after } }) => {
     if (own !== node || before === after) return false;
-    return !equal((view(before) as Fields)[field], (view(after) as Fields)[field]);
+    return !equal((view(before) as LogFields)[field], (view(after) as LogFields)[field]);
   });

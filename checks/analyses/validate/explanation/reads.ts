@@ -7,7 +7,7 @@ import { captureCallee } from "../../../base/host/host.ts";
 import { callModel } from "../../../model/apply.ts";
 import { print } from "../../../model/schema/print.ts";
 import { isPlainObject } from "../../../model/schema/shape.ts";
-import { fieldPath } from "./differences.ts";
+import { loggedPath } from "./differences.ts";
 
 /** Values that print longer than this are watched inside, since only a part of them can be shown. */
 const SMALL = 80;
@@ -20,7 +20,7 @@ interface Read {
   readonly value: unknown;
 }
 
-export interface Reads {
+export interface WatchedCall {
   /** Undefined if the function throws, as it may if it relies on the identity of its arguments. */
   readonly result: unknown;
   /** In the order in which each was last read. Copying an object does not count as reading it. */
@@ -30,13 +30,13 @@ export interface Reads {
 }
 
 /** Calls a function with watched copies of named arguments, and then a context. */
-export const readsOf = (
+export const watchReads = (
   call: (...given: never[]) => unknown,
   given: Readonly<Record<string, object>>,
   context: object,
-): Reads => {
+): WatchedCall => {
   const reads = new Map<string, Read>();
-  let locate: Reads["locate"] = () => null;
+  let locate: WatchedCall["locate"] = () => null;
   const watch = (value: object, of: string, outer: Read | null): object => {
     // Spreading asks for each field's descriptor just before it reads the field.
     let copied: unknown;
@@ -49,7 +49,7 @@ export const readsOf = (
         copied = undefined;
         if (isCopied || typeof key !== "string" || !Object.hasOwn(target, key)) return item;
         const base = outer?.path ?? of;
-        const path = /^\d+$/.test(key) ? `${base}[${key}]` : fieldPath(base, key);
+        const path = /^\d+$/.test(key) ? `${base}[${key}]` : loggedPath(base, key);
         const read = { of, field: outer?.field ?? key, path, value: item };
         if (outer === null) locate = captureCallee();
         reads.delete(base);
@@ -61,7 +61,7 @@ export const readsOf = (
   };
   const watched = Object.entries(given).map(([of, value]) => watch(value, of, null));
   const ask = () => call(...([...watched, context] as never[]));
-  const result = optional(() => callModel(ask, { rule: "" }));
+  const result = unlessThrown(() => callModel(ask, { rule: "" }));
   return { result, reads: [...reads.values()], locate };
 };
 
@@ -70,7 +70,7 @@ const isLarge = (value: unknown): value is object =>
   ((Array.isArray(value) || isPlainObject(value)) && print(value).length > SMALL);
 
 /** The fields of one argument that were read, the latest first. */
-export const fieldsRead = ({ reads }: Reads, name: string): readonly string[] => [
+export const fieldsRead = ({ reads }: WatchedCall, name: string): readonly string[] => [
   ...new Set(reads.flatMap(({ of, field }) => (of === name ? [field] : [])).toReversed()),
 ];
 
@@ -78,7 +78,7 @@ export const fieldsRead = ({ reads }: Reads, name: string): readonly string[] =>
  * Calls the user's code on a state that it may not expect. Undefined if the model or the mapping
  * throws, since that must not hide the verdict.
  */
-export const optional = <T>(ask: () => T): T | undefined => {
+export const unlessThrown = <T>(ask: () => T): T | undefined => {
   try {
     return ask();
   } catch (error) {

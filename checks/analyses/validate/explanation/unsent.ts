@@ -4,26 +4,30 @@ import { counted } from "../../../base/text.ts";
 import { budgetsOf } from "../../../model/faults/budgets.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { kindOfNetwork } from "../../../model/instance/network-kinds.ts";
-import type { NodeLog, Step } from "../lines/line.ts";
-import { matches } from "../lines/values.ts";
-import type { Parts } from "../search/moves.ts";
-import type { Envelope } from "../search/network.ts";
+import type { NodeLines, LineStep } from "../lines/line.ts";
+import { describesValue } from "../lines/values.ts";
+import type { SearchParts } from "../search/moves.ts";
+import type { SentMessage } from "../search/network.ts";
 import { type Obstacle, obstaclesOf } from "../search/obstacles.ts";
-import { cheapest, differencesOf, differencesText, eventText } from "./differences.ts";
+import { minimumBy, fieldDifferences, differencesText, loggedEventText } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { ruleOf } from "./guard.ts";
-import { claimed, type Entry, isSameMessage, placeText, senderIn } from "./past.ts";
-import { optional } from "./reads.ts";
+import { untakenStep, type PastStep, isSameMessage, linePlaceText, senderIn } from "./past.ts";
+import { unlessThrown } from "./reads.ts";
 
 /** A node's line, and its step whose message is missing. */
-export type Wait = Obstacle & { readonly awaited: Step };
+export type Wait = Obstacle & { readonly awaited: LineStep };
 
 interface Finding {
   readonly texts: readonly string[];
   readonly clues: Explanation["clues"];
 }
 
-export const unsentOf = (parts: Parts, wait: Wait, past: readonly Entry[]): Explanation => {
+export const unsentOf = (
+  parts: SearchParts,
+  wait: Wait,
+  past: readonly PastStep[],
+): Explanation => {
   const { setup, network, run } = parts;
   const { node, line, awaited } = wait;
   const { from, fields, handler } = awaited;
@@ -31,10 +35,10 @@ export const unsentOf = (parts: Parts, wait: Wait, past: readonly Entry[]): Expl
   const similar = senders.flatMap((sender) =>
     network.sentOn(sender, node.index).kept.filter(({ tag }) => tag === handler!.tag),
   );
-  const sent = similar.findLast(({ shown }) => matches(fields, shown, setup.names));
+  const sent = similar.findLast(({ shown }) => describesValue(fields, shown, setup.names));
   const { texts, clues } =
     sent === undefined ? neverSent(parts, wait, similar, past) : consumed(parts, wait, sent, past);
-  const entry = claimed(node, line, awaited, run.nodes[node.index]!.state, sent);
+  const entry = untakenStep(node, line, awaited, run.nodes[node.index]!.state, sent);
   const rule = ruleOf(setup.instance, node, handler);
   return {
     reasons: [{ kind: "unsent", ...rule, guard: null, text: texts.join("; ") }],
@@ -44,17 +48,18 @@ export const unsentOf = (parts: Parts, wait: Wait, past: readonly Entry[]): Expl
   };
 };
 
-const messageText = ({ handler, fields }: Step): string => eventText(handler!.tag, fields);
+const messageText = ({ handler, fields }: LineStep): string =>
+  loggedEventText(handler!.tag, fields);
 
-const atText = (entry: Entry | undefined): string =>
-  entry === undefined ? "" : ` at ${placeText(entry.line)}`;
+const atText = (entry: PastStep | undefined): string =>
+  entry === undefined ? "" : ` at ${linePlaceText(entry.line)}`;
 
 /** The message was sent, but the network has delivered it already, or a later one. */
 const consumed = (
-  { setup }: Parts,
+  { setup }: SearchParts,
   wait: Wait,
-  sent: Envelope,
-  past: readonly Entry[],
+  sent: SentMessage,
+  past: readonly PastStep[],
 ): Finding => {
   const { instance } = setup;
   const { node, line, awaited } = wait;
@@ -67,7 +72,9 @@ const consumed = (
   const copy = receipts.findLast(({ taken }) => isSameMessage(taken.received!, sent));
   const isInLine = line.steps
     .slice(0, line.steps.indexOf(awaited))
-    .some((step) => step.handler?.tag === tag && matches(step.fields, sent.shown, setup.names));
+    .some(
+      (step) => step.handler?.tag === tag && describesValue(step.fields, sent.shown, setup.names),
+    );
   const start = `${instance.nodes[from]!.id} sent ${messageText(awaited)}${atText(sender)}`;
   const scenario = `scenario ${instance.scenarioName}`;
   const isLastCopy = copy !== undefined && past.indexOf(copy) > past.indexOf(sender!);
@@ -94,7 +101,7 @@ const consumed = (
 
 const duplicates = ({ model }: Instance, scenario: Scenario, tag: string): boolean =>
   kindOfNetwork(scenario, tag) === "set" ||
-  (optional(() => budgetsOf(model, scenario).ofFault("duplicate", tag)) ?? -1) >= 0;
+  (unlessThrown(() => budgetsOf(model, scenario).ofFault("duplicate", tag)) ?? -1) >= 0;
 
 const otherScenarios = (
   { model, scenarioName }: Instance,
@@ -108,15 +115,15 @@ const otherScenarios = (
 };
 
 const neverSent = (
-  parts: Parts,
+  parts: SearchParts,
   { node, awaited }: Wait,
-  similar: readonly Envelope[],
-  past: readonly Entry[],
+  similar: readonly SentMessage[],
+  past: readonly PastStep[],
 ): Finding => {
   const { setup, network } = parts;
   const { nodes } = setup.instance;
   const { from, fields, handler } = awaited;
-  const differences = ({ shown }: Envelope) => differencesOf(fields, shown, setup.names);
+  const differences = ({ shown }: SentMessage) => fieldDifferences(fields, shown, setup.names);
   // Among equally near sends, the likeliest is the next after the last one that was received.
   const backlog = new Set(
     [...nodes.keys()].flatMap((sender) => {
@@ -124,7 +131,7 @@ const neverSent = (
       return kept.slice(Math.max(0, kept.length - network.backlog(sender, node.index)));
     }),
   );
-  const nearest = cheapest(
+  const nearest = minimumBy(
     [...similar.filter((sent) => backlog.has(sent)), ...similar.toReversed()],
     (sent) => differences(sent).length,
   );
@@ -134,7 +141,7 @@ const neverSent = (
       ({ to, tag, shown }) =>
         (to === node.index) !== (index === from) &&
         tag === handler!.tag &&
-        matches(fields, shown, setup.names),
+        describesValue(fields, shown, setup.names),
     ),
   );
   const dropped = [...nodes.keys()].reduce(
@@ -162,26 +169,26 @@ const neverSent = (
 };
 
 /** Follows the chain of nodes that wait for each other, from the sender of the missing message. */
-const waitsOf = (parts: Parts, sender: number, receiver: number): readonly string[] => {
+const waitsOf = (parts: SearchParts, sender: number, receiver: number): readonly string[] => {
   const { logs, setup } = parts;
   const obstacles = obstaclesOf({ ...parts, names: setup.names }, logs);
   const seen = new Set([receiver]);
   const texts: string[] = [];
   for (let next: number | null = sender; next !== null && !seen.has(next);) {
     seen.add(next);
-    const log: NodeLog = logs[next]!;
+    const log: NodeLines = logs[next]!;
     const obstacle = obstacles.find(({ node }) => node === log.node);
     const { id } = log.node;
     if (obstacle === undefined) {
       const last = log.at(log.length - 1);
-      const end = `the log of ${id} ends${last === undefined ? "" : ` at ${placeText(last)}`}`;
+      const end = `the log of ${id} ends${last === undefined ? "" : ` at ${linePlaceText(last)}`}`;
       return [...texts, log.length === 0 ? `${id} has no log` : end];
     }
     const { line, awaited } = obstacle;
-    if (awaited === null) return [...texts, `the run stops ${id} at ${placeText(line)}`];
+    if (awaited === null) return [...texts, `the run stops ${id} at ${linePlaceText(line)}`];
     next = awaited.from;
     const from = next === null ? "any node" : setup.instance.nodes[next]!.id;
-    texts.push(`${id} waits at ${placeText(line)} for ${messageText(awaited)} from ${from}`);
+    texts.push(`${id} waits at ${linePlaceText(line)} for ${messageText(awaited)} from ${from}`);
     if (next === receiver) texts.push("so these nodes wait for each other in a cycle");
   }
   return texts;

@@ -8,13 +8,13 @@ import type { LogExcerpt } from "../../../results/log-excerpt.ts";
 import { abstractRunOf } from "../../../semantics/explanation/abstract-run.ts";
 import { culpritsOf } from "../../../semantics/explanation/culprits.ts";
 import type { Observable } from "../search/invariants.ts";
-import type { Parts } from "../search/moves.ts";
-import type { Violation } from "../search/run.ts";
-import { excerptOf } from "./excerpt.ts";
-import { entriesOf, pastOf, writerIn } from "./past.ts";
-import { fieldsRead, readsOf } from "./reads.ts";
+import type { SearchParts } from "../search/moves.ts";
+import type { RunViolation } from "../search/run.ts";
+import { logExcerptOf } from "./excerpt.ts";
+import { pastStepsOf, runPastOf, writerIn } from "./past.ts";
+import { fieldsRead, watchReads } from "./reads.ts";
 
-export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt => {
+export const violationExcerpt = (parts: SearchParts, violation: RunViolation): LogExcerpt => {
   const { instance } = parts.setup;
   const { property, move, taken, before, after } = violation;
   const { definition } = selectedProperties(instance, [property])[0]!;
@@ -41,14 +41,14 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
   const end = points.findIndex((point) => point.move === move);
   const earlier = points.slice(0, Math.max(0, end));
   const steps = move.taken.slice(0, move.taken.indexOf(taken) + 1);
-  const past = [...pastOf(parts, earlier), ...entriesOf(move.node, move.line, steps)];
+  const past = [...runPastOf(parts, earlier), ...pastStepsOf(move.node, move.line, steps)];
   const recorded = earlier.findLast((point, at) => point.history !== earlier[at - 1]?.history);
   const isRecorded = (one: (typeof past)[number]) => recorded?.move?.taken.includes(one.taken);
   const clues = seen.map(({ node, name }) => {
     if (node === null) return [past.findLast((one) => isRecorded(one) && one.taken.handler)];
     const look = definition.observation[name] as (...given: never[]) => unknown;
     const { state, isUp } = after.nodes[node.index]!;
-    const reads = readsOf(look, { state }, { ...node.context, up: isUp, inboxEmpty: true });
+    const reads = watchReads(look, { state }, { ...node.context, up: isUp, inboxEmpty: true });
     const writers = new Set(
       fieldsRead(reads, "state").map((field) => writerIn(past.slice(0, -1), node, field)),
     );
@@ -56,7 +56,7 @@ export const violationExcerpt = (parts: Parts, violation: Violation): LogExcerpt
   });
   // Each value's latest writer comes before anyone's second.
   const ranked = [0, 1, 2].flatMap((rank) => clues.map((writers) => writers[rank]));
-  const excerpt = excerptOf(instance, { past, clues: ranked });
+  const excerpt = logExcerptOf(instance, { past, clues: ranked });
   const numbers = excerpt.steps.map((_, at) => at + 1);
   const { kind } = definition;
   const why = {

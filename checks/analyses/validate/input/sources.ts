@@ -19,7 +19,7 @@ const isWholeLog = (item: unknown): boolean =>
   Array.isArray(item) || isSource(item) || (typeof item === "string" && /\n./.test(item));
 
 /** @throws UsageError */
-export const sourcesOf = (logs: Logs, warn: Warn): readonly LogSource[] => {
+export const logSourcesOf = (logs: Logs, warn: Warn): readonly LogSource[] => {
   if (Array.isArray(logs) && logs.some(isWholeLog))
     return logs.map((log: Log, at) => sourceOf(`log ${at + 1}`, log, warn));
   const isNamed = isRecord(logs) && !isSource(logs) && !(Symbol.iterator in logs);

@@ -1,8 +1,8 @@
 /** Reads the sources into the nodes' logs, only as far ahead as the search needs. */
 import { UsageError } from "../../../base/errors.ts";
 import type { LogSource, ParsedLine } from "../../../results/log.ts";
-import { NodeLog } from "./line.ts";
-import type { Setup } from "./setup.ts";
+import { NodeLines } from "./line.ts";
+import type { LogSetup } from "./setup.ts";
 import { Translator } from "./translator.ts";
 import { resemblesStep, writtenIn } from "./writers.ts";
 
@@ -27,12 +27,12 @@ export const iteratorOf = ({ batches }: LogSource): Reader["batches"] =>
   Symbol.asyncIterator in batches ? batches[Symbol.asyncIterator]() : batches[Symbol.iterator]();
 
 export class Feed {
-  readonly logs: readonly NodeLog[];
+  readonly logs: readonly NodeLines[];
   /** The number of lines of other loggers. */
   skipped = 0;
   /** Those of them that name an event of the model, with the place of the first. */
   doubtful: { readonly first: string; count: number } | null = null;
-  readonly #setup: Setup;
+  readonly #setup: LogSetup;
   readonly #sources: readonly LogSource[];
   readonly #isFollowing: boolean;
   readonly #readers: Reader[] = [];
@@ -41,11 +41,11 @@ export class Feed {
   readonly #owners: (Reader | undefined)[] = [];
 
   /** @param sources may gain more while it is read. */
-  constructor(setup: Setup, sources: readonly LogSource[], isFollowing: boolean) {
+  constructor(setup: LogSetup, sources: readonly LogSource[], isFollowing: boolean) {
     if (setup.mapping.ordered === true && sources.length > 1)
       throw new UsageError(`the mapping is ordered: expected one log, actual ${sources.length}`);
     [this.#setup, this.#sources, this.#isFollowing] = [setup, sources, isFollowing];
-    this.logs = setup.instance.nodes.map((node) => new NodeLog(node));
+    this.logs = setup.instance.nodes.map((node) => new NodeLines(node));
     this.#translators = this.logs.map((log) => new Translator(setup, log));
   }
 

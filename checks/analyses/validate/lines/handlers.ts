@@ -5,9 +5,9 @@ import { type AnyRule, outcomesOf } from "../../../model/apply.ts";
 import { withDurable } from "../../../model/faults/restarts.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import type { Shape } from "../../../model/schema/shape.ts";
-import type { Fields } from "./values.ts";
+import type { LogFields } from "./values.ts";
 
-export interface Handler {
+export interface LogHandler {
   /** `start` sets the state that a log gives; like `crash`, it is no rule of the model. */
   readonly kind: "message" | "timer" | "request" | "restart" | "crash" | "start";
   /** The role and the tag, such as `server.Vote`. */
@@ -21,10 +21,10 @@ export interface Handler {
 }
 
 /** The handlers of one node, by tag. */
-export type Handlers = ReadonlyMap<string, Handler>;
+export type Handlers = ReadonlyMap<string, LogHandler>;
 
 export const handlersOf = (instance: Instance, node: Node): Handlers => {
-  const handlers = new Map<string, Handler & { payloads: object[] }>();
+  const handlers = new Map<string, LogHandler & { payloads: object[] }>();
   for (const { name, tag, rule, shape } of node.receives)
     handlers.set(tag, { kind: "message", name, tag, rules: [rule], shape, payloads: [] });
   for (const { kind, name, tag, rule, shape, payload } of node.inputs) {
@@ -38,11 +38,11 @@ export const handlersOf = (instance: Instance, node: Node): Handlers => {
 };
 
 export const withoutFields = (
-  kind: Handler["kind"],
+  kind: LogHandler["kind"],
   { role }: Node,
   tag: string,
   rules: readonly AnyRule[],
-): Handler => {
+): LogHandler => {
   const shape = { kind: "struct", fields: [] } as const;
   return { kind, name: `${role}.${tag}`, tag, rules, shape, payloads: [{}] };
 };
@@ -55,14 +55,14 @@ const restartRules = ({ model, bug }: Instance, node: Node): readonly AnyRule[] 
   const losses = [(state: object) => state, ...(declared.unsynced ? [afterPowerLoss] : [])];
   return outcomesOf(model, role, context).flatMap((initial) =>
     losses.map((lose): AnyRule => (state, event) => {
-      const kept = withDurable(initial.state as Fields, lose(state) as Fields, durable);
+      const kept = withDurable(initial.state as LogFields, lose(state) as LogFields, durable);
       return written === undefined ? { state: kept, sends: [] } : written(kept, event, context);
     }),
   );
 };
 
 /** Whether a handler is a rule that the model's author wrote for a message, timer or request. */
-export const isEvent = ({ kind }: Handler): boolean =>
+export const isEvent = ({ kind }: LogHandler): boolean =>
   kind === "message" || kind === "timer" || kind === "request";
 
 /**
@@ -72,7 +72,7 @@ export const isEvent = ({ kind }: Handler): boolean =>
 export const selectHandlers = (
   handlers: readonly Handlers[],
   names: readonly string[],
-): readonly (readonly Handler[])[] => {
+): readonly (readonly LogHandler[])[] => {
   const events = handlers.map((ofNode) => [...ofNode.values()].filter(isEvent));
   const tags = [...new Set(events.flat().map(({ tag }) => tag))];
   for (const name of names)

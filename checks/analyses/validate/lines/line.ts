@@ -1,7 +1,7 @@
 /** A log's lines in the model's terms, and the queue of each node's lines. */
 import type { Node } from "../../../model/instance.ts";
-import type { Handler } from "./handlers.ts";
-import type { Fields } from "./values.ts";
+import type { LogHandler } from "./handlers.ts";
+import type { LogFields } from "./values.ts";
 
 export interface Line {
   /** Counts the lines of its node, from 0. */
@@ -10,15 +10,15 @@ export interface Line {
   readonly number: number;
   /** The line's text, or its value if it was given as an object. */
   readonly logged: unknown;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LineStep[];
 }
 
-export interface Step {
+export interface LineStep {
   /** Null if the step only compares the state. */
-  readonly handler: Handler | null;
+  readonly handler: LogHandler | null;
   /** The index of a message's sender; null if the log omits it. */
   readonly from: number | null;
-  readonly fields: Fields;
+  readonly fields: LogFields;
   /** The hash of a message's tag and fields. */
   readonly hash: number;
   /**
@@ -27,24 +27,24 @@ export interface Step {
    */
   events: readonly object[] | null;
   readonly sends: readonly ExpectedSend[];
-  readonly state: Fields | undefined;
+  readonly state: LogFields | undefined;
   readonly isSynced: boolean;
 }
 
 export interface ExpectedSend {
   readonly to: number;
   readonly tag: string;
-  readonly fields: Fields;
+  readonly fields: LogFields;
 }
 
-export const isReceive = (step: Step): boolean => step.handler?.kind === "message";
+export const isReceive = (step: LineStep): boolean => step.handler?.kind === "message";
 
 export const isRestart = (line: Line): boolean => line.steps[0]?.handler?.kind === "restart";
 
 export const isStart = (line: Line): boolean => line.steps[0]?.handler?.kind === "start";
 
 /** The lines of one node that have been read, and that the search may still need. */
-export class NodeLog {
+export class NodeLines {
   readonly node: Node;
   /** Whether no more lines will follow. */
   isEnded = false;

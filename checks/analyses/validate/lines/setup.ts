@@ -9,9 +9,9 @@ import { refuseUnknown } from "../../../model/validation/validators.ts";
 import type { LogMapping } from "../../../results/log.ts";
 import { REDUCTIONS } from "../../../results/trace.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
-import { type Handler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
+import { type LogHandler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
 
-export interface Setup {
+export interface LogSetup {
   readonly instance: Instance;
   readonly mapping: LogMapping<unknown, object, object>;
   /** It grows if the mapping has `names`. */
@@ -19,11 +19,11 @@ export interface Setup {
   /** By node. */
   readonly handlers: readonly Handlers[];
   /** By node: the events that may happen without a line. */
-  readonly unlogged: readonly (readonly Handler[])[];
+  readonly unlogged: readonly (readonly LogHandler[])[];
   readonly bounds: ValidateReport["bounds"];
 }
 
-export const boundsOf = (options: ValidateOptions): Setup["bounds"] => {
+export const logBoundsOf = (options: ValidateOptions): LogSetup["bounds"] => {
   const { mapping, window = 10_000 } = options;
   const { unlogged = mapping?.unlogged ?? [], maxUnlogged = mapping?.maxUnlogged ?? 3 } = options;
   for (const [name, value] of Object.entries({ window, maxUnlogged }))
@@ -33,8 +33,8 @@ export const boundsOf = (options: ValidateOptions): Setup["bounds"] => {
 };
 
 /** @throws UsageError for an unknown name, or a model that logs cannot follow */
-export const setupOf = (model: Model, scenario: string, options: ValidateOptions): Setup => {
-  const mapping = (options.mapping ?? {}) as Setup["mapping"];
+export const setupOf = (model: Model, scenario: string, options: ValidateOptions): LogSetup => {
+  const mapping = (options.mapping ?? {}) as LogSetup["mapping"];
   const declared = recentInstanceOf(model, {
     scenario,
     ...(options.bug !== undefined && { bug: options.bug }),
@@ -44,14 +44,14 @@ export const setupOf = (model: Model, scenario: string, options: ValidateOptions
   const instance = withDurableOf(mapping, declared);
   if (instance.inRounds)
     throw new UsageError(`${model.name} runs in synchronous rounds, which logs cannot follow`);
-  const bounds = boundsOf(options);
+  const bounds = logBoundsOf(options);
   const handlers = instance.nodes.map((node) => handlersOf(instance, node));
   const names = namesOf(instance, (options.nodes ?? mapping.nodes ?? []).map(String));
   const unlogged = selectHandlers(handlers, bounds.unlogged);
   return { instance, mapping, names, handlers, unlogged, bounds };
 };
 
-const withDurableOf = ({ durable = {} }: Setup["mapping"], instance: Instance): Instance => {
+const withDurableOf = ({ durable = {} }: LogSetup["mapping"], instance: Instance): Instance => {
   const roles = instance.nodes.filter((node) => node.durable.length === 0).map(({ role }) => role);
   refuseUnknown("durable, roles without durable fields", Object.keys(durable), [...new Set(roles)]);
   const nodes = instance.nodes.map((node) => {
@@ -87,7 +87,7 @@ const namesOf = ({ setting: { everyone } }: Instance, given: readonly string[]) 
 };
 
 /** Gives a name that is new to a node that has none yet. @throws UsageError if none is left */
-export const addName = ({ instance, names }: Setup, name: string): void => {
+export const addName = ({ instance, names }: LogSetup, name: string): void => {
   if (names.has(name)) return;
   const { everyone } = instance.setting;
   const named = new Set([...names].flatMap(([other, id]) => (other === id ? [] : [id])));
@@ -98,11 +98,11 @@ export const addName = ({ instance, names }: Setup, name: string): void => {
 };
 
 /** Whether a node may receive messages without logging them. */
-export const receivesUnlogged = ({ unlogged }: Setup, node: number): boolean =>
+export const receivesUnlogged = ({ unlogged }: LogSetup, node: number): boolean =>
   unlogged[node]!.some(({ kind }) => kind === "message");
 
 /** The log's own name for a node; undefined if it has none. */
-export const logNameOf = ({ names }: Setup, { id }: Node): string | undefined =>
+export const logNameOf = ({ names }: LogSetup, { id }: Node): string | undefined =>
   [...names].find(([name, other]) => other === id && name !== id)?.[0];
 
 /** Calls a function of the mapping. @throws UsageError if it throws */

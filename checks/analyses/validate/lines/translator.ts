@@ -14,17 +14,24 @@ import {
   type LogStep,
   type ParsedLine,
 } from "../../../results/log.ts";
-import { type Handler, withoutFields } from "./handlers.ts";
+import { type LogHandler, withoutFields } from "./handlers.ts";
 import {
   type ExpectedSend,
   isRestart,
   isStart,
   type Line,
-  type NodeLog,
-  type Step,
+  type NodeLines,
+  type LineStep,
 } from "./line.ts";
-import { callMapping, logNameOf, type Setup } from "./setup.ts";
-import { checkedValueOf, countOf, type Fields, fieldsOf, hashOf, nodeOf } from "./values.ts";
+import { callMapping, logNameOf, type LogSetup } from "./setup.ts";
+import {
+  checkedValueOf,
+  countFields,
+  type LogFields,
+  convertFields,
+  hashMessage,
+  nodeOf,
+} from "./values.ts";
 
 export const STEP_KEYS = [
   "on",
@@ -38,9 +45,9 @@ export const STEP_KEYS = [
 ];
 const LINE_KEYS = [...STEP_KEYS, "version", "node", "seq", "steps"];
 const NONE: readonly never[] = [];
-const NO_FIELDS: Fields = Object.freeze({});
+const NO_FIELDS: LogFields = Object.freeze({});
 
-export const nodeNamed = ({ instance, names }: Setup, name: unknown, path: string): Node => {
+export const loggedNode = ({ instance, names }: LogSetup, name: unknown, path: string): Node => {
   const index = instance.indexOf.get(nodeOf(name, names) ?? "");
   if (index !== undefined) return instance.nodes[index]!;
   if (typeof name !== "string" && typeof name !== "number") throw wrong(path, "a node", name);
@@ -50,7 +57,7 @@ export const nodeNamed = ({ instance, names }: Setup, name: unknown, path: strin
 
 /** Says which node the log's name stands for, since the names may be listed in the wrong order. */
 const unknownTag = (
-  setup: Setup,
+  setup: LogSetup,
   node: Node,
   what: string,
   tag: string,
@@ -64,7 +71,7 @@ const unknownTag = (
 const wrong = (path: string, expected: string, actual: unknown): UsageError =>
   new UsageError(`${path}: expected ${expected}, actual ${truncated(described(actual), 80)}`);
 
-const objectAt = (path: string, value: unknown): Fields => {
+const objectAt = (path: string, value: unknown): LogFields => {
   if (!isPlainObject(value)) throw wrong(path, "an object", value);
   return value;
 };
@@ -91,8 +98,8 @@ const expectKeys = (path: string, value: unknown, known: readonly string[]): voi
 
 /** Translates the lines of one node, in order. */
 export class Translator {
-  readonly #setup: Setup;
-  readonly #log: NodeLog;
+  readonly #setup: LogSetup;
+  readonly #log: NodeLines;
   readonly #node: Node;
   /** Null if any field may be logged. */
   readonly #stateFields: readonly string[] | null;
@@ -107,7 +114,7 @@ export class Translator {
   #faults = 0;
   #hasRestarted = false;
 
-  constructor(setup: Setup, log: NodeLog) {
+  constructor(setup: LogSetup, log: NodeLines) {
     [this.#setup, this.#log, this.#node] = [setup, log, log.node];
     this.#isDown = log.node.startsDown;
     const shape = setup.mapping.view === undefined ? log.node.shape : null;
@@ -174,7 +181,7 @@ export class Translator {
     const { mapping } = this.#setup;
     const given =
       mapping.seq === undefined
-        ? (value as Fields)["seq"]
+        ? (value as LogFields)["seq"]
         : callMapping("seq", () => mapping.seq!(value));
     const [seq, last] = [given ?? undefined, this.#seq];
     this.#hasRestarted ||= isRestart(line);
@@ -192,16 +199,17 @@ export class Translator {
     throw new UsageError(`the seq of ${this.#node.id} ${place} ${seq}: ${fault}`);
   }
 
-  #stepOf(step: LogStep, at: number): Step {
+  #stepOf(step: LogStep, at: number): LineStep {
     const { mapping, names } = this.#setup;
     const handler = this.#handlerOf(step, at);
     const sender = step.from ?? null;
-    const from = sender === null ? null : nodeNamed(this.#setup, sender, "from");
+    const from = sender === null ? null : loggedNode(this.#setup, sender, "from");
     const isMessage = handler?.kind === "message";
     if (from !== null && !isMessage)
       throw new UsageError(`from: ${handler?.tag ?? "a step without on"} is not a message`);
     const given = objectAt("fields", step.fields ?? NO_FIELDS);
-    if (handler === null && countOf(given) > 0) throw new UsageError("fields: the step has no on");
+    if (handler === null && countFields(given) > 0)
+      throw new UsageError("fields: the step has no on");
     const fields = handler === null ? NO_FIELDS : this.#fieldsOf(handler, given);
     const state = step.state ?? undefined;
     if (state !== undefined) this.#noteFields(objectAt("state", state));
@@ -211,7 +219,7 @@ export class Translator {
       handler,
       from: from?.index ?? null,
       fields,
-      hash: isMessage ? hashOf(handler.tag, fields, mapping.shown && names) : 0,
+      hash: isMessage ? hashMessage(handler.tag, fields, mapping.shown && names) : 0,
       events: handler === null ? NONE : this.#eventsOf(handler, fields, from),
       sends: listAt("sends", step.sends).map((send) => this.#sendOf(send)),
       state: state && this.#withPairs(state),
@@ -219,7 +227,7 @@ export class Translator {
     };
   }
 
-  #noteFields(state: Fields): void {
+  #noteFields(state: LogFields): void {
     const { stateFields } = this.#log;
     for (const name in state) {
       if (stateFields.get(name) === true) continue;
@@ -231,20 +239,20 @@ export class Translator {
   }
 
   /** An object may omit fields, but a map must be whole, as a list of pairs always is. */
-  #withPairs(state: Fields): Fields {
+  #withPairs(state: LogFields): LogFields {
     for (const name of this.#records)
       if (isPlainObject(state[name])) state = { ...state, [name]: Object.entries(state[name]) };
     return state;
   }
 
-  #initial(given: Fields): Handler {
+  #initial(given: LogFields): LogHandler {
     if (this.#hasEvents) throw new UsageError("initial must precede the first event of its node");
     const [{ shape }, { names }] = [this.#node, this.#setup];
     // The members of a union have different fields, so such a state must be given whole.
     const isPartial = shape.kind === "struct";
     const fields = isPartial
-      ? fieldsOf(shape, given, names, "initial")
-      : (checkedValueOf(shape, given, names, "initial") as Fields);
+      ? convertFields(shape, given, names, "initial")
+      : (checkedValueOf(shape, given, names, "initial") as LogFields);
     const rule = (state: object) => ({
       state: { ...(isPartial && state), ...fields },
       sends: NONE,
@@ -253,7 +261,7 @@ export class Translator {
     return withoutFields("start", this.#node, "start", [rule]);
   }
 
-  #handlerOf({ on, initial, discarded }: LogStep, at: number): Handler | null {
+  #handlerOf({ on, initial, discarded }: LogStep, at: number): LogHandler | null {
     this.#hasEvents ||= on !== undefined && on !== null;
     if (discarded === true && (on ?? null) === null)
       throw new UsageError("discarded: the step has no on");
@@ -280,15 +288,15 @@ export class Translator {
     return { ...handler, rules: [() => null] };
   }
 
-  #fieldsOf({ kind, tag, shape }: Handler, given: Fields): Fields {
+  #fieldsOf({ kind, tag, shape }: LogHandler, given: LogFields): LogFields {
     const { mapping, names } = this.#setup;
-    return kind === "message" && mapping.shown ? given : fieldsOf(shape, given, names, tag);
+    return kind === "message" && mapping.shown ? given : convertFields(shape, given, names, tag);
   }
 
   /** An omitted field of a timer or request may have any value within the bounds of its schema. */
-  #eventsOf(handler: Handler, fields: Fields, from: Node | null): readonly object[] | null {
+  #eventsOf(handler: LogHandler, fields: LogFields, from: Node | null): readonly object[] | null {
     const declared = (handler.shape as StructShape).fields;
-    const isComplete = countOf(fields) === declared.length;
+    const isComplete = countFields(fields) === declared.length;
     if (handler.kind === "message")
       return isComplete && from !== null && this.#setup.mapping.shown === undefined
         ? [{ from: from.id, ...fields }]
@@ -304,7 +312,7 @@ export class Translator {
 
   #sendOf(send: LogSend): ExpectedSend {
     expectKeys("a send", send, ["to", "tag", "fields"]);
-    const receiver = nodeNamed(this.#setup, send.to, "to");
+    const receiver = loggedNode(this.#setup, send.to, "to");
     const { index, receives } = receiver;
     const { tag } = send;
     if (typeof tag !== "string") throw wrong("tag", "text", tag);

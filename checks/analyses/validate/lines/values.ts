@@ -5,7 +5,7 @@ import { truncated } from "../../../base/text.ts";
 import { described } from "../../../model/schema/print.ts";
 import { isPlainObject, type Shape, type StructShape } from "../../../model/schema/shape.ts";
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type LogFields = Readonly<Record<string, unknown>>;
 
 /** The model's name for each name by which a log may call a node. */
 export type Names = ReadonlyMap<string, string>;
@@ -14,7 +14,12 @@ export type Names = ReadonlyMap<string, string>;
  * Converts the logged fields of an event to the model's values. Any of them may be omitted.
  * @throws UsageError for an unknown field, or a value of the wrong type
  */
-export const fieldsOf = (shape: Shape, json: Fields, names: Names, path: string): Fields => {
+export const convertFields = (
+  shape: Shape,
+  json: LogFields,
+  names: Names,
+  path: string,
+): LogFields => {
   const { fields } = shape as StructShape;
   const values: Record<string, unknown> = {};
   for (const name in json) {
@@ -86,7 +91,8 @@ const valueOf = (shape: Shape, json: unknown, names: Names, isExact = false): un
         one.name,
         valueOf(one.shape, json[one.name], names, isExact),
       ]);
-      const isWhole = pairs.length >= countOf(json) && pairs.every((pair) => pair[1] !== undefined);
+      const isWhole =
+        pairs.length >= countFields(json) && pairs.every((pair) => pair[1] !== undefined);
       return isWhole ? Object.fromEntries(pairs) : undefined;
     }
     case "union":
@@ -136,14 +142,14 @@ const entriesOf = (json: unknown): readonly unknown[] | undefined => {
 };
 
 /** The number of fields that are not undefined. */
-export const countOf = (fields: object): number => {
+export const countFields = (fields: object): number => {
   let count = 0;
-  for (const name in fields) if ((fields as Fields)[name] !== undefined) count++;
+  for (const name in fields) if ((fields as LogFields)[name] !== undefined) count++;
   return count;
 };
 
 /** Whether a logged value describes one of the model. It may omit fields of objects, at any depth. */
-export const matches = (logged: unknown, actual: unknown, names: Names): boolean => {
+export const describesValue = (logged: unknown, actual: unknown, names: Names): boolean => {
   if (logged === actual) return true;
   if (typeof actual !== "object" || actual === null)
     return typeof actual === "string" && nodeOf(logged, names) === actual;
@@ -153,13 +159,13 @@ export const matches = (logged: unknown, actual: unknown, names: Names): boolean
   if (actual instanceof Set)
     return matchInAnyOrder(logged instanceof Set ? [...logged] : logged, actual, names);
   if (Array.isArray(logged)) return matchInAnyOrder(logged, Object.entries(actual), names);
-  return isPlainObject(logged) && matchFields(logged, actual as Fields, names);
+  return isPlainObject(logged) && matchFields(logged, actual as LogFields, names);
 };
 
 const matchInOrder = (logged: readonly unknown[], actual: readonly unknown[], names: Names) => {
   if (logged.length !== actual.length) return false;
   for (let at = 0; at < logged.length; at++)
-    if (!matches(logged[at], actual[at], names)) return false;
+    if (!describesValue(logged[at], actual[at], names)) return false;
   return true;
 };
 
@@ -168,15 +174,15 @@ const matchInAnyOrder = (logged: unknown, collection: Iterable<unknown>, names: 
   if (!Array.isArray(logged) || logged.length !== actual.length) return false;
   return (
     matchInOrder(logged, actual, names) ||
-    areAmong(logged, actual, (one, other) => matches(one, other, names))
+    areAmong(logged, actual, (one, other) => describesValue(one, other, names))
   );
 };
 
-const matchFields = (logged: Fields, actual: Fields, names: Names): boolean => {
+const matchFields = (logged: LogFields, actual: LogFields, names: Names): boolean => {
   for (const name in logged) {
     const value = logged[name];
     if (value === undefined || value === actual[name]) continue;
-    if (!matches(value, actual[name in actual ? name : (names.get(name) ?? name)], names))
+    if (!describesValue(value, actual[name in actual ? name : (names.get(name) ?? name)], names))
       return false;
   }
   return true;
@@ -206,10 +212,10 @@ export const areAmong = <One, Other>(
  * Hashes a tag and those fields that are numbers or text, in any order.
  * @param names for fields that may have the log's names of nodes.
  */
-export const hashOf = (tag: string, fields: object, names?: Names): number => {
+export const hashMessage = (tag: string, fields: object, names?: Names): number => {
   let hash = hashOfText(tag);
   for (const name in fields) {
-    const value = (fields as Fields)[name];
+    const value = (fields as LogFields)[name];
     if (typeof value !== "number" && typeof value !== "string") continue;
     const own = typeof value === "number" ? value : hashOfText(names?.get(value) ?? value);
     const mixed = Math.imul(own, 0x9e3779b1);

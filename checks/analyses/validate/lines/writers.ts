@@ -6,9 +6,9 @@ import type { Node } from "../../../model/instance.ts";
 import { isPlainObject } from "../../../model/schema/shape.ts";
 import type { ParsedLine } from "../../../results/log.ts";
 import { embeddedIn, objectsOf } from "../input/embedded.ts";
-import { addName, callMapping, type Setup } from "./setup.ts";
-import { isOfLogger, nodeNamed, STEP_KEYS } from "./translator.ts";
-import { type Fields, nodeOf } from "./values.ts";
+import { addName, callMapping, type LogSetup } from "./setup.ts";
+import { isOfLogger, loggedNode, STEP_KEYS } from "./translator.ts";
+import { type LogFields, nodeOf } from "./values.ts";
 
 const DETAILS = [...STEP_KEYS.slice(1), "seq"];
 
@@ -24,7 +24,7 @@ export interface Written {
  * The node that wrote a line, and the object that it wrote; null for a line of another logger.
  * @throws UsageError
  */
-export const writtenIn = (setup: Setup, line: ParsedLine): Written | null => {
+export const writtenIn = (setup: LogSetup, line: ParsedLine): Written | null => {
   if (setup.mapping.node !== undefined) return mappedIn(setup, line);
   const isContext = (object: unknown) => setup.mapping.steps === undefined && isBare(object);
   // The usual case, which must be fast.
@@ -42,7 +42,7 @@ export const writtenIn = (setup: Setup, line: ParsedLine): Written | null => {
  * A mapping is written for one layer of a line: a container's record, a logger's object, or the
  * program's. Its failures on the others count only if no layer has a node.
  */
-const mappedIn = (setup: Setup, line: ParsedLine): Written | null => {
+const mappedIn = (setup: LogSetup, line: ParsedLine): Written | null => {
   const { mapping } = setup;
   const { value, before, wrapper } = line;
   let failure: UsageError | undefined;
@@ -53,7 +53,7 @@ const mappedIn = (setup: Setup, line: ParsedLine): Written | null => {
       if (name === null || name === undefined) return null;
       for (const one of callMapping("names", () => mapping.names?.(object) ?? []))
         addName(setup, String(one));
-      return nodeNamed(setup, name, "node");
+      return loggedNode(setup, name, "node");
     } catch (error) {
       if (!(error instanceof UsageError) || !/undefined|NaN/.test(String(name))) throw error;
       if (object === value) failure = error;
@@ -84,7 +84,7 @@ const onlyAmong = (
 };
 
 /** Whether a line that is skipped names an event of the model, as a node's line would. */
-export const resemblesStep = (setup: Setup, { value, text }: ParsedLine): boolean => {
+export const resemblesStep = (setup: LogSetup, { value, text }: ParsedLine): boolean => {
   const all = text ?? orNull(() => JSON.stringify(value)) ?? "";
   return [...all.matchAll(NAMED)].some(([, key, name]) =>
     key === "on"
@@ -100,7 +100,7 @@ const isBare = (value: unknown): boolean =>
   value["steps"] === undefined;
 
 /** @throws UsageError if a logger's message has a piece of a node's line */
-const embeddedLines = (setup: Setup, line: ParsedLine): readonly unknown[] => {
+const embeddedLines = (setup: LogSetup, line: ParsedLine): readonly unknown[] => {
   const { objects, broken } = embeddedIn(line, setup.mapping.node === undefined);
   const isOurs = ([, key, name]: RegExpMatchArray): boolean =>
     key === "on" ? isEvent(setup, name) : setup.names.has(name!);
@@ -112,7 +112,7 @@ const embeddedLines = (setup: Setup, line: ParsedLine): readonly unknown[] => {
   if (setup.mapping.node !== undefined) return objects;
   if (setup.mapping.steps !== undefined)
     return objects.filter(({ node }) => nodeOf(node, setup.names) !== undefined);
-  const { node, seq } = Object.assign({}, ...objectsOf(line)) as Fields;
+  const { node, seq } = Object.assign({}, ...objectsOf(line)) as LogFields;
   const lines = objects.filter((object) => isNestedLine(setup, object));
   const steps = new Set(lines.flatMap((one) => one["steps"]));
   return lines
@@ -121,19 +121,19 @@ const embeddedLines = (setup: Setup, line: ParsedLine): readonly unknown[] => {
 };
 
 /** Stricter than `isStandard`, since other loggers nest all kinds of objects. */
-const isNestedLine = (setup: Setup, { node, on, steps, state, initial, ...rest }: Fields) =>
+const isNestedLine = (setup: LogSetup, { node, on, steps, state, initial, ...rest }: LogFields) =>
   isEvent(setup, on) ||
   (node !== undefined && (typeof on === "string" || Array.isArray(steps))) ||
   (Array.isArray(steps) && steps.some((step) => isEvent(setup, Object(step).on))) ||
   (nodeOf(node, setup.names) !== undefined &&
     (isPlainObject(state ?? initial) || ["seq", "synced", "sends"].some((key) => key in rest)));
 
-const writerOf = (setup: Setup, value: unknown): Node | null => {
+const writerOf = (setup: LogSetup, value: unknown): Node | null => {
   const { mapping } = setup;
   if (!isPlainObject(value)) return null;
   const { node, on } = value;
   if (!(mapping.steps === undefined ? isStandard(setup, value) : node !== undefined)) return null;
-  if (node !== undefined) return nodeNamed(setup, node, "node");
+  if (node !== undefined) return loggedNode(setup, node, "node");
   const at = setup.handlers.findIndex((ofNode) => ofNode.has(on as string));
   const example = `"node":"${setup.instance.nodes[Math.max(0, at)]!.id}"`;
   throw new UsageError(
@@ -142,14 +142,14 @@ const writerOf = (setup: Setup, value: unknown): Node | null => {
   );
 };
 
-const isEvent = ({ handlers }: Setup, on: unknown): boolean =>
+const isEvent = ({ handlers }: LogSetup, on: unknown): boolean =>
   handlers.some((ofNode) => ofNode.has(on as string));
 
 /**
  * Whether an object is meant as a line of the standard format, even with a misspelt key. Other
  * loggers use its field names too, but seldom two of them, or with the model's names as values.
  */
-const isStandard = (setup: Setup, line: Fields): boolean => {
+const isStandard = (setup: LogSetup, line: LogFields): boolean => {
   const has = (key: string): boolean => line[key] !== undefined;
   if (!has("node"))
     return isEvent(setup, line["on"]) || ((has("on") || has("steps")) && DETAILS.some(has));

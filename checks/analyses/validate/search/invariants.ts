@@ -24,7 +24,7 @@ export interface Observable {
 
 const isInvariant = (kind: string): boolean => ["always", "alwaysStep", "refines"].includes(kind);
 
-export class Invariants {
+export class LogInvariants {
   readonly #instance: Instance;
   readonly #selected: readonly NamedProperty[];
   readonly #checked: readonly (PreparedProperty & { readonly observer: Observer })[];

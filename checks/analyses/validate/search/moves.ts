@@ -5,45 +5,45 @@
  */
 import { initialOutcomes, mayStart } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
-import { isReceive, isRestart, isStart, type Line, type NodeLog } from "../lines/line.ts";
-import { receivesUnlogged, type Setup } from "../lines/setup.ts";
-import { type Fields, matches } from "../lines/values.ts";
-import type { Network } from "./network.ts";
+import { isReceive, isRestart, isStart, type Line, type NodeLines } from "../lines/line.ts";
+import { receivesUnlogged, type LogSetup } from "../lines/setup.ts";
+import { type LogFields, describesValue } from "../lines/values.ts";
+import type { SentMessages } from "./network.ts";
 import { awaitedStep, type Obstacle } from "./obstacles.ts";
 import { PossibleStates } from "./possible-states.ts";
-import type { Move, Point, Run, Undoing } from "./run.ts";
-import { type Path, type Stepper, textOf } from "./stepper.ts";
+import type { LogMove, RunPoint, ExplainingRun, Undoing } from "./run.ts";
+import { type StepChain, type LineStepper, valueKeyOf } from "./stepper.ts";
 
 /** The lines of its node against which a move is tried, if there are several. */
 const LOOKAHEAD = 16;
 const NONE: readonly never[] = [];
 
-export interface Parts {
-  readonly setup: Setup;
-  readonly logs: readonly NodeLog[];
-  readonly network: Network;
-  readonly stepper: Stepper;
-  readonly run: Run;
+export interface SearchParts {
+  readonly setup: LogSetup;
+  readonly logs: readonly NodeLines[];
+  readonly network: SentMessages;
+  readonly stepper: LineStepper;
+  readonly run: ExplainingRun;
 }
 
 /**
  * Moves, the most promising first. A null says that the rest take no line and send nothing that a
  * line waits for. They are computed lazily, so the run must be at the same point for each.
  */
-export type Choices = Iterator<Move | null, void>;
+export type MoveIterator = Iterator<LogMove | null, void>;
 
 export class Moves {
   /** Whether a node's moves were left out, since its next line had not been read yet. */
   isPartial = false;
-  readonly #parts: Parts;
-  readonly #onUndo: (from: Point, move: Move) => void;
+  readonly #parts: SearchParts;
+  readonly #onUndo: (from: RunPoint, move: LogMove) => void;
   readonly #outcomes;
-  #starts: readonly (readonly Move[])[] | undefined;
+  #starts: readonly (readonly LogMove[])[] | undefined;
   /** The node whose turn is next. Taking turns keeps the nodes within a window of each other. */
   #turn = 0;
 
   /** @param onUndo is given the moves that restart a node from an earlier point. */
-  constructor(parts: Parts, onUndo: (from: Point, move: Move) => void) {
+  constructor(parts: SearchParts, onUndo: (from: RunPoint, move: LogMove) => void) {
     [this.#parts, this.#onUndo] = [parts, onUndo];
     this.#outcomes = initialOutcomes(parts.setup.instance);
   }
@@ -52,7 +52,7 @@ export class Moves {
    * By node: its initial states. What the first lines give applies to all nodes at once, since a mix
    * with the model's own initial states may violate an invariant.
    */
-  get starts(): readonly (readonly Move[])[] {
+  get starts(): readonly (readonly LogMove[])[] {
     const { setup, stepper, logs } = this.#parts;
     return (this.#starts ??= setup.instance.nodes.map((node) => {
       const first = logs[node.index]!.at(0);
@@ -65,14 +65,14 @@ export class Moves {
   }
 
   /** The initial states of the next node that has not started. */
-  starting(): readonly Move[] {
+  starting(): readonly LogMove[] {
     const { setup, run } = this.#parts;
     const { instance } = setup;
     const moves = this.starts[run.tip.depth]!;
     if (instance.model.initially === undefined) return this.#viable(moves);
     if (run.tip.depth < instance.nodes.length - 1) return moves;
     const earlier = run.points.slice(1).map(({ move }) => move!);
-    const outcomeOf = (move: Move, node: number) =>
+    const outcomeOf = (move: LogMove, node: number) =>
       this.#outcomes[node]![this.starts[node]!.indexOf(move)]!;
     return moves.filter((move) => mayStart(instance, [...earlier, move].map(outcomeOf)));
   }
@@ -115,7 +115,7 @@ export class Moves {
   }
 
   /** The moves that take a node's next line at once. */
-  direct(node: Node): readonly Move[] {
+  direct(node: Node): readonly LogMove[] {
     const { run, stepper } = this.#parts;
     const line = this.nextLine(node.index)!;
     const paths = stepper.follow(
@@ -138,7 +138,7 @@ export class Moves {
   }
 
   /** The moves that take a node's next line after unlogged steps. */
-  *indirect(node: Node): Generator<Move> {
+  *indirect(node: Node): Generator<LogMove> {
     const line = this.nextLine(node.index)!;
     for (const path of this.#unlogged(node))
       for (const { taken, state } of this.#parts.stepper.follow(node, path, line.steps))
@@ -146,7 +146,7 @@ export class Moves {
   }
 
   /** The moves of all nodes. Lines are tried in the order of their numbers, which one file may keep. */
-  *all(obstacles: readonly Obstacle[]): Generator<Move | null> {
+  *all(obstacles: readonly Obstacle[]): Generator<LogMove | null> {
     const { nodes } = this.#parts.setup.instance;
     // A later receive of a line may only be waiting because of the message that an earlier one took.
     const pending = obstacles
@@ -156,7 +156,7 @@ export class Moves {
     const unread = nodes.filter(({ index }) => this.isUnread(index));
     for (const node of pending) yield* this.direct(node);
     for (const node of pending) yield* this.indirect(node);
-    const others: Move[] = [];
+    const others: LogMove[] = [];
     for (const node of nodes)
       for (const path of this.#unlogged(node)) {
         // A step that sends nothing can be postponed until the node's next line.
@@ -167,7 +167,7 @@ export class Moves {
               to === index &&
               tag === awaited?.handler!.tag &&
               from === (awaited.from ?? from) &&
-              matches(awaited.fields, shown, this.#parts.setup.names),
+              describesValue(awaited.fields, shown, this.#parts.setup.names),
           ),
         );
         if (isAwaited) yield { ...path, node, line: null };
@@ -187,7 +187,7 @@ export class Moves {
   /** Whether an ordered log has a line before this one, other than the first of each node. */
   #isLate({ number }: Line): boolean {
     const { setup, logs } = this.#parts;
-    const isBefore = (log: NodeLog) => (log.at(1)?.number ?? Infinity) < number;
+    const isBefore = (log: NodeLines) => (log.at(1)?.number ?? Infinity) < number;
     return setup.mapping.ordered === true && logs.some(isBefore);
   }
 
@@ -219,7 +219,7 @@ export class Moves {
    * Drops the moves that their node's next lines refute. If that is all of them, the one that gets
    * furthest remains, so that the right line is rejected.
    */
-  #viable(moves: readonly Move[], hasOthers = false): readonly Move[] {
+  #viable(moves: readonly LogMove[], hasOthers = false): readonly LogMove[] {
     if (moves.length < (hasOthers ? 1 : 2)) return moves;
     const { setup, stepper, logs } = this.#parts;
     const lengths = moves.map(({ node, line, state }) => {
@@ -242,18 +242,18 @@ export class Moves {
  * @param direct the ways to take the line without undoing anything
  */
 const undoingMoves = (
-  run: Run,
-  stepper: Stepper,
+  run: ExplainingRun,
+  stepper: LineStepper,
   { node, line }: { readonly node: Node; readonly line: Line },
-  direct: readonly Path[],
-): readonly { readonly from: Point; readonly move: Move }[] => {
+  direct: readonly StepChain[],
+): readonly { readonly from: RunPoint; readonly move: LogMove }[] => {
   const { state } = run.nodes[node.index]!;
   const common = {
     restart: line,
     unfit: direct.length > 0 ? null : state,
     position: run.tip.position,
   };
-  const known = new Set(direct.map((path) => textOf(path.state)));
+  const known = new Set(direct.map((path) => valueKeyOf(path.state)));
   const undone: Undoing["steps"][number][] = [];
   const found = [];
   for (const { parent, move } of run.points.toReversed()) {
@@ -264,11 +264,11 @@ const undoingMoves = (
       const isInitial = handler === null && step === null;
       if (isInitial || step?.isSynced === true || handler?.kind === "restart") return found;
       undone.push({ taken: move.taken[at]!, line: move.line });
-      if (node.durable.every((name) => (before as Fields)[name] === (after as Fields)[name]))
+      if (node.durable.every((name) => (before as LogFields)[name] === (after as LogFields)[name]))
         continue;
       const kept = { taken: move.taken.slice(0, at), state: before };
       for (const path of stepper.follow(node, kept, line.steps)) {
-        if (known.size === known.add(textOf(path.state)).size) continue;
+        if (known.size === known.add(valueKeyOf(path.state)).size) continue;
         const depth = undone.length;
         const undoes = {
           ...common,

@@ -5,11 +5,11 @@
 import { equal } from "../../../../models/language/protocol.ts";
 import { firstIndex } from "../../../base/sorted.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
-import type { Step } from "../lines/line.ts";
-import type { Setup } from "../lines/setup.ts";
-import { countOf, matches } from "../lines/values.ts";
+import type { LineStep } from "../lines/line.ts";
+import type { LogSetup } from "../lines/setup.ts";
+import { countFields, describesValue } from "../lines/values.ts";
 
-export interface Envelope {
+export interface SentMessage {
   readonly from: number;
   readonly to: number;
   readonly tag: string;
@@ -21,7 +21,7 @@ export interface Envelope {
 
 /** All sends of equal messages on one channel. */
 interface Message {
-  readonly envelope: Envelope;
+  readonly envelope: SentMessage;
   readonly kind: Kind;
   /** The position of each send in its channel, ascending. */
   readonly sends: number[];
@@ -65,13 +65,13 @@ export const revertAll = (receipts: readonly Receipt[]): void => {
   for (let at = receipts.length - 1; at >= 0; at--) receipts[at]!();
 };
 
-export class Network {
-  readonly #setup: Setup;
+export class SentMessages {
+  readonly #setup: LogSetup;
   /** By receiver, then by sender or tag. */
   readonly #channels: readonly (readonly Channel[])[];
   readonly #kinds: readonly ReadonlyMap<string, Kind>[];
 
-  constructor(setup: Setup) {
+  constructor(setup: LogSetup) {
     const { nodes } = setup.instance;
     this.#setup = setup;
     this.#channels = nodes.map(() => nodes.map(() => new Channel()));
@@ -87,13 +87,13 @@ export class Network {
     );
   }
 
-  send(envelope: Envelope): void {
+  send(envelope: SentMessage): void {
     const { from, to, tag, shown, hash } = envelope;
     const channel = this.#channels[to]![from]!;
     let message = this.#find(envelope);
     if (message === undefined) {
       const kind = this.#kinds[to]!.get(tag)!;
-      kind.fields = Math.max(kind.fields, countOf(shown));
+      kind.fields = Math.max(kind.fields, countFields(shown));
       message = { envelope, kind, sends: [], next: 0 };
       if (channel.byHash.get(hash)?.push(message) === undefined)
         channel.byHash.set(hash, [message]);
@@ -102,7 +102,7 @@ export class Network {
     channel.sends.push(message);
   }
 
-  unsend({ from, to }: Envelope): void {
+  unsend({ from, to }: SentMessage): void {
     const channel = this.#channels[to]![from]!;
     const message = channel.sends.pop()!;
     message.sends.pop();
@@ -110,7 +110,7 @@ export class Network {
   }
 
   /** Receives the earliest deliverable copy of a message. */
-  receive(envelope: Envelope): Receipt {
+  receive(envelope: SentMessage): Receipt {
     const channel = this.#channels[envelope.to]![envelope.from]!;
     const message = this.#find(envelope);
     const position = message && positionOf(channel, message);
@@ -129,30 +129,30 @@ export class Network {
   }
 
   /** Whether a step's sender and fields identify its message, so that no later send can differ. */
-  identifies(to: number, step: Step): boolean {
+  identifies(to: number, step: LineStep): boolean {
     return step.from !== null && this.#showsAll(to, step);
   }
 
   /** The distinct messages that a logged step may receive now, new ones first. */
-  matching(to: number, step: Step): readonly Envelope[] {
+  matching(to: number, step: LineStep): readonly SentMessage[] {
     const { tag } = step.handler!;
     if (!this.#showsAll(to, step)) return this.#matchingInPart(to, step);
-    let found: readonly Envelope[] = NONE;
+    let found: readonly SentMessage[] = NONE;
     let fresh = 0;
     for (const channel of this.#channelsTo(to, step.from))
       for (const message of channel.byHash.get(step.hash) ?? NONE) {
         const { envelope, next } = message;
         const position = positionOf(channel, message);
         if (envelope.tag !== tag || position === undefined) continue;
-        if (matches(step.fields, envelope.shown, this.#setup.names))
+        if (describesValue(step.fields, envelope.shown, this.#setup.names))
           found = found.toSpliced(next > position ? found.length : fresh++, 0, envelope);
       }
     return found;
   }
 
   /** The distinct messages with a tag that a node may receive now: new ones first, oldest first. */
-  deliverable(to: number, tag: string, from: number | null = null): readonly Envelope[] {
-    const [fresh, repeated]: [Envelope[], Envelope[]] = [[], []];
+  deliverable(to: number, tag: string, from: number | null = null): readonly SentMessage[] {
+    const [fresh, repeated]: [SentMessage[], SentMessage[]] = [[], []];
     for (const channel of this.#channelsTo(to, from)) {
       const { sends, dropped, length } = channel;
       for (let position = Math.max(channel.spent, dropped); position < length; position++) {
@@ -168,7 +168,7 @@ export class Network {
   }
 
   /** The sends from one node to another that are still kept, in order, and the number of others. */
-  sentOn(from: number, to: number): { kept: readonly Envelope[]; dropped: number } {
+  sentOn(from: number, to: number): { kept: readonly SentMessage[]; dropped: number } {
     const { sends, dropped } = this.#channels[to]![from]!;
     return { kept: sends.map(({ envelope }) => envelope), dropped };
   }
@@ -180,7 +180,7 @@ export class Network {
   }
 
   /** Says that a send will not be reverted. */
-  settle({ from, to }: Envelope): void {
+  settle({ from, to }: SentMessage): void {
     this.#channels[to]![from]!.settled++;
   }
 
@@ -206,13 +206,13 @@ export class Network {
       }
   }
 
-  #matchingInPart(to: number, { handler, from, fields }: Step): readonly Envelope[] {
-    const fits = ({ shown }: Envelope) => matches(fields, shown, this.#setup.names);
+  #matchingInPart(to: number, { handler, from, fields }: LineStep): readonly SentMessage[] {
+    const fits = ({ shown }: SentMessage) => describesValue(fields, shown, this.#setup.names);
     return this.deliverable(to, handler!.tag, from).filter(fits);
   }
 
-  #showsAll(to: number, { handler, fields }: Step): boolean {
-    return countOf(fields) >= this.#kinds[to]!.get(handler!.tag)!.fields;
+  #showsAll(to: number, { handler, fields }: LineStep): boolean {
+    return countFields(fields) >= this.#kinds[to]!.get(handler!.tag)!.fields;
   }
 
   #channelsTo(to: number, from: number | null): readonly Channel[] {
@@ -220,7 +220,7 @@ export class Network {
     return from === null ? channels : [channels[from]!];
   }
 
-  #find(envelope: Envelope): Message | undefined {
+  #find(envelope: SentMessage): Message | undefined {
     const { from, to, tag, payload, hash } = envelope;
     const messages = this.#channels[to]![from]!.byHash.get(hash);
     return messages?.find(

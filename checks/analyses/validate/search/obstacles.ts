@@ -1,15 +1,15 @@
 /** What keeps the nodes of a run from taking their next lines. */
 import type { Node } from "../../../model/instance.ts";
-import { isReceive, type Line, type NodeLog, type Step } from "../lines/line.ts";
-import { matches, type Names } from "../lines/values.ts";
-import { type Network, type Receipt, revertAll } from "./network.ts";
-import type { Run, Undoing } from "./run.ts";
+import { isReceive, type Line, type NodeLines, type LineStep } from "../lines/line.ts";
+import { describesValue, type Names } from "../lines/values.ts";
+import { type SentMessages, type Receipt, revertAll } from "./network.ts";
+import type { ExplainingRun, Undoing } from "./run.ts";
 
 export interface Obstacle {
   readonly node: Node;
   readonly line: Line;
   /** The step whose message is missing; null if the line disagrees with the node's state. */
-  readonly awaited: Step | null;
+  readonly awaited: LineStep | null;
   /** Set if the missing message was sent by a step that a restart of its sender has undone. */
   readonly undone: {
     readonly undoing: Undoing;
@@ -18,8 +18,12 @@ export interface Obstacle {
 }
 
 /** The first step of a line whose message cannot be received now; null if there is none. */
-export const awaitedStep = (network: Network, node: number, { steps }: Line): Step | null => {
-  let awaited: Step | null = null;
+export const awaitedStep = (
+  network: SentMessages,
+  node: number,
+  { steps }: Line,
+): LineStep | null => {
+  let awaited: LineStep | null = null;
   const receipts: Receipt[] = [];
   const last = steps.findLast(isReceive);
   for (const step of steps) {
@@ -34,17 +38,21 @@ export const awaitedStep = (network: Network, node: number, { steps }: Line): St
 
 /** The obstacle of each node that has a line left. */
 export const obstaclesOf = (
-  { run, network, names }: { readonly run: Run; readonly network: Network; readonly names: Names },
-  logs: readonly NodeLog[],
+  {
+    run,
+    network,
+    names,
+  }: { readonly run: ExplainingRun; readonly network: SentMessages; readonly names: Names },
+  logs: readonly NodeLines[],
 ): readonly Obstacle[] => {
-  const undoneSend = (to: number, { handler, from, fields }: Step): Obstacle["undone"] => {
+  const undoneSend = (to: number, { handler, from, fields }: LineStep): Obstacle["undone"] => {
     const senders = from === null ? run.nodes : [run.nodes[from]!];
     for (const undoing of senders.flatMap(({ undoings }) => undoings).toReversed()) {
       const send = undoing.sends.find(
         ({ envelope }) =>
           envelope.to === to &&
           envelope.tag === handler!.tag &&
-          matches(fields, envelope.shown, names),
+          describesValue(fields, envelope.shown, names),
       );
       if (send !== undefined) return { undoing, send };
     }
@@ -60,7 +68,10 @@ export const obstaclesOf = (
 };
 
 /** Sorts the obstacles of a run that cannot go on: the likeliest cause of the others first. */
-export const byCause = (network: Network, obstacles: readonly Obstacle[]): readonly Obstacle[] => {
+export const byCause = (
+  network: SentMessages,
+  obstacles: readonly Obstacle[],
+): readonly Obstacle[] => {
   const obstacleOf = (node: number | null) => obstacles.find((one) => one.node.index === node);
   const isInCycle = (first: Obstacle): boolean => {
     let next: Obstacle | undefined = first;

@@ -4,17 +4,17 @@
  * nodes do. The search uses that to prune, and to reject a line without trying every run.
  */
 import type { Node } from "../../../model/instance.ts";
-import { isRestart, type Line, type NodeLog } from "../lines/line.ts";
-import { receivesUnlogged, type Setup } from "../lines/setup.ts";
-import { type Stepper, textOf } from "./stepper.ts";
+import { isRestart, type Line, type NodeLines } from "../lines/line.ts";
+import { receivesUnlogged, type LogSetup } from "../lines/setup.ts";
+import { type LineStepper, valueKeyOf } from "./stepper.ts";
 
 /** Larger sets are given up. */
 const STATES_MAX = 500;
 const PAST_MAX = 200_000;
 
 export class PossibleStates {
-  readonly #setup: Setup;
-  readonly #stepper: Stepper;
+  readonly #setup: LogSetup;
+  readonly #stepper: LineStepper;
   readonly #node: Node;
   /** Null if they are unknown, because they depend on messages that the log does not identify. */
   #states: readonly object[] | null;
@@ -23,8 +23,8 @@ export class PossibleStates {
 
   /** @param isFinal whether no restart can undo what led to these states. */
   constructor(
-    setup: Setup,
-    stepper: Stepper,
+    setup: LogSetup,
+    stepper: LineStepper,
     node: Node,
     states: readonly object[],
     isFinal: boolean,
@@ -35,7 +35,7 @@ export class PossibleStates {
   }
 
   /** The number of lines from `start` to `end` that some state survives; infinite if all may. */
-  survival(log: NodeLog, start: number, end: number): number {
+  survival(log: NodeLines, start: number, end: number): number {
     const [states, past] = [this.#states, this.#past];
     this.#past = past && [...past];
     try {
@@ -85,4 +85,6 @@ export class PossibleStates {
 }
 
 const distinct = (states: readonly object[]): readonly object[] =>
-  states.length < 2 ? states : [...new Map(states.map((state) => [textOf(state), state])).values()];
+  states.length < 2
+    ? states
+    : [...new Map(states.map((state) => [valueKeyOf(state), state])).values()];

@@ -5,13 +5,13 @@
  */
 import type { Node } from "../../../model/instance.ts";
 import type { Line } from "../lines/line.ts";
-import type { Setup } from "../lines/setup.ts";
-import type { Invariants, Observable } from "./invariants.ts";
-import { type Envelope, type Network, type Receipt, revertAll } from "./network.ts";
-import type { Path, Taken } from "./stepper.ts";
+import type { LogSetup } from "../lines/setup.ts";
+import type { LogInvariants, Observable } from "./invariants.ts";
+import { type SentMessage, type SentMessages, type Receipt, revertAll } from "./network.ts";
+import type { StepChain, Taken } from "./stepper.ts";
 
 /** What one node does without interleaving: it starts, takes a line, or takes unlogged steps. */
-export interface Move extends Path {
+export interface LogMove extends StepChain {
   readonly node: Node;
   readonly line: Line | null;
   /** Set if the line is a restart that undoes the lines before it, which the move then skips. */
@@ -25,14 +25,14 @@ export interface Undoing {
   /** The number of lines that were explained when the search reached the restart. */
   readonly position: number;
   /** The messages that the undone steps sent. */
-  readonly sends: readonly { readonly envelope: Envelope; readonly line: Line | null }[];
+  readonly sends: readonly { readonly envelope: SentMessage; readonly line: Line | null }[];
   /** The undone steps, in order. */
   readonly steps: readonly { readonly taken: Taken; readonly line: Line | null }[];
 }
 
-export interface Violation {
+export interface RunViolation {
   readonly property: string;
-  readonly move: Move;
+  readonly move: LogMove;
   /** The step that violates it, and the states around that step; null before an initial state. */
   readonly taken: Taken;
   readonly before: Observable | null;
@@ -40,7 +40,7 @@ export interface Violation {
 }
 
 /** How far a node has come. */
-export interface Progress {
+export interface NodeProgress {
   readonly state: object;
   readonly isUp: boolean;
   /** The index of its next line. */
@@ -51,36 +51,40 @@ export interface Progress {
   readonly undoings: readonly Undoing[];
 }
 
-export interface Point {
+export interface RunPoint {
   /** Null at the root, before which the run is final. */
-  parent: Point | null;
+  parent: RunPoint | null;
   readonly depth: number;
   /** The number of lines that are explained. */
   readonly position: number;
   /** The move that leads here, and its node's progress before and after. Null at depth 0. */
-  readonly move: Move | null;
-  readonly before: Progress;
-  readonly after: Progress;
+  readonly move: LogMove | null;
+  readonly before: NodeProgress;
+  readonly after: NodeProgress;
   readonly history: object;
   /** The first violation of an invariant up to this point. */
-  readonly violation: Violation | null;
+  readonly violation: RunViolation | null;
   receipts: readonly Receipt[];
 }
 
 const NONE: readonly never[] = [];
-const UNSTARTED: Progress = { state: {}, isUp: true, cursor: 0, unlogged: 0, undoings: NONE };
+const UNSTARTED: NodeProgress = { state: {}, isUp: true, cursor: 0, unlogged: 0, undoings: NONE };
 const UNDOINGS_KEPT = 8;
 
-export class Run {
+export class ExplainingRun {
   /** The points from the root to the current one. The first moves start the nodes, in order. */
-  readonly points: Point[];
+  readonly points: RunPoint[];
   /** By node: at the current point, and at the root. */
-  readonly nodes: Progress[];
-  readonly atRoot: Progress[];
-  readonly #network: Network;
-  readonly #invariants: Invariants;
+  readonly nodes: NodeProgress[];
+  readonly atRoot: NodeProgress[];
+  readonly #network: SentMessages;
+  readonly #invariants: LogInvariants;
 
-  constructor({ instance: { nodes, model } }: Setup, network: Network, invariants: Invariants) {
+  constructor(
+    { instance: { nodes, model } }: LogSetup,
+    network: SentMessages,
+    invariants: LogInvariants,
+  ) {
     [this.#network, this.#invariants] = [network, invariants];
     this.nodes = nodes.map(() => UNSTARTED);
     this.atRoot = [...this.nodes];
@@ -89,12 +93,12 @@ export class Run {
     this.points = [{ ...origin, before, after, history, violation: null, receipts: NONE }];
   }
 
-  get tip(): Point {
+  get tip(): RunPoint {
     return this.points.at(-1)!;
   }
 
   /** Makes a move from the current point, and checks the invariants after each of its steps. */
-  extend(move: Move): void {
+  extend(move: LogMove): void {
     const parent = this.tip;
     const { node, line, taken, state, undoes } = move;
     const before = this.nodes[node.index]!;
@@ -141,8 +145,8 @@ export class Run {
   }
 
   /** Goes to a point that it `reaches`. */
-  goTo(target: Point): void {
-    const forward: Point[] = [];
+  goTo(target: RunPoint): void {
+    const forward: RunPoint[] = [];
     let fork = target;
     for (; !this.#contains(fork); fork = fork.parent!) forward.push(fork);
     while (this.tip !== fork) this.#revert();
@@ -152,18 +156,18 @@ export class Run {
   }
 
   /** Whether a point descends from the root. */
-  reaches(point: Point): boolean {
-    let fork: Point | null = point;
+  reaches(point: RunPoint): boolean {
+    let fork: RunPoint | null = point;
     while (fork !== null && !this.#contains(fork)) fork = fork.parent;
     return fork !== null;
   }
 
-  #contains(point: Point): boolean {
+  #contains(point: RunPoint): boolean {
     return this.points[point.depth - this.points[0]!.depth] === point;
   }
 
   /** Makes the first `count` moves final, and passes each of their points to `onSettled`. */
-  settle(count: number, onSettled: (point: Point) => void): void {
+  settle(count: number, onSettled: (point: RunPoint) => void): void {
     for (const point of this.points.slice(1, count + 1)) {
       const { node, taken } = point.move!;
       // Cut every link, since points that the search still holds would keep all earlier ones alive.
@@ -176,7 +180,7 @@ export class Run {
     this.#network.prune();
   }
 
-  #apply(point: Point): void {
+  #apply(point: RunPoint): void {
     const { node, taken } = point.move!;
     point.receipts = NONE;
     for (const { received, sends } of taken) {

@@ -7,15 +7,15 @@ import { Interrupted, InvalidModel } from "../../../base/errors.ts";
 import { firstIndex } from "../../../base/sorted.ts";
 import { enterModel, leaveModel } from "../../../model/determinism.ts";
 import type { Node } from "../../../model/instance.ts";
-import { isReceive, type NodeLog } from "../lines/line.ts";
-import { receivesUnlogged, type Setup } from "../lines/setup.ts";
-import type { Invariants } from "./invariants.ts";
-import { type Choices, Moves, type Parts } from "./moves.ts";
-import { type Envelope, Network } from "./network.ts";
+import { isReceive, type NodeLines } from "../lines/line.ts";
+import { receivesUnlogged, type LogSetup } from "../lines/setup.ts";
+import type { LogInvariants } from "./invariants.ts";
+import { type MoveIterator, Moves, type SearchParts } from "./moves.ts";
+import { type SentMessage, SentMessages } from "./network.ts";
 import { byCause, type Obstacle, obstaclesOf } from "./obstacles.ts";
 import { PossibleStates } from "./possible-states.ts";
-import { type Move, type Point, Run } from "./run.ts";
-import { Stepper, textOf } from "./stepper.ts";
+import { type LogMove, type RunPoint, ExplainingRun } from "./run.ts";
+import { LineStepper, valueKeyOf } from "./stepper.ts";
 
 /** For each node, the ids of the sequences of messages that it has received and sent since the root. */
 type Traffic = readonly number[];
@@ -25,10 +25,10 @@ class Visited {
   readonly #keys = new Set<string>();
   readonly #ids = new Map<string, number>();
   readonly #stateIds = new WeakMap<object, number>();
-  readonly #traffic = new WeakMap<Point, Traffic>();
+  readonly #traffic = new WeakMap<RunPoint, Traffic>();
 
   /** Adds the run's current state, and returns whether it is new. */
-  add(run: Run): boolean {
+  add(run: ExplainingRun): boolean {
     const nodes = run.nodes.map(({ state, cursor, unlogged }) => [
       cursor,
       unlogged,
@@ -38,7 +38,7 @@ class Visited {
     return this.#keys.size < this.#keys.add(key).size;
   }
 
-  #trafficOf({ points, nodes }: Run): Traffic {
+  #trafficOf({ points, nodes }: ExplainingRun): Traffic {
     const start = Math.max(
       0,
       points.findLastIndex((point) => this.#traffic.has(point)),
@@ -46,8 +46,8 @@ class Visited {
     let traffic = this.#traffic.get(points[start]!) ?? nodes.flatMap(() => [-1, -1]);
     for (const point of points.slice(start + 1)) {
       const next = [...traffic];
-      const append = (at: number, { from, to, tag, payload }: Envelope) => {
-        next[at] = this.#idOf(textOf([next[at], from, to, tag, payload]));
+      const append = (at: number, { from, to, tag, payload }: SentMessage) => {
+        next[at] = this.#idOf(valueKeyOf([next[at], from, to, tag, payload]));
       };
       for (const { received, sends } of point.move!.taken) {
         if (received !== null) append(2 * received.to, received);
@@ -59,7 +59,7 @@ class Visited {
   }
 
   #idOfState(state: object): number {
-    if (!this.#stateIds.has(state)) this.#stateIds.set(state, this.#idOf(textOf(state)));
+    if (!this.#stateIds.has(state)) this.#stateIds.set(state, this.#idOf(valueKeyOf(state)));
     return this.#stateIds.get(state)!;
   }
 
@@ -77,11 +77,16 @@ const DEVIATION = 16;
 const PATIENCE = 5_000;
 
 /** `undecided`: no run was found, but some choices were not tried, as they had left the window. */
-export type Outcome = "explained" | "violated" | "not-explained" | "undecided" | "over-budget";
+export type LogSearchOutcome =
+  | "explained"
+  | "violated"
+  | "not-explained"
+  | "undecided"
+  | "over-budget";
 
 interface Alternative {
-  readonly point: Point;
-  readonly choices: Choices;
+  readonly point: RunPoint;
+  readonly choices: MoveIterator;
   /** Whether it has only one move, so that nothing remains once that is taken. */
   readonly isSingle: boolean;
   readonly deviations: number;
@@ -89,26 +94,26 @@ interface Alternative {
 }
 
 interface Failure {
-  readonly point: Point;
+  readonly point: RunPoint;
   readonly rank: number;
   /** The node whose line has no move; null if no node has one. */
   readonly node: Node | null;
   isExamined: boolean;
 }
 
-export interface SearchOptions {
+export interface LogSearchOptions {
   /** The maximum number of rule calls without one more explained line. */
   readonly maxCalls: number;
-  readonly onSettled: (point: Point) => void;
+  readonly onSettled: (point: RunPoint) => void;
 }
 
-export class Search {
-  readonly parts: Parts;
+export class LogSearch {
+  readonly parts: SearchParts;
   /** Null while the search is running. */
-  outcome: Outcome | null = null;
+  outcome: LogSearchOutcome | null = null;
   /** The nodes of which it needs more lines before it can go on. */
   needed: readonly number[] = [];
-  readonly #options: SearchOptions;
+  readonly #options: LogSearchOptions;
   readonly #moves: Moves;
   /** By ascending score. */
   #alternatives: Alternative[] = [];
@@ -123,13 +128,16 @@ export class Search {
   #isFailing = false;
 
   constructor(
-    setup: Setup,
-    logs: readonly NodeLog[],
-    invariants: Invariants,
-    options: SearchOptions,
+    setup: LogSetup,
+    logs: readonly NodeLines[],
+    invariants: LogInvariants,
+    options: LogSearchOptions,
   ) {
-    const network = new Network(setup);
-    const [stepper, run] = [new Stepper(setup, network), new Run(setup, network, invariants)];
+    const network = new SentMessages(setup);
+    const [stepper, run] = [
+      new LineStepper(setup, network),
+      new ExplainingRun(setup, network, invariants),
+    ];
     this.parts = { setup, logs, network, stepper, run };
     this.#options = options;
     this.#moves = new Moves(this.parts, (from, move) =>
@@ -247,7 +255,7 @@ export class Search {
     this.#fail(null, unfit === null ? -1 : Math.max(position, run.tip.position) + 0.5);
   }
 
-  #take(move: Move): void {
+  #take(move: LogMove): void {
     const { run, stepper, setup } = this.parts;
     run.extend(move);
     const { position, violation } = run.tip;
@@ -266,7 +274,12 @@ export class Search {
     return this.#isFailing;
   }
 
-  #remember(point: Point, choices: Choices, position = point.position, isSingle = false): void {
+  #remember(
+    point: RunPoint,
+    choices: MoveIterator,
+    position = point.position,
+    isSingle = false,
+  ): void {
     const deviations = this.#deviations + 1;
     const score = position - DEVIATION * deviations;
     this.#insert({ point, choices, isSingle, deviations, score });
@@ -356,7 +369,7 @@ export class Search {
   }
 }
 
-function* concat(first: Iterable<Move>, then: Iterable<Move>): Generator<Move, void> {
+function* concat(first: Iterable<LogMove>, then: Iterable<LogMove>): Generator<LogMove, void> {
   yield* first;
   yield* then;
 }

@@ -5,29 +5,29 @@ import { applyRule } from "../../../model/apply.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import type { Node } from "../../../model/instance.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
-import type { Handler } from "../lines/handlers.ts";
-import { type ExpectedSend, isReceive, type Step } from "../lines/line.ts";
-import { callMapping, type Setup } from "../lines/setup.ts";
-import { areAmong, hashOf, matches } from "../lines/values.ts";
-import { type Envelope, type Network, type Receipt, revertAll } from "./network.ts";
+import type { LogHandler } from "../lines/handlers.ts";
+import { type ExpectedSend, isReceive, type LineStep } from "../lines/line.ts";
+import { callMapping, type LogSetup } from "../lines/setup.ts";
+import { areAmong, hashMessage, describesValue } from "../lines/values.ts";
+import { type SentMessage, type SentMessages, type Receipt, revertAll } from "./network.ts";
 
 /** A step that a node has taken. */
 export interface Taken {
   /** Null for an initial state, and for a step that only compares. */
-  readonly handler: Handler | null;
+  readonly handler: LogHandler | null;
   /** Null if it is not logged. */
-  readonly step: Step | null;
+  readonly step: LineStep | null;
   readonly event: object;
-  readonly received: Envelope | null;
+  readonly received: SentMessage | null;
   /** False for a message that was ignored, since its rule is not enabled. */
   readonly isEnabled: boolean;
   readonly before: object;
   readonly after: object;
-  readonly sends: readonly Envelope[];
+  readonly sends: readonly SentMessage[];
 }
 
 /** Consecutive steps of one node, and the state after them. */
-export interface Path {
+export interface StepChain {
   readonly taken: readonly Taken[];
   readonly state: object;
 }
@@ -37,17 +37,17 @@ const NONE: readonly never[] = [];
 const FROZEN_CALLS = 100;
 
 /** Equal values with fields in the same order have equal texts. */
-export const textOf = (value: unknown): string => JSON.stringify(toJson(value));
+export const valueKeyOf = (value: unknown): string => JSON.stringify(toJson(value));
 
-export class Stepper {
+export class LineStepper {
   /** The number of rule calls so far, and the number at which to throw `Interrupted`. */
   calls = 0;
   maxCalls = Infinity;
-  readonly #setup: Setup;
-  readonly #network: Network;
+  readonly #setup: LogSetup;
+  readonly #network: SentMessages;
   readonly #frozenCalls = new Map<string, number>();
 
-  constructor(setup: Setup, network: Network) {
+  constructor(setup: LogSetup, network: SentMessages) {
     [this.#setup, this.#network] = [setup, network];
   }
 
@@ -55,10 +55,10 @@ export class Stepper {
    * All continuations of a path that take the steps and agree with what they log.
    * @param isLocal takes the steps' own `events`, whether or not they have been sent.
    */
-  follow(node: Node, path: Path, steps: readonly Step[], isLocal = false): Path[] {
+  follow(node: Node, path: StepChain, steps: readonly LineStep[], isLocal = false): StepChain[] {
     let paths = [path];
     for (const step of steps) {
-      const next: Path[] = [];
+      const next: StepChain[] = [];
       for (const { taken, state } of paths) {
         const receipts = isLocal || !isReceive(step) ? NONE : this.#receive(taken);
         try {
@@ -75,12 +75,12 @@ export class Stepper {
   }
 
   /** The nonempty paths of at most `count` unlogged steps that have an effect, shortest first. */
-  *unlogged(node: Node, state: object, count: number): Generator<Path> {
+  *unlogged(node: Node, state: object, count: number): Generator<StepChain> {
     const handlers = this.#setup.unlogged[node.index]!;
-    let level: readonly Path[] = [{ taken: NONE, state }];
+    let level: readonly StepChain[] = [{ taken: NONE, state }];
     const seen = new Set(level.map(keyOf));
     for (let length = 1; length <= count && level.length > 0; length++) {
-      const next: Path[] = [];
+      const next: StepChain[] = [];
       for (const path of level)
         for (const handler of handlers)
           for (const one of this.#unloggedSteps(node, path, handler)) {
@@ -95,7 +95,7 @@ export class Stepper {
   }
 
   /** The results of a step for each event that it may stand for, whether or not they agree with it. */
-  attempts(node: Node, state: object, step: Step, network: Network | null): Taken[] {
+  attempts(node: Node, state: object, step: LineStep, network: SentMessages | null): Taken[] {
     const { handler } = step;
     if (handler === null) return [withoutRule(step, state, NONE)];
     const all: Taken[] = [];
@@ -111,18 +111,19 @@ export class Stepper {
   }
 
   /** Whether a step's result is what the log says. A message may be ignored, but no other event. */
-  agrees(node: Node, step: Step, { handler, isEnabled, after, sends }: Taken): boolean {
+  agrees(node: Node, step: LineStep, { handler, isEnabled, after, sends }: Taken): boolean {
     if (!isEnabled && handler?.kind !== "message") return false;
     if (step.sends.length > 0 && !areAmong(step.sends, sends, this.isSent)) return false;
     return (
-      step.state === undefined || matches(step.state, this.view(node, after), this.#setup.names)
+      step.state === undefined ||
+      describesValue(step.state, this.view(node, after), this.#setup.names)
     );
   }
 
-  readonly isSent = (expected: ExpectedSend, { to, tag, shown }: Envelope): boolean =>
+  readonly isSent = (expected: ExpectedSend, { to, tag, shown }: SentMessage): boolean =>
     expected.to === to &&
     expected.tag === tag &&
-    matches(expected.fields, shown, this.#setup.names);
+    describesValue(expected.fields, shown, this.#setup.names);
 
   view({ id }: Node, state: object): object {
     const { mapping } = this.#setup;
@@ -133,7 +134,7 @@ export class Stepper {
     return withoutRule(null, outcome.state, this.#envelopesOf(node, outcome, "initial"));
   }
 
-  #unloggedSteps(node: Node, { taken, state }: Path, handler: Handler): readonly Taken[] {
+  #unloggedSteps(node: Node, { taken, state }: StepChain, handler: LogHandler): readonly Taken[] {
     const all: Taken[] = [];
     for (const event of handler.payloads) this.#fire(node, state, handler, null, event, null, all);
     if (handler.kind !== "message") return all;
@@ -153,17 +154,17 @@ export class Stepper {
     return receipts;
   }
 
-  #eventOf({ payload, from }: Envelope): object {
+  #eventOf({ payload, from }: SentMessage): object {
     return { from: this.#setup.instance.nodes[from]!.id, ...payload };
   }
 
   #fire(
     node: Node,
     before: object,
-    handler: Handler,
-    step: Step | null,
+    handler: LogHandler,
+    step: LineStep | null,
     event: object,
-    received: Envelope | null,
+    received: SentMessage | null,
     results: Taken[],
   ): void {
     const { name } = handler;
@@ -189,16 +190,16 @@ export class Stepper {
     { index: from }: Node,
     { sends }: Outcome<object>,
     rule: string,
-  ): readonly Envelope[] {
+  ): readonly SentMessage[] {
     if (sends.length === 0) return NONE;
     const { instance, mapping } = this.#setup;
-    const envelopes: Envelope[] = [];
+    const envelopes: SentMessage[] = [];
     for (const { to: receivers, tag, payload } of sends) {
       const shown =
         mapping.shown === undefined
           ? payload
           : callMapping("shown", () => mapping.shown!(payload as never, tag));
-      const hash = hashOf(tag, shown, mapping.shown && this.#setup.names);
+      const hash = hashMessage(tag, shown, mapping.shown && this.#setup.names);
       for (const id of receivers) {
         const to = instance.indexOf.get(id);
         if (to === undefined || !instance.nodes[to]!.tagNumber.has(tag))
@@ -210,7 +211,11 @@ export class Stepper {
   }
 }
 
-const withoutRule = (step: Step | null, state: object, sends: readonly Envelope[]): Taken => ({
+const withoutRule = (
+  step: LineStep | null,
+  state: object,
+  sends: readonly SentMessage[],
+): Taken => ({
   handler: null,
   step,
   event: NONE,
@@ -222,13 +227,13 @@ const withoutRule = (step: Step | null, state: object, sends: readonly Envelope[
 });
 
 /** Paths with equal keys leave their node and the network in the same state. */
-const keyOf = ({ taken, state }: Path): string => {
-  const named = ({ from, to, tag, payload }: Envelope) => [from, to, tag, payload];
+const keyOf = ({ taken, state }: StepChain): string => {
+  const named = ({ from, to, tag, payload }: SentMessage) => [from, to, tag, payload];
   const receives = taken.flatMap(({ received }) => (received === null ? [] : [named(received)]));
-  return textOf([state, receives, taken.flatMap(({ sends }) => sends.map(named))]);
+  return valueKeyOf([state, receives, taken.flatMap(({ sends }) => sends.map(named))]);
 };
 
-const distinct = (paths: readonly Path[]): Path[] => {
+const distinct = (paths: readonly StepChain[]): StepChain[] => {
   const seen = new Set<string>();
   return paths.filter((path) => seen.size < seen.add(keyOf(path)).size);
 };
