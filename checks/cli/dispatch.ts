@@ -23,7 +23,7 @@ import { runningCommands } from "./commands/running.ts";
 import { understandingCommands, OF_PATHS, type ReplayFlags } from "./commands/understanding.ts";
 import { type DeclaredCommand, flagOf, type FlagsOf } from "./options/declaration.ts";
 
-export interface Runnable {
+interface Runnable {
   readonly declared: DeclaredCommand;
   /** Takes the flags, then each operand, then `commander`'s command. Returns the exit status. */
   readonly run: (...parsed: never[]) => Promise<number>;

@@ -29,24 +29,24 @@ const parse = (line: string): Record<string, unknown> => {
 
 describe("an option of several commands", () => {
   /** The command in which the option means something narrower, and has a help text of its own. */
-  const EXCEPTIONS = [
+  const EXCEPTIONS = new Set([
     "conform --scenario",
     "explore --property",
     "linearize --max-memory",
     "transactions --max-memory",
     "node --trace",
     "test --model",
-  ];
+  ]);
   /** Their values depend on the command: a range of nodes, or the faults that it can inject. */
-  const OWN_VALUES = ["--nodes", "--traitors", "--format", "--fault", "--consistency"];
-  const usual = shown.filter(({ command, long }) => !EXCEPTIONS.includes(`${command} ${long}`));
+  const OWN_VALUES = new Set(["--nodes", "--traitors", "--format", "--fault", "--consistency"]);
+  const usual = shown.filter(({ command, long }) => !EXCEPTIONS.has(`${command} ${long}`));
 
   it("has one usage, help text and parser", () => {
     for (const one of usual) {
       const first = usual.find(({ long }) => long === one.long)!;
       const where = `${one.long} of ${first.command} and ${one.command}`;
       expect([one.usage, one.help], where).toEqual([first.usage, first.help]);
-      if (!OWN_VALUES.includes(one.long)) expect(one.parse, where).toBe(first.parse);
+      if (!OWN_VALUES.has(one.long)) expect(one.parse, where).toBe(first.parse);
     }
   });
 

@@ -76,7 +76,7 @@ describe("wrong usage exits with 2 and a one-line error", () => {
     [["bounds", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [["check", "x", "--expect", "pass"], "--expect: expected one of holds-within-bounds"],
     [["check", "x", "--force"], "--force is for --out and --dump only"],
-    [["check", "x", "--out", "package.json"], "is a file, not a folder"],
+    [["check", twoPhase, "--out", "package.json"], "is a file, not a folder"],
     [["check", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [["list", "two-phase-comit"], 'did you mean "two-phase-commit"?'],
     [["check", "test/reference/two-phase"], "test/reference/two-phase: no such file"],

@@ -10,6 +10,8 @@ import {
 import * as shared from "../options/shared.ts";
 import { asTyped } from "../options/values.ts";
 
+const open: DeclaredOption<boolean> = flag("--no-open", "print the address, and start no browser");
+
 const explore = {
   name: "explore",
   description: "play a model in the browser, move by move, against the checker",
@@ -22,7 +24,7 @@ const explore = {
       asTyped,
     ),
     port: noted(shared.port, "(default: any that is free)"),
-    open: flag("--no-open", "print the address, and start no browser") as DeclaredOption<boolean>,
+    open,
     ...shared.writes("explore.html, instead of serving it"),
     outputFile: noted(shared.outputFile, ", instead of serving it; - for standard output"),
   },

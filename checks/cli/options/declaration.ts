@@ -41,7 +41,7 @@ export interface DeclaredCommand {
 }
 
 /** The values of the options that were given. */
-export type ValuesOf<O extends Options> = {
+type ValuesOf<O extends Options> = {
   readonly [Name in keyof O]?: O[Name] extends DeclaredOption<infer Value> ? Value : never;
 };
 
