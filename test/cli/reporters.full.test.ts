@@ -247,7 +247,7 @@ describe("the reporter json", () => {
     const documents = [await run("counter", "--reporter", "json"), await run("counter", "--json")];
     const [named, short] = documents.map(({ out }) => timelessJson(out));
     expect(named).toEqual(short);
-    expect(Object.keys(named!)).toEqual(["version", "results"]);
+    expect(Object.keys(named!)).toEqual(["version", "results", "conclusion"]);
     const [first] = named!.results;
     expect(first).toMatchObject({ module: "counter.ts", scenario: "few", ok: true });
     expect("predicted" in first!).toBe(false);
