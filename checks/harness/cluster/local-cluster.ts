@@ -35,7 +35,7 @@ import {
 } from "./replacements.ts";
 import type { Service } from "./service.ts";
 
-export interface LocalOptions extends FolderOptions {
+interface LocalOptions extends FolderOptions {
   /** The protocol, as the command line names it. */
   readonly argument: string;
   readonly service: Service;

@@ -104,7 +104,7 @@ export const LINK_FAULTS = {
   },
 } satisfies Record<string, (names: readonly string[], random: Random) => Disturbance>;
 
-export type LinkFaultName = keyof typeof LINK_FAULTS;
+type LinkFaultName = keyof typeof LINK_FAULTS;
 
 export const isLinkFault = (name: string): name is LinkFaultName => name in LINK_FAULTS;
 

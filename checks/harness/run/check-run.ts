@@ -23,7 +23,7 @@ export interface CheckRunOptions {
   readonly checkSeconds?: number | undefined;
 }
 
-export const RUN_INTERRUPTED = "the run was interrupted";
+export const WORKLOAD_INTERRUPTED = "the run was interrupted";
 
 type Verdict = RunReport["verdict"];
 
@@ -48,7 +48,7 @@ export const checkRun = async (
   const total = ok + failed + unknown;
   const [actual, required = null] = [ok / Math.max(1, total), options.availability];
   const checked = ok === 0 ? unchecked(total) : await checkCalls(recorder, options, signal);
-  const isInterrupted = unfinished.includes(RUN_INTERRUPTED);
+  const isInterrupted = unfinished.includes(WORKLOAD_INTERRUPTED);
   // An interrupt abandons calls, which is not the system's fault.
   const unavailable =
     ok > 0 && actual < (required ?? 0) && !isInterrupted

@@ -4,7 +4,7 @@ import { Random } from "../../base/random.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
 import { sleep } from "../processes/sleep.ts";
 import { assumptionsOfRun } from "./assumptions.ts";
-import { checkRun, RUN_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
+import { checkRun, WORKLOAD_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
 import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
 import type { CallCounts, RunReport } from "./report.ts";
@@ -113,7 +113,7 @@ export const driveWorkload = async <R extends Request>(
     if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
     if (errors.length > 0) throw errors[0];
     await options.beforeCheck?.();
-    const unfinished = signal.aborted ? [RUN_INTERRUPTED] : incomplete;
+    const unfinished = signal.aborted ? [WORKLOAD_INTERRUPTED] : incomplete;
 
     state.phase = "check";
     const absent = names.filter((name) => !periods.some((period) => period.name === name));

@@ -82,7 +82,7 @@ const withAbsences = (
 };
 
 /** The interpretation of ambiguous responses. The defaults depend on the format. */
-export interface AmbiguityPolicy {
+interface AmbiguityPolicy {
   /** Of a failed compare-and-set in Jepsen's formats. */
   readonly failedCas?: Interpretation;
   readonly readsOfNil?: Interpretation;

@@ -67,7 +67,7 @@ export function* analyse(history: TxnHistory, findings: TxnFindings): Work {
   conclude?.();
 }
 
-export interface TxnLimits {
+interface TxnLimits {
   /** For reading and checking together. Default: unlimited. */
   readonly seconds?: number | undefined;
   /** The MiB by which the process may grow. Default: the memory that is free. */

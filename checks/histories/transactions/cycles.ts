@@ -163,7 +163,7 @@ export interface Subgraph {
   readonly edges: Int32Array;
 }
 
-export interface PatternLayers extends Graph {
+interface PatternLayers extends Graph {
   /**
    * The number of vertices per layer (copy of the dependency graph); vertex `v` of layer `l` has
    * index `l * width + v`.

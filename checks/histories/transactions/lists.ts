@@ -15,7 +15,7 @@ export interface List extends Writes {
   readonly positionOf: ReadonlyMap<Name | null, number>;
 }
 
-export interface ListRead extends Prefix {
+interface ListRead extends Prefix {
   readonly by: number;
   /** The last element that was read; undefined for an empty list. */
   readonly last: Name | undefined;

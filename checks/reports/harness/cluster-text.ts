@@ -107,7 +107,7 @@ const readyLines = (ready: Ready, kind: ServiceKind): readonly string[] => {
   ];
 };
 
-export interface WrittenNode {
+interface WrittenNode {
   readonly node: number;
   readonly spare: boolean;
   readonly host: string;

@@ -20,7 +20,7 @@ import { ChaosCluster } from "./chaos-cluster.ts";
 import { bankClient, type HttpWorkload, sendTo, storeClient } from "./clients.ts";
 import { injectChaos, cutPower } from "./faults.ts";
 
-export interface ChaosOptions
+interface ChaosOptions
   extends
     StderrLogOptions,
     KeyOptions,
