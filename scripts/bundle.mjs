@@ -13,7 +13,6 @@ const entries = [
   "checks/cli/main",
   "checks/harness/cluster/node-program",
   "checks/jobs/worker",
-  "checks/io/process/watchdog-thread",
   "checks/index",
   "checks/sim",
   "checks/harness",

@@ -1,10 +1,10 @@
 /**
- * Cooperative time slicing: runs long work in 30 ms slices, and between them yields to the event
- * loop and checks the timeout, memory and abort signal. It can stop work early, but never changes
- * results.
+ * Limits of time and memory. A `Pacer` runs long work in 30 ms slices, and between them yields to the
+ * event loop and checks the limits and the abort signal. It can stop work early, but never changes
+ * results. Work that cannot yield has a deadline instead.
  */
 import { Interrupted, OutOfMemory } from "./errors.ts";
-import { type Host, host as machine } from "./host/host.ts";
+import { type Host, host as machine, onTermination } from "./host/host.ts";
 
 /** Length of a time slice: seconds between yields to the event loop. */
 const SLICE = 0.03;
@@ -38,7 +38,7 @@ export const cancellationBy = (given: {
   };
 };
 
-export interface PacerOptions extends Pick<Limits, "timeout">, Partial<Pick<Limits, "maxMemory">> {
+export interface PacerOptions extends Pick<Limits, "timeout">, Partial<Omit<Limits, "timeout">> {
   /** Bytes about to be allocated by growing arrays; counted against the memory limit. */
   readonly ahead?: () => number;
   readonly signal?: AbortSignal | undefined;
@@ -142,3 +142,22 @@ export class Pacer {
     return maxMemory !== Infinity && this.host.memory() + (ahead?.() ?? 0) > maxMemory;
   }
 }
+
+// Lets a synchronous search deep in a replay give up at a timeout or Ctrl-C. It asks the deadline
+// of whoever is running it, so the functions in between need not pass one on.
+
+let isPast: (() => boolean) | null = null;
+onTermination(() => (isPast = null));
+
+/** Runs synchronous work, whose searches give up once `isLate` returns true. */
+export const withDeadline = <T>(isLate: (() => boolean) | null, work: () => T): T => {
+  const outer = isPast;
+  isPast = isLate;
+  try {
+    return work();
+  } finally {
+    isPast = outer;
+  }
+};
+
+export const isPastDeadline = (): boolean => isPast?.() === true;

@@ -2,7 +2,7 @@
  * The sequence of every command that reports a result: check `--out`, listen for Ctrl-C, show
  * progress, write files, print the report, and choose the exit status.
  */
-import { shared } from "../base/host/watchdog.ts";
+import { watchdogMemory } from "../base/host/watchdog/stuck-calls.ts";
 import { discardingOnError } from "../io/files/destination.ts";
 import { type Interrupt, onInterrupt } from "../io/process/interrupt.ts";
 import { printError } from "../io/process/print-error.ts";
@@ -105,7 +105,7 @@ const withDocument = (
 });
 
 /** Whether the watchdog thread has received Ctrl-C, which a blocked event loop has yet to see. */
-export const isInterruptPending = (): boolean => Atomics.load(shared.interrupted, 0) === 1;
+export const isInterruptPending = (): boolean => Atomics.load(watchdogMemory.interrupted, 0) === 1;
 
 const inSession = async (
   isText: boolean,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Command, CommanderError } from "commander";
 import { InvalidParameter } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
-import { type StuckCall, watchCalls } from "../base/host/watchdog.ts";
+import { type StuckCall, watchCalls } from "../base/host/watchdog/stuck-calls.ts";
 import { errorLine, printError } from "../io/process/print-error.ts";
 import { INTERRUPTED, reportError } from "../io/process/process-exit.ts";
 import { isVersion, misuseText } from "./misuse.ts";

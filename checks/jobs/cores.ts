@@ -1,6 +1,6 @@
 /** Shares the cores among processes, and among the threads within one search. */
 import { realpathSync } from "node:fs";
-import { usableCores } from "../base/host/cores.ts";
+import { usableCores } from "../base/host/machine.ts";
 import { moduleFile } from "../base/host/paths.ts";
 import { orNull } from "../base/values.ts";
 import type { CheckOptions } from "../results/report.ts";

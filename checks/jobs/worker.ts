@@ -1,7 +1,8 @@
 /** Entry point of a worker process, which runs the jobs that its parent sends. */
-import { Worker } from "node:worker_threads";
 import { shownFiles } from "../base/host/paths.ts";
-import { shared } from "../base/host/watchdog.ts";
+import { startThread } from "../base/host/threads.ts";
+import { watchParent } from "../base/host/watchdog/programs.ts";
+import { watchdogMemory } from "../base/host/watchdog/stuck-calls.ts";
 import { readsSoFar, RECORDING } from "../io/modules/reads.ts";
 import { recordReads } from "../io/modules/recorder.ts";
 import type { JobKind, JobOf, PortableJob } from "./job.ts";
@@ -41,15 +42,7 @@ const replyTo = async (request: Exclude<ToWorker, { kind: "interrupt" }>): Promi
   return { kind: "done", value, isLasting: kind.isLasting(value), files: [...shownFiles] };
 };
 
-/**
- * Kills this worker when the parent exits and so closes the pipe. Data on the pipe means Ctrl-C.
- * It runs in a separate thread, to work even if the user's code loops forever.
- */
-const UNTIL_PARENT_ENDS = `new (require("node:net").Socket)({ fd: 4 })
-  .on("close", () => process.kill(process.pid, "SIGKILL"))
-  .on("data", () => Atomics.store(require("node:worker_threads").workerData, 0, 1));`;
-new Worker(UNTIL_PARENT_ENDS, { eval: true, execArgv: [], workerData: shared.interrupted }).unref();
-
+startThread(watchParent, watchdogMemory);
 /** Silent, since the parent reruns the failed job and reports the error itself. */
 const exit = (): never => process.exit(1);
 process.on("uncaughtException", exit);

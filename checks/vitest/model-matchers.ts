@@ -2,7 +2,7 @@
 import { match } from "ts-pattern";
 import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
-import { fileOf } from "../base/host/model-file.ts";
+import { fileOf } from "../base/host/locate-model.ts";
 import { commandLine, counted, grouped } from "../base/text.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { warnOfUnboundedChannel } from "../reports/check/advice-text.ts";

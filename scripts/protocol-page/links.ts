@@ -1,7 +1,7 @@
 /** Links from a page in `docs/protocols` to the source files of its model. */
 import { posix } from "node:path";
+import { locateProperty } from "../../checks/base/host/locate-model.ts";
 import { locateRules } from "../../checks/base/host/locate.ts";
-import { locateProperty } from "../../checks/base/host/property.ts";
 import { escaped, nameCode } from "../../checks/reports/render/markdown.ts";
 import { sanitize } from "../../checks/reports/render/terminal.ts";
 import type { Model } from "../../models/language/protocol.ts";

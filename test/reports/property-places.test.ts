@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { lineOfEntry, locateProperty } from "../../checks/base/host/property.ts";
+import { lineOfEntry, locateProperty } from "../../checks/base/host/locate-model.ts";
 import { catalogue } from "../../models/index.ts";
 import { type Model, Schema as S, session } from "../../models/language/protocol.ts";
 import { counter } from "../support/toys.ts";

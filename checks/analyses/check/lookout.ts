@@ -9,7 +9,7 @@ import { grouped } from "../../base/text.ts";
 import { seekViolation } from "../../engine/liveness/check.ts";
 import type { LivenessFallback, LivenessViolation } from "../../engine/liveness/result.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Limits } from "../../engine/search/limits.ts";
+import type { SearchLimits } from "../../engine/search/limits.ts";
 import type { IsOver } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
@@ -44,14 +44,14 @@ export interface Sighting {
 interface Task {
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
-  readonly limits: Limits;
+  readonly limits: SearchLimits;
   readonly options: CheckOptions;
 }
 
 /** Searches again without some reductions, until it has expanded at least `size` states. */
 type BoundedSearch = (
   without: readonly Reduction[],
-  limits: Limits,
+  limits: SearchLimits,
   signal: AbortSignal | undefined,
   size: number,
 ) => Promise<CheckingSearch>;
@@ -65,7 +65,7 @@ interface Subject {
 /** What a look may spend. */
 interface Budget {
   readonly isOver: IsOver;
-  readonly limitsLeft: () => Limits;
+  readonly limitsLeft: () => SearchLimits;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -84,7 +84,7 @@ export class Lookout {
   }
 
   /** The limits of a search that starts now. */
-  get limitsLeft(): Limits {
+  get limitsLeft(): SearchLimits {
     const { limits } = this.#task;
     return { ...limits, timeout: limits.timeout - (host.now() - this.#since) };
   }

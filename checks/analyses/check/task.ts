@@ -1,6 +1,6 @@
 /** The values that the phases of `check` share: its inputs, its search, and the violation found. */
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Limits } from "../../engine/search/limits.ts";
+import type { SearchLimits } from "../../engine/search/limits.ts";
 import type { Watching } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -12,7 +12,7 @@ import type { Lookout } from "./lookout.ts";
 export interface CheckTask {
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
-  readonly limits: Limits;
+  readonly limits: SearchLimits;
   readonly options: CheckOptions;
 }
 

@@ -1,8 +1,6 @@
 /** Stops a simulation between two schedules: at its timeout, its memory limit or an interrupt. */
-import { withDeadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
-import type { Pacer } from "../../base/pacer.ts";
-import type { SimulateReport } from "../../results/simulate-report.ts";
+import { type Pacer, type StopReason, withDeadline } from "../../base/pacer.ts";
 
 /**
  * Yields to the event loop, and begins another time slice. Returns why the simulation must stop, or
@@ -11,7 +9,7 @@ import type { SimulateReport } from "../../results/simulate-report.ts";
 export const pausedFor = async (
   pacer: Pacer,
   signal: AbortSignal | undefined,
-): Promise<SimulateReport["stopped"]> => {
+): Promise<StopReason | null> => {
   await pacer.host.pause();
   pacer.begin();
   return signal?.aborted === true ? "interrupt" : pacer.exhausted(true);

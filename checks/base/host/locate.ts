@@ -7,7 +7,7 @@ import { Session, type Debugger, type Runtime } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "./paths.ts";
-import { type CallSite, pathOf } from "./stack.ts";
+import { type CallSite, pathOf, sitesBelow } from "./stack.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
@@ -186,4 +186,16 @@ const textAt = (address: URL): string => {
   return kind.endsWith(";base64")
     ? Buffer.from(data, "base64").toString("utf8")
     : decodeURIComponent(data);
+};
+
+/**
+ * For a callback such as a getter: notes where the function is that the callback's own module has
+ * called. The result locates that line, which takes much longer than noting it.
+ */
+export const captureCallee = (): (() => string | null) => {
+  const [own, ...outer] = sitesBelow(captureCallee, 50) ?? [];
+  const site = outer[outer.findIndex((one) => one.getFileName() === own!.getFileName()) - 1];
+  const file = site?.getFileName();
+  if (site === undefined || typeof file !== "string") return () => null;
+  return () => locateSite(site);
 };

@@ -1,6 +1,6 @@
-/** The engine's only access to the platform: clock, memory statistics, event loop and hashing. */
+/** The engine's only access to the platform: clock, memory, cores, event loop and hashing. */
 import { readFileSync } from "node:fs";
-import { totalmem } from "node:os";
+import { availableParallelism, totalmem } from "node:os";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -95,3 +95,20 @@ export const digestOf = (text: string): string =>
     .update(text)
     .digest("hex")
     .slice(0, 16);
+
+/** Holds the CPU time allowed in a period, or `max`, and then that period. */
+const QUOTA_FILE = "/sys/fs/cgroup/cpu.max";
+
+let cores: number | undefined;
+
+/** The cores to fill. Node 20 counts all those of a container's host, whatever its CPU quota. */
+export const usableCores = (): number => (cores ??= Math.min(availableParallelism(), quota()));
+
+const quota = (): number => {
+  try {
+    const [time, period] = readFileSync(QUOTA_FILE, "utf8").split(" ").map(Number);
+    return Math.ceil(time! / period!) || Infinity;
+  } catch {
+    return Infinity;
+  }
+};

@@ -1,6 +1,7 @@
-/** Worker threads for searches. An idle one is kept for the next search, with its compiled code. */
+/** Threads: workers for searches, and helpers that start from source text. */
+import type { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
-import type { Worker } from "node:worker_threads";
+import { type TransferListItem, Worker } from "node:worker_threads";
 import { builtFile, moduleFile } from "./paths.ts";
 
 export interface Thread {
@@ -10,6 +11,7 @@ export interface Thread {
   readonly release: () => void;
 }
 
+/** An idle worker is kept for the next search, with its compiled code. */
 const idle: Thread[] = [];
 
 /** Returns a thread that runs `checks/jobs/search-thread.ts`; null if none can be started. */
@@ -23,7 +25,6 @@ export const borrowThread = (): Thread | null => {
 };
 
 const start = (): Worker => {
-  const { Worker } = process.getBuiltinModule("node:worker_threads");
   const file = builtFile("checks/jobs/search-thread.js");
   // V8 aborts the process if it cannot reserve the code range, as under `ulimit -v`.
   const resourceLimits = { maxYoungGenerationSizeMb: 3, codeRangeSizeMb: 16 };
@@ -44,5 +45,29 @@ const threadOf = (worker: Worker): Thread => {
     .on("error", ({ message }: Error) => (thread.failure ??= message))
     .on("exit", (status) => (thread.failure ??= `it exited with status ${status}`))
     .unref();
+  return thread;
+};
+
+/**
+ * Starts a helper from source text, so that it needs no file in the sources or in a build. It does
+ * not keep the process alive, and loads none of the user's `--import` modules.
+ * @param main must use nothing but its arguments and globals. So must `next`, which it is given.
+ */
+export const startThread = <Data, Next = undefined>(
+  main: (data: Data, load: ReturnType<typeof createRequire>, next: Next) => unknown,
+  workerData: Data,
+  { transferList = [], next }: { transferList?: TransferListItem[]; next?: Next } = {},
+): Worker => {
+  // Compilers that keep the names of functions wrap them in calls of `__name`.
+  const source = `const __name = (named) => named;
+    (${String(main)})(require("node:worker_threads").workerData, require, ${String(next)});`;
+  const thread = new Worker(source, {
+    eval: true,
+    workerData,
+    transferList,
+    execArgv: [],
+    env: {},
+  });
+  thread.unref();
   return thread;
 };

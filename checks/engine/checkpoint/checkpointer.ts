@@ -8,7 +8,7 @@ import { counted } from "../../base/text.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
-import type { Limits } from "../search/limits.ts";
+import type { SearchLimits } from "../search/limits.ts";
 import type { SearchPosition, Saver } from "../search/search.ts";
 import { changedSince, checkpointDisagreement } from "./agreement.ts";
 import { findingsOf, restoreFindings, type Findings } from "./findings.ts";
@@ -27,7 +27,7 @@ const SAMPLES = { own: 2 ** 6, foreign: 2 ** 14 };
 interface Setting {
   readonly checkpoints: Checkpoints;
   readonly properties: readonly CheckedProperty[];
-  readonly limits: Limits;
+  readonly limits: SearchLimits;
   readonly host: Host;
 }
 

@@ -14,7 +14,7 @@ import { type CheckedProperty, isViolation } from "../../model/properties/checke
 import { guardedContext } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
-import type { Limits } from "../search/limits.ts";
+import type { SearchLimits } from "../search/limits.ts";
 import type { Watching } from "../search/search.ts";
 import { Outcomes, type RecursiveCall, type ReachableOutcomes } from "./outcomes.ts";
 import { type Roles, rolesOf, type Starts, commanderStartsOf, votingOf } from "./recursion.ts";
@@ -83,7 +83,7 @@ interface SettlingOutcome {
 export const compose = async (
   instance: Instance,
   properties: readonly CheckedProperty[],
-  limits: Omit<Limits, "maxDepth">,
+  limits: Omit<SearchLimits, "maxDepth">,
   host: Host,
   watching: Watching = {},
 ): Promise<Composition> => {
@@ -181,7 +181,7 @@ class LimitedRun {
 
   constructor(
     outcomes: Outcomes,
-    { maxStates, maxMemory, timeout }: Omit<Limits, "maxDepth">,
+    { maxStates, maxMemory, timeout }: Omit<SearchLimits, "maxDepth">,
     host: Host,
     { signal, onProgress }: Watching,
   ) {

@@ -1,15 +1,15 @@
 /** Explains an `alwaysPossible` violation: the rules that still fire, and paths to the goal. */
-import { eventOf, traceOf } from "../../semantics/traces/counterexample.ts";
-import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import { isFault, isTraitorControlled, type Action } from "../../semantics/actions.ts";
-import { successors, type Path, type Successor } from "../states/path.ts";
-import type { Tables } from "../states/tables.ts";
-import { isSame } from "../states/quiescence.ts";
-import { StatePredicate } from "../evaluation/state-predicate.ts";
+import { isPastDeadline } from "../../base/pacer.ts";
+import { componentsOf } from "../../base/scc.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { UnreachableGoalReport } from "../../results/trace.ts";
-import { isPastDeadline } from "../../base/deadline.ts";
-import { componentsOf } from "../../base/scc.ts";
+import { isFault, isTraitorControlled, type Action } from "../../semantics/actions.ts";
+import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { eventOf, traceOf } from "../../semantics/traces/counterexample.ts";
+import { StatePredicate } from "../evaluation/state-predicate.ts";
+import { successors, type Path, type Successor } from "../states/path.ts";
+import { isSame } from "../states/quiescence.ts";
+import type { Tables } from "../states/tables.ts";
 
 /** The maximum number of states explored by each search that explains why a goal is unreachable. */
 const MAX_STATES = 5_000;

@@ -5,7 +5,7 @@
  * chunk that none has claimed. So states are numbered, interned and checked as without threads.
  */
 import { borrowThread, onTermination, type Thread } from "../../base/host/host.ts";
-import { firstIndex } from "../../base/sorted.ts";
+import { firstIndex } from "../../base/values.ts";
 import type { CheckOptions, WorkerUsage } from "../../results/report.ts";
 import type { Expander } from "../expand/expander.ts";
 import type { Lookahead, Pace } from "../expand/walk.ts";

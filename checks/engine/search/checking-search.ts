@@ -5,7 +5,7 @@ import { tablesOf } from "../states/tables.ts";
 import { PropertyMonitor } from "../evaluation/property-monitor.ts";
 import type { Instance } from "../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { Limits } from "./limits.ts";
+import type { SearchLimits } from "./limits.ts";
 import { Search } from "./search.ts";
 
 export class CheckingSearch extends Search {
@@ -18,7 +18,7 @@ export class CheckingSearch extends Search {
   constructor(
     instance: Instance,
     properties: readonly CheckedProperty[],
-    limits: Limits,
+    limits: SearchLimits,
     host: Host,
     others: readonly Observer[] = [],
     tables = tablesOf(instance, readsHistory(instance, properties)),

@@ -1,14 +1,11 @@
 /** Resolves the limits of a search from the user's options, with a default for memory. */
 import type { Host } from "../../base/host/host.ts";
+import type { Limits } from "../../base/pacer.ts";
 import type { LimitOptions } from "../../results/report.ts";
 
-export interface Limits {
+export interface SearchLimits extends Limits {
   readonly maxStates: number;
   readonly maxDepth: number;
-  /** The memory limit for the whole process, in bytes. */
-  readonly maxMemory: number;
-  /** The time limit, in seconds. */
-  readonly timeout: number;
 }
 
 /** The share of free memory that a search may take by default. */
@@ -17,7 +14,7 @@ const SHARE_OF_FREE = 3 / 4;
 export const limitsOf = (
   requested: LimitOptions,
   { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,
-): Limits => ({
+): SearchLimits => ({
   maxStates: requested.maxStates ?? Infinity,
   maxDepth: requested.maxDepth ?? Infinity,
   maxMemory:
@@ -34,5 +31,5 @@ export const partOfMemory = (
 ): number => Math.round((memory() + (SHARE_OF_FREE * freeMemory()) / searches) / 2 ** 20);
 
 /** The memory limit in MiB, if it stopped the search; else null. */
-export const memoryLimitOf = ({ maxMemory }: Limits, stopped: string | null): number | null =>
+export const memoryLimitOf = ({ maxMemory }: SearchLimits, stopped: string | null): number | null =>
   stopped === "memory" ? Math.round(maxMemory / 2 ** 20) : null;

@@ -19,7 +19,7 @@ import type { Layout } from "../store/layout.ts";
 import { MAX_STORED, type Store } from "../store/store.ts";
 import { FoundStates } from "./found.ts";
 import { ESTIMATED_FROM, estimateSize, lowerBound, statesByLevel } from "./levels.ts";
-import type { Limits } from "./limits.ts";
+import type { SearchLimits } from "./limits.ts";
 
 export type Watching = Pick<
   CheckOptions,
@@ -47,7 +47,7 @@ export class Search {
   readonly #observers: readonly Observer[];
   readonly #expander: Expander;
   readonly #threading: Threading;
-  readonly #limits: Limits;
+  readonly #limits: SearchLimits;
   readonly #pacer: Pacer;
   readonly #meter: WorkMeter = { isOver: () => this.#isExhausted(), work: 0 };
   /** The index after the last state of the BFS level that is being expanded. */
@@ -64,7 +64,7 @@ export class Search {
   #overBy: CheckReport["stopped"] = null;
 
   /** @param observers may end the search, but never affect what is explored. */
-  constructor(tables: Tables, observers: readonly Observer[], limits: Limits, host: Host) {
+  constructor(tables: Tables, observers: readonly Observer[], limits: SearchLimits, host: Host) {
     this.tables = tables;
     this.#observers = [tables.steps.coverage, ...observers];
     this.#limits = limits;

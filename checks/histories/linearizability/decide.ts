@@ -1,6 +1,6 @@
 /** Searches a history's partitions round-robin, so a hard one cannot hide another's violation. */
 import { OutOfMemory } from "../../base/errors.ts";
-import type { Pacer } from "../../base/pacer.ts";
+import type { Pacer, StopReason } from "../../base/pacer.ts";
 import type { Operation } from "./history.ts";
 
 /** A resumable search for a valid order of one partition of a history. */
@@ -29,7 +29,7 @@ export interface OrderLimits {
   readonly bytes: number;
 }
 
-type Limit = "time" | "memory" | "interrupt";
+type Limit = Exclude<StopReason, "heap">;
 
 type Decision =
   | { readonly verdict: "yes" }

@@ -8,12 +8,12 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
-import { watchLoading } from "../../base/host/watchdog.ts";
+import { watchLoading } from "../../base/host/watchdog/stuck-calls.ts";
 import { unknownName } from "../../base/names.ts";
 import { commandLine } from "../../base/text.ts";
 import { encodingOf } from "../files/text-file.ts";
 import { noteLoaded } from "../modules/reads.ts";
-import { keepListening } from "../process/watchdog.ts";
+import { keepListening } from "../process/interrupt.ts";
 import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
 
 export interface Loaded {

@@ -5,8 +5,8 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { fileURLToPath } from "node:url";
-import { heartbeat } from "../../base/host/calls.ts";
 import { isOurs, pathOf, sitesBelow } from "../../base/host/stack.ts";
+import { heartbeat } from "../../base/host/watchdog/calls.ts";
 import { isNoted, keepEnvironment, keyPath, type Kind, noteRead, RECORDING } from "./reads.ts";
 
 /** Call it once, before any module of the user is loaded. */

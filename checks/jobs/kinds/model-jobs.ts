@@ -1,7 +1,7 @@
 /** How a job names its model, and how a worker loads it. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
-import { startWatchdog } from "../../base/host/watchdog.ts";
+import { startWatchdog } from "../../base/host/watchdog/stuck-calls.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { nameOfModule, type PortableJob } from "../job.ts";
 import { quietly } from "../worker-process.ts";

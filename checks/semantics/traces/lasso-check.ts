@@ -2,8 +2,8 @@
  * Checks liveness counterexamples in the reference interpreter: whether a lasso is fair and
  * violates the property.
  */
-import { isPastDeadline } from "../../base/deadline.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { isPastDeadline } from "../../base/pacer.ts";
 import { grouped } from "../../base/text.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { isTriggered, settles } from "../../model/properties/evaluate.ts";

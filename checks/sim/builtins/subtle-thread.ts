@@ -3,7 +3,7 @@
  * another thread awaits them while this one blocks.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import { startThread } from "../../base/host/thread.ts";
+import { startThread } from "../../base/host/threads.ts";
 
 interface Channel {
   readonly port: MessagePort;
@@ -43,7 +43,7 @@ let channel: Channel | undefined;
 const open = (): Channel => {
   const { port1, port2 } = new MessageChannel();
   const isDone = new Int32Array(new SharedArrayBuffer(4));
-  startThread(serve, { port: port2, isDone }, [port2]);
+  startThread(serve, { port: port2, isDone }, { transferList: [port2] });
   return { port: port1, isDone };
 };
 

@@ -6,8 +6,8 @@ import { createRequire } from "node:module";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
 import { throwLocation } from "../../base/host/host.ts";
-import { startThread } from "../../base/host/thread.ts";
-import { SIGNALS, watch } from "../../base/host/watchdog-thread.ts";
+import { startThread } from "../../base/host/threads.ts";
+import { createWatched, SIGNALS, watch } from "../../base/host/watchdog/programs.ts";
 import { currentLife, within } from "../kernel/context.ts";
 import { heartbeat } from "../kernel/driver.ts";
 import { deepStack } from "../kernel/log.ts";
@@ -25,8 +25,8 @@ export const isLoop = ({ message }: { readonly message: string }): boolean =>
 
 /** Differs between two copies of this package in one process. */
 const HANDLER = `the watchdog of ${import.meta.url}`;
-const limit = new Int32Array(new SharedArrayBuffer(4));
-const turn = new Int32Array(new SharedArrayBuffer(4));
+const watched = createWatched(heartbeat, HANDLER);
+const { limit, turn } = watched;
 let isStarted = false;
 
 /** Lets a step take at least so many CPU seconds. Concurrent searches get the highest limit. */
@@ -37,9 +37,7 @@ export const allowSteps = (seconds: number): void => {
 };
 
 export const installWatchdog = (patches: Patches): void => {
-  const handler = `globalThis[Symbol.for(${JSON.stringify(HANDLER)})]`;
-  if (!isStarted)
-    startThread(watch, { heartbeat, limit, turn, signals: SIGNALS, handler, threadId });
+  if (!isStarted) startThread(watch, watched);
   isStarted = true;
   /** A second chain of ticks of a host that was stopped goes on outside of all hosts. */
   let stopped: Life | null = null;

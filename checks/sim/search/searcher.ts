@@ -1,4 +1,5 @@
 /** Runs the jobs of a search. Every process that is given the same job gets the same tally. */
+import type { Cancellation } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
 import { isSides } from "../kernel/budgets.ts";
 import { CALM, type Deviation, following, type SiteKind } from "../kernel/choices.ts";
@@ -23,7 +24,7 @@ export type Job =
     };
 
 /** Called after each run. Returns why the search must stop, or null. */
-export type AfterRun = () => "time" | "interrupt" | null;
+export type AfterRun = () => Cancellation | null;
 
 /** A deviation that a run could have taken, and the digest of that run up to there. */
 interface Branch extends Deviation {

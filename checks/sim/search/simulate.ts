@@ -1,6 +1,7 @@
 /** Searches a world for a run that violates a property: search, shrink, trace, report. */
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { cancellationBy } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isLoop } from "../guards/watchdog.ts";
 import type { Schedule } from "../kernel/choices.ts";
@@ -41,13 +42,10 @@ export const simulateWith = async (
 ): Promise<WorldReport> => {
   if (!isWorld(world)) throw new UsageError("expected a world, as returned by world((w) => ...)");
   const settings = settingsOf(world, options);
-  const { replay: token, timeout = Infinity, signal, onRuns } = options;
+  const { replay: token, onRuns } = options;
   const start = host.now();
   const seconds = (): number => host.now() - start;
-  const stopped: AfterRun = () => {
-    if (signal?.aborted === true) return "interrupt";
-    return seconds() > timeout ? "time" : null;
-  };
+  const stopped = cancellationBy(options);
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
   return inSession(async () => {
     const searched = await (token === undefined

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { always, type Model } from "../../../models/language/protocol.ts";
 import { findCounterexamples } from "../../../checks/analyses/check/counterexamples.ts";
 import { Interrupted, OutOfMemory } from "../../../checks/base/errors.ts";
-import type { Limits } from "../../../checks/engine/search/limits.ts";
+import type { SearchLimits } from "../../../checks/engine/search/limits.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import type { Watching } from "../../../checks/engine/search/search.ts";
 import type { Host } from "../../../checks/base/host/host.ts";
@@ -31,7 +31,7 @@ const slow = (memory = 0): Host => {
 
 const searchOf = (
   model: Model,
-  limits: Partial<Limits>,
+  limits: Partial<SearchLimits>,
   host: Host,
   quiescent: (row: number) => void = () => {},
 ): CheckingSearch => {

@@ -2,8 +2,8 @@
  * Checks `alwaysPossible` in single states, by a depth-first search for the goal without faults. A
  * state violates it only if that search is closed: it ends without meeting a bound or a limit.
  */
-import { isPastDeadline } from "../../../base/deadline.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
+import { isPastDeadline } from "../../../base/pacer.ts";
 import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";

@@ -14,7 +14,7 @@ import type { Outcome } from "../simulation.ts";
 import { lengthsIn, ruleNamesOf, witnessNamesOf } from "../tally.ts";
 import { explained } from "./counterexample.ts";
 import { addCounts, noCounts, type Counts } from "./counts.ts";
-import { Searcher, type Searched, type SearchLimits, type SearchOptions } from "./searcher.ts";
+import { Searcher, type Searched, type GuidedLimits, type SearchOptions } from "./searcher.ts";
 
 /** The searches of one simulation. */
 export interface Searches {
@@ -26,7 +26,7 @@ export interface Searches {
   /** Runs one in this process. */
   readonly run: (
     index: number,
-    limits?: Pick<SearchLimits, "signal" | "maxMemory">,
+    limits?: Pick<GuidedLimits, "signal" | "maxMemory">,
   ) => Promise<Searched>;
 }
 

@@ -2,10 +2,9 @@
  * Divides the schedules of a guided simulation into independent searches, and runs any of them.
  * The result of a search depends on the seed and its index alone, so processes can share the work.
  */
-import { withDeadline } from "../../../base/deadline.ts";
 import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
 import { collectGarbage, host } from "../../../base/host/host.ts";
-import { Pacer, type PacerOptions } from "../../../base/pacer.ts";
+import { Pacer, type Limits, withDeadline } from "../../../base/pacer.ts";
 import { Random } from "../../../base/random.ts";
 import { metered } from "../../../engine/memos/work-meter.ts";
 import type { Instance } from "../../../model/instance.ts";
@@ -25,9 +24,8 @@ export type SearchOptions = Pick<
 > &
   Omit<SimulateReport["random"], "done">;
 
-export interface SearchLimits extends Pick<PacerOptions, "timeout" | "signal"> {
-  /** The memory limit of this process, in bytes. */
-  readonly maxMemory: number;
+export interface GuidedLimits extends Limits {
+  readonly signal?: AbortSignal | undefined;
   readonly onProgress?: (schedules: number) => void;
 }
 
@@ -60,7 +58,7 @@ export class Searcher {
   }
 
   /** Runs one search. If it lacks the memory, it starts again without the memos of earlier ones. */
-  async search(index: number, limits: SearchLimits): Promise<Searched> {
+  async search(index: number, limits: GuidedLimits): Promise<Searched> {
     const [since, hasMemos] = [host.now(), this.#explorer !== null];
     const searched = await this.#search(index, limits);
     if (!hasMemos || !isOutOfMemory(searched)) return searched;
@@ -69,7 +67,7 @@ export class Searcher {
     return this.#search(index, { ...limits, timeout: limits.timeout - (host.now() - since) });
   }
 
-  async #search(index: number, limits: SearchLimits): Promise<Searched> {
+  async #search(index: number, limits: GuidedLimits): Promise<Searched> {
     const { seed, runs, steps } = this.#options;
     const size = Math.min(SEARCH_SIZE, runs - index * SEARCH_SIZE);
     const pacer = new Pacer(host, limits);

@@ -3,8 +3,8 @@
  * transition lists, so it can try far more of them than delta debugging alone does.
  */
 import { ddmin } from "../../../base/ddmin.ts";
-import { isPastDeadline, withDeadline } from "../../../base/deadline.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
+import { isPastDeadline, withDeadline } from "../../../base/pacer.ts";
 import { pathFrom, type NumberedAction, type Path } from "../../../engine/states/path.ts";
 import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";
 import { propertyScope } from "../../../model/properties/checked-property.ts";

@@ -4,7 +4,7 @@
  * deviations since the last progress. Moves that leave the window are final, so memory stays level.
  */
 import { Interrupted, InvalidModel } from "../../../base/errors.ts";
-import { firstIndex } from "../../../base/sorted.ts";
+import { firstIndex } from "../../../base/values.ts";
 import { enterModel, leaveModel } from "../../../model/determinism.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, type NodeLines } from "../lines/line.ts";

@@ -10,7 +10,7 @@ import { NotReducible } from "../../../model/reductions.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import type { Observer } from "../../memos/observer.ts";
 import { CheckingSearch } from "../../search/checking-search.ts";
-import type { Limits } from "../../search/limits.ts";
+import type { SearchLimits } from "../../search/limits.ts";
 import { successors, type Path } from "../../states/path.ts";
 import type { Tables } from "../../states/tables.ts";
 import { applicabilityOf, withoutReduction, type Applicability } from "./applicability.ts";
@@ -41,7 +41,7 @@ interface Inferred extends UrgentSources {
 export const searchReduced = async (
   tables: Tables,
   properties: readonly CheckedProperty[],
-  { limits, host }: { readonly limits: Limits; readonly host: Host },
+  { limits, host }: { readonly limits: SearchLimits; readonly host: Host },
   run: (search: CheckingSearch) => Promise<void>,
 ): Promise<ReducedSearch> => {
   let inferred = inferredFor(tables, properties, applicabilityOf(tables.instance, properties));
@@ -128,7 +128,7 @@ export class ReducedSearch extends CheckingSearch {
   constructor(
     inferred: Inferred,
     properties: readonly CheckedProperty[],
-    limits: Limits,
+    limits: SearchLimits,
     host: Host,
     earlier: number,
   ) {

@@ -2,8 +2,7 @@
  * Checks committed offsets. Maelstrom's protocol lets a server list the committed offset, the one
  * after it or a lower one, and lets a commit overwrite a higher one.
  */
-import { runningBest } from "../../../base/sorted.ts";
-import { groupedBy } from "../../../base/values.ts";
+import { groupedBy, runningBest } from "../../../base/values.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import {
   isCommit,

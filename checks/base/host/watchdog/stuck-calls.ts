@@ -6,14 +6,19 @@
 import { url as debuggerUrl } from "node:inspector";
 import { setTimeout } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
-import { threadId } from "node:worker_threads";
-import { beginCall, endCall, heartbeat, resetAfterTermination } from "./calls.ts";
-import { runningCall, type UserCall } from "./calls.ts";
-import { locateSite } from "./locate.ts";
-import { collectGarbage, heapLimit, host } from "./machine.ts";
-import { type CallSite, isOurs, isUserCode, pathOf, sitesBelow } from "./stack.ts";
-import { startThread } from "./thread.ts";
-import { SIGNALS, watch, type Watched } from "./watchdog-thread.ts";
+import { locateSite } from "../locate.ts";
+import { collectGarbage, heapLimit, host } from "../machine.ts";
+import { type CallSite, isOurs, isUserCode, pathOf, sitesBelow } from "../stack.ts";
+import { startThread } from "../threads.ts";
+import {
+  beginCall,
+  endCall,
+  heartbeat,
+  resetAfterTermination,
+  runningCall,
+  type UserCall,
+} from "./calls.ts";
+import { createWatched, sharedFlag, SIGNALS, watch, type WatchdogMemory } from "./programs.ts";
 
 /** The seconds that one call may still take after the timeout or Ctrl-C. */
 export const GRACE_SECONDS = 3;
@@ -43,25 +48,13 @@ interface Watcher {
 
 /** Differs between two copies of this package in one process. */
 const HANDLER = `the watchdog of calls of ${import.meta.url}`;
-const flag = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
 
-/** The memory that is shared with other threads. */
-export const shared = {
-  /** Set to 1 by the thread that receives Ctrl-C. */
-  interrupted: flag(),
-  /** Set to 1 by whoever starts to run `watch`. */
-  started: flag(),
-  watched: {
-    heartbeat,
-    limit: flag(),
-    turn: flag(),
-    signals: SIGNALS,
-    handler: `globalThis[Symbol.for(${JSON.stringify(HANDLER)})]`,
-    threadId,
-    isSampling: true,
-  } satisfies Watched,
+export const watchdogMemory: WatchdogMemory = {
+  interrupted: sharedFlag(),
+  started: sharedFlag(),
+  watched: { ...createWatched(heartbeat, HANDLER), isSampling: true },
 };
-const { limit, turn } = shared.watched;
+const { limit, turn } = watchdogMemory.watched;
 
 /** Deadlines are in `process.uptime`, since a model that runs has `performance.now` replaced. */
 let watchers: readonly (Watcher & { readonly deadline: number })[] = [];
@@ -85,9 +78,9 @@ export const watchCalls = (watcher: Watcher): (() => void) => {
 };
 
 export const startWatchdog = (): void => {
-  if (Atomics.exchange(shared.started, 0, 1) !== 0) return;
+  if (Atomics.exchange(watchdogMemory.started, 0, 1) !== 0) return;
   try {
-    startThread(watch, shared.watched);
+    startThread(watch, watchdogMemory.watched);
   } catch {
     // Node's permission model may forbid threads. Calls are then not watched.
   }
@@ -165,7 +158,7 @@ const concerned = (): typeof watchers => {
 };
 
 const reasonToStop = (call: UserCall): StuckCall["stopped"] | null => {
-  const isInterrupted = Atomics.load(shared.interrupted, 0) === 1;
+  const isInterrupted = Atomics.load(watchdogMemory.interrupted, 0) === 1;
   if (isInterrupted || concerned().some(({ deadline }) => process.uptime() >= deadline)) {
     if (++seen.late === NOTICE_SAMPLES && isInterrupted)
       for (const { onDelay } of watchers) onDelay?.(located(call, seen.site, "interrupt"));

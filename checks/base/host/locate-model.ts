@@ -1,9 +1,9 @@
-/** Finds the source line on which a model declares a property. */
-import { readFileSync } from "node:fs";
-import { join, sep } from "node:path";
+/** Finds where a model is declared: its file, and the lines of its properties. */
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
-import { fileShownAs, packageRoot } from "./paths.ts";
+import { fileNamed, fileShownAs, packageRoot } from "./paths.ts";
 
 /**
  * The source location of a property's predicate, as `file:line`; null if unknown. For a built-in
@@ -16,17 +16,17 @@ export const locateProperty = ({ properties, population }: Model, name: string):
   const written = property?.kind === "refines" ? property.mapping : property?.holds;
   const [predicate = null, model = null] = locateRules([written ?? {}, population]);
   if (predicate === null || model === null || !isBuiltIn(predicate)) return predicate;
-  const path = pathOf(model);
+  const path = fileOfPlace(model);
   const line = lineOfEntry(textAt(path), name);
   return line === null ? predicate : `${path}:${line}`;
 };
 
-const pathOf = (place: string): string => place.replace(/:\d+$/, "");
+const fileOfPlace = (place: string): string => place.replace(/:\d+$/, "");
 
 const LANGUAGE = join(packageRoot, "models", "language") + sep;
 
 const isBuiltIn = (place: string): boolean =>
-  fileShownAs(pathOf(place))?.startsWith(LANGUAGE) === true;
+  fileShownAs(fileOfPlace(place))?.startsWith(LANGUAGE) === true;
 
 const textAt = (path: string): string => {
   try {
@@ -51,4 +51,20 @@ export const lineOfEntry = (text: string, name: string): number | null => {
   const [entry, ...others] = entries;
   if (entry === undefined || others.length > 0) return null;
   return text.slice(0, table + entry.index).split("\n").length;
+};
+
+/**
+ * The model's name if it is in the built-in catalogue, otherwise its file; null if unknown. Locates
+ * `population`, because the rules may be in a file shared with other models; or a refinement
+ * mapping, which is often added to an imported model.
+ */
+export const fileOf = ({ name, population, properties }: Model): string | null => {
+  const refinement = Object.values(properties).find((one) => one.kind === "refines");
+  const [place = null] = locateRules([refinement?.mapping ?? population]);
+  if (place === null) return null;
+  const file = fileOfPlace(place);
+  const found = [process.cwd(), packageRoot]
+    .map((folder) => resolve(folder, file))
+    .find((path) => existsSync(path));
+  return found === fileNamed(`${name}.ts`, join(packageRoot, "models")) ? name : file;
 };

@@ -1,9 +1,13 @@
 /**
- * The thread that notices a step or call that never ends. It interrupts the watched thread through
- * the inspector, which works even in `while (true) {}`. Its source text is all that the thread gets.
+ * The programs of the threads that act while the main thread is blocked: `watch` interrupts a step
+ * or call that never ends, and the other two receive Ctrl-C. A thread gets only the source text of
+ * its program, which therefore uses nothing else of this module.
  */
 import type * as Fs from "node:fs";
 import type * as Inspector from "node:inspector";
+import type * as Net from "node:net";
+import type * as Vm from "node:vm";
+import * as threads from "node:worker_threads";
 
 /** After `declined` the thread tries again at once; after `later`, at its next poll. */
 export const SIGNALS = { asked: 0, declined: 1, later: 2, ready: 3, terminated: 4, done: 5 };
@@ -24,10 +28,26 @@ export interface Watched {
   readonly isSampling?: boolean;
 }
 
+/** A shared integer. */
+export const sharedFlag = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
+
+/** @param handler the `Symbol.for` key of the global function that answers an interrupt. */
+export const createWatched = (heartbeat: Int32Array, handler: string): Watched => ({
+  heartbeat,
+  limit: sharedFlag(),
+  turn: sharedFlag(),
+  signals: SIGNALS,
+  handler: `globalThis[Symbol.for(${JSON.stringify(handler)})]`,
+  threadId: threads.threadId,
+});
+
+type Load = (id: string) => unknown;
+
 /** Resolves when a command is in the queue of the watched thread. */
 type Send = (method: string, params?: object) => Promise<void>;
 
-export const watch = async (watched: Watched, load: (id: string) => unknown): Promise<void> => {
+/** Interrupts the watched thread through the inspector, which works even in `while (true) {}`. */
+export const watch = async (watched: Watched, load: Load): Promise<void> => {
   const { heartbeat, limit, turn, signals, handler, threadId, isSampling = false } = watched;
   const POLL_MS = 100;
   /** A thread that uses less CPU between two polls is stopped, as at a breakpoint. */
@@ -100,4 +120,74 @@ export const watch = async (watched: Watched, load: (id: string) => unknown): Pr
     if (isSampling && isSame) await interrupt(beat).catch(() => {});
     else if (spent > Atomics.load(limit, 0)) await interrupt(beat).catch(giveUp);
   }
+};
+
+/** The memory that the watchdog of calls shares with its threads. */
+export interface WatchdogMemory {
+  /** Set to 1 by the thread that receives Ctrl-C. */
+  readonly interrupted: Int32Array;
+  /** Set to 1 by whoever starts to run `watch`. */
+  readonly started: Int32Array;
+  readonly watched: Watched;
+}
+
+interface Forwarding extends WatchdogMemory {
+  readonly duplicateMs: number;
+  /** Set to 1 by the main thread once it has received the interrupt. */
+  readonly received: Int32Array;
+}
+
+/**
+ * Passes the first Ctrl-C on to the main thread, and then watches for a call that does not return.
+ * A second one kills the process.
+ */
+export const forwardInterrupts = (data: Forwarding, load: Load, next: typeof watch): void => {
+  const { duplicateMs, received, interrupted, started, watched } = data;
+  /** The seconds after which the user hears that the main thread has not reacted to Ctrl-C. */
+  const PATIENCE_SECONDS = 10;
+  /** The maximum number of duplicate SIGINTs to ignore: each parent process may forward one. */
+  const DUPLICATES = 3;
+  const { runInNewContext } = load("node:vm") as typeof Vm;
+  const { parentPort } = load("node:worker_threads") as typeof threads;
+
+  const sleep = (ms: number): void =>
+    void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+  /**
+   * Runs a task until it returns or SIGINT arrives. `breakOnSigint` is the only way in which a
+   * thread can receive a signal. Outside all such calls, SIGINT kills the process.
+   */
+  const untilSigint = (task: () => void): void => {
+    try {
+      runInNewContext("task()", { task }, { breakOnSigint: true });
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw error;
+    }
+  };
+
+  let firstAt: number | undefined;
+
+  /** A signal ends only the innermost `untilSigint`, so each level of nesting absorbs a duplicate. */
+  const forward = (duplicates: number): void => {
+    untilSigint(() => (duplicates > 0 ? forward(duplicates - 1) : sleep(Infinity)));
+    // Every level notifies, since a duplicate may have aborted the inner one before it did so.
+    parentPort?.postMessage("SIGINT", []);
+    Atomics.store(interrupted, 0, 1);
+    firstAt ??= performance.now();
+    sleep(firstAt + duplicateMs - performance.now());
+  };
+
+  forward(DUPLICATES);
+  setTimeout(() => {
+    const text = "strategos: still busy with one step; a second Ctrl-C ends it without a report\n";
+    if (Atomics.load(received, 0) === 0) (load("node:fs") as typeof Fs).writeSync(2, text);
+  }, PATIENCE_SECONDS * 1_000);
+  if (Atomics.exchange(started, 0, 1) === 0) void next(watched, load);
+};
+
+/** Kills a worker process when its parent exits and so closes a pipe. Data on it means Ctrl-C. */
+export const watchParent = ({ interrupted }: WatchdogMemory, load: Load): void => {
+  new (load("node:net") as typeof Net).Socket({ fd: 4 })
+    .on("close", () => process.kill(process.pid, "SIGKILL"))
+    .on("data", () => Atomics.store(interrupted, 0, 1));
 };
