@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { UsageError } from "../base/errors.ts";
 import { packageRoot } from "../base/host/paths.ts";
 import { isRecord } from "../base/values.ts";
-import { readText } from "../io/files/text-file.ts";
+import { readText } from "../io/files/text.ts";
 
 export interface Project {
   /**

@@ -12,8 +12,8 @@ import { basename, join } from "node:path";
 import { UsageError } from "../base/errors.ts";
 import type { ProgramRun } from "../harness/maelstrom/report.ts";
 import type { RunProgress } from "../harness/run/run-workload.ts";
-import { attempt } from "../io/files/attempt.ts";
 import { destinationIn } from "../io/files/destination.ts";
+import { forOption } from "../io/files/errors.ts";
 import { printError } from "../io/process/print-error.ts";
 import { pageOfRun } from "../reports/harness/run-page.ts";
 import { runJunit, runProgressText, runText } from "../reports/harness/run-text.ts";
@@ -160,14 +160,14 @@ const createRunFolder = (workload: string, flags: OutFlags): string => {
 };
 
 const clearRun = (folder: string): void =>
-  attempt("--out", () => {
+  forOption("--out", () => {
     for (const name of RUN_FILES) rmSync(join(folder, name), { recursive: true, force: true });
   });
 
 const createInStore = (workload: string): string => {
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
   let folder = "";
-  attempt("without --out", () => {
+  forOption("without --out", () => {
     if (!existsSync(STORE)) {
       mkdirSync(STORE, { recursive: true });
       writeFileSync(join(STORE, ".gitignore"), "*\n");

@@ -1,6 +1,6 @@
 /**
- * The job runner's interfaces. A command splits its work into a `Batch` of jobs of one `JobKind`,
- * and an `Executor` runs them: in this process, in forked processes, or through a queue.
+ * The job runner's interfaces. A command splits its work into a `JobBatch` of one `JobKind`, and
+ * an `Executor` runs them: in this process, in forked processes, or through a queue.
  */
 import { relative, resolve, sep } from "node:path";
 import type { SearchOptions } from "../analyses/simulate/guided/searcher.ts";
@@ -11,7 +11,7 @@ import type { SimulateOptions } from "../results/simulate-report.ts";
 import type { Job as SearchPart } from "../sim/search/searcher.ts";
 import type { Settings } from "../sim/search/settings.ts";
 
-/** All that another process needs to run a job. Queues store it: see their `FORMAT`. */
+/** All that another process needs to run a job. Queues store it: see `QUEUE_FORMAT`. */
 export type PortableJob = {
   /** The name of a catalogue model, or the path of a module. */
   readonly model: string;
@@ -22,7 +22,7 @@ export type PortableJob = {
 } & (
   | {
       readonly kind: "check";
-      readonly options: Omit<CheckOptions, "signal" | keyof Listener>;
+      readonly options: Omit<CheckOptions, "signal" | keyof JobListener>;
     }
   | { readonly kind: "simulate"; readonly options: Omit<SimulateOptions, "signal" | "onRuns"> }
   | {
@@ -58,12 +58,12 @@ export interface Share {
   readonly maxMemory?: number | undefined;
 }
 
-export type Listener = Pick<CheckOptions, "onProgress" | "onPile">;
+export type JobListener = Pick<CheckOptions, "onProgress" | "onPile">;
 
 /** Runs a job. Resolves to null if it exceeds its share of the memory, and so must run alone. */
 type Run<Job, Value> = (
   job: Job,
-  context: Share & Listener & { readonly signal: AbortSignal },
+  context: Share & JobListener & { readonly signal: AbortSignal },
 ) => Promise<Value | null>;
 
 export interface JobKind<Job extends PortableJob, Value> {
@@ -81,7 +81,7 @@ export interface JobKind<Job extends PortableJob, Value> {
 }
 
 /** Numbered jobs, whose values depend on their index alone. */
-export interface Batch<Value> {
+export interface JobBatch<Value> {
   readonly kind: JobKind<never, Value>;
   /** The `model` of all jobs; null if they are of the whole catalogue. */
   readonly subject: string | null;
@@ -109,8 +109,8 @@ export interface Batch<Value> {
  * Yields the values of a batch by ascending index, up to a final or a partial one, as a sequential
  * run would. After a partial one, it may add those of later jobs that were complete by then.
  */
-export type Executor = <Value>(batch: Batch<Value>) => AsyncGenerator<Value, void>;
+export type Executor = <Value>(batch: JobBatch<Value>) => AsyncGenerator<Value, void>;
 
 /** Runs a job in this process with the whole machine, so that it cannot exceed its share. */
-export const runAlone = async <Value>(batch: Batch<Value>, index: number): Promise<Value> =>
+export const runAlone = async <Value>(batch: JobBatch<Value>, index: number): Promise<Value> =>
   (await batch.runHere(index, { processes: 1, signal: batch.signal }))!;

@@ -3,8 +3,8 @@ import { host } from "../base/host/host.ts";
 import { shownFiles } from "../base/host/paths.ts";
 import { adoptReads } from "../io/modules/reads.ts";
 import { printWarning } from "../io/process/print-error.ts";
-import type { Batch, Listener, Share } from "./job.ts";
-import { type Reply, WorkerProcess } from "./worker-process.ts";
+import type { JobBatch, JobListener, Share } from "./job.ts";
+import { type WorkerReply, WorkerProcess } from "./worker-process.ts";
 
 type Outcome<Value> = { readonly value: Value } | { readonly error: unknown };
 
@@ -20,7 +20,7 @@ export const afterOneSecond = (): (() => boolean) => {
 };
 
 export class Pool<Value> {
-  readonly #batch: Batch<Value>;
+  readonly #batch: JobBatch<Value>;
   readonly #isRepeatable: boolean;
   readonly #size: number;
   /** The number of processes that share the machine. */
@@ -46,7 +46,7 @@ export class Pool<Value> {
   #isClosed = false;
   readonly #waiting: (() => void)[] = [];
 
-  constructor(batch: Batch<Value>, size: number) {
+  constructor(batch: JobBatch<Value>, size: number) {
     this.#batch = batch;
     this.#isRepeatable = batch.kind.isRepeatable;
     this.#size = size;
@@ -118,7 +118,7 @@ export class Pool<Value> {
   }
 
   /** Begins a job. Only the one whose value is awaited shows its progress. */
-  #begin(index: number): Share & Listener {
+  #begin(index: number): Share & JobListener {
     const [{ maxMemory, onProgress, onPile }, processes] = [this.#batch, this.#processes];
     this.#unbegun = Math.max(this.#unbegun, index + 1);
     return {
@@ -213,7 +213,7 @@ export class Pool<Value> {
   }
 
   /** Returns whether the worker may go on. */
-  async #accept(index: number, reply: Reply): Promise<boolean> {
+  async #accept(index: number, reply: WorkerReply): Promise<boolean> {
     adoptReads(reply.reads);
     if (reply.kind === "done") {
       for (const [path, file] of reply.files) shownFiles.set(path, file);

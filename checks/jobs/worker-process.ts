@@ -4,14 +4,14 @@ import type { Writable } from "node:stream";
 import { cacheFolder, moduleFile } from "../base/host/paths.ts";
 import { environmentOfWorker, type Reads } from "../io/modules/reads.ts";
 import type { Progress, UnboundedChannel } from "../results/report.ts";
-import type { Listener, PortableJob, Share } from "./job.ts";
+import type { JobListener, PortableJob, Share } from "./job.ts";
 
 export type ToWorker =
   | { readonly kind: "load"; readonly job: PortableJob }
   | { readonly kind: "job"; readonly job: PortableJob; readonly share: Share }
   | { readonly kind: "interrupt" };
 
-export type Reply = {
+export type WorkerReply = {
   /** All that the user's code has read in the worker, if that is recorded. */
   readonly reads?: Reads;
 } & (
@@ -34,7 +34,7 @@ export type Reply = {
 export type FromWorker =
   | { readonly kind: "progress"; readonly progress: Progress }
   | { readonly kind: "pile"; readonly pile: UnboundedChannel }
-  | Reply;
+  | WorkerReply;
 
 export class WorkerProcess {
   readonly #child: ChildProcess = fork(moduleFile("checks/jobs/worker"), {
@@ -46,10 +46,10 @@ export class WorkerProcess {
     // process exits, which lets the worker notice.
     stdio: ["ignore", 2, 2, "ipc", "pipe"],
   });
-  #listener: Listener = {};
-  #take: (reply: Reply) => void = () => {};
+  #listener: JobListener = {};
+  #take: (reply: WorkerReply) => void = () => {};
   /** Racing each reply against the exit would retain all replies until the worker exits. */
-  #ended: Reply | null = null;
+  #ended: WorkerReply | null = null;
 
   constructor() {
     const onExit = (signal: NodeJS.Signals | null): void =>
@@ -65,11 +65,14 @@ export class WorkerProcess {
   }
 
   /** Loads the module of a job, without running the job. */
-  load(job: PortableJob): Promise<Reply> {
+  load(job: PortableJob): Promise<WorkerReply> {
     return this.#request({ kind: "load", job });
   }
 
-  run(job: PortableJob, { processes, maxMemory, ...listener }: Share & Listener): Promise<Reply> {
+  run(
+    job: PortableJob,
+    { processes, maxMemory, ...listener }: Share & JobListener,
+  ): Promise<WorkerReply> {
     this.#listener = listener;
     return this.#request({ kind: "job", job, share: { processes, maxMemory } });
   }
@@ -85,7 +88,7 @@ export class WorkerProcess {
     this.#child.kill("SIGKILL");
   }
 
-  async #request(message: ToWorker): Promise<Reply> {
+  async #request(message: ToWorker): Promise<WorkerReply> {
     this.#send(message);
     return this.#ended ?? new Promise((resolve) => (this.#take = resolve));
   }

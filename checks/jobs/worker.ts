@@ -6,7 +6,7 @@ import { watchdogMemory } from "../base/host/watchdog/stuck-calls.ts";
 import { readsSoFar, RECORDING } from "../io/modules/reads.ts";
 import { recordReads } from "../io/modules/recorder.ts";
 import type { JobKind, JobOf, PortableJob } from "./job.ts";
-import type { FromWorker, Reply, ToWorker } from "./worker-process.ts";
+import type { FromWorker, WorkerReply, ToWorker } from "./worker-process.ts";
 
 /** Loaded on demand, since a world needs no engine, and a check no simulator. */
 const KINDS = {
@@ -24,7 +24,7 @@ const loaded = new Map<string, ReturnType<AnyKind["load"]>>();
 const interrupt = new AbortController();
 const send = (message: FromWorker): void => void process.send?.(message);
 
-const replyTo = async (request: Exclude<ToWorker, { kind: "interrupt" }>): Promise<Reply> => {
+const replyTo = async (request: Exclude<ToWorker, { kind: "interrupt" }>): Promise<WorkerReply> => {
   const { job } = request;
   const kind = (await KINDS[job.kind]()) as unknown as AnyKind;
   const key = `${job.kind} ${job.model} ${job.digest}`;

@@ -1,8 +1,7 @@
 import { rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { variablesIn } from "../../checks/io/modules/named-variables.ts";
-import { readEngine, readSources } from "../../checks/io/modules/source-digest.ts";
+import { readEngine, readSources, variablesIn } from "../../checks/io/modules/source-digest.ts";
 import { project } from "../jobs/cache/project.ts";
 
 const FILES = {

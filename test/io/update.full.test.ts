@@ -3,9 +3,8 @@ import { chmodSync, readdirSync, readFileSync, statSync, symlinkSync } from "nod
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { UsageError } from "../../checks/index.ts";
-import { placeOf, writtenAs } from "../../checks/io/pins/pins.ts";
-import { tokensOf } from "../../checks/io/pins/tokens.ts";
-import { sourceOf } from "../../checks/io/pins/update.ts";
+import { locatePin, tokensOf, writtenAs } from "../../checks/io/pins/pins.ts";
+import { readModelSource } from "../../checks/io/pins/rewrite.ts";
 import { type ChangedCount } from "../../checks/results/check-all-report.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { root, strategosHere as strategos, temporaryFolder, write } from "../cli/strategos.ts";
@@ -164,15 +163,17 @@ describe("the source of a catalogue model", () => {
   const subject = { model: twoPhaseCommit, module: null };
 
   it("can be changed in a clone", () => {
-    expect(sourceOf(subject, root).file).toBe(join(root, "models/commit/two-phase-commit.ts"));
+    expect(readModelSource(subject, root).file).toBe(
+      join(root, "models/commit/two-phase-commit.ts"),
+    );
   });
 
   it.each([
     ["/home/node_modules/strategos", "cannot change the catalogue of an installed package"],
     [folder, "models/two-phase-commit.ts: no such file"],
   ])("cannot be changed in %s", (installed, message) => {
-    expect(() => sourceOf(subject, installed)).toThrow(UsageError);
-    expect(() => sourceOf(subject, installed)).toThrow(message);
+    expect(() => readModelSource(subject, installed)).toThrow(UsageError);
+    expect(() => readModelSource(subject, installed)).toThrow(message);
   });
 });
 
@@ -186,7 +187,7 @@ describe("the source position of a pinned count", () => {
   };
   const model = (scenarios: string): string => `export default model({ ${scenarios}, bugs: {} });`;
   const found = (source: string, of: ChangedCount = pin): string | null => {
-    const place = placeOf(source, of);
+    const place = locatePin(source, of);
     return place === null ? null : source.slice(place.start, place.end);
   };
 

@@ -9,7 +9,7 @@ import { UsageError } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
-import { updatesOf } from "../../io/pins/updates.ts";
+import { updatesOf } from "../../io/pins/rewrite.ts";
 import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { UsageError } from "../../base/errors.ts";
 import { destinationIn, discardingOnError } from "../../io/files/destination.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
-import { savedOf, sourcesOf } from "../../io/modules/module-files.ts";
+import { waitForSave, stampSources } from "../../io/modules/module-imports.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import { htmlOf } from "../../reports/render/html.ts";
@@ -32,7 +32,7 @@ export const runExplore = async (
   const build = async (): Promise<string> => htmlOf(await explorePage(name, flags));
   const isFile = name !== undefined && isPath(name);
   // The files are stamped before the build, so that a save during it is noticed.
-  const watched = isFile ? { file: name, options: words, sources: sourcesOf(name) } : null;
+  const watched = isFile ? { file: name, options: words, sources: stampSources(name) } : null;
   if (file === undefined) await serve(await build(), watched, flags);
   else if (flags.port !== undefined)
     throw new UsageError(`--port and ${flags.out ? "--out" : "--output-file"} exclude each other`);
@@ -102,8 +102,8 @@ const rebuildOnSave = async (
   signal: AbortSignal,
 ): Promise<void> => {
   let building = new AbortController();
-  for (let { sources } = watched; (await savedOf(sources, signal)) !== null;) {
-    sources = sourcesOf(watched.file);
+  for (let { sources } = watched; (await waitForSave(sources, signal)) !== null;) {
+    sources = stampSources(watched.file);
     building.abort();
     building = new AbortController();
     void rebuild(watched, server, building.signal);

@@ -4,7 +4,7 @@ import { dirname, posix, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { quoted } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
-import { attempt } from "../../io/files/attempt.ts";
+import { forOption } from "../../io/files/errors.ts";
 import { quote } from "../../model/schema/print.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
 import type { InitFlags } from "../commands/projects.ts";
@@ -60,11 +60,13 @@ const write = (
   try {
     for (const { file, text } of templates) {
       create(dirname(file), undo);
-      attempt(file, () => createFile(file, text));
+      forOption(file, () => createFile(file, text));
       undo.push(() => rmSync(file));
     }
     if (Object.keys(scripts).length > 0)
-      attempt(project.manifest, () => replaceFile(project.manifest, withScripts(project, scripts)));
+      forOption(project.manifest, () =>
+        replaceFile(project.manifest, withScripts(project, scripts)),
+      );
   } catch (error) {
     for (const back of undo.toReversed()) back();
     throw error;
@@ -73,6 +75,6 @@ const write = (
 
 const create = (folder: string, undo: (() => void)[]): void => {
   if (existsSync(folder)) return;
-  attempt(folder, () => mkdirSync(folder));
+  forOption(folder, () => mkdirSync(folder));
   undo.push(() => rmdirSync(folder));
 };

@@ -12,8 +12,8 @@ import {
   takesInitial,
 } from "../../histories/linearizability/history.ts";
 import { validateOperations } from "../../histories/linearizability/validate.ts";
-import { inFile, readAll, readHistoryFile } from "../../io/histories/history-file.ts";
-import { runReportOf } from "../../io/histories/run-folder.ts";
+import { inFile } from "../../io/files/errors.ts";
+import { readAll, readHistoryFile, runReportOf } from "../../io/files/history-file.ts";
 import { pageOfHistories } from "../../reports/histories/histories-page.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../reports/histories/history-report.ts";

@@ -3,8 +3,7 @@
  * properties and bugs of one model.
  */
 import { commandLine } from "../../base/text.ts";
-import { catalogueNames } from "../../io/loaders/catalogue.ts";
-import { allEntries, describe } from "../../io/loaders/entries.ts";
+import { allEntries, catalogueNames, describe } from "../../io/loaders/catalogue.ts";
 import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";
 import { catalogueText, type ModelEntry, modelText } from "../../reports/catalogue/list-text.ts";
 import type { ListFlags } from "../commands/catalogue.ts";

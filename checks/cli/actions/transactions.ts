@@ -8,8 +8,8 @@ import {
   LimitedCheck,
 } from "../../histories/transactions/check-transactions.ts";
 import { type Level, levelNamed } from "../../histories/transactions/levels.ts";
-import { inFile, readAll, readTransactionFile } from "../../io/histories/history-file.ts";
-import { runReportOf } from "../../io/histories/run-folder.ts";
+import { inFile } from "../../io/files/errors.ts";
+import { readAll, readTransactionFile, runReportOf } from "../../io/files/history-file.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { pageOfTransactions } from "../../reports/histories/histories-page.ts";
 import { secondsText } from "../../reports/render/numbers.ts";

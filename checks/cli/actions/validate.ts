@@ -6,8 +6,14 @@ import { commandLine, counted, grouped } from "../../base/text.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { FollowedLogs } from "../../io/logs/followed-logs.ts";
 import { logFilesOf } from "../../io/logs/log-files.ts";
-import { type ChosenMapping, loadMapping, recognisedIn } from "../../io/logs/log-mapping.ts";
-import { namesFor, nodesOfRun, sizeFor } from "../../io/logs/log-nodes.ts";
+import {
+  type ChosenMapping,
+  loadMapping,
+  namesFor,
+  nodesOfRun,
+  recognisedIn,
+  sizeFor,
+} from "../../io/logs/log-mapping.ts";
 import { logSourceOf } from "../../io/logs/log-source.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { limitWords, problemLine } from "../../reports/check/stop-text.ts";

@@ -8,11 +8,11 @@ import { existsSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
-import { ABSENT, savedOf, sourcesOf } from "../../io/modules/module-files.ts";
+import { NO_STAMP, waitForSave, stampSources } from "../../io/modules/module-imports.ts";
+import { onInterrupt } from "../../io/process/interrupt.ts";
 import { exitWith, INTERRUPTED, TERMINATED } from "../../io/process/process-exit.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import { onInterrupt } from "../../io/process/interrupt.ts";
 
 /**
  * Repeats the check until Ctrl-C, and returns the exit status of the last one.
@@ -27,12 +27,12 @@ export const runWatch = async (
   if (!existsSync(name)) throw new UsageError(`${name}: no such file`);
   const { signal } = onInterrupt();
   for (;;) {
-    const sources = sourcesOf(name);
+    const sources = stampSources(name);
     const child = startCheck(words, signal);
     void child.ended.then((status) => {
       if (status !== null && !signal.aborted) printStatus(`watching ${filesText(sources)}`);
     });
-    const saved = await savedOf(sources, signal);
+    const saved = await waitForSave(sources, signal);
     if (saved === null) return (await child.ended) ?? INTERRUPTED;
     child.stop();
     await child.ended;
@@ -67,7 +67,7 @@ const startCheck = (words: readonly string[], signal: AbortSignal): RunningCheck
 };
 
 const filesText = (sources: ReadonlyMap<string, string>): string => {
-  const there = [...sources].flatMap(([file, stamp]) => (stamp === ABSENT ? [] : [file]));
+  const there = [...sources].flatMap(([file, stamp]) => (stamp === NO_STAMP ? [] : [file]));
   const files = there.length === 0 ? [...sources.keys()].slice(0, 1) : there;
   return `${files.map(shownPath).join(", ")}; press Ctrl-C to stop`;
 };

@@ -4,7 +4,7 @@ import { counted } from "../../base/text.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
 import { processesFor } from "../../jobs/cores.ts";
 import { Checkout } from "../../jobs/queue/checkout.ts";
-import { connect } from "../../jobs/queue/connection.ts";
+import { connectToQueue } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
 import type { WorkerFlags } from "../commands/projects.ts";
 import type { ExitStatus } from "../execute.ts";
@@ -20,7 +20,7 @@ export const runWorker = async (
       "--queue: size, lease and expiry are set by the command that hands out jobs",
     );
   const checkout = await Checkout.of(modules);
-  const connection = await connect(queue);
+  const connection = await connectToQueue(queue);
   const [processes, { signal }] = [processesFor(jobs), stopSignal()];
   const served = ["the catalogue", ...checkout.modules].join(", ");
   say(`serves ${served} for ${queue.url}, ${counted(processes, "job")} at a time`);

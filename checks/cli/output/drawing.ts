@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { grouped } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
-import { attempt } from "../../io/files/attempt.ts";
+import { forOption } from "../../io/files/errors.ts";
 import { dotText } from "../../reports/trace/dot.ts";
 import { type CheckOptions, type CheckReport, MAX_DRAWN } from "../../results/report.ts";
 import type { StateGraph } from "../../results/state-graph.ts";
@@ -30,7 +30,7 @@ export const prepareDrawing = (file: string, force: boolean): Drawing => {
       if (drawn === null) throw new UsageError(`--dump: ${whyNotDrawn(report)}`);
       const title = [report.model, report.scenario, ...(report.bug === null ? [] : [report.bug])];
       const write = existsSync(file) && force ? replaceFile : createFile;
-      attempt("--dump", () => write(file, dotText(title.join(" "), drawn!)));
+      forOption("--dump", () => write(file, dotText(title.join(" "), drawn!)));
     },
   };
 };

@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { packageRoot } from "../../base/host/paths.ts";
 import { type Destination, destinationIn } from "../../io/files/destination.ts";
-import { textAt } from "../../io/files/text-at.ts";
+import { textAt } from "../../io/files/text.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import type { PageDocument } from "../../reports/render/page-document.ts";
 import { jsonText } from "../../reports/render/terminal.ts";

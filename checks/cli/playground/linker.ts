@@ -10,7 +10,7 @@ import { createJiti } from "jiti";
 import { UsageError } from "../../base/errors.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
-import { readText } from "../../io/files/text-file.ts";
+import { readText } from "../../io/files/text.ts";
 import { LINKED } from "../../reports/explore/linked.ts";
 import { builtPage } from "../../reports/render/html.ts";
 

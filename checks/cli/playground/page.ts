@@ -2,7 +2,7 @@
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
 import { sanitize } from "../../base/text.ts";
-import { allEntries, describe, sourceOf } from "../../io/loaders/entries.ts";
+import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
 import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
@@ -33,7 +33,7 @@ export const explorePage = async (
     title: module === null ? "Play against the checker" : sanitize(loaded!.model.name),
     start: loaded && startOf(loaded, flags),
     checker: module === null ? checker : `${linkedScript(module)}\n${checker}`,
-    models: entries.map((entry) => viewOf(entry, sourceOf(entry.name, module))),
+    models: entries.map((entry) => viewOf(entry, modelSourceText(entry.name, module))),
     module,
   };
 };

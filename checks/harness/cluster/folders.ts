@@ -24,8 +24,8 @@ import {
 import { NodeError } from "../../../impl/runtime/node-error.ts";
 import { UsageError } from "../../base/errors.ts";
 import { orNull } from "../../base/values.ts";
-import { attempt } from "../../io/files/attempt.ts";
 import { destinationIn } from "../../io/files/destination.ts";
+import { forOption } from "../../io/files/errors.ts";
 import { readJson } from "../../io/files/json-file.ts";
 import { nodeName } from "../maelstrom/names.ts";
 import type { NodeAddress } from "./addresses.ts";
@@ -60,7 +60,7 @@ export const createFolders = async (
   for (const [self, privateKey] of privateKeys.entries()) {
     const folder = nodeFolder(root, self);
     // Fails if a concurrent command has created it.
-    attempt("--data", () => mkdirSync(folder));
+    forOption("--data", () => mkdirSync(folder));
     await createDataFolder({ folder: dataFolder(folder), config, self, privateKey });
   }
   await nodeDisk.syncFolder(root);
@@ -84,18 +84,18 @@ export const appendNode = async (
     throw new UsageError(`--data: ${folder} is no node of the cluster: move it away`);
   const own = createCluster({ protocol: before.protocol, nodes: [address] });
   const config = parseConfig({ ...before, nodes: [...before.nodes, ...own.config.nodes] });
-  attempt("--data", () => (rmSync(draft, { recursive: true, force: true }), mkdirSync(draft)));
+  forOption("--data", () => (rmSync(draft, { recursive: true, force: true }), mkdirSync(draft)));
   const privateKey = own.privateKeys[0]!;
   await createDataFolder({ folder: dataFolder(draft), config, self, privateKey });
   await writeJson(configFile(draft), config);
-  attempt("--data", () => renameSync(draft, folder));
+  forOption("--data", () => renameSync(draft, folder));
   await nodeDisk.syncFolder(root);
   return config;
 };
 
 /** Replaces a file atomically and durably. */
 export const writeJson = async (file: string, json: object): Promise<void> => {
-  attempt("--data", () => {
+  forOption("--data", () => {
     writeFileSync(`${file}.new`, `${JSON.stringify(json, null, 2)}\n`, { flush: true });
     renameSync(`${file}.new`, file);
   });
@@ -117,7 +117,7 @@ const isFolder = (path: string): boolean => existsSync(path) && statSync(path).i
 /** The folders in `root` that have a configuration, by the number of their node. */
 export const nodeFoldersIn = (root: string): readonly string[] => {
   let names: readonly string[] = [];
-  if (isFolder(root)) attempt("--data", () => (names = readdirSync(root)));
+  if (isFolder(root)) forOption("--data", () => (names = readdirSync(root)));
   return names
     .filter((name) => /^n\d+$/.test(name))
     .map((name) => Number(name.slice(1)))

@@ -1,16 +1,16 @@
 /** Runs a cluster on this machine, one process a node, and reports its changes until it is stopped. */
-import { Supervisor } from "../processes/supervisor.ts";
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { attempt } from "../../io/files/attempt.ts";
 import { destinationIn } from "../../io/files/destination.ts";
+import { forOption } from "../../io/files/errors.ts";
 import { printError } from "../../io/process/print-error.ts";
 import type { ClusterEvent, Ready } from "../../reports/harness/cluster-text.ts";
 import { nodeName } from "../maelstrom/names.ts";
 import { Lines } from "../processes/lines.ts";
 import { sleep } from "../processes/sleep.ts";
+import { Supervisor } from "../processes/supervisor.ts";
 import { urlOf } from "./addresses.ts";
 import { nodeFolder } from "./folders.ts";
 import {
@@ -61,7 +61,7 @@ export const runLocalCluster = async (options: LocalOptions): Promise<void> => {
   let root = data ?? "";
   let isKept = data !== undefined;
   if (!isKept)
-    attempt("without --data", () => (root = mkdtempSync(join(tmpdir(), "strategos-cluster-"))));
+    forOption("without --data", () => (root = mkdtempSync(join(tmpdir(), "strategos-cluster-"))));
   try {
     // The nodes would race to create the folder.
     if (trace !== undefined) destinationIn(trace, [], false, "--trace");

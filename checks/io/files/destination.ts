@@ -5,8 +5,8 @@
 import { accessSync, constants, existsSync, mkdirSync, rmdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { attempt } from "./attempt.ts";
 import { writeTogether } from "./atomic-files.ts";
+import { forOption } from "./errors.ts";
 
 export interface Destination {
   readonly folder: string;
@@ -30,13 +30,13 @@ export const destinationIn = (
   for (const file of files) refuseOccupied(file, force, option);
   const created: string[] = [];
   const discard = (): void =>
-    attempt(option, () => {
+    forOption(option, () => {
       // `splice` empties the list, so that a second call removes nothing.
       for (const made of created.splice(0).toReversed()) rmdirSync(made);
     });
   const orDiscard = (act: () => void): void => {
     try {
-      attempt(option, act);
+      forOption(option, act);
     } catch (error) {
       discard();
       throw error;

@@ -1,19 +1,21 @@
 /**
- * Loads the catalogue of bundled models. Loading all their schemas is slow, so the build caches the
+ * Loads and describes the catalogue of models. Loading all their schemas is slow, so the build caches the
  * output of `list --json`: listing then loads no model, and loading one model loads no other.
  */
 import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Group } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import { builtFile, moduleFile } from "../../base/host/paths.ts";
+import { builtFile, fileNamed, moduleFile, packageRoot } from "../../base/host/paths.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import { UNLIMITED } from "../../reports/render/terminal.ts";
+import { readText } from "../files/text.ts";
 
 export const loadCatalogue = async (): Promise<readonly Model[]> =>
   (await import("../../../models/index.ts")).catalogue;
 
-export const loadGroups = async (): Promise<readonly Group[]> =>
+const loadGroups = async (): Promise<readonly Group[]> =>
   (await import("../../../models/index.ts")).groups;
 
 /** The output of `list --json` stored by the build; null when running from sources. */
@@ -34,3 +36,28 @@ export const modelNamed = async (name: string): Promise<Model | null> => {
   if (!written.some((entry) => entry.name === name)) return null;
   return (await import(pathToFileURL(moduleFile(`models/${name}`)).href)).default;
 };
+
+export const allEntries = async (): Promise<readonly ModelEntry[]> =>
+  writtenEntries() ??
+  Promise.all(
+    (await loadGroups()).flatMap(({ title, purpose, models }) =>
+      models.map(async (model) => ({
+        ...(await describe({ model, module: null })),
+        group: title,
+        purpose,
+      })),
+    ),
+  );
+
+export const describe = async (loaded: {
+  model: Model;
+  module: string | null;
+}): Promise<ModelEntry> =>
+  (await import("./model-entry.ts")).entryOf(
+    loaded.model,
+    modelSourceText(loaded.model.name, loaded.module),
+  );
+
+/** The source text of a user's module, or else of the catalogue's model of that name. */
+export const modelSourceText = (name: string, module: string | null): string =>
+  readText(module ?? fileNamed(`${name}.ts`, join(packageRoot, "models")));

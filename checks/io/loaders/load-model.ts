@@ -3,7 +3,7 @@
  * export is a model.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
@@ -11,7 +11,7 @@ import { throwLocation } from "../../base/host/stack.ts";
 import { watchLoading } from "../../base/host/watchdog/stuck-calls.ts";
 import { unknownName } from "../../base/names.ts";
 import { commandLine } from "../../base/text.ts";
-import { encodingOf } from "../files/text-file.ts";
+import { encodingOf } from "../files/text.ts";
 import { noteLoaded } from "../modules/reads.ts";
 import { keepListening } from "../process/interrupt.ts";
 import { catalogueNames, modelNamed, writtenEntries } from "./catalogue.ts";
@@ -152,4 +152,15 @@ const packageModules = (): readonly string[] => {
   const others = Object.keys(exports).filter((path) => !/json|schemas|\*/.test(path));
   const cores = Object.keys(implFiles()).filter((path) => path.split("/").length === 3);
   return [...others.map((path) => path.replace(".", name)), ...models, ...cores];
+};
+
+/**
+ * Resolves the path of a trace's module relative to the trace file or, for a trace that was
+ * redirected elsewhere, to the current folder.
+ * @throws UsageError
+ */
+export const recordedModule = (file: string, module: string, what: "model" | "world"): string => {
+  const found = [resolve(dirname(file), module), resolve(module)].find((path) => existsSync(path));
+  if (found !== undefined) return found;
+  throw new UsageError(`${file}: cannot find its ${what} ${module}; name it with --model`);
 };

@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { OwnObject } from "../../histories/linearizability/history.ts";
 import { validateOwnObject } from "../../histories/linearizability/own-object.ts";
-import { inFile } from "../histories/history-file.ts";
+import { inFile } from "../files/errors.ts";
 import { exportsAt } from "./load-model.ts";
 
 export const loadObject = async (path: string): Promise<OwnObject> => {

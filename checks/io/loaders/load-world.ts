@@ -3,7 +3,7 @@ import { relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import type { World } from "../../sim/world/world.ts";
-import { textAt } from "../files/text-at.ts";
+import { textAt } from "../files/text.ts";
 import { worldsIn } from "./exported-worlds.ts";
 import { exportsAt, isPath, type Loaded, loadModel, modelIn } from "./load-model.ts";
 

@@ -2,7 +2,7 @@
 import { type Dirent, existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { whyUnreadable } from "../files/text-file.ts";
+import { inPath } from "../files/errors.ts";
 
 export type Warn = (warning: string) => void;
 
@@ -17,16 +17,7 @@ export const isArchived = (file: string): boolean =>
   (LOG.exec(basename(file))?.slice(2) ?? []).some((part) => part !== undefined);
 
 /** Identifies a file under any name. */
-export const identityOf = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
-
-/** Runs a file operation. @throws UsageError that names the path */
-export const inPath = <T>(path: string, operation: () => T): T => {
-  try {
-    return operation();
-  } catch (error) {
-    throw new UsageError(`${path}: ${whyUnreadable(error)}`);
-  }
-};
+export const inodeOf = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
 
 export const statOf = (path: string): Stats => inPath(path, () => statSync(path));
 
@@ -54,7 +45,7 @@ export const logFilesOf = (
     throw new UsageError(`${path}: a folder without ${NAMES} files; ${remedy}`);
   };
   return paths.flatMap(filesOf).filter((file) => {
-    const identity = file === "-" ? file : identityOf(statOf(file));
+    const identity = file === "-" ? file : inodeOf(statOf(file));
     if (!seen.has(identity)) return seen.add(identity);
     warn(`${file}: given twice, and read once`);
     return false;

@@ -1,6 +1,14 @@
-/** Chooses the mapping of `validate`: a user's module, or a built-in one by name or by the logs. */
+/**
+ * Fits logs and a model to each other: chooses the mapping of `validate` (a user's module, or a
+ * built-in one by name or by the logs), and the nodes.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { Schema as S } from "@effect/schema";
 import { mappingOf, MAPPINGS } from "../../../impl/logs/index.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import { defaultParameters, namesReadBy, populationOf } from "../../analyses/suite/node-count.ts";
 import { embeddedIn, objectsOf } from "../../analyses/validate/input/embedded.ts";
 import { validateMapping } from "../../analyses/validate/input/options.ts";
 import { iteratorOf } from "../../analyses/validate/lines/feed.ts";
@@ -9,7 +17,8 @@ import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
 import { isModel } from "../../model/validation/validate.ts";
 import type { LogMapping, LogSource, ParsedLine } from "../../results/log.ts";
-import { inFile } from "../histories/history-file.ts";
+import { inFile } from "../files/errors.ts";
+import { decodedAs, readJson } from "../files/json-file.ts";
 import { exportsAt, fileOf, isPath } from "../loaders/load-model.ts";
 
 export interface ChosenMapping {
@@ -113,3 +122,31 @@ class Head implements LogSource {
     }
   }
 }
+
+const SavedRun = S.Struct({ bounds: S.Struct({ nodes: S.Array(S.String) }) });
+
+/** The names of the nodes, if the logs are the folder of a run of `test`. @throws UsageError */
+export const nodesOfRun = ([folder, ...others]: readonly string[]) => {
+  if (folder === undefined || others.length > 0) return undefined;
+  const has = (name: string): boolean => existsSync(join(folder, name));
+  if (!has("test.json") || !has("node-logs") || has("traces")) return undefined;
+  return decodedAs(SavedRun, readJson(join(folder, "test.json"))).bounds.nodes;
+};
+
+/** The names of a run's nodes apply unless the mapping has its own. */
+export const namesFor = (mapping: LogMapping | undefined, ofRun: readonly string[] | undefined) =>
+  mapping?.nodes === undefined && mapping?.names === undefined ? ofRun : undefined;
+
+/**
+ * A list of names also gives the number of nodes, if one parameter sets that: it counts all nodes,
+ * or all but a fixed number, such as a coordinator.
+ */
+export const sizeFor = (model: Model, names: readonly string[] | undefined): object => {
+  if (names === undefined) return {};
+  const read = namesReadBy(model, "population");
+  if (read.includes("nodes")) return { nodes: names.length };
+  if (read.length !== 1) return {};
+  const [name, usual] = [read[0]!, defaultParameters(model)];
+  const size = { [name]: Number(usual[name]) + names.length - populationOf(model, usual) };
+  return populationOf(model, { ...usual, ...size }) === names.length ? size : {};
+};

@@ -1,17 +1,15 @@
 /** Streams a log from a file, a pipe or standard input, compressed or not. */
 import { closeSync, constants, createReadStream, openSync } from "node:fs";
 import { Socket } from "node:net";
-import { pipeline } from "node:stream/promises";
 import { setTimeout } from "node:timers/promises";
-import { createGunzip } from "node:zlib";
+import { LogParser } from "../../analyses/validate/input/log-parser.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
-import { whyUnreadable } from "../files/text-file.ts";
-import { CHUNK, chunksOf } from "../histories/history-bytes.ts";
-import { LogDecoder, type Reading } from "./log-decoder.ts";
-import { inPath, statOf } from "./log-files.ts";
+import { assertText, type Bytes, chunksOf, isDamagedGzip, uncompressed } from "../files/bytes.ts";
+import { inFile, inPath, whyUnreadable } from "../files/errors.ts";
+import { type Decode, lenientDecoderFor } from "../files/text.ts";
+import { statOf, type Warn } from "./log-files.ts";
 
-type Bytes = Iterable<Buffer> | AsyncIterable<Buffer>;
 type Batches = AsyncGenerator<readonly ParsedLine[], void>;
 
 /**
@@ -46,50 +44,18 @@ async function* batchesOf(name: string, bytes: Bytes, reading: Reading): Batches
   const decoder = new LogDecoder(name, reading);
   const { parser } = decoder;
   try {
-    for await (const chunk of uncompressed(withHead(bytes))) {
+    for await (const chunk of uncompressed(bytes)) {
       const batch = decoder.push(chunk);
       if (batch.length > 0) yield batch;
     }
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    const isOfZlib = String(Object(error).code).startsWith("Z_");
-    const what = isOfZlib ? `damaged gzip after line ${parser.lines}: ` : "";
+    const what = isDamagedGzip(error) ? `damaged gzip after line ${parser.lines}: ` : "";
     throw new UsageError(`${name}: ${what}${whyUnreadable(error)}`);
   }
   const last = parser.end();
   if (last.length > 0) yield last;
   if (parser.lines === 0) reading.warn(`${name}: the log is empty`);
-}
-
-/** Makes the first chunk long enough to tell the compression and the encoding. */
-async function* withHead(bytes: Bytes): AsyncGenerator<Buffer, void> {
-  let head: Buffer | null = Buffer.alloc(0);
-  for await (const chunk of bytes) {
-    if (head === null) yield chunk;
-    else if ((head = Buffer.concat([head, chunk])).length >= 4) {
-      yield head;
-      head = null;
-    }
-  }
-  if (head !== null && head.length > 0) yield head;
-}
-
-async function* uncompressed(chunks: AsyncGenerator<Buffer, void>): AsyncGenerator<Buffer> {
-  const { value: head } = await chunks.next();
-  if (head === undefined) return;
-  const all = (async function* () {
-    yield head;
-    yield* chunks;
-  })();
-  try {
-    if (head[0] !== 0x1f || head[1] !== 0x8b) return yield* all;
-    const gunzip = createGunzip({ chunkSize: CHUNK });
-    // An error of the pipeline also ends the iteration over its last stream.
-    pipeline(all, gunzip).catch(() => {});
-    yield* gunzip;
-  } finally {
-    void chunks.return();
-  }
 }
 
 /** How long a pipe may keep the check from its other logs and its limits. */
@@ -111,5 +77,44 @@ async function* neverBlocking(batches: Batches, ending?: AbortSignal): Batches {
     const { done, value } = await state.next;
     if (done === true) return;
     yield value;
+  }
+}
+
+export interface Reading {
+  /** A name for `TextDecoder`. Default: any UTF. */
+  readonly encoding?: string | undefined;
+  readonly warn: Warn;
+}
+
+/** Turns the bytes of a log into parsed lines, as they arrive. */
+export class LogDecoder {
+  readonly parser: LogParser;
+  readonly #name: string;
+  readonly #encoding: string | undefined;
+  #decode: Decode | undefined;
+
+  constructor(name: string, { encoding, warn }: Reading) {
+    this.parser = new LogParser(name, warn);
+    this.#name = name;
+    this.#encoding = encoding;
+  }
+
+  /** The lines that these bytes complete. The first bytes decide the encoding. @throws UsageError */
+  push(bytes: Buffer): ParsedLine[] {
+    return this.parser.push(this.#textOf(bytes));
+  }
+
+  #textOf(bytes: Buffer): string {
+    try {
+      if (this.#decode === undefined) {
+        assertText(bytes);
+        this.#decode = lenientDecoderFor(bytes, this.#encoding);
+      }
+      // Never flushed: a character that is cut off belongs to a line that is.
+      return this.#decode(bytes, false);
+    } catch (error) {
+      const { lines } = this.parser;
+      throw inFile(lines === 0 ? this.#name : `${this.#name}, after line ${lines}`, error);
+    }
   }
 }

@@ -8,8 +8,7 @@ import { isRecord } from "../../base/values.ts";
 import type { LogMapping, Logs } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
 import { logFilesOf } from "./log-files.ts";
-import { loadMapping, recognisedIn } from "./log-mapping.ts";
-import { namesFor, nodesOfRun, sizeFor } from "./log-nodes.ts";
+import { loadMapping, namesFor, nodesOfRun, recognisedIn, sizeFor } from "./log-mapping.ts";
 import { logSourceOf } from "./log-source.ts";
 
 /** A text without a line break and without `{` is the path of a file or a folder. */

@@ -1,14 +1,18 @@
 /**
- * Finds what a module imports, without running it. Too much is found rather than too little: also
- * imports of types or in comments, and every file that one of the loaders might choose.
+ * Finds what a module imports without running it, and notices when those files are saved. Too much
+ * is found rather than too little: also imports of types or in comments, and every file that one of
+ * the loaders might choose.
  */
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createJiti } from "jiti";
 import { providedFiles } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
+import { textAt } from "../files/text.ts";
+import { isModule } from "../loaders/load-model.ts";
 
 const GAP = String.raw`(?:\s|/\*(?:[^*]|\*(?!/))*\*/|//[^\n]*\n)*`;
 const CALL = String.raw`(?:import|require|resolve)(?:<[^;]*?>)?${GAP}\(`;
@@ -26,7 +30,7 @@ export const specifiersIn = (text: string): readonly string[] => [
 const LIBRARY = /^(?:@effect\/schema|ts-pattern)(?=\/|$)/;
 
 /** The `package.json` of the package that a file would import under a name; null if none. */
-export const manifestOf = (name: string, from: string): string | null =>
+export const packageJsonOf = (name: string, from: string): string | null =>
   createRequire(from)
     .resolve.paths(name)
     ?.map((folder) => join(folder, name, "package.json"))
@@ -58,7 +62,7 @@ export const resolverOf = (from: string, project: string | null): Resolver => {
     const library = LIBRARY.exec(specifier)?.[0];
     const ours = library === undefined ? providedFile(specifier) : null;
     const own = (): readonly (string | null)[] =>
-      library === undefined ? installed(specifier) : realFile(manifestOf(library, from));
+      library === undefined ? installed(specifier) : realFile(packageJsonOf(library, from));
     const isProvided = library !== undefined || ours !== null;
     const unmapped = mapped === null ? [] : installed(specifier);
     const byAlias = mapped?.(specifier).filter((file) => !unmapped.includes(file));
@@ -109,3 +113,68 @@ const realFile = (path: string | null): readonly string[] =>
 
 const isFile = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+/**
+ * The module and all that its relative paths lead to, each with a stamp that changes when the file
+ * is saved. This works for a module that fails to load, and includes files that do not exist yet.
+ */
+export const stampSources = (module: string): ReadonlyMap<string, string> => {
+  const stamps = new Map<string, string>();
+  const visit = (file: string): void => {
+    if (stamps.has(file)) return;
+    stamps.set(file, stampOf(file));
+    const text = isModule(file) ? textAt(file) : null;
+    for (const [, , path = ""] of text?.matchAll(PATH) ?? [])
+      for (const candidate of candidatesOf(resolve(dirname(file), path))) visit(candidate);
+  };
+  visit(resolve(module));
+  return stamps;
+};
+
+export const NO_STAMP = "absent";
+
+export const stampOf = (file: string): string => {
+  const found = orNull(() => statSync(file));
+  return found?.isFile() ? `${found.mtimeMs} ${found.size} ${found.ino}` : NO_STAMP;
+};
+
+/**
+ * The interval for polling files. Polling is used because editors replace files on save, and not
+ * all file systems emit change events.
+ */
+const PERIOD_MS = 150;
+
+/** Waits until some files have changed and stopped changing. Returns them, or null after Ctrl-C. */
+export const waitForSave = async (
+  sources: ReadonlyMap<string, string>,
+  signal: AbortSignal,
+): Promise<readonly string[] | null> => {
+  let before = "";
+  for (;;) {
+    await setTimeout(PERIOD_MS);
+    if (signal.aborted) return null;
+    const saved = [...sources].flatMap(([file, stamp]) => (stampOf(file) === stamp ? [] : [file]));
+    const now = saved.map(stampOf).join();
+    if (saved.length > 0 && now === before) return saved;
+    before = now;
+  }
+};
+
+/** The time of a file's last status change, which programs cannot set back; null if it is absent. */
+export const changeTimeOf = (file: string): number | null => orNull(() => statSync(file).ctimeMs);
+
+/** Whether this process may have loaded another version of the file. */
+export const wasSavedSinceStart = (file: string): boolean => {
+  const time = changeTimeOf(file) ?? 0;
+  return time >= performance.timeOrigin && time < Date.now() + 1;
+};
+
+/** The files that an import path may resolve to. */
+const candidatesOf = (path: string): readonly string[] => [
+  path,
+  path.replace(/js(x?)$/, "ts$1"),
+  `${path}.ts`,
+  `${path}.js`,
+  join(path, "index.ts"),
+  join(path, "index.js"),
+];

@@ -52,26 +52,27 @@ const KINDS = {
   stream: ["the input", () => null],
 } satisfies Record<string, readonly [string, (name: string) => Buffer | string | null]>;
 
-export type Kind = keyof typeof KINDS;
+export type ReadKind = keyof typeof KINDS;
 
-export const partsOf = (key: string): readonly [kind: string, name: string] => {
+export const splitKey = (key: string): readonly [kind: string, name: string] => {
   const at = key.indexOf(":");
   return [key.slice(0, at), key.slice(at + 1)];
 };
 
 /** A key may come from a later version, or from a queue. */
-const kindNamed = (kind: string) => KINDS[Object.hasOwn(KINDS, kind) ? (kind as Kind) : "stream"];
+const kindNamed = (kind: string) =>
+  KINDS[Object.hasOwn(KINDS, kind) ? (kind as ReadKind) : "stream"];
 
 export const isOfEnvironment = (key: string): boolean => key.startsWith("variable");
 
 /** Names a read in a message, as in `the environment variable NODES`. */
 export const describeRead = (key: string): string => {
-  const [kind, name] = partsOf(key);
+  const [kind, name] = splitKey(key);
   return `${kindNamed(kind)[0]} ${name}`.trim();
 };
 
 const digestNow = (key: string): string => {
-  const [kind, name] = partsOf(key);
+  const [kind, name] = splitKey(key);
   try {
     const value = kindNamed(kind)[1](name);
     return value === null
@@ -95,9 +96,9 @@ const digests = new Map<string, string>();
 /** Spares hashing a file again that a rule reads at every call. */
 const stamps = new Map<string, string | null>();
 
-export const isNoted = (kind: Kind, name: string): boolean => digests.has(`${kind}:${name}`);
+export const isNoted = (kind: ReadKind, name: string): boolean => digests.has(`${kind}:${name}`);
 
-export const noteRead = (kind: Kind, name: string): void => {
+export const noteRead = (kind: ReadKind, name: string): void => {
   const key = `${kind}:${name}`;
   if (!isOfEnvironment(key)) {
     const found = orNull(() => statSync(name, { throwIfNoEntry: false }));
@@ -134,7 +135,7 @@ export const readsBeside = (reads: Reads, isCovered: (file: string) => boolean):
   Object.fromEntries(
     Object.entries(reads).filter(([key]) => {
       if (isOfEnvironment(key)) return true;
-      const file = resolve(partsOf(key)[1]);
+      const file = resolve(splitKey(key)[1]);
       return !isCovered(file) && !isCovered(orNull(() => realpathSync(file)) ?? file);
     }),
   );

@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { fileURLToPath } from "node:url";
 import { isOurs, pathOf, sitesBelow } from "../../base/host/stack.ts";
 import { heartbeat } from "../../base/host/watchdog/calls.ts";
-import { isNoted, keepEnvironment, keyPath, type Kind, noteRead, RECORDING } from "./reads.ts";
+import { isNoted, keepEnvironment, keyPath, type ReadKind, noteRead, RECORDING } from "./reads.ts";
 
 /** Call it once, before any module of the user is loaded. */
 export const recordReads = (): void => {
@@ -49,7 +49,7 @@ const isUsers = (file: string): boolean =>
 const isInUserCall = (): boolean => heartbeat[0] !== 0;
 
 const watchEnvironment = (): void => {
-  const note = (kind: Kind, name: string | symbol): void => {
+  const note = (kind: ReadKind, name: string | symbol): void => {
     if (typeof name !== "string" || isNoted(kind, name)) return;
     noting(note, (callers) => {
       // The user's code may hand the whole object to ours, such as the decoder of a schema.
@@ -89,7 +89,7 @@ const watchEnvironment = (): void => {
 };
 
 /** The functions of `node:fs` that read, in all their variants, and what they learn of a path. */
-const READERS: Readonly<Record<string, Kind>> = {
+const READERS: Readonly<Record<string, ReadKind>> = {
   readFile: "file",
   open: "file",
   openAsBlob: "file",
@@ -143,7 +143,7 @@ const replace = (
   Reflect.set(owner, name, new Proxy(original, { apply }));
 };
 
-const noteFile = (kind: Kind, given: unknown, callee: Function): void =>
+const noteFile = (kind: ReadKind, given: unknown, callee: Function): void =>
   noting(callee, (callers) => {
     const path = pathIn(given);
     // One function of `node:fs` may call another. A stream opens its file later.

@@ -5,11 +5,11 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
+import { digestOf } from "../../base/host/host.ts";
 import { builtFile, modelFiles, packageRoot } from "../../base/host/paths.ts";
-import { textAt } from "../files/text-at.ts";
+import { textAt } from "../files/text.ts";
 import { isModule, isPath } from "../loaders/load-model.ts";
-import { bareCodeOf } from "./bare-code.ts";
-import { loadedAs, manifestOf, resolverOf, specifiersIn } from "./module-imports.ts";
+import { loadedAs, packageJsonOf, resolverOf, specifiersIn } from "./module-imports.ts";
 
 export interface SourceFile {
   readonly text: string;
@@ -17,7 +17,7 @@ export interface SourceFile {
   readonly imports: ReadonlyMap<string, readonly string[]>;
 }
 
-export interface Sources {
+export interface ModuleSources {
   readonly digest: string;
   /** The module itself: its path, and its real path if it may be loaded by that too. */
   readonly roots: readonly string[];
@@ -31,7 +31,7 @@ export interface Sources {
  * know that the digest is that of the loaded code, read before and after loading, and compare.
  * @param name the path of a module, or the name of a catalogue model.
  */
-export const readSources = (name: string): Sources => {
+export const readSources = (name: string): ModuleSources => {
   const path = isPath(name) ? resolve(name) : catalogueFile(name);
   const roots = loadedAs(path);
   const plain = filesFrom(roots, null);
@@ -50,7 +50,7 @@ export const readSources = (name: string): Sources => {
  * A digest of sources that a rebuild of this package keeps, unless it changes a model among them.
  * It leaves out what only the source locations in reports depend on.
  */
-export const lastingDigestOf = ({ files }: Sources): string => {
+export const lastingDigestOf = ({ files }: ModuleSources): string => {
   const built = builtFile("");
   const isBuilt = (file: string): boolean => built !== null && file.startsWith(built + sep);
   const own = new Map([...files].filter(([file]) => !isBuilt(file)));
@@ -58,7 +58,7 @@ export const lastingDigestOf = ({ files }: Sources): string => {
   return digestOfAll([...partsOf(own), ...chunks.filter((code) => code !== "").toSorted()]);
 };
 
-const partsOf = (files: Sources["files"]): readonly string[] => {
+const partsOf = (files: ModuleSources["files"]): readonly string[] => {
   const numbers = new Map([...files.keys()].map((file, number) => [file, number]));
   return [...files].flatMap(([file, { text, imports }]) => {
     const targets = [...imports.values()].map((found) =>
@@ -137,7 +137,7 @@ const libraryVersions = (isBuilt: boolean): readonly string[] => {
   const manifest = join(packageRoot, "package.json");
   const { dependencies, devDependencies } = JSON.parse(readFileSync(manifest, "utf8"));
   return Object.keys({ ...dependencies, ...(!isBuilt && devDependencies) }).map((name) => {
-    const text = textAt(manifestOf(name, manifest) ?? "");
+    const text = textAt(packageJsonOf(name, manifest) ?? "");
     return `${name} ${text === null ? "absent" : JSON.parse(text).version}`;
   });
 };
@@ -170,3 +170,54 @@ const digestOfAll = (parts: readonly string[]): string => {
   for (const part of parts) hash.update(`${part.length}:`).update(part);
   return hash.digest("hex");
 };
+
+// Reduces a chunk of the built catalogue to what its model does.
+
+const COMMENT = String.raw`//.*|/\*[^]*?\*/`;
+const QUOTED = String.raw`"(?:\\[^]|[^"\\\n])*"|'(?:\\[^]|[^'\\\n])*'`;
+const templateWith = (nested: string): string =>
+  String.raw`\x60(?:\\[^]|\$\{(?:${nested}[^}\x60])*\}|[^\x60\\])*\x60`;
+const TEMPLATE = templateWith(`${templateWith("")}|`);
+const PART = new RegExp(String.raw`(${QUOTED}|${TEMPLATE})|(?:\s|${COMMENT})+`, "g");
+
+/** The bundler names other chunks, and what they export, anew in each build. */
+const LINK = /(?<=^|[;}])(?:import|export)(?:(?:\{[^{}]*\}|\*)(?:from"[^"]*")?|"[^"]*");/g;
+
+/** Removes comments and layout. It takes a regular expression for code: the catalogue's allow that. */
+export const withoutComments = (text: string): string =>
+  text.replaceAll(PART, (part, literal: string | undefined, at: number) => {
+    const neighbours = (text[at - 1] ?? "") + (text[at + part.length] ?? "");
+    return literal ?? (/^(?:[\w$]{2}|\+\+|--)$/.test(neighbours) ? " " : "");
+  });
+
+const bareCodeOf = (text: string): string => withoutComments(text).replaceAll(LINK, "");
+
+// The environment variables that the sources of a model or world name. Unlike recorded reads, these
+// are known before the module runs, but they need not be all.
+
+/** By name, a digest of the value of each that is set: a value may be a secret. */
+export type Variables = Readonly<Record<string, string>>;
+
+/** Matches `env.NAME`, `env["NAME"]` and `{ NAME } = process.env`. */
+export const READ = /(?<=\benv(?:\??\.|\[["'`]))\w+|\{[^{}]*\}(?=\s*=\s*process\.env\b)/g;
+
+/** Packages are left out, since they read what differs between machines, such as `TERM`. */
+export const namedVariables = ({ roots, files }: ModuleSources): readonly string[] => {
+  const own = [...files].filter(([file]) => roots.includes(file) || !file.includes("node_modules"));
+  return own.flatMap(([, { text }]) => text.match(READ)?.join().match(/\w+/g) ?? []);
+};
+
+export const digestVariables = (names: readonly string[]): Variables =>
+  Object.fromEntries(
+    names.flatMap((name) => {
+      const value = process.env[name];
+      return typeof value === "string" ? [[name, digestOf(value)]] : [];
+    }),
+  );
+
+export const variablesIn = (sources: ModuleSources): Variables =>
+  digestVariables(namedVariables(sources));
+
+/** The first name under which two records differ. */
+export const firstDifferentKey = (one: Variables = {}, other: Variables = {}): string | undefined =>
+  Object.keys({ ...one, ...other }).find((name) => one[name] !== other[name]);

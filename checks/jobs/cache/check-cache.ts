@@ -5,15 +5,15 @@ import { modelDigest } from "../../analyses/check/identity.ts";
 import type { CheckOutcome, CheckRunner, SuiteCheck } from "../../analyses/suite/runner.ts";
 import { packageRoot, shownPath } from "../../base/host/paths.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
+import { changeTimeOf, wasSavedSinceStart } from "../../io/modules/module-imports.ts";
 import { describeRead, readsSoFar } from "../../io/modules/reads.ts";
-import { readEngine, type Sources } from "../../io/modules/source-digest.ts";
+import { type ModuleSources, readEngine, readSources } from "../../io/modules/source-digest.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { EntryFolder } from "./entry-folder.ts";
-import { snapshotOf, type Snapshot } from "./snapshot.ts";
 import { findUnknownInput } from "./unknown-inputs.ts";
 
 /** What the results of a model's checks depend on, but for their options. */
-interface Inputs extends Snapshot {
+interface Inputs extends SourceSnapshot {
   /** Null if the sources changed while they were loaded. */
   readonly key: string | null;
 }
@@ -22,7 +22,7 @@ export class CheckCache {
   readonly #path: string;
   readonly #entries: EntryFolder<CheckOutcome>;
   /** The sources of the user's model before it was loaded; null for the catalogue. */
-  readonly #own: Snapshot | null;
+  readonly #own: SourceSnapshot | null;
   readonly #inputs = new Map<Model, Inputs>();
 
   /**
@@ -132,7 +132,7 @@ const RESOLVER_FLAG = /(?<!\S)(?:-C|--conditions|--preserve-symlinks)\b/;
 
 const nodeOptions = (): string => [...process.execArgv, process.env["NODE_OPTIONS"]].join(" ");
 
-const keyOf = (model: Model, { digest, files }: Sources): string =>
+const keyOf = (model: Model, { digest, files }: ModuleSources): string =>
   JSON.stringify({
     model: [model.name, modelDigest(model), digest],
     engine: readEngine().digest,
@@ -144,3 +144,36 @@ const keyOf = (model: Model, { digest, files }: Sources): string =>
     paths: [...files.keys(), join(packageRoot, "models")].map(shownPath),
     folder: process.cwd().startsWith(packageRoot) ? relative(packageRoot, "") : null,
   });
+
+/** Detects that the code which runs may not be the code that was hashed. */
+interface SourceSnapshot {
+  readonly sources: ModuleSources;
+  /** Whether no file of the model or the engine was touched since it could have been loaded. */
+  readonly isCurrent: () => boolean;
+}
+
+/**
+ * @param name the path of a model that has not been loaded yet, or the name of a catalogue model.
+ */
+const snapshotOf = (name: string): SourceSnapshot => {
+  const sources = readSources(name);
+  const isUntouched = watchFiles([...sources.files.keys()], !isPath(name));
+  const isEngineUntouched = (engineWatch ??= watchFiles([...readEngine().files], true));
+  // Reading again also finds an import that a new file or a changed link leads elsewhere.
+  const isCurrent = (): boolean =>
+    readSources(name).digest === sources.digest && isUntouched() && isEngineUntouched();
+  return { sources, isCurrent };
+};
+
+let engineWatch: (() => boolean) | undefined;
+
+/**
+ * Watches the times of files. Unlike the content, they also show an edit that was undone after a
+ * worker had loaded the file.
+ * @param areLoaded whether the files may have been loaded at any time since the process started.
+ */
+const watchFiles = (files: readonly string[], areLoaded: boolean): (() => boolean) => {
+  const times = files.map(changeTimeOf);
+  const wasTouched = areLoaded && files.some(wasSavedSinceStart);
+  return () => !wasTouched && files.every((file, at) => changeTimeOf(file) === times[at]);
+};

@@ -8,13 +8,13 @@ import { digestOf } from "../../base/host/host.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
-import { wasSavedSinceStart } from "../../io/modules/module-files.ts";
+import { wasSavedSinceStart } from "../../io/modules/module-imports.ts";
 import { keyPath } from "../../io/modules/reads.ts";
 import {
   lastingDigestOf,
   readEngine,
   readSources,
-  type Sources,
+  type ModuleSources,
 } from "../../io/modules/source-digest.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Checkpoints } from "../../results/checkpoints.ts";
@@ -96,10 +96,10 @@ const inputsOf = (name: string): Pick<FolderSettings, "sources" | "files" | "for
 };
 
 /** A process loads each model once, so later edits of its files must not change the digest. */
-const known = new Map<string, Sources>();
+const known = new Map<string, ModuleSources>();
 
 /** @throws UsageError if the digest may not be that of the code that was loaded. */
-const sourcesOf = (name: string): Sources => {
+const sourcesOf = (name: string): ModuleSources => {
   if (known.has(name)) return known.get(name)!;
   const sources = readSources(name);
   const saved = [...sources.files.keys()].find(wasSavedSinceStart);
@@ -116,7 +116,7 @@ const checkpointsIn = (folder: string): readonly string[] =>
 const hasCheckpoints = (folder: string): boolean => checkpointsIn(folder).length > 0;
 
 /** Names the inputs of a resumed search that may have changed unnoticed. */
-const assumptionsOf = (folder: string, sources: Sources): readonly string[] => {
+const assumptionsOf = (folder: string, sources: ModuleSources): readonly string[] => {
   const formats = checkpointsIn(folder).map((name) => orNull(() => formatOf(join(folder, name))));
   if (formats.length === 0) return [];
   const found = findUnrecordedInput(sources);

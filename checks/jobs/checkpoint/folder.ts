@@ -2,10 +2,21 @@
  * The checkpoints of one check, as numbered files in a folder. A file gets its name only when it is
  * complete, is never changed, and holds the checksum of the one before it.
  */
-import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { hostname, uptime } from "node:os";
 import { join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
+import { textAt } from "../../io/files/text.ts";
 import { readsSoFar } from "../../io/modules/reads.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 import type {
@@ -14,20 +25,25 @@ import type {
   Checkpoints,
   CheckpointSummary,
 } from "../../results/checkpoints.ts";
-import { blocksIn, FORMAT, inspectCheckpoint, writeCheckpoint } from "./file.ts";
-import { differenceOf, type Identity, ownReads, type Subject, unsavedOf } from "./identity.ts";
-import { lock, unlock } from "./lock.ts";
+import { blocksIn, CHECKPOINT_FORMAT, inspectCheckpoint, writeCheckpoint } from "./file.ts";
+import {
+  whyNotResumable,
+  type SavedCheck,
+  ownReads,
+  type CurrentCheck,
+  unsavedOf,
+} from "./identity.ts";
 
 export const EXTENSION = ".checkpoint";
 
 /** Plain data, so that it can be sent to a worker process. */
-export interface FolderSettings extends Subject {
+export interface FolderSettings extends CurrentCheck {
   readonly folder: string;
   readonly interval: number | null;
   readonly assumptions?: readonly string[];
 }
 
-interface Header extends Identity {
+interface Header extends SavedCheck {
   readonly summary: CheckpointSummary;
   /** The checksum of the file before; 0 for the first. */
   readonly previous: number;
@@ -104,7 +120,7 @@ class FileLog implements CheckpointLog {
       for (const useless of this.#useless) rmSync(useless, { force: true });
       this.#useless = [];
       publish(draft, file);
-      this.#accept(FORMAT, checksum, header);
+      this.#accept(CHECKPOINT_FORMAT, checksum, header);
     } catch (error) {
       if (!(error instanceof Error && "code" in error)) throw error;
       const why = error.code === "EEXIST" ? "another process writes there" : error.message;
@@ -133,7 +149,7 @@ class FileLog implements CheckpointLog {
       const found = files.includes(file) ? inspectCheckpoint(file) : null;
       if (found?.kind === "other-format")
         throw this.refusal(
-          `it has format ${found.format}, and this strategos reads 1 to ${FORMAT}`,
+          `it has format ${found.format}, and this strategos reads 1 to ${CHECKPOINT_FORMAT}`,
         );
       if (found?.kind !== "intact" || (found.header as Header).previous !== this.#checksum) {
         const what = `${this.#nameOf(this.#count + 1)} is ${found === null ? "missing" : "damaged"}`;
@@ -141,7 +157,11 @@ class FileLog implements CheckpointLog {
         this.#useless = files.slice(this.#count).toReversed();
         return this.#owner.note(`${what}; ${this.#survivor}`);
       }
-      const difference = differenceOf(found.format, found.header as Header, this.#owner.settings);
+      const difference = whyNotResumable(
+        found.format,
+        found.header as Header,
+        this.#owner.settings,
+      );
       if (difference !== null) throw this.refusal(difference);
       this.#accept(found.format, found.checksum, found.header as Header);
     }
@@ -193,3 +213,35 @@ const publish = (draft: string, file: string): void => {
     renameSync(draft, file);
   }
 };
+
+// An advisory lock file that names its process. One from another machine counts as stale, since a
+// folder restored from a CI cache has such locks. So the lock only spares a second process the work;
+// what prevents corruption is that a checkpoint is never overwritten.
+
+const lockText = (pid: number): string => `${pid} ${hostname()}\n`;
+
+/** Takes a lock and returns null, or returns the id of the process that has it. @throws Error */
+export const lock = (file: string): number | null => {
+  const text = textAt(file);
+  const pid = Number.parseInt(text ?? "");
+  if (text === lockText(pid) && pid !== process.pid && isRunning(pid) && isOfThisBoot(file))
+    return pid;
+  writeFileSync(file, lockText(process.pid));
+  return null;
+};
+
+const unlock = (file: string): void => {
+  if (textAt(file) === lockText(process.pid)) rmSync(file, { force: true });
+};
+
+const isRunning = (pid: number): boolean => {
+  try {
+    // A killed process is a zombie until its parent waits for it, which a container's may never do.
+    return process.kill(pid, 0) && !/\) Z /.test(textAt(`/proc/${pid}/stat`) ?? "");
+  } catch (error) {
+    return (error as { code?: string }).code === "EPERM";
+  }
+};
+
+const isOfThisBoot = (file: string): boolean =>
+  (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0) > Date.now() - 1000 * uptime();

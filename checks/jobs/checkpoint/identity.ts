@@ -1,5 +1,4 @@
 /** Decides whether a checkpoint is one of the same check: options, sources, and what was read. */
-import { firstDifference, type Variables, variablesOf } from "../../io/modules/named-variables.ts";
 import {
   describeRead,
   firstChanged,
@@ -9,7 +8,12 @@ import {
   readsOfLoading,
   readsSoFar,
 } from "../../io/modules/reads.ts";
-import { readEngine } from "../../io/modules/source-digest.ts";
+import {
+  digestVariables,
+  firstDifferentKey,
+  readEngine,
+  type Variables,
+} from "../../io/modules/source-digest.ts";
 import { firstUnsaved, type Format1 } from "./format-1.ts";
 
 interface Common {
@@ -23,40 +27,47 @@ interface Common {
 }
 
 /** The check that runs now. */
-export interface Subject extends Common {
+export interface CurrentCheck extends Common {
   /** The files that the digest of the sources covers. */
   readonly files?: readonly string[];
   readonly format1?: Format1;
 }
 
 /** The check that has written a checkpoint. */
-export interface Identity extends Common {
+export interface SavedCheck extends Common {
   readonly reads?: Reads;
   /** Format 1 has these instead of reads. */
   readonly variables?: Variables;
 }
 
 /** The reads that the digests do not cover. */
-export const ownReads = (reads: Reads, { files = [] }: Subject): Reads =>
+export const ownReads = (reads: Reads, { files = [] }: CurrentCheck): Reads =>
   readsBeside(reads, (file) => files.includes(file) || readEngine().files.has(file));
 
 /** Says why a checkpoint cannot be resumed; null if it can. */
-export const differenceOf = (format: number, saved: Identity, now: Subject): string | null => {
+export const whyNotResumable = (
+  format: number,
+  saved: SavedCheck,
+  now: CurrentCheck,
+): string | null => {
   const { options, sources } = saved;
-  const flag = firstDifference(now.options, options);
+  const flag = firstDifferentKey(now.options, options);
   if (flag !== undefined)
     return `it was written ${flag in options ? `with ${flag} ${options[flag]}` : `without ${flag}`}`.trim();
   const former = format === 1 ? (now.format1?.sources ?? []) : [];
   if (sources !== now.sources && !former.some((start) => sources.startsWith(start)))
     return "the model, or a file it imports, has changed";
   if (format > 1) return differenceOfReads(saved, now);
-  const variable = firstDifference(variablesOf(now.format1?.named ?? []), saved.variables);
+  const variable = firstDifferentKey(digestVariables(now.format1?.named ?? []), saved.variables);
   return variable === undefined
     ? unsavedOf(now)
     : `the environment variable ${variable} has changed`;
 };
 
-const differenceOfReads = ({ reads = {}, module }: Identity, now: Subject): string | null => {
+const differenceOfReads = (
+  { reads = {}, module }: SavedCheck,
+  now: CurrentCheck,
+): string | null => {
   // A path may depend on the model's folder or on the current one, and the record does not say.
   if (module !== now.module && !Object.keys(reads).every(isOfEnvironment))
     return `the model reads files, and was given as ${module}`;
@@ -67,7 +78,7 @@ const differenceOfReads = ({ reads = {}, module }: Identity, now: Subject): stri
 };
 
 /** Says what the model has read that a checkpoint of format 1 knows nothing of; null if nothing. */
-export const unsavedOf = (now: Subject): string | null => {
+export const unsavedOf = (now: CurrentCheck): string | null => {
   const key = firstUnsaved(ownReads(readsSoFar(), now), now.format1?.named ?? []);
   return key === undefined
     ? null

@@ -1,7 +1,7 @@
 /** The search of a world as jobs. */
 import { cancellationBy } from "../../base/pacer.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
-import { sourcesOf } from "../../io/modules/module-files.ts";
+import { stampSources } from "../../io/modules/module-imports.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { type AfterRun, Searcher } from "../../sim/search/searcher.ts";
 import { type JobRunner, simulateWith } from "../../sim/search/simulate.ts";
@@ -56,7 +56,7 @@ const fingerprintOf = ({ calm, singles, subject, tally }: Searcher): string =>
   JSON.stringify([calm.run.digest, singles, subject.menus, tally.found === null]);
 
 /** Differs between two processes of one machine if a source file was saved meanwhile. */
-const stampsOf = (module: string): string => JSON.stringify([...sourcesOf(module)]);
+const stampsOf = (module: string): string => JSON.stringify([...stampSources(module)]);
 
 /**
  * A part of the search may take less time than its way through a queue. So up to `size` of them are

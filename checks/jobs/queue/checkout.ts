@@ -6,20 +6,24 @@ import { UsageError } from "../../base/errors.ts";
 import { moduleFile } from "../../base/host/paths.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
-import { ABSENT, stampOf } from "../../io/modules/module-files.ts";
-import { firstDifference, variablesIn } from "../../io/modules/named-variables.ts";
-import { readEngine, readSources } from "../../io/modules/source-digest.ts";
+import { NO_STAMP, stampOf } from "../../io/modules/module-imports.ts";
+import {
+  firstDifferentKey,
+  readEngine,
+  readSources,
+  variablesIn,
+} from "../../io/modules/source-digest.ts";
 import { nameOfModule } from "../job.ts";
-import { FORMAT, type Manifest } from "./format.ts";
-import { hashOf } from "./run-stream.ts";
+import { QUEUE_FORMAT, type Manifest } from "./format.ts";
+import { shortHash } from "./run-stream.ts";
 
-export const titleOf = ({ subject }: Partial<Manifest>): string => subject ?? "the catalogue";
+export const titleOfRun = ({ subject }: Partial<Manifest>): string => subject ?? "the catalogue";
 
 const sourcesOfAll = (names: readonly string[]) => {
   const all = names.map(readSources);
   const files = new Set(all.flatMap((sources) => [...sources.files.keys()]));
   return {
-    digest: hashOf(all.map(({ digest }) => digest).join()),
+    digest: shortHash(all.map(({ digest }) => digest).join()),
     variables: Object.fromEntries(all.flatMap((sources) => Object.entries(variablesIn(sources)))),
     files: [...files],
   };
@@ -27,7 +31,7 @@ const sourcesOfAll = (names: readonly string[]) => {
 
 export const manifestOf = async (subject: string | null): Promise<Manifest> => {
   const { digest, variables } = sourcesOfAll(subject === null ? await catalogueNames() : [subject]);
-  return { format: FORMAT, subject, engine: readEngine().digest, sources: digest, variables };
+  return { format: QUEUE_FORMAT, subject, engine: readEngine().digest, sources: digest, variables };
 };
 
 /** Returns a test of whether none of these files has been saved since. */
@@ -55,7 +59,7 @@ export class Checkout {
     for (const path of modules) {
       if (!isModule(path))
         throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
-      if (stampOf(path) === ABSENT) throw new UsageError(`${path}: no such file`);
+      if (stampOf(path) === NO_STAMP) throw new UsageError(`${path}: no such file`);
     }
     return new Checkout([...new Set(modules.map(nameOfModule))], catalogue);
   }
@@ -67,7 +71,8 @@ export class Checkout {
 
   /** Reads the sources of a run, without importing them. Returns why if it must be refused. */
   verify({ format, subject, engine, sources, variables }: Partial<Manifest>): Verified | string {
-    if (format !== FORMAT) return `it reads messages of format ${FORMAT}, not ${format}`;
+    if (format !== QUEUE_FORMAT)
+      return `it reads messages of format ${QUEUE_FORMAT}, not ${format}`;
     if (!this.#isSameEngine()) return "its strategos has changed since it started; restart it";
     if (engine !== readEngine().digest) return "it has another version or build of strategos";
     const names =
@@ -80,7 +85,7 @@ export class Checkout {
     // Read again, since a file may have been saved before its stamp was taken.
     const own = sourcesOfAll(names);
     if (own.digest !== sources) return "its sources, or their imports, differ";
-    const variable = firstDifference(own.variables, variables);
+    const variable = firstDifferentKey(own.variables, variables);
     if (variable !== undefined) return `its environment variable ${variable} differs`;
     return { names, isUnchanged };
   }

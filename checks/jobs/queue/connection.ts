@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
 import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
 import { UsageError } from "../../base/errors.ts";
-import { readText } from "../../io/files/text-file.ts";
+import { readText } from "../../io/files/text.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 
 export interface QueueAddress {
@@ -19,7 +19,7 @@ export interface QueueAddress {
   readonly hasSettings: boolean;
 }
 
-export interface Connection {
+export interface QueueConnection {
   readonly nats: NatsConnection;
   readonly client: JetStreamClient;
   readonly manager: JetStreamManager;
@@ -36,7 +36,7 @@ export interface Connection {
  * Once it is established, the connection is restored whenever it breaks.
  * @throws UsageError
  */
-export const connect = async ({ url }: QueueAddress): Promise<Connection> => {
+export const connectToQueue = async ({ url }: QueueAddress): Promise<QueueConnection> => {
   const [transport, { jetstreamManager }] = await loadClient();
   const options = {
     servers: new URL(url).host,

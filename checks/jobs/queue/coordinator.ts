@@ -20,14 +20,25 @@ import { readSources } from "../../io/modules/source-digest.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
-import { type Batch, type Executor, type PortableJob, runAlone } from "../job.ts";
-import { manifestOf, titleOf } from "./checkout.ts";
-import { connect, TOO_SMALL, type Connection, type QueueAddress } from "./connection.ts";
-import { decode, encode, type Manifest, type News, type StoredResult } from "./format.ts";
-import { hashOf, listRuns, RunStream } from "./run-stream.ts";
+import { type JobBatch, type Executor, type PortableJob, runAlone } from "../job.ts";
+import { manifestOf, titleOfRun } from "./checkout.ts";
+import {
+  connectToQueue,
+  TOO_SMALL,
+  type QueueConnection,
+  type QueueAddress,
+} from "./connection.ts";
+import {
+  decodeMessage,
+  encodeMessage,
+  type Manifest,
+  type News,
+  type StoredResult,
+} from "./format.ts";
+import { shortHash, listRuns, RunStream } from "./run-stream.ts";
 
 export const onQueue = (address: QueueAddress): Executor =>
-  async function* <Value>(batch: Batch<Value>) {
+  async function* <Value>(batch: JobBatch<Value>) {
     const { kind, count, jobAt, stopped } = batch;
     if (count === 0) return;
     // The first part of a search determines all others.
@@ -71,7 +82,7 @@ const locate = (path: string): void => {
 };
 
 interface QueuedBatch extends Pick<
-  Batch<unknown>,
+  JobBatch<unknown>,
   "subject" | "count" | "jobAt" | "stopped" | "onPile" | "onAssumption"
 > {
   /** Determines all jobs. */
@@ -96,7 +107,7 @@ export async function* resultsOf(
   batch: QueuedBatch,
 ): AsyncGenerator<StoredResult | null, void> {
   const manifest = await manifestOf(batch.subject);
-  const connection = await connect(address);
+  const connection = await connectToQueue(address);
   try {
     const coordinator = new Coordinator(connection, address, manifest, batch);
     yield* coordinator.results();
@@ -106,7 +117,7 @@ export async function* resultsOf(
 }
 
 class Coordinator {
-  readonly #connection: Connection;
+  readonly #connection: QueueConnection;
   readonly #address: QueueAddress;
   readonly #manifest: Manifest;
   readonly #batch: QueuedBatch;
@@ -130,7 +141,7 @@ class Coordinator {
   #wake = (): void => {};
 
   constructor(
-    connection: Connection,
+    connection: QueueConnection,
     address: QueueAddress,
     manifest: Manifest,
     batch: QueuedBatch,
@@ -142,14 +153,15 @@ class Coordinator {
     const reads = Object.entries(this.#reads).map(String).toSorted();
     this.#run = new RunStream(
       connection,
-      hashOf(encode([manifest, reads, batch.count, batch.key])),
+      shortHash(encodeMessage([manifest, reads, batch.count, batch.key])),
     );
   }
 
   async *results(): AsyncGenerator<StoredResult | null, void> {
     const { nats, attempt } = this.#connection;
     nats.subscribe(this.#run.subject("news"), {
-      callback: (error, message) => this.#hear(error ? null : (decode(message.string()) as News)),
+      callback: (error, message) =>
+        this.#hear(error ? null : (decodeMessage(message.string()) as News)),
     });
     const presence = nats.subscribe(this.#run.subject("coordinators"), {
       callback: (error, message) => void (error ?? message.respond()),
@@ -276,7 +288,7 @@ class Coordinator {
     if (news.kind === "refusal") {
       if (!this.#refusals.has(news.why))
         printWarning(
-          `the worker on ${news.worker} refuses ${titleOf(this.#manifest)}: ${news.why}`,
+          `the worker on ${news.worker} refuses ${titleOfRun(this.#manifest)}: ${news.why}`,
         );
       return void this.#refusals.add(news.why);
     }

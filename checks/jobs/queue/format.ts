@@ -1,11 +1,11 @@
 /** What coordinators and workers tell each other through the queue. It is data, and never code. */
-import type { Variables } from "../../io/modules/named-variables.ts";
 import type { Reads } from "../../io/modules/reads.ts";
+import type { Variables } from "../../io/modules/source-digest.ts";
 import type { UnboundedChannel } from "../../results/report.ts";
 import type { JobOf, PortableJob } from "../job.ts";
 
 /** The version of `PortableJob` and all types in this file. A worker refuses a run that has another. */
-export const FORMAT = 2;
+export const QUEUE_FORMAT = 2;
 
 /** Describes a run: the jobs of one command line on one set of sources. */
 export interface Manifest {
@@ -61,7 +61,7 @@ export type News =
  * JSON that preserves sets, maps and Infinity. Unlike V8's serialisation, it is the same for equal
  * values and in all versions of Node, so it can be hashed.
  */
-export const encode = (value: unknown): string => JSON.stringify(tagged(value));
+export const encodeMessage = (value: unknown): string => JSON.stringify(tagged(value));
 
 const tagged = (value: unknown): unknown => {
   if (typeof value === "function") throw new TypeError("a function cannot be sent to a queue");
@@ -85,8 +85,8 @@ const UNTAG = new Map<unknown, (of: never) => unknown>([
   ["object", Object.fromEntries],
 ]);
 
-/** The object that `encode` was given; null if the text is damaged. */
-export const decode = (text: string): object | null => {
+/** The object that `encodeMessage` was given; null if the text is damaged. */
+export const decodeMessage = (text: string): object | null => {
   try {
     const value: unknown = JSON.parse(text, (_, part) =>
       part?.$ === undefined ? part : UNTAG.get(part.$)!(part.of as never),

@@ -7,15 +7,37 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConsumerInfo, JsMsg } from "@nats-io/jetstream";
 import { host } from "../../base/host/host.ts";
+import { describeRead, type Reads } from "../../io/modules/reads.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import type { PortableJob } from "../job.ts";
-import { titleOf, type Checkout, type Verified } from "./checkout.ts";
-import { isFull, type Connection } from "./connection.ts";
-import { decode, hasPlainOptions, type Manifest, type StoredResult } from "./format.ts";
-import { JobProcess, type Attempt } from "./job-process.ts";
+import type { JobListener, PortableJob, Share } from "../job.ts";
+import { type WorkerReply, WorkerProcess } from "../worker-process.ts";
+import { titleOfRun, type Checkout, type Verified } from "./checkout.ts";
+import { isFull, type QueueConnection } from "./connection.ts";
+import { decodeMessage, hasPlainOptions, type Manifest, type StoredResult } from "./format.ts";
 import { listRuns, type RunStream } from "./run-stream.ts";
-import { SharedLock } from "./shared-lock.ts";
+
+/** A readers-writer lock that is granted in the order of the requests. */
+class SharedLock {
+  readonly #shared = new Set<Promise<unknown>>();
+  /** Resolves once all exclusive work that was requested so far has ended. */
+  #exclusive: Promise<unknown> = Promise.resolve();
+
+  shared<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#exclusive.then(work);
+    const ended: Promise<unknown> = Promise.allSettled([done]).then(() =>
+      this.#shared.delete(ended),
+    );
+    this.#shared.add(ended);
+    return done;
+  }
+
+  exclusive<T>(work: () => Promise<T>): Promise<T> {
+    const done = Promise.all([this.#exclusive, ...this.#shared]).then(work);
+    this.#exclusive = Promise.allSettled([done]);
+    return done;
+  }
+}
 
 /** A job that has ended this many processes or machines is given up, before it ends all others. */
 const MAX_DELIVERIES = 3;
@@ -42,7 +64,7 @@ const hasJobs = ({ num_pending, num_ack_pending }: ConsumerInfo): boolean =>
   num_pending + num_ack_pending > 0;
 
 export class QueueWorker {
-  readonly #connection: Connection;
+  readonly #connection: QueueConnection;
   readonly #checkout: Checkout;
   readonly #processes: readonly JobProcess[];
   /** Jobs share the machine's memory, except for one that needs it all. */
@@ -51,7 +73,7 @@ export class QueueWorker {
   readonly #refusals = new Map<string, { readonly why: string; readonly at: number }>();
   #isStopped = false;
 
-  constructor(connection: Connection, checkout: Checkout, processes: number) {
+  constructor(connection: QueueConnection, checkout: Checkout, processes: number) {
     this.#connection = connection;
     this.#checkout = checkout;
     this.#processes = Array.from({ length: processes }, () => new JobProcess());
@@ -88,7 +110,7 @@ export class QueueWorker {
   }
 
   #consider(stream: RunStream, manifest: Partial<Manifest>, consumer: ConsumerInfo): void {
-    const [title, refusal] = [titleOf(manifest), this.#refusals.get(stream.id)];
+    const [title, refusal] = [titleOfRun(manifest), this.#refusals.get(stream.id)];
     if (refusal !== undefined && host.now() - refusal.at < RECONSIDER) return;
     const verified = this.#checkout.verify(manifest);
     if (typeof verified === "string") return this.#refuse({ stream, title }, verified);
@@ -175,7 +197,7 @@ export class QueueWorker {
   }
 
   async #attempt(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<Attempt> {
-    const job = decode(message.string()) as PortableJob | null;
+    const job = decodeMessage(message.string()) as PortableJob | null;
     if (job === null || !run.verified.names.includes(job.model))
       return lost("its job names nothing that the worker serves in this run");
     if (!hasPlainOptions(job)) return lost("its job has an option that workers do not take");
@@ -220,3 +242,56 @@ const lost = (why: string): Attempt => {
   const result: StoredResult = { kind: "lost", why };
   return { kind: "result", result, isLasting: false };
 };
+
+type Attempt =
+  | { readonly kind: "result"; readonly result: StoredResult; readonly isLasting: boolean }
+  /** The job needs more than its share of the machine's memory. */
+  | { readonly kind: "oversized" }
+  | { readonly kind: "killed"; readonly signal: string }
+  /** The job would not give the coordinator's result here. */
+  | { readonly kind: "refused"; readonly why: string };
+
+/** A forked process. It serves the jobs of one run, since it keeps their modules and settings. */
+class JobProcess {
+  #worker: WorkerProcess | null = null;
+
+  end(): void {
+    this.#worker?.end();
+    this.#worker = null;
+  }
+
+  async run(job: PortableJob, context: Share & JobListener): Promise<Attempt> {
+    const isNew = this.#worker === null;
+    const worker = (this.#worker ??= new WorkerProcess());
+    const failure = isNew ? failureOfLoading(job, await worker.load(job)) : null;
+    const attempt = failure ?? attemptOf(await worker.run(job, context));
+    if (attempt.kind !== "result" || attempt.result.kind !== "done") this.end();
+    return attempt;
+  }
+}
+
+const failureOfLoading = ({ reads = {} }: PortableJob, reply: WorkerReply): Attempt | null => {
+  // Compares only what both sides have read: no name from the queue is looked up.
+  const own: Reads = reply.reads ?? {};
+  const key = Object.keys(own).find((one) => (reads[one] ?? own[one]) !== own[one]);
+  if (key !== undefined) return refused(`${describeRead(key).replace("the", "its")} differs`);
+  if (reply.kind === "ended" && reply.signal === null)
+    return refused("it cannot load the module; run the command there to see why");
+  return reply.kind === "ready" ? null : attemptOf(reply);
+};
+
+const attemptOf = (reply: WorkerReply): Attempt => {
+  if (reply.kind === "done") {
+    const { value, files, reads = {}, isLasting } = reply;
+    const paths = files.map(([path]) => path);
+    return { kind: "result", result: { kind: "done", value, paths, reads }, isLasting };
+  }
+  if (reply.kind === "oversized") return reply;
+  if (reply.kind === "different")
+    return refused("the same sources give another model or world there, as by an option of Node");
+  if (reply.kind === "ended" && reply.signal !== null)
+    return { kind: "killed", signal: reply.signal };
+  return { kind: "result", result: { kind: "failed" }, isLasting: false };
+};
+
+const refused = (why: string): Attempt => ({ kind: "refused", why });

@@ -6,8 +6,14 @@
 import { createHash } from "node:crypto";
 import type { ConsumerInfo, JsMsg, StreamInfo } from "@nats-io/jetstream";
 import type { PortableJob } from "../job.ts";
-import type { Connection, QueueAddress } from "./connection.ts";
-import { decode, encode, type Manifest, type News, type StoredResult } from "./format.ts";
+import type { QueueConnection, QueueAddress } from "./connection.ts";
+import {
+  decodeMessage,
+  encodeMessage,
+  type Manifest,
+  type News,
+  type StoredResult,
+} from "./format.ts";
 
 const PREFIX = "strategos-";
 const CONSUMER = "workers";
@@ -22,7 +28,7 @@ interface Parts {
   readonly count: number;
 }
 
-export const hashOf = (text: string): string =>
+export const shortHash = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 32);
 
 /** Resolves to null instead of failing with one of these codes. */
@@ -34,7 +40,7 @@ const unless = <T>(operation: Promise<T>, ...codes: readonly number[]): Promise<
 
 /** The runs on the server. It deletes the streams of those whose messages have all expired. */
 export const listRuns = async (
-  connection: Connection,
+  connection: QueueConnection,
 ): Promise<readonly { readonly run: RunStream; readonly manifest: Partial<Manifest> }[]> => {
   const streams: StreamInfo[] = [];
   for await (const stream of connection.manager.streams.list())
@@ -44,17 +50,17 @@ export const listRuns = async (
     const run = new RunStream(connection, config.name.slice(PREFIX.length));
     const age = (Date.now() - Date.parse(created)) / 1_000;
     if (state.messages === 0 && age > config.max_age / NANOS) await run.delete();
-    else runs.push({ run, manifest: decode(config.description ?? "") ?? {} });
+    else runs.push({ run, manifest: decodeMessage(config.description ?? "") ?? {} });
   }
   return runs;
 };
 
 export class RunStream {
   readonly id: string;
-  readonly #connection: Connection;
+  readonly #connection: QueueConnection;
   readonly #name: string;
 
-  constructor(connection: Connection, id: string) {
+  constructor(connection: QueueConnection, id: string) {
     this.id = id;
     this.#connection = connection;
     this.#name = PREFIX + id;
@@ -70,7 +76,7 @@ export class RunStream {
     const found = await unless(streams.info(this.#name), NO_STREAM);
     const config = {
       name: this.#name,
-      description: encode(manifest),
+      description: encodeMessage(manifest),
       subjects: ["job", "result", "provisional", "part"].map((kind) => this.subject(kind, ">")),
       retention: "workqueue",
       max_age: expiry * NANOS,
@@ -120,7 +126,7 @@ export class RunStream {
 
   /** Does nothing if the job is queued or running. */
   async enqueue(index: number, job: PortableJob): Promise<void> {
-    await this.#put(this.subject("job", index), encode(job));
+    await this.#put(this.subject("job", index), encodeMessage(job));
   }
 
   /** Waits up to a second for a job. */
@@ -137,14 +143,14 @@ export class RunStream {
   /** @param isLasting false if it depends on the moment or the machine, as a timeout does. */
   async store(index: number, result: StoredResult, isLasting: boolean): Promise<void> {
     const subject = this.subject(isLasting ? "result" : "provisional", index);
-    const text = encode(result);
+    const text = encodeMessage(result);
     const bytes = Buffer.from(text);
     const size = Math.floor(this.#connection.nats.info!.max_payload / 2);
     if (bytes.length <= size) return this.#put(subject, bytes);
-    const [hash, count] = [hashOf(text), Math.ceil(bytes.length / size)];
+    const [hash, count] = [shortHash(text), Math.ceil(bytes.length / size)];
     for (let at = 0; at < count; at++)
       await this.#put(this.subject("part", hash, at), bytes.subarray(at * size, (at + 1) * size));
-    await this.#put(subject, encode({ kind: "parts", hash, count } satisfies Parts));
+    await this.#put(subject, encodeMessage({ kind: "parts", hash, count } satisfies Parts));
   }
 
   async hasResult(index: number): Promise<boolean> {
@@ -156,7 +162,7 @@ export class RunStream {
     for (const subject of ["result", "provisional"].map((kind) => this.subject(kind, index))) {
       const stored = await this.#get(subject);
       if (stored === null) continue;
-      const head = decode(stored.toString()) as StoredResult | Parts | null;
+      const head = decodeMessage(stored.toString()) as StoredResult | Parts | null;
       const result = head?.kind === "parts" ? await this.#joined(head) : head;
       if (result !== null) return result;
       // It is damaged, or a part has expired: the job must run again.
@@ -172,7 +178,7 @@ export class RunStream {
       if (part === null) return null;
       parts.push(part);
     }
-    return decode(Buffer.concat(parts).toString()) as StoredResult | null;
+    return decodeMessage(Buffer.concat(parts).toString()) as StoredResult | null;
   }
 
   dropProvisional(): Promise<void> {
@@ -181,7 +187,7 @@ export class RunStream {
 
   tell(news: News): void {
     const { nats } = this.#connection;
-    if (!nats.isClosed()) nats.publish(this.subject("news"), encode(news));
+    if (!nats.isClosed()) nats.publish(this.subject("news"), encodeMessage(news));
   }
 
   async #put(subject: string, data: string | Uint8Array): Promise<void> {

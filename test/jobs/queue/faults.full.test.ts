@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe } from "vitest";
 import type { PortableJob } from "../../../checks/jobs/job.ts";
 import { resultsOf } from "../../../checks/jobs/queue/coordinator.ts";
-import { encode } from "../../../checks/jobs/queue/format.ts";
+import { encodeMessage } from "../../../checks/jobs/queue/format.ts";
 import { counter } from "../../cli/counter.ts";
 import { write } from "../../cli/strategos.ts";
 import { IS_SHORT_RUN } from "../../support/tiers.ts";
@@ -112,7 +112,7 @@ describe.concurrent("a run in a queue", () => {
       for (const index of [1, 0])
         await manager
           .jetstream()
-          .publish(`${name.replace("-", ".")}.result.${index}`, encode(done));
+          .publish(`${name.replace("-", ".")}.result.${index}`, encodeMessage(done));
     });
     found.push((await first).value);
     for await (const result of results) found.push(result);

@@ -1,6 +1,6 @@
 /** Tests the options of a queue and its messages, which need no server. */
 import { expect, it } from "vitest";
-import { decode, encode } from "../../../checks/jobs/queue/format.ts";
+import { decodeMessage, encodeMessage } from "../../../checks/jobs/queue/format.ts";
 import { strategosHere } from "../../cli/strategos.ts";
 
 const URL = "nats://127.0.0.1:0";
@@ -32,7 +32,7 @@ it("sends data unchanged, and no function", () => {
     counts: new Map([[1, new Set([Infinity, 2n])]]),
     state: { $: "set", of: [{ $: null }, undefined, "größer"] },
   };
-  expect(decode(encode(data))).toEqual(data);
-  expect(() => encode({ rule: () => null })).toThrow("a function cannot be sent");
-  expect(['{"$":"function"}', "{", "1"].map(decode)).toEqual([null, null, null]);
+  expect(decodeMessage(encodeMessage(data))).toEqual(data);
+  expect(() => encodeMessage({ rule: () => null })).toThrow("a function cannot be sent");
+  expect(['{"$":"function"}', "{", "1"].map(decodeMessage)).toEqual([null, null, null]);
 });

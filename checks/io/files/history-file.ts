@@ -1,13 +1,15 @@
 /** Reads histories from files, folders of runs and standard input, with one-line error messages. */
-import { closeSync } from "node:fs";
+import { closeSync, existsSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { Interrupted, UsageError } from "../../base/errors.ts";
 import { heapLimit, host } from "../../base/host/machine.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Consumed, Consumer } from "../../histories/formats/event.ts";
 import { readEvents } from "../../histories/formats/read-events.ts";
 import { printError } from "../process/print-error.ts";
-import { chunksOf, openBytes } from "./history-bytes.ts";
-import { NotUtf8, textOf } from "./history-text.ts";
-import { historyFileOf } from "./run-folder.ts";
+import { chunksOf, openRereadable } from "./bytes.ts";
+import { inFile } from "./errors.ts";
+import { decodeChunks, NotUtf8, readText } from "./text.ts";
 
 /**
  * Gives the text of a file, a run's folder or `-` to `read`, and prints the warnings. An unknown
@@ -23,12 +25,12 @@ export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warning
   TooLarge: ErrorClass = UsageError,
 ): Promise<T & { readonly file: string }> => {
   const file = historyFileOf(argument);
-  const descriptor = await openBytes(file).catch((error: unknown) => {
+  const descriptor = await openRereadable(file).catch((error: unknown) => {
     throw inFile(file, error);
   });
   const readAs = (name: string | undefined): T => {
     try {
-      return read(() => whileMemoryLasts(textOf(chunksOf(descriptor), name), TooLarge));
+      return read(() => whileMemoryLasts(decodeChunks(chunksOf(descriptor), name), TooLarge));
     } catch (error) {
       if (!(error instanceof NotUtf8)) throw inFile(file, error);
       printError(`${file}: not UTF-8, so it is read as Latin-1`);
@@ -91,9 +93,51 @@ export const readAll = async <T>(
   return all;
 };
 
-/** Prefixes a `UsageError` with the file name, or `FILE:LINE` if it has a line. */
-export const inFile = (file: string, error: unknown): unknown => {
-  if (!(error instanceof UsageError)) return error;
-  const message = error.message.replace(/^line /, "");
-  return new UsageError(`${file}:${/^\d/.test(message) ? "" : " "}${message}`);
+// Finds the history in the folder of a run of Jepsen, Maelstrom or `strategos test`.
+
+/** The files that hold a run's history, the most exact first. The last is only refused by name. */
+const NAMES = [
+  "history.jsonl",
+  "history.edn",
+  "history.json",
+  "history.txt",
+  "jepsen.log",
+  "timeline.html",
+  "test.jepsen",
+];
+
+const isFolder = (argument: string): boolean =>
+  argument !== "-" && existsSync(argument) && statSync(argument).isDirectory();
+
+/** The file that an argument stands for. @throws UsageError for a folder without a history */
+const historyFileOf = (argument: string): string => {
+  if (!isFolder(argument)) return argument;
+  const files = NAMES.flatMap((name) => [name, `${name}.gz`]).map((name) => join(argument, name));
+  const file = files.find((one) => existsSync(one));
+  if (file !== undefined) return file;
+  const latest = join(argument, "latest");
+  const advice = existsSync(latest) ? `; did you mean ${latest}?` : "";
+  throw new UsageError(`${argument}: a folder without ${NAMES.slice(0, 5).join(", ")}${advice}`);
+};
+
+/**
+ * The report that `strategos test` left in a run's folder, which says what the run checked; empty
+ * for any other argument. Warns if the run failed for a reason that its history does not show.
+ * @throws UsageError if it is damaged
+ */
+export const runReportOf = (argument: string): Readonly<Record<string, unknown>> => {
+  const file = join(argument, "test.json");
+  if (!isFolder(argument) || !existsSync(file)) return {};
+  const text = readText(file);
+  try {
+    const report: unknown = JSON.parse(text);
+    if (!isRecord(report)) return {};
+    const { reasons, problem } = report;
+    const why = isRecord(problem) ? ["a node broke the protocol"] : reasons;
+    if (Array.isArray(why) && why.length > 0)
+      printError(`${argument}: whatever its history shows, this run did not pass: ${why[0]}`);
+    return report;
+  } catch {
+    throw new UsageError(`${file}: not JSON`);
+  }
 };

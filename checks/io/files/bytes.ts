@@ -1,0 +1,146 @@
+/** Reads the bytes of histories and logs: from files and pipes, compressed or not. */
+import { closeSync, fstatSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
+import { UsageError } from "../../base/errors.ts";
+import { MAX_BYTES, MAX_EXPANSION, MAX_RECORD } from "../../histories/formats/limits.ts";
+import { whyUnreadable } from "./errors.ts";
+
+export type Bytes = Iterable<Buffer> | AsyncIterable<Buffer>;
+
+/** Small enough that the text of a chunk is allocated in the young generation. */
+export const CHUNK = 2 ** 16;
+
+/** @param start the offset to read from; null for a pipe. */
+export function* chunksOf(descriptor: number, start: number | null = 0): Generator<Buffer> {
+  for (let position = start; ;) {
+    const chunk = Buffer.allocUnsafe(CHUNK);
+    const length = readSync(descriptor, chunk, 0, CHUNK, position);
+    if (length === 0) return;
+    if (position !== null) position += length;
+    yield chunk.subarray(0, length);
+  }
+}
+
+/** Makes the first chunk long enough to tell the compression and the encoding. */
+async function* withHead(bytes: Bytes): AsyncGenerator<Buffer, void> {
+  let head: Buffer | null = Buffer.alloc(0);
+  for await (const chunk of bytes) {
+    if (head === null) yield chunk;
+    else if ((head = Buffer.concat([head, chunk])).length >= 4) {
+      yield head;
+      head = null;
+    }
+  }
+  if (head !== null && head.length > 0) yield head;
+}
+
+const isGzip = (head: Buffer): boolean => head[0] === 0x1f && head[1] === 0x8b;
+
+export const isDamagedGzip = (error: unknown): boolean =>
+  String(Object(error).code).startsWith("Z_");
+
+/**
+ * Passes bytes on, through gunzip if they need it.
+ * @param maxExpansion the factor by which more than a record's length of them may grow.
+ */
+export async function* uncompressed(bytes: Bytes, maxExpansion = Infinity): AsyncGenerator<Buffer> {
+  const chunks = withHead(bytes);
+  const { value: head } = await chunks.next();
+  if (head === undefined) return;
+  const all = (async function* () {
+    yield head;
+    yield* chunks;
+  })();
+  try {
+    if (!isGzip(head)) return yield* all;
+    const gunzip = createGunzip({ chunkSize: CHUNK });
+    // An error of the pipeline also ends the iteration over its last stream.
+    pipeline(all, gunzip).catch(() => {});
+    let size = 0;
+    for await (const chunk of gunzip) {
+      size += chunk.length;
+      if (size > MAX_RECORD && size > maxExpansion * gunzip.bytesWritten)
+        throw new UsageError(
+          `gzip that expands more than ${maxExpansion} times, which is the limit`,
+        );
+      yield chunk;
+    }
+  } finally {
+    void chunks.return();
+  }
+}
+
+/**
+ * Opens a file, or standard input for `-`, so that it can be read several times without being held.
+ * What comes from a pipe or is compressed is copied to a temporary file. The caller closes it.
+ * @throws UsageError
+ */
+export const openRereadable = async (file: string): Promise<number> => {
+  let descriptor: number | undefined;
+  try {
+    descriptor = file === "-" ? await copyOf(process.stdin) : openSync(file, "r");
+    const isFile = fstatSync(descriptor).isFile();
+    if (!isFile || isGzip(headOf(descriptor))) {
+      const copy = await copyOf(chunksOf(descriptor, isFile ? 0 : null));
+      closeSync(descriptor);
+      descriptor = copy;
+    }
+    assertText(headOf(descriptor));
+    if (fstatSync(descriptor).size > MAX_BYTES) throw new UsageError(TOO_LARGE);
+    return descriptor;
+  } catch (error) {
+    if (descriptor !== undefined) closeSync(descriptor);
+    throw new UsageError((isDamagedGzip(error) ? "damaged gzip: " : "") + whyUnreadable(error));
+  }
+};
+
+const headOf = (descriptor: number): Buffer => chunksOf(descriptor).next().value ?? Buffer.alloc(0);
+
+const TOO_LARGE = `larger than ${MAX_BYTES / 2 ** 30} GiB, which is the limit`;
+
+const copyOf = async (bytes: Bytes): Promise<number> => {
+  const path = join(tmpdir(), `strategos-${crypto.randomUUID()}`);
+  const descriptor = openSync(path, "wx+", 0o600);
+  // Without a name, the file disappears however the process ends.
+  unlinkSync(path);
+  try {
+    let size = 0;
+    for await (const chunk of uncompressed(bytes, MAX_EXPANSION)) {
+      if (size === 0) assertText(chunk);
+      size += chunk.length;
+      if (size > MAX_BYTES) throw new UsageError(TOO_LARGE);
+      writeFileSync(descriptor, chunk);
+    }
+    return descriptor;
+  } catch (error) {
+    closeSync(descriptor);
+    throw error;
+  }
+};
+
+const ARCHIVE = "is not supported: unpack it first";
+
+/** Binary formats, by their first bytes. */
+const UNSUPPORTED: readonly (readonly [test: (head: string) => boolean, why: string])[] = [
+  [
+    (head) => head.startsWith("JEPSEN\0"),
+    "Jepsen's binary test.jepsen is not supported: check the history.edn of the same run",
+  ],
+  [(head) => head.startsWith("PK\x03\x04"), `zip ${ARCHIVE}`],
+  [(head) => head.startsWith("ustar", 257), `tar ${ARCHIVE}`],
+  [(head) => head.startsWith("\x28\xb5\x2f\xfd"), `zstd ${ARCHIVE}`],
+  [(head) => head.startsWith("\xfd7zXZ"), `xz ${ARCHIVE}`],
+  [(head) => /^BZh\d1AY/.test(head), `bzip2 ${ARCHIVE}`],
+  [(head) => head.startsWith("\x1f\x8b"), `gzip inside gzip ${ARCHIVE}`],
+  [(head) => head.includes("\0".repeat(8)), "binary data is not supported: expected text"],
+];
+
+/** Refuses a binary format by its first bytes. @throws UsageError */
+export const assertText = (bytes: Buffer): void => {
+  const head = bytes.toString("latin1", 0, 512);
+  const [, why] = UNSUPPORTED.find(([test]) => test(head)) ?? [];
+  if (why !== undefined) throw new UsageError(why);
+};

@@ -1,0 +1,36 @@
+/** Turns errors of file operations into usage errors that name the file or the option. */
+import { UsageError } from "../../base/errors.ts";
+
+/** Runs a file operation. @throws UsageError prefixed with `option` if it fails */
+export const forOption = (option: string, act: () => void): void => {
+  try {
+    act();
+  } catch (error) {
+    throw new UsageError(`${option}: ${error instanceof Error ? error.message : String(error)}`);
+  }
+};
+
+/** Runs a file operation. @throws UsageError that names the path */
+export const inPath = <T>(path: string, operation: () => T): T => {
+  try {
+    return operation();
+  } catch (error) {
+    throw new UsageError(`${path}: ${whyUnreadable(error)}`);
+  }
+};
+
+/** Words an error of the file system. */
+export const whyUnreadable = (error: unknown): string => {
+  const code = error instanceof Error && "code" in error ? error.code : null;
+  if (code === "ENOENT") return "no such file";
+  if (code === "EISDIR") return "a folder, not a file";
+  if (code === "EACCES") return "permission denied";
+  return error instanceof Error ? error.message : String(error);
+};
+
+/** Prefixes a `UsageError` with the file name, or `FILE:LINE` if it has a line. */
+export const inFile = (file: string, error: unknown): unknown => {
+  if (!(error instanceof UsageError)) return error;
+  const message = error.message.replace(/^line /, "");
+  return new UsageError(`${file}:${/^\d/.test(message) ? "" : " "}${message}`);
+};

@@ -1,0 +1,140 @@
+/** `check --all --update`: rewrites changed expected counts in the models' source files. */
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
+import type { Model } from "../../../models/language/protocol.ts";
+import { changedCounts } from "../../analyses/suite/expectation.ts";
+import { UsageError } from "../../base/errors.ts";
+import { fileNamed, packageRoot, shownPath } from "../../base/host/paths.ts";
+import { grouped } from "../../base/text.ts";
+import { sanitize, wrapped } from "../../reports/render/terminal.ts";
+import type { UpdateStatus } from "../../reports/suite/reporter.ts";
+import type { ChangedCount, CheckResult } from "../../results/check-all-report.ts";
+import { replaceFile } from "../files/atomic-files.ts";
+import { forOption } from "../files/errors.ts";
+import type { Loaded } from "../loaders/load-model.ts";
+import { locatePin, writtenAs } from "./pins.ts";
+
+export interface Updates {
+  readonly statusOf: (result: CheckResult) => UpdateStatus;
+  /**
+   * Writes a model's changed expected counts to its source. Returns its check results, each marked
+   * `ok` if all of its changed counts were written.
+   */
+  readonly write: (model: Model, results: readonly CheckResult[]) => readonly CheckResult[];
+  readonly textOf: (model: Model) => string;
+  readonly all: () => readonly Update[];
+}
+
+/**
+ * Reads the source files of all models before any check runs.
+ * @throws UsageError if one is missing, or part of an installed package.
+ */
+export const updatesOf = (subjects: readonly Loaded[]): Updates => {
+  const models = new Map(subjects.map(({ model }) => [model.name, model]));
+  const sources = new Map(subjects.map((loaded) => [loaded.model, readModelSource(loaded)]));
+  const written = new Map<Model, readonly Update[]>();
+  const changesOf = (result: CheckResult) => {
+    const model = models.get(result.model);
+    return model === undefined ? [] : changedCounts(model, result);
+  };
+  return {
+    statusOf: (result) => (changesOf(result).length > 0 ? "new" : "refused"),
+    write: (model, results) => {
+      const source = sources.get(model);
+      if (source === undefined) return results;
+      const updates = update(source, results.flatMap(changesOf));
+      written.set(model, updates);
+      return results.map((result) => accepted(result, updates));
+    },
+    textOf: (model) => (written.get(model) ?? []).map(updateText).join(""),
+    all: () => [...written.values()].flat(),
+  };
+};
+
+/**
+ * Marks a check as passing once all its changed expected counts are written to the model's source.
+ * No reload is needed, since each update replaced exactly the old number literal.
+ */
+const accepted = (result: CheckResult, updates: readonly Update[]): CheckResult => {
+  const isOfResult = ({ of, name }: Update): boolean =>
+    result.bug === null
+      ? of === "scenarios" && name === result.scenario
+      : of === "bugs" && name === result.bug;
+  const own = updates.filter(isOfResult);
+  const isAccepted = own.length > 0 && own.every(({ line }) => line !== null);
+  return isAccepted ? { ...result, ok: true, differences: [] } : result;
+};
+
+const updateText = ({ file, line, of, name, figure, from, to }: Update): string => {
+  const where = sanitize(line === null ? file : `${file}:${line}`);
+  const change = `${where}: ${figure} ${grouped(from)} -> ${grouped(to)}`;
+  if (line !== null) return `${change}\n`;
+  const whose = `${of === "bugs" ? "the bug" : "scenario"} ${sanitize(name)}`;
+  const why = "no unambiguous number literal found; change it by hand";
+  return `${wrapped("", `${change} of ${whose}: ${why}`)}\n`;
+};
+
+/** A model's source file, with its text at the time of loading. */
+export interface ModelSource {
+  readonly file: string;
+  readonly text: string;
+}
+
+export interface Update extends ChangedCount {
+  readonly file: string;
+  /**
+   * Source line of the expected count; null if no unambiguous number literal was found, so that it
+   * must be edited by hand.
+   */
+  readonly line: number | null;
+}
+
+/**
+ * Reads the source file of a model.
+ * @throws UsageError if it is missing, or part of an installed package.
+ */
+export const readModelSource = (
+  { model, module }: Loaded,
+  /** Root of the package that holds the catalogue. */
+  installation: string = packageRoot,
+): ModelSource => {
+  if (module === null && installation.split(sep).includes("node_modules"))
+    throw new UsageError("--update: cannot change the catalogue of an installed package");
+  const file =
+    module === null ? fileNamed(`${model.name}.ts`, join(installation, "models")) : resolve(module);
+  if (!existsSync(file)) throw new UsageError(`--update: ${shownPath(file)}: no such file`);
+  return { file, text: readFileSync(file, "utf8") };
+};
+
+/**
+ * Rewrites the changed expected counts in a model's source, in one atomic write. Counts that cannot
+ * be located are returned with `line: null`.
+ */
+export const update = (
+  { file, text }: ModelSource,
+  pins: readonly ChangedCount[],
+): readonly Update[] => {
+  const found = pins.map((pin) => ({ pin, place: locatePin(text, pin) }));
+  let next = text;
+  for (const { pin, place } of found.toSorted((a, b) => startOf(b) - startOf(a))) {
+    if (place === null) continue;
+    const { start, end } = place;
+    next = next.slice(0, start) + writtenAs(text.slice(start, end), pin.to) + next.slice(end);
+  }
+  if (next !== text) forOption("--update", () => replaceUnchanged(file, text, next));
+  return found.map(({ pin, place }) => ({
+    ...pin,
+    file: shownPath(file),
+    line: place?.line ?? null,
+  }));
+};
+
+const startOf = ({ place }: { readonly place: ReturnType<typeof locatePin> }): number =>
+  place?.start ?? -1;
+
+/** Replaces the file, unless it was edited while the checks ran. @throws Error if it was */
+const replaceUnchanged = (file: string, before: string, after: string): void => {
+  if (readFileSync(file, "utf8") !== before)
+    throw new Error(`${shownPath(file)} changed during the run, so it was not updated`);
+  replaceFile(file, after);
+};
