@@ -26,7 +26,7 @@ describe("a check fails with a one-line error if the user's module", () => {
       "odd.ts:2: TypeError: late (unhandled)",
     ],
   ])("%s", async (_, line, message) => {
-    write(folder, "odd.ts", 'import model from "../cli/counter.ts";', line, "export default model;");
+    write(folder, "odd.ts", 'import model from "./counter";', line, "export default model;");
     const { status, out, err } = await strategos(["check", "odd.ts"], { cwd: folder });
     expect({ status, out, err }).toEqual({ status: 2, out: "", err: `strategos: ${message}\n` });
   });
