@@ -1,4 +1,5 @@
 /** Tests the table of faults: the orders and spellings on which stored data and commands rely. */
+import { readFileSync } from "node:fs";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import {
   faultKeys,
@@ -52,5 +53,25 @@ describe("the table of faults", () => {
     expectTypeOf<Exclude<FaultKey<"simulator">, "restart">>().toEqualTypeOf<
       (typeof FAULTS_AT)[keyof typeof FAULTS_AT][number]
     >();
+  });
+});
+
+describe("the guide to scenarios", () => {
+  const guide = readFileSync(new URL("../../docs/SCENARIOS.md", import.meta.url), "utf8");
+  const tableUnder = (head: string): readonly string[] =>
+    guide
+      .split("\n\n")
+      .find((part) => part.startsWith(head))!
+      .split("\n")
+      .slice(2);
+
+  it("lists the faults of each part", () => {
+    const rows = PARTS.map((part) => `| the ${part} | \`${faultNames(part).join("`, `")}\` |`);
+    expect(tableUnder("| injected by |")).toEqual(rows);
+  });
+
+  it("specifies each fault of the checker", () => {
+    const specified = tableUnder("| fault |").map((row) => row.split("`")[1]);
+    expect(new Set(specified)).toEqual(new Set(faultKeys("checker")));
   });
 });
