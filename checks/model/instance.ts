@@ -14,12 +14,8 @@ import type {
 } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
-import {
-  REDUCTIONS,
-  type Interrupted,
-  type Reduction,
-  type TraceTiming,
-} from "../results/trace.ts";
+import { REDUCTIONS, type Reduction } from "../results/constants.ts";
+import type { Interrupted, TraceTiming } from "../results/trace.ts";
 import type { AnyRule } from "./apply.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";

@@ -1,7 +1,7 @@
 /** Disables state-space reductions for checks in which they would be unsound. */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import type { InvalidModel } from "../base/errors.ts";
-import type { Reduction } from "../results/trace.ts";
+import type { Reduction } from "../results/constants.ts";
 
 /** Thrown if a reduction could change the verdict. `check` then restarts without it. */
 export class NotReducible extends Error {

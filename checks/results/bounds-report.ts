@@ -2,66 +2,96 @@
  * The public result types of `bounds`, which tabulates verdicts by parameter values. Scripts rely
  * on these JSON fields.
  */
-import type { Prediction } from "./check-all-report.ts";
-import type { Json, Method } from "./report.ts";
+import { Schema as S } from "@effect/schema";
+import { PredictionSchema } from "./check-all-report.ts";
+import {
+  byName,
+  count,
+  type Decoded,
+  described,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
+import { caveatFields, MethodSchema, Unchecked } from "./report.ts";
 
-/** One cell of the `bounds` table: the result for a number of nodes and of Byzantine traitors. */
-export interface Cell {
-  readonly nodes: number;
-  readonly traitors: number;
-  readonly parameters: Readonly<Record<string, Json>>;
+const cellFields = {
+  nodes: count,
+  traitors: count,
+  parameters: byName(JsonValue),
   /**
    * The check's verdict; `n/a` if fewer than two nodes are correct, or the parameters are invalid.
    */
-  readonly verdict: "holds-within-bounds" | "violated" | "budget-exceeded" | "vacuous" | "n/a";
+  verdict: S.Literal("holds-within-bounds", "violated", "budget-exceeded", "vacuous", "n/a"),
+  /** Unverified assumptions on which the verdict depends. */
+  assumptions: caveatFields.assumptions,
+  /** The properties that a pass does not cover, since synchronous rounds do not support them. */
+  unchecked: Unchecked,
   /** Set if the verdict is `n/a` because a role has fewer nodes than traitors. */
-  readonly surplus?: true;
+  surplus: optional(
+    S.Literal(true),
+    "The verdict is n/a because a role has fewer nodes than traitors.",
+  ),
   /**
    * Set if the check was interrupted: its verdict is unknown, or its counterexample may not be
    * minimal.
    */
-  readonly interrupted?: true;
-  /** Unverified assumptions on which the verdict depends. */
-  readonly assumptions?: readonly string[];
-  /** The properties that a pass does not cover, since synchronous rounds do not support them. */
-  readonly unchecked?: readonly string[];
+  interrupted: optional(
+    S.Literal(true),
+    "The check was interrupted: the verdict is unknown, or the trace may not be minimal.",
+  ),
   /** The verdict that theory predicts; null if the model has no prediction. */
-  readonly expected: Prediction | null;
+  expected: described(
+    S.NullOr(PredictionSchema),
+    "Verdict that theory predicts; null if the model has no prediction.",
+  ),
   /** The checking method used; null if no check was run. */
-  readonly method: Method | null;
+  method: described(S.NullOr(MethodSchema), "Checking method; null if the cell was not checked."),
   /** The number of distinct states explored. */
-  readonly states: number;
-  readonly seconds: number;
+  states: count,
+  seconds: S.NonNegative,
   /** The number of lies (Byzantine messages) in the counterexample; null if there is none. */
-  readonly lies: number | null;
+  lies: S.NullOr(count),
   /** The length of the counterexample; null if there is none. */
-  readonly length: number | null;
+  length: S.NullOr(count),
   /** The violated property; null if there is none. */
-  readonly property: string | null;
+  property: Text,
   /**
    * The number of Byzantine adversary strategies; null if there are no traitors, or if it is
    * unbounded.
    */
-  readonly strategies: number | null;
+  strategies: S.NullOr(S.NonNegative),
   /**
    * Metrics that the model computes from these parameters, by name. Absent if it defines none, or
    * if the parameters are invalid.
    */
-  readonly figures?: Readonly<Record<string, number>>;
-}
+  figures: optional(
+    byName(S.Finite),
+    "Metrics that the model computes from these parameters, by name; absent if none.",
+  ),
+};
+/** One cell of the `bounds` table: the result for a number of nodes and of Byzantine traitors. */
+export interface Cell extends Decoded<typeof cellFields> {}
+const CellSchema = struct<Cell>(cellFields).annotations({ identifier: "Cell" });
 
-/** The result of `bounds`: a table of verdicts by parameter values. */
-export interface BoundsReport {
+export const boundsReportFields = {
   /** The version of the JSON format. */
-  readonly version: 1;
-  readonly model: string;
+  version: S.Literal(1),
+  model: S.String,
   /** The name of the injected bug; null if there is none. */
-  readonly bug: string | null;
+  bug: Text,
   /**
    * The parameters that the table of verdicts varies, the last one across its columns. Default: the
    * numbers of nodes and of Byzantine nodes.
    */
-  readonly axes?: readonly string[];
+  axes: optional(Texts, "Parameters that vary across the grid. Default: nodes and traitors."),
   /** One result per combination of parameter values, sorted by those values. */
-  readonly cells: readonly Cell[];
-}
+  cells: described(
+    S.Array(CellSchema),
+    "One result for each combination of axis values, sorted by these values.",
+  ),
+};
+/** The result of `bounds`: a table of verdicts by parameter values. */
+export interface BoundsReport extends Decoded<typeof boundsReportFields> {}

@@ -1,38 +1,13 @@
 /** The public result types of `checkAll` and `check --all`. Scripts rely on these JSON fields. */
-import type { CheckReport, RuleReport, Verdict } from "./report.ts";
-
-/** The verdict that theory predicts for a number of nodes and of Byzantine traitors. */
-export type Prediction = "holds-within-bounds" | "violated" | "n/a";
-
-/** What `check --all --cache` adds to a result. */
-export interface CacheMarks {
-  /** Set if the result is from the cache. Its time and memory are those of the original check. */
-  readonly cached?: true;
-  /** Why the result was not stored in the cache. */
-  readonly notCached?: string;
-}
-
-/** The report for one scenario or bug, compared with the result that the model expects. */
-export interface CheckResult extends CheckReport, CacheMarks {
-  /** The verdict that the model expects for this scenario or bug. */
-  readonly expected: Verdict;
-  /** Peak resident memory of the process during the check, in bytes. */
-  readonly memory?: number;
-  /** Whether the result matches the model's expectation. */
-  readonly ok: boolean;
-  /** Differences between the actual and the expected result, one line each. */
-  readonly differences: readonly string[];
-  /**
-   * The verdict that theory predicts; null if there is no prediction, absent if the numbers of
-   * nodes and traitors are not varied.
-   */
-  readonly predicted?: Prediction | null;
-  /**
-   * Which of the model's rules fired. A rule that fires in no scenario of the test run or shard
-   * also has its location in `source`.
-   */
-  readonly rules: readonly (RuleReport & { readonly source?: string })[];
-}
+import { Schema as S } from "@effect/schema";
+import { count, type Decoded, described, optional, struct, Text, Texts } from "./fields.ts";
+import {
+  type CheckReport,
+  reportFields,
+  ruleFields,
+  type RuleReport,
+  VerdictSchema,
+} from "./report.ts";
 
 /** A rule that fires in none of the scenarios of its model. */
 export interface SilentRule {
@@ -41,56 +16,141 @@ export interface SilentRule {
   readonly source: string | null;
 }
 
-/** A scenario or bug that was skipped because it is marked `nightly`. */
-export interface NightlyCheck extends Pick<CheckReport, "model" | "module" | "scenario" | "bug"> {
-  /** The command line that runs this check; absent in the report of `checkAll`. */
-  readonly command?: string;
-}
+export const PredictionSchema = S.Literal("holds-within-bounds", "violated", "n/a");
+/** The verdict that theory predicts for a number of nodes and of Byzantine traitors. */
+export type Prediction = typeof PredictionSchema.Type;
 
-/** One part of a test run that is split across machines. */
-export interface Shard {
+const module = optional(
+  S.String,
+  "Path of the model file, relative to the working directory; absent for catalogue models.",
+);
+
+const shardFields = {
   /** The one-based index of the shard. */
-  readonly index: number;
+  index: described(count, "Index of this shard, starting at 1."),
   /** The total number of shards. */
-  readonly count: number;
+  count: described(count, "Total number of shards."),
   /** The number of checks in all shards. */
-  readonly checks: number;
+  checks: described(count, "Number of checks in all shards."),
   /** The names of the models in all shards. */
-  readonly models: readonly string[];
+  models: described(Texts, "Names of the models in all shards."),
   /** The names of the checks in all shards, in order. */
-  readonly labels?: readonly string[];
-}
+  labels: optional(Texts, "Names of the checks in all shards, in the order of an unsharded run."),
+};
+/** One part of a test run that is split across machines. */
+export interface Shard extends Decoded<typeof shardFields> {}
+const ShardSchema = struct<Shard>(shardFields);
 
-/** A measured count, such as the number of states, that differs from the model's expected value. */
-export interface ChangedCount {
-  readonly of: "scenarios" | "bugs";
+const nightlyCheckFields = {
+  model: S.String,
+  module,
+  scenario: S.String,
+  bug: Text,
+  /** The command line that runs this check; absent in the report of `checkAll`. */
+  command: optional(S.String, "Command line that runs this check."),
+};
+/** A scenario or bug that was skipped because it is marked `nightly`. */
+export interface NightlyCheck
+  extends
+    Pick<CheckReport, "model" | "module" | "scenario" | "bug">,
+    Decoded<typeof nightlyCheckFields> {}
+const NightlyCheckSchema = struct<NightlyCheck>(nightlyCheckFields);
+
+const cacheFields = {
+  /** Set if the result is from the cache. Its time and memory are those of the original check. */
+  cached: optional(
+    S.Literal(true),
+    "Set if the result is from --cache; time and memory are the original ones.",
+  ),
+  /** Why the result was not stored in the cache. */
+  notCached: optional(S.String, "With --cache: why the result was not stored."),
+};
+/** What `check --all --cache` adds to a result. */
+export interface CacheMarks extends Decoded<typeof cacheFields> {}
+
+const checkResultFields = {
+  ...reportFields,
+  /**
+   * Which of the model's rules fired. A rule that fires in no scenario of the test run or shard
+   * also has its location in `source`.
+   */
+  rules: S.Array(
+    struct<RuleReport & { readonly source?: string }>({
+      ...ruleFields,
+      source: optional(
+        S.String,
+        "Source location of the rule, if it fires in no scenario of the run or shard.",
+      ),
+    }),
+  ),
+  module,
+  /** The verdict that the model expects for this scenario or bug. */
+  expected: VerdictSchema,
+  /** Peak resident memory of the process during the check, in bytes. */
+  memory: optional(count, "Peak memory of the process during the check, in bytes."),
+  /** Whether the result matches the model's expectation. */
+  ok: S.Boolean,
+  /** Differences between the actual and the expected result, one line each. */
+  differences: Texts,
+  /**
+   * The verdict that theory predicts; null if there is no prediction, absent if the numbers of
+   * nodes and traitors are not varied.
+   */
+  predicted: optional(
+    S.NullOr(PredictionSchema),
+    "Verdict that theory predicts for the scenario's nodes and traitors; null if none.",
+  ),
+  ...cacheFields,
+};
+/** The report for one scenario or bug, compared with the result that the model expects. */
+export interface CheckResult
+  extends Omit<CheckReport, "rules">, Decoded<typeof checkResultFields> {}
+const CheckResultSchema = struct<CheckResult>(checkResultFields);
+
+const changedCountFields = {
+  of: S.Literal("scenarios", "bugs"),
   /** The name of the scenario or bug. */
-  readonly name: string;
+  name: S.String,
   /** The name of the count that changed, such as `states`. */
-  readonly figure: string;
+  figure: S.String,
   /** The count that the model expected. */
-  readonly from: number;
+  from: count,
   /** The count that was measured. */
-  readonly to: number;
-}
+  to: count,
+};
+/** A measured count, such as the number of states, that differs from the model's expected value. */
+export interface ChangedCount extends Decoded<typeof changedCountFields> {}
 
-/** The result of checking all scenarios and bugs of one or more models. */
-export interface CheckAllReport {
+const UpdatedCount = S.Struct({
+  file: S.String,
+  line: described(
+    S.NullOr(count),
+    "Line of the pinned count; null if it is not a number literal, and was not rewritten.",
+  ),
+  ...changedCountFields,
+});
+
+export const checkAllReportFields = {
   /** The version of the JSON format. */
-  readonly version: 1;
+  version: S.Literal(1),
   /** The shard that this report covers; absent if the run was not sharded. */
-  readonly shard?: Shard;
+  shard: optional(
+    ShardSchema,
+    "Set with --shard. Rules that never fire are reported by merge, not by a shard.",
+  ),
   /** Whether a signal interrupted the run, in which case results may be missing. */
-  readonly interrupted?: boolean;
+  interrupted: optional(S.Boolean, "Whether the run was interrupted; checks may then be missing."),
   /** The nightly-only checks that were skipped, across all shards; absent if there are none. */
-  readonly nightly?: readonly NightlyCheck[];
+  nightly: optional(
+    S.Array(NightlyCheckSchema),
+    "Scenarios and bugs of all shards that were skipped because --nightly was not given.",
+  ),
   /** One result per check, sorted by model, with each model's scenarios before its bugs. */
-  readonly results: readonly CheckResult[];
+  results: S.Array(CheckResultSchema),
   /**
    * The expected counts that `--update` rewrote; `line` is null if one was not found in the file.
    */
-  readonly updated?: readonly (ChangedCount & {
-    readonly file: string;
-    readonly line: number | null;
-  })[];
-}
+  updated: optional(S.Array(UpdatedCount), "With --update: the pinned counts that have changed."),
+};
+/** The result of checking all scenarios and bugs of one or more models. */
+export interface CheckAllReport extends Decoded<typeof checkAllReportFields> {}

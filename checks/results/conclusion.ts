@@ -5,11 +5,10 @@
 import type { Cell } from "./bounds-report.ts";
 import type { CheckAllReport } from "./check-all-report.ts";
 import type { ConformResult } from "./conform-report.ts";
-import type { CheckReport, Verdict } from "./report.ts";
+import type { CheckReport, Verdict, WitnessReport } from "./report.ts";
 import type { ScenesReport } from "./scenes-report.ts";
 import type { SimulateReport } from "./simulate-report.ts";
 import type { ValidateVerdict } from "./validate-report.ts";
-import type { WitnessReport } from "./witness-report.ts";
 import type { WorldReport } from "./world-report.ts";
 
 /** Most severe first. */

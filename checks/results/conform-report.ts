@@ -1,137 +1,213 @@
 /** The public result types of conformance testing (`conform`). Scripts rely on these fields. */
-import type { Counterexample, Json, Message, Problem, Step, Stop } from "./report.ts";
+import { Schema as S } from "@effect/schema";
+import {
+  byName,
+  count,
+  type Decoded,
+  described,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
+import { ProblemSchema, type Stop, stopFields, Unchecked } from "./report.ts";
+import { InitiallyDown, InitiallyPartitioned, StepSchema } from "./trace.ts";
 
-/** The result of comparing an implementation with its model in one scenario. */
-export interface ConformResult extends Stop {
-  readonly scenario: string;
-  readonly parameters: Readonly<Record<string, Json>>;
-  readonly verdict:
-    | "conforms-within-bounds"
-    /** Random runs found no difference from the model; this is not a proof of conformance. */
-    | "no-difference-found"
-    | "differs"
-    | "budget-exceeded"
-    | "invalid-model";
-  /**
-   * The number of distinct global states reached; null for random runs, which do not count them.
-   */
-  readonly states: number | null;
-  /** The number of (node state, event) pairs compared; for random runs, of events delivered. */
-  readonly pairs: number;
-  /** The nodes for which the implementation was compared with the model. */
-  readonly nodes: readonly string[];
-  readonly seconds: number;
-  /** The settings of the random runs; null for an exhaustive comparison. */
-  readonly random: Random | null;
-  /** The divergence between implementation and model; null if none was found. */
-  readonly difference: Difference | null;
-  readonly problem: Problem | null;
-  /** What a pass leaves out; absent for other verdicts. */
-  readonly unchecked?: readonly string[];
-  /** What was covered of an asynchronous implementation; absent for a synchronous one. */
-  readonly async?: AsyncCoverage;
-}
+const Sends = S.Array(S.Struct({ to: S.String, tag: S.String, payload: JsonValue }));
 
-export interface AsyncCoverage {
-  /** The longest timer, in ms, that counted as part of handling an event. */
-  readonly shortSleep: number;
-  /**
-   * The pairs of events of which the second was delivered while the node handled the first. Null if
-   * overlaps were skipped: in synchronous rounds, or because the adapter says so.
-   */
-  readonly overlaps: number | null;
-  /** The overlaps, counted once for each suspension point of the first event. */
-  readonly interleavings: number;
-  /** The events in which the node was crashed at its first send, to compare its disk. */
-  readonly crashes: number;
-}
+const reactionFields = { state: JsonValue, sends: Sends };
+/** A node's response to an event: its new state and the messages that it sends. */
+export interface Reaction extends Decoded<typeof reactionFields> {}
+const ReactionSchema = struct<Reaction>(reactionFields).annotations({
+  identifier: "Reaction",
+  description: "The state of the node after the event, and the messages that it sends.",
+});
 
-export interface Random {
-  readonly seed: number;
-  /** The number of random runs requested. */
-  readonly runs: number;
-  /** The number of random runs completed. */
-  readonly done: number;
-  /**
-   * The number of random choices per test run; in synchronous rounds, the number of messages that
-   * Byzantine nodes alter.
-   */
-  readonly steps: number;
-}
+const deliveredEventFields = {
+  kind: S.Literal("message", "timer", "request", "round", "restart"),
+  tag: S.String,
+  from: Text,
+  round: count,
+  payload: JsonValue,
+};
+/** An event delivered to the implementation. For `restart`, the node is restarted with no input. */
+export interface DeliveredEvent extends Decoded<typeof deliveredEventFields> {}
+const DeliveredEventSchema = struct<DeliveredEvent>(deliveredEventFields).annotations({
+  identifier: "Event",
+});
 
-/** The first event on which the implementation diverges from the model. */
-export interface Difference {
-  readonly node: string;
+const suspensionFields = {
+  /** The callbacks of the event loop that had run to their end; 0 within the first one. */
+  steps: count,
+  /** Within the first callback, the turns of the microtask queue that had run. */
+  turns: count,
+  /** Whether a disk call or a message of the first event was slow, so that the second overtook it. */
+  isSlow: S.Boolean,
+  /** What was to run next, such as `timer of 5 ms`, and where it was started; null if unknown. */
+  awaits: Text,
+  source: Text,
+};
+/** How far the handling of an event had got. */
+export interface Suspension extends Decoded<typeof suspensionFields> {}
+const SuspensionSchema = struct<Suspension>(suspensionFields);
+
+const overlapFields = {
+  event: DeliveredEventSchema,
+  suspension: described(
+    SuspensionSchema,
+    "How far the first event had got, in callbacks of the event loop and turns of microtasks.",
+  ),
+  /** The model's result if this event comes first; null if there is no such other order. */
+  reversed: described(
+    S.NullOr(ReactionSchema),
+    "The model's result if this event comes first; null if there is no such order.",
+  ),
+};
+/** An event that reached asynchronous code before it had finished the previous one. */
+export interface Overlap extends Decoded<typeof overlapFields> {}
+const OverlapSchema = struct<Overlap>(overlapFields).annotations({
+  identifier: "Overlap",
+  description: "A second event that arrived while asynchronous code was handling the first.",
+});
+
+const differenceFields = {
+  node: S.String,
   /** The event that exposes the difference; null if the initial states already differ. */
-  readonly event: DeliveredEvent | null;
+  event: described(
+    S.NullOr(DeliveredEventSchema),
+    "The event that exposes the difference; null if the initial states differ.",
+  ),
   /** The name of the model's rule for the event, such as `server.Vote`. */
-  readonly rule: string | null;
+  rule: Text,
   /** Whether the model's rule is enabled. If not, the implementation must ignore the event. */
-  readonly enabled: boolean;
-  readonly section: string | null;
-  readonly source: string | null;
+  enabled: described(
+    S.Boolean,
+    "Whether the model's rule is enabled; if not, the implementation must ignore the event.",
+  ),
+  section: Text,
+  source: Text,
   /** The node's state in the model before the event. */
-  readonly before: Json;
+  before: JsonValue,
   /** The model's resulting state and sent messages. */
-  readonly expected: Reaction;
+  expected: ReactionSchema,
   /** The implementation's resulting state and sent messages, or its error. */
-  readonly actual: Reaction | { readonly error: string };
+  actual: S.Union(ReactionSchema, S.Struct({ error: S.String })),
   /** The expected and actual durable fields after a restart, if they differ. */
-  readonly durable: { readonly expected: Json; readonly actual: Json } | null;
+  durable: described(
+    S.NullOr(S.Struct({ expected: JsonValue, actual: JsonValue })),
+    "The durable fields after a restart, where they differ.",
+  ),
   /** The paths of the fields that differ, such as `state.phase` or `sends`. */
-  readonly fields: readonly string[];
+  fields: described(
+    Texts,
+    "Paths of the fields that differ, such as state.phase, sends or durable.phase.",
+  ),
   /** Present if a second event arrived during `event`; `expected` is the result of both. */
-  readonly overlap?: Overlap;
+  overlap: optional(OverlapSchema),
   /** Present if the node crashed at its first send in `event`; `durable` is what it recovered. */
-  readonly crashed?: true;
+  crashed: optional(S.Literal(true), "The node crashed at its first send."),
   /** The durations in ms of the timers that asynchronous code started, and that have not fired. */
-  readonly timers?: readonly number[];
+  timers: optional(
+    S.Array(S.NonNegative),
+    "Durations in ms of the timers that the event started, and that are pending.",
+  ),
   /**
    * Events that the implementation received before it diverged from the model, but that `path`
    * omits: those of the last synchronous round, or those without effect.
    */
-  readonly told: readonly DeliveredEvent[];
-  readonly traitors: readonly string[];
-  readonly initial: Counterexample["initial"];
-  readonly down?: NonNullable<Counterexample["down"]>;
-  readonly apart?: NonNullable<Counterexample["apart"]>;
-  readonly sent: readonly Message[];
+  told: described(
+    S.Array(DeliveredEventSchema),
+    "Earlier events delivered to the node in the same turn, or in addition to the path.",
+  ),
+  traitors: Texts,
+  initial: byName(JsonValue),
+  down: InitiallyDown,
+  apart: InitiallyPartitioned,
+  sent: S.Array(S.Struct({ from: S.String, to: S.String, tag: S.String, payload: JsonValue })),
   /** The model's trace that leads to the divergence. */
-  readonly path: readonly Step[];
-}
+  path: described(
+    S.Array(StepSchema),
+    "The steps that lead to the difference, as in a counterexample.",
+  ),
+};
+/** The first event on which the implementation diverges from the model. */
+export interface Difference extends Decoded<typeof differenceFields> {}
+const DifferenceSchema = struct<Difference>(differenceFields).annotations({
+  identifier: "Difference",
+});
 
-/** An event that reached asynchronous code before it had finished the previous one. */
-export interface Overlap {
-  readonly event: DeliveredEvent;
-  readonly suspension: Suspension;
-  /** The model's result if this event comes first; null if there is no such other order. */
-  readonly reversed: Reaction | null;
-}
+const randomFields = {
+  seed: count,
+  /** The number of random runs requested. */
+  runs: count,
+  /** The number of random runs completed. */
+  done: count,
+  /**
+   * The number of random choices per test run; in synchronous rounds, the number of messages that
+   * Byzantine nodes alter.
+   */
+  steps: count,
+};
+export interface Random extends Decoded<typeof randomFields> {}
+const RandomSchema = struct<Random>(randomFields);
 
-/** How far the handling of an event had got. */
-export interface Suspension {
-  /** The callbacks of the event loop that had run to their end; 0 within the first one. */
-  readonly steps: number;
-  /** Within the first callback, the turns of the microtask queue that had run. */
-  readonly turns: number;
-  /** Whether a disk call or a message of the first event was slow, so that the second overtook it. */
-  readonly isSlow: boolean;
-  /** What was to run next, such as `timer of 5 ms`, and where it was started; null if unknown. */
-  readonly awaits: string | null;
-  readonly source: string | null;
-}
+const asyncCoverageFields = {
+  /** The longest timer, in ms, that counted as part of handling an event. */
+  shortSleep: count,
+  /**
+   * The pairs of events of which the second was delivered while the node handled the first. Null if
+   * overlaps were skipped: in synchronous rounds, or because the adapter says so.
+   */
+  overlaps: S.NullOr(count),
+  /** The overlaps, counted once for each suspension point of the first event. */
+  interleavings: count,
+  /** The events in which the node was crashed at its first send, to compare its disk. */
+  crashes: count,
+};
+export interface AsyncCoverage extends Decoded<typeof asyncCoverageFields> {}
+const AsyncCoverageSchema = struct<AsyncCoverage>(asyncCoverageFields);
 
-/** A node's response to an event: its new state and the messages that it sends. */
-export interface Reaction {
-  readonly state: Json;
-  readonly sends: Step["sends"];
-}
-
-/** An event delivered to the implementation. For `restart`, the node is restarted with no input. */
-export interface DeliveredEvent {
-  readonly kind: "message" | "timer" | "request" | "round" | "restart";
-  readonly tag: string;
-  readonly from: string | null;
-  readonly round: number;
-  readonly payload: Json;
-}
+const conformResultFields = {
+  scenario: S.String,
+  parameters: byName(JsonValue),
+  verdict: S.Literal(
+    "conforms-within-bounds",
+    /** Random runs found no difference from the model; this is not a proof of conformance. */
+    "no-difference-found",
+    "differs",
+    "budget-exceeded",
+    "invalid-model",
+  ),
+  /**
+   * The number of distinct global states reached; null for random runs, which do not count them.
+   */
+  states: described(S.NullOr(count), "Number of global states; null for random runs."),
+  /** The number of (node state, event) pairs compared; for random runs, of events delivered. */
+  pairs: described(
+    count,
+    "Pairs of a node's state and an event, each compared once; where random is not null, " +
+      "the number of events delivered to nodes, repetitions included.",
+  ),
+  /** The nodes for which the implementation was compared with the model. */
+  nodes: Texts,
+  seconds: S.NonNegative,
+  ...stopFields,
+  /** The settings of the random runs; null for an exhaustive comparison. */
+  random: S.NullOr(RandomSchema),
+  /** The divergence between implementation and model; null if none was found. */
+  difference: S.NullOr(DifferenceSchema),
+  problem: S.NullOr(ProblemSchema),
+  /** What a pass leaves out; absent for other verdicts. */
+  unchecked: Unchecked,
+  /** What was covered of an asynchronous implementation; absent for a synchronous one. */
+  async: optional(
+    AsyncCoverageSchema,
+    "What was covered of an asynchronous implementation; overlaps is null if they were skipped.",
+  ),
+};
+/** The result of comparing an implementation with its model in one scenario. */
+export interface ConformResult extends Stop, Decoded<typeof conformResultFields> {}
+export const ConformResultSchema = struct<ConformResult>(conformResultFields).annotations({
+  identifier: "Result",
+});

@@ -1,28 +1,23 @@
-/** The public option and report types of `check`. Scripts rely on these JSON fields. */
-
+/** The public options and reports of `check` and `witness`. Scripts rely on these JSON fields. */
+import { Schema as S } from "@effect/schema";
 import type { Checkpoints } from "./checkpoints.ts";
+import { PARTIAL_ORDER, REDUCTIONS, STATUSES } from "./constants.ts";
+import {
+  byName,
+  count,
+  type Decoded,
+  defaulted,
+  described,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
 import type { StateGraph } from "./state-graph.ts";
-import type { Counterexample, Json, PartialOrder, Reduction } from "./trace.ts";
+import { type Counterexample, CounterexampleSchema } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";
-
-/** The outcome of a check. There is no plain "pass": properties hold only within bounds. */
-export type Verdict =
-  | "holds-within-bounds"
-  | "violated"
-  | "budget-exceeded"
-  | "vacuous"
-  | "invalid-model";
-
-/**
- * The checking method. `search` visits every state. `composition` checks a recursive protocol by
- * combining the reachable outcomes of its sub-instances, each with its minimal number of Byzantine
- * lies.
- */
-export type Method = "search" | "composition";
-
-/** The maximum number of states for which a state graph is drawn. */
-export const MAX_DRAWN = 2_000;
 
 /** User-supplied resource limits at which a search stops. */
 export interface LimitOptions {
@@ -136,264 +131,353 @@ export interface SizeEstimate {
   readonly precision: "pinned" | "about" | "lower-bound";
 }
 
-/** Describes whether a limit ended a search early. */
-export interface Stop {
-  /** The limit that ended the search early; null if it was complete. */
-  readonly stopped:
-    | "states"
-    | "depth"
-    | "memory"
-    | "heap"
-    | "time"
-    | "interrupt"
-    | "strategies"
-    | null;
-  /** The memory limit in MiB, if it ended the search; otherwise null. */
-  readonly memoryLimit: number | null;
-}
-
-/** The `Stop` value for a search that hit no limit, or has not started. */
-export const UNSTOPPED: Stop = { stopped: null, memoryLimit: null };
-
-/** The result of `check`. */
-export interface CheckReport extends Stop {
-  /** The version of the JSON format. */
-  readonly version: 1;
-  /** The model's name. */
-  readonly model: string;
-  /** The model's file, relative to the JSON report's folder; absent for built-in models. */
-  readonly module?: string;
-  /** A hash of the model's compiled source, to detect traces recorded with a different version. */
-  readonly digest: string;
-  /** The name of the scenario that was checked. */
-  readonly scenario: string;
-  /** The name of the injected bug; null if there is none. */
-  readonly bug: string | null;
-  /** The values of the model's parameters. */
-  readonly parameters: Readonly<Record<string, Json>>;
-  readonly method: Method;
-  /** The Byzantine adversary and the size of its strategy space; null if there are no traitors. */
-  readonly adversary: Adversary | null;
-  readonly verdict: Verdict;
-  /** The violated property, if any. With several: the shallowest, then the first declared. */
-  readonly property: string | null;
-  /** The status of each property that was selected for checking. */
-  readonly properties: readonly PropertyReport[];
-  /**
-   * The number of distinct states explored. In compositional checking, the number of combinations
-   * of sub-protocol results.
-   */
-  readonly states: number;
-  /** The number of initial states. */
-  readonly initial: number;
-  /**
-   * States generated, as in TLC: initial states plus every enabled action of every expanded state.
-   */
-  readonly generated: number;
-  /**
-   * The number of distinct states left unexpanded because they violate the state constraint
-   * (`within`).
-   */
-  readonly cut: number;
-  /** The number of BFS levels, including that of the initial states. */
-  readonly depth: number;
-  /** Elapsed wall-clock time, in seconds. */
-  readonly seconds: number;
-  /** Coverage of every rule of the model. */
-  readonly rules: readonly RuleReport[];
-  /** Warnings about probably misspelt field names that the model's functions read. */
-  readonly misread: readonly string[];
-  /**
-   * Probable bugs in the model, each with its source location. Includes the misspelt field names in
-   * `misread`.
-   */
-  readonly warnings: readonly string[];
-  /** Reasons why a result without violations may be vacuous, one line each. */
-  readonly vacuity: readonly string[];
-  /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
-  readonly assumptions?: readonly string[];
-  /** The partial-order reductions that the counts are those of. Absent if none. */
-  readonly reduced?: readonly PartialOrder[];
-  /** State-space reductions that the scenario requests but that were disabled. Absent if none. */
-  readonly fallbacks?: readonly Fallback[];
-  /** Sanity checks of the model that were sampled rather than exhaustive. Absent if none. */
-  readonly sampled?: readonly string[];
-  /** Coverage statistics of the search; null if no search was run. */
-  readonly coverage: Coverage | null;
-  /**
-   * The trace that violates the property, or reaches the goal that was searched for; null if there
-   * is none.
-   */
-  readonly counterexample: Counterexample | null;
-  /**
-   * Why the counterexample may not be the canonically first of the shortest ones: there were too
-   * many to compare (`size`), or time or memory ran out (`limit`). Null if it is the first, or was
-   * found by another method. For a liveness property, why it comes from an incomplete state graph.
-   */
-  readonly notLeast: "size" | "limit" | null;
-  /** Further, causally distinct counterexamples to the same property, if requested. */
-  readonly others: readonly Counterexample[];
-  /** Sample traces, if they were requested and nothing is violated. */
-  readonly samples: readonly Counterexample[];
-  /**
-   * The defect found in the model if the verdict is `invalid-model`. With `budget-exceeded`, a
-   * function that was stopped because it did not return. Otherwise null.
-   */
-  readonly problem: Problem | null;
-}
-
-/** A state-space reduction that was disabled because it could have changed the verdict. */
-export interface Fallback {
+const fallbackFields = {
   /** `reduce` stands for all partial-order reductions. One of those may be off for some messages. */
-  readonly reduction: Reduction | "reduce" | PartialOrder | "resolution" | "limits";
+  reduction: S.Literal(...REDUCTIONS, "reduce", ...PARTIAL_ORDER, "resolution", "limits"),
   /**
    * The liveness property that was rechecked without the state-space reduction; null if the whole
    * check was repeated without it.
    */
-  readonly property: string | null;
+  property: described(
+    Text,
+    "The liveness property that was checked without the reduction; null means all properties.",
+  ),
   /** Explains why the reduction could have been unsound. */
-  readonly reason: string;
-}
+  reason: S.String,
+};
+/** A state-space reduction that was disabled because it could have changed the verdict. */
+export interface Fallback extends Decoded<typeof fallbackFields> {}
+const FallbackSchema = struct<Fallback>(fallbackFields);
 
-/** Coverage of one rule of the model. */
-export interface RuleReport {
-  /** The rule's name: role and event (`server.Vote`), or `joint.Name` for a multi-node step. */
-  readonly rule: string;
-  /** Whether the rule fired at least once. */
-  readonly fired: boolean;
-  /** The number of transitions in which the rule fired. */
-  readonly times: number;
-  /** The first BFS level at which the rule fired; null if it never did. */
-  readonly depth: number | null;
-  /** The number of distinct (state, event) pairs for which the rule was not enabled. */
-  readonly declined: number;
-}
+/** What a pass leaves out, although it could hide a violation. */
+export const Unchecked = optional(Texts, "What was not checked, and could hide a violation.");
 
-/** Coverage statistics of a search. Only fully expanded states are counted. */
-export interface Coverage {
-  /**
-   * Transition counts by role and kind of action; `role` is null for partitions and heals. A step
-   * that is interrupted by a crash counts as `crash-mid-step`.
-   */
-  readonly actions: readonly {
-    readonly role: string | null;
-    readonly action: string;
-    readonly times: number;
-  }[];
-  /** The number of states in each BFS level. */
-  readonly levels: readonly number[];
-  /**
-   * The number of distinct values of each state field, highest first, in a sample of a few thousand
-   * states.
-   */
-  readonly fields: readonly {
-    readonly role: string;
-    readonly field: string;
-    readonly values: number;
-  }[];
-  /** The message type that accumulates without bound, if one was detected. */
-  readonly pile: UnboundedChannel | null;
-  /** If a limit ended the search: the event with the largest branching factor in one state. */
-  readonly widest?: {
-    /** The event's rule, such as `server.Vote`, or `joint.Name` for a multi-node step. */
-    readonly rule: string;
-    readonly values: number;
-    /**
-     * Whether the event is a Byzantine message, rather than a timer, request or multi-node step.
-     */
-    readonly isForged: boolean;
-  };
-}
+/** Fields that qualify a verdict: assumptions, disabled reductions, and checks of a sample only. */
+export const caveatFields = {
+  /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
+  assumptions: optional(
+    Texts,
+    'Unverified assumptions of the verdict; each completes "assuming that".',
+  ),
+  /** The partial-order reductions that the counts are those of. Absent if none. */
+  reduced: optional(
+    S.Array(S.Literal(...PARTIAL_ORDER)),
+    "The partial-order reductions that the search used; its counts depend on them.",
+  ),
+  /** State-space reductions that the scenario requests but that were disabled. Absent if none. */
+  fallbacks: optional(
+    S.Array(FallbackSchema),
+    "State-space reductions that the scenario enables, but that were not used.",
+  ),
+  /** Sanity checks of the model that were sampled rather than exhaustive. Absent if none. */
+  sampled: optional(Texts, "Sanity checks of the model that ran on a sample only."),
+};
 
-/** An unbounded channel: a message type whose number in flight grows with the search depth. */
-export interface UnboundedChannel {
-  /** The type of the messages that accumulate. */
-  readonly tag: string;
-  /** The maximum number of these messages in flight in any one state. */
-  readonly most: number;
-  /** The name of the rule that sends the accumulating messages, such as `server.Vote`. */
-  readonly rule: string | null;
-  /** The timer or request that sends the messages without bound, because it has no limit. */
-  readonly limits: string | null;
-  /** Set if time passes while the messages wait, since the scenario has no `delay`. */
-  readonly needsDelay?: true;
-}
+export const VerdictSchema = S.Literal(
+  "holds-within-bounds",
+  "violated",
+  "budget-exceeded",
+  "vacuous",
+  "invalid-model",
+).annotations({ identifier: "Verdict" });
+/** The outcome of a check. There is no plain "pass": properties hold only within bounds. */
+export type Verdict = typeof VerdictSchema.Type;
 
-/** The size of the Byzantine adversary's strategy space. */
-export interface Adversary {
+export const MethodSchema = S.Literal("search", "composition").annotations({
+  identifier: "Method",
+});
+/**
+ * The checking method. `search` visits every state. `composition` checks a recursive protocol by
+ * combining the reachable outcomes of its sub-instances, each with its minimal number of Byzantine
+ * lies.
+ */
+export type Method = typeof MethodSchema.Type;
+
+const adversaryFields = {
   /** The number of traitors (Byzantine nodes); every set of nodes of this size is explored. */
-  readonly traitors: number;
+  traitors: count,
   /** Present if traitors are confined to these roles: how many of each role's nodes they are. */
-  readonly roles?: readonly {
-    readonly role: string;
-    readonly traitors: number;
-    readonly nodes: number;
-  }[];
+  roles: optional(S.Array(S.Struct({ role: S.String, traitors: count, nodes: count }))).annotations(
+    { description: "The only roles that have traitors, if the model confines them." },
+  ),
   /** The number of possible sets of Byzantine nodes. */
-  readonly coalitions: number;
+  coalitions: S.NonNegative,
   /** Present if the injected bug weakens signatures: what a signature also passes for. */
-  readonly flaws?: readonly string[];
+  flaws: optional(Texts).annotations({
+    description: "What a signature also passes for, because of the injected bug.",
+  }),
   /**
    * The maximum number of messages that a Byzantine node can choose from for one receiver. In
    * compositional checking, the number of values that one message can carry. Null with signed
    * messages, where it depends on the signatures received.
    */
-  readonly menu: number | null;
+  menu: S.NullOr(S.NonNegative),
   /**
    * The number of adversary strategies: the product of the possible contents of all messages
    * expected from Byzantine nodes, summed over all possible sets of such nodes and all initial
    * states. Null if the correct nodes never terminate.
    */
-  readonly strategies: number | null;
-}
+  strategies: described(
+    S.NullOr(S.NonNegative),
+    "Number of adversary strategies; null if unbounded or too large for a JSON number.",
+  ),
+};
+/** The size of the Byzantine adversary's strategy space. */
+export interface Adversary extends Decoded<typeof adversaryFields> {}
+export const AdversarySchema = struct<Adversary>(adversaryFields).annotations({
+  identifier: "Adversary",
+});
 
-export const STATUSES = [
-  ...(["holds", "violated", "met", "not-met", "out-of-reach", "unknown"] as const),
-  /** Runs leave the scenario's bounds, or hit a limit, before a liveness property is decided. */
-  "undecided",
-  /** The checker does not support this kind of property for this model. */
-  "not-judged",
-] as const;
+const refinementReportFields = {
+  model: S.String,
+  parameters: byName(JsonValue),
+  /** The rules of the specification that no step of the model implements. */
+  untaken: Texts,
+};
+/** The specification that a model refines. */
+export interface RefinementReport extends Decoded<typeof refinementReportFields> {}
+const RefinementReportSchema = struct<RefinementReport>(refinementReportFields);
 
-/** The result for one property. */
-export interface PropertyReport {
-  readonly name: string;
+const propertyReportFields = {
+  name: S.String,
   /** The property's operator, such as `always` or `leadsTo`. */
-  readonly kind: string;
-  readonly status: (typeof STATUSES)[number];
+  kind: S.String,
+  status: S.Literal(...STATUSES),
   /**
    * The first BFS level at which the property was violated or met; for a lasso, its cycle's start.
    */
-  readonly depth: number | null;
+  depth: S.NullOr(count),
   /**
    * For a violated liveness property: the lasso's total number of actions, and the number before
    * its cycle. Actions of a trace given in `from` are not counted.
    */
-  readonly lasso?: { readonly length: number; readonly loop: number };
+  lasso: optional(
+    S.Struct({ length: count, loop: count }),
+    "For a violated liveness property: length of the lasso, and of its prefix.",
+  ),
   /** Set for a refinement that holds. */
-  readonly refinement?: RefinementReport;
-}
+  refinement: optional(
+    RefinementReportSchema,
+    "For a refinement that holds: the specification, and its rules that never fire.",
+  ),
+};
+/** The result for one property. */
+export interface PropertyReport extends Decoded<typeof propertyReportFields> {}
+const PropertyReportSchema = struct<PropertyReport>(propertyReportFields).annotations({
+  identifier: "Property",
+});
 
-/** The specification that a model refines. */
-export interface RefinementReport {
-  readonly model: string;
-  readonly parameters: Readonly<Record<string, Json>>;
-  /** The rules of the specification that no step of the model implements. */
-  readonly untaken: readonly string[];
-}
-
+const problemFields = {
+  message: S.String,
+  /** The defective function, such as `participant.Prepare` or `initial.participant`. */
+  rule: S.String,
+  /** The event that the rule was called with. */
+  event: Text,
+  /** The path of the offending field, if known. */
+  field: Text,
+  /** The source location of the defect; null if unknown. */
+  source: Text,
+};
 /**
  * A defect in the model: a function that mutates its input, throws, is not deterministic, does not
  * return, or returns values outside its schema.
  */
-export interface Problem {
-  readonly message: string;
-  /** The defective function, such as `participant.Prepare` or `initial.participant`. */
-  readonly rule: string;
-  /** The event that the rule was called with. */
-  readonly event: string | null;
-  /** The path of the offending field, if known. */
-  readonly field: string | null;
-  /** The source location of the defect; null if unknown. */
-  readonly source: string | null;
+export interface Problem extends Decoded<typeof problemFields> {}
+export const ProblemSchema = struct<Problem>(problemFields).annotations({ identifier: "Problem" });
+
+const unboundedChannelFields = {
+  /** The type of the messages that accumulate. */
+  tag: S.String,
+  /** The maximum number of these messages in flight in any one state. */
+  most: count,
+  /** The name of the rule that sends the accumulating messages, such as `server.Vote`. */
+  rule: Text,
+  /** The timer or request that sends the messages without bound, because it has no limit. */
+  limits: Text,
+  /** Set if time passes while the messages wait, since the scenario has no `delay`. */
+  needsDelay: optional(S.Literal(true)),
+};
+/** An unbounded channel: a message type whose number in flight grows with the search depth. */
+export interface UnboundedChannel extends Decoded<typeof unboundedChannelFields> {}
+const UnboundedChannelSchema = struct<UnboundedChannel>(unboundedChannelFields);
+
+const coverageFields = {
+  /**
+   * Transition counts by role and kind of action; `role` is null for partitions and heals. A step
+   * that is interrupted by a crash counts as `crash-mid-step`.
+   */
+  actions: S.Array(S.Struct({ role: Text, action: S.String, times: S.NonNegative })),
+  /** The number of states in each BFS level. */
+  levels: S.Array(count),
+  /**
+   * The number of distinct values of each state field, highest first, in a sample of a few thousand
+   * states.
+   */
+  fields: S.Array(S.Struct({ role: S.String, field: S.String, values: count })),
+  /** The message type that accumulates without bound, if one was detected. */
+  pile: defaulted(
+    S.NullOr(UnboundedChannelSchema),
+    null,
+    "An unbounded channel: messages whose number grows with the depth, and their sender.",
+  ),
+  /** If a limit ended the search: the event with the largest branching factor in one state. */
+  widest: optional(
+    S.Struct({
+      /** The event's rule, such as `server.Vote`, or `joint.Name` for a multi-node step. */
+      rule: S.String,
+      values: count,
+      /**
+       * Whether the event is a Byzantine message, rather than a timer, request or multi-node step.
+       */
+      isForged: S.Boolean,
+    }),
+    "The event with the most payload values in one state; isForged if a traitor sends it.",
+  ),
+};
+/** Coverage statistics of a search. Only fully expanded states are counted. */
+export interface Coverage extends Decoded<typeof coverageFields> {}
+const CoverageSchema = struct<Coverage>(coverageFields).annotations({ identifier: "Coverage" });
+
+/** Fields that identify what was checked; part of every document about one scenario. */
+export const subjectFields = {
+  /** The version of the JSON format. */
+  version: S.Literal(1),
+  /** The model's name. */
+  model: S.String,
+  /** A hash of the model's compiled source, to detect traces recorded with a different version. */
+  digest: S.String,
+  /** The name of the scenario that was checked. */
+  scenario: S.String,
+  /** The name of the injected bug; null if there is none. */
+  bug: Text,
+  /** The values of the model's parameters. */
+  parameters: byName(JsonValue),
+};
+export interface ReportSubject extends Decoded<typeof subjectFields> {}
+
+export const ruleFields = {
+  /** The rule's name: role and event (`server.Vote`), or `joint.Name` for a multi-node step. */
+  rule: S.String,
+  /** Whether the rule fired at least once. */
+  fired: S.Boolean,
+  /** The number of transitions in which the rule fired. */
+  times: defaulted(S.NonNegative, 0),
+  /** The first BFS level at which the rule fired; null if it never did. */
+  depth: defaulted(S.NullOr(count), null),
+  /** The number of distinct (state, event) pairs for which the rule was not enabled. */
+  declined: defaulted(count, 0),
+};
+/** Coverage of one rule of the model. */
+export interface RuleReport extends Decoded<typeof ruleFields> {}
+
+/** JSON fields for the limit or interrupt that ended a search early, if any. */
+export const stopFields = {
+  /** The limit that ended the search early; null if it was complete. */
+  stopped: S.NullOr(
+    S.Literal("states", "depth", "memory", "heap", "time", "interrupt", "strategies"),
+  ),
+  /** The memory limit in MiB, if it ended the search; otherwise null. */
+  memoryLimit: defaulted(S.NullOr(S.Int), null),
+};
+/** Describes whether a limit ended a search early. */
+export interface Stop extends Decoded<typeof stopFields> {}
+
+export const reportFields = {
+  ...subjectFields,
+  method: MethodSchema,
+  /** The Byzantine adversary and the size of its strategy space; null if there are no traitors. */
+  adversary: S.NullOr(AdversarySchema),
+  verdict: VerdictSchema,
+  /** The violated property, if any. With several: the shallowest, then the first declared. */
+  property: Text,
+  /** The status of each property that was selected for checking. */
+  properties: S.Array(PropertyReportSchema),
+  /**
+   * The number of distinct states explored. In compositional checking, the number of combinations
+   * of sub-protocol results.
+   */
+  states: count,
+  /** The number of initial states. */
+  initial: count,
+  /**
+   * States generated, as in TLC: initial states plus every enabled action of every expanded state.
+   */
+  generated: count,
+  /**
+   * The number of distinct states left unexpanded because they violate the state constraint
+   * (`within`).
+   */
+  cut: count,
+  /** The number of BFS levels, including that of the initial states. */
+  depth: count,
+  /** Elapsed wall-clock time, in seconds. */
+  seconds: S.NonNegative,
+  ...stopFields,
+  /** Coverage of every rule of the model. */
+  rules: S.Array(S.Struct(ruleFields)),
+  /** Warnings about probably misspelt field names that the model's functions read. */
+  misread: defaulted(Texts, [], "Names that the model reads, and that are probably misspelt."),
+  /**
+   * Probable bugs in the model, each with its source location. Includes the misspelt field names in
+   * `misread`.
+   */
+  warnings: defaulted(Texts, [], "Probable errors in the model, including those in `misread`."),
+  /** Reasons why a result without violations may be vacuous, one line each. */
+  vacuity: defaulted(Texts, []),
+  ...caveatFields,
+  /** Coverage statistics of the search; null if no search was run. */
+  coverage: defaulted(S.NullOr(CoverageSchema), null),
+  /**
+   * The trace that violates the property, or reaches the goal that was searched for; null if there
+   * is none.
+   */
+  counterexample: S.NullOr(CounterexampleSchema),
+  /**
+   * Why the counterexample may not be the canonically first of the shortest ones: there were too
+   * many to compare (`size`), or time or memory ran out (`limit`). Null if it is the first, or was
+   * found by another method. For a liveness property, why it comes from an incomplete state graph.
+   */
+  notLeast: defaulted(
+    S.NullOr(S.Literal("size", "limit")),
+    null,
+    "Why the counterexample, although shortest, may not have the minimal number of faults.",
+  ),
+  /** Further, causally distinct counterexamples to the same property, if requested. */
+  others: defaulted(S.Array(CounterexampleSchema), []),
+  /** Sample traces, if they were requested and nothing is violated. */
+  samples: defaulted(S.Array(CounterexampleSchema), []),
+  /**
+   * The defect found in the model if the verdict is `invalid-model`. With `budget-exceeded`, a
+   * function that was stopped because it did not return. Otherwise null.
+   */
+  problem: S.NullOr(ProblemSchema),
+};
+/** The result of `check`. */
+export interface CheckReport extends Decoded<typeof reportFields> {
+  /** The model's file, relative to the JSON report's folder; absent for built-in models. */
+  readonly module?: string;
 }
+
+export const witnessReportFields = {
+  ...subjectFields,
+  property: S.String,
+  status: S.Literal("met", "not-met", "unknown"),
+  states: count,
+  generated: count,
+  depth: count,
+  seconds: S.NonNegative,
+  stopped: stopFields.stopped,
+  /** The memory limit in MiB, if it ended the search; otherwise null. */
+  memoryLimit: S.NullOr(S.Int),
+  assumptions: caveatFields.assumptions,
+  fallbacks: caveatFields.fallbacks,
+  /** A shortest trace to the goal, in the format of a counterexample; null if none was found. */
+  witness: S.NullOr(CounterexampleSchema),
+};
+export interface WitnessReport
+  extends
+    Pick<
+      CheckReport,
+      "states" | "generated" | "depth" | "seconds" | "stopped" | "assumptions" | "fallbacks"
+    >,
+    Decoded<typeof witnessReportFields> {}

@@ -1,99 +1,153 @@
 /** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
-import type { Adversary, LimitOptions, CheckOptions, Json, Read, Stop, Verdict } from "./report.ts";
+import { Schema as S } from "@effect/schema";
+import {
+  byName,
+  count,
+  type Decoded,
+  described,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
+import {
+  AdversarySchema,
+  type CheckOptions,
+  type LimitOptions,
+  type Stop,
+  stopFields,
+  VerdictSchema,
+} from "./report.ts";
+import { MessageOrNull, type Read } from "./trace.ts";
 
 export type ScenesOptions = Pick<
   CheckOptions,
   keyof LimitOptions | "parameters" | "maxStrategies" | "signal" | "onProgress"
 >;
 
-export interface ScenesReport extends Stop {
-  readonly version: 1;
-  readonly model: string;
-  readonly parameters: Readonly<Record<string, Json>>;
-  readonly adversary: Adversary | null;
-  /**
-   * The result of the search for an impossibility proof. `chain`: a chain of indistinguishable runs
-   * proves that no decision rule works. `no-chain`: some rule works.
-   */
-  readonly outcome: "chain" | "no-chain" | "vacuous" | "budget-exceeded";
-  /** The verdict of `check` on the model's own decision rule. */
-  readonly verdict: Verdict;
-  /** Properties that the model's decision rule violates, and reachability goals that it misses. */
-  readonly failing: readonly string[];
-  /** Properties skipped because synchronous rounds do not support them. Absent if none. */
-  readonly notChecked?: readonly string[];
-  /** The nodes that give the orders (the commanders, in the Byzantine generals problem). */
-  readonly givers: readonly string[];
-  /** The nodes that receive messages and decide (the lieutenants). */
-  readonly readers: readonly string[];
-  /**
-   * The number of distinct runs, identified by their Byzantine nodes, the commander's order and the
-   * messages that each node received.
-   */
-  readonly scenes: number;
-  /** The number of distinct views: pairs of a correct node and the messages it received. */
-  readonly views: number;
-  /** The indistinguishability chain that proves impossibility; null if none was found. */
-  readonly chain: readonly Scene[] | null;
-  /**
-   * Whether it is proved that no chain of indistinguishable runs of this length has fewer Byzantine
-   * lies per run.
-   */
-  readonly minimal: boolean;
-  /**
-   * All Byzantine behaviours, grouped into cases up to symmetry. Null unless the model's decision
-   * rule is correct and the model declares how its nodes vote.
-   */
-  readonly cases: readonly Case[] | null;
-  /** Whether the list of Byzantine behaviours (`cases`) is null because there are too many. */
-  readonly tooManyCases: boolean;
-  /** The number of distinct global states. */
-  readonly states: number;
-  /** The number of states excluded by the scenario's state constraint (`within`). */
-  readonly cut: number;
-  readonly seconds: number;
-}
-
+const reportedLieFields = {
+  round: count,
+  from: S.String,
+  to: S.String,
+  message: MessageOrNull,
+  truth: MessageOrNull,
+};
 /**
- * One run in a chain of indistinguishable runs, summarized by the messages that each node received.
+ * A lie: a Byzantine node's message, or silence, that differs from what a correct node would send.
  */
-export interface Scene {
-  readonly traitors: readonly string[];
+export interface ReportedLie
+  extends Pick<Read, "from" | "message" | "truth">, Decoded<typeof reportedLieFields> {}
+const ReportedLieSchema = struct<ReportedLie>(reportedLieFields);
+
+const sceneFields = {
+  traitors: Texts,
   /** The order that the commander gave; null if the commander is Byzantine. */
-  readonly order: string | null;
+  order: described(Text, "The commander's order; null if a commander is a traitor."),
   /** The number of Byzantine lies in this run. */
-  readonly lies: number;
+  lies: count,
   /** The lies that the Byzantine nodes send in this run. */
-  readonly told: readonly ReportedLie[];
+  told: described(
+    S.Array(ReportedLieSchema),
+    "The lies; `truth` is the message that a loyal node would have sent.",
+  ),
   /** Each loyal (non-Byzantine) node's view: all messages that it received. */
-  readonly views: Readonly<Record<string, Json>>;
+  views: described(
+    byName(JsonValue),
+    "The view of each loyal node: all messages that it has read.",
+  ),
   /**
    * A correct node that cannot distinguish this run from the next in the chain; null for the last.
    */
-  readonly shared: string | null;
-}
+  shared: described(
+    Text,
+    "A node that cannot distinguish this scene from the next; null for the last scene.",
+  ),
+};
+/**
+ * One run in a chain of indistinguishable runs, summarized by the messages that each node received.
+ */
+export interface Scene extends Decoded<typeof sceneFields> {}
+const SceneSchema = struct<Scene>(sceneFields).annotations({ identifier: "Scene" });
 
+const voteTallyFields = {
+  /** The votes that the node counted, by sender. */
+  counts: byName(JsonValue),
+  decides: JsonValue,
+};
+/** One node's vote tally and resulting decision. */
+export interface VoteTally extends Decoded<typeof voteTallyFields> {}
+const VoteTallySchema = struct<VoteTally>(voteTallyFields);
+
+const caseFields = {
+  runs: described(count, "Number of runs that are symmetric to this one, itself included."),
+  traitors: Texts,
+  order: described(Text, "The commander's order; null if a commander is a traitor."),
+  /** Each loyal (non-Byzantine) node's vote tally and decision. */
+  votes: described(
+    byName(VoteTallySchema),
+    "For each loyal node, the votes that it counted, by sender, and its decision.",
+  ),
+};
 /**
  * A representative run, and the number of runs equivalent to it under permutations of nodes or of
  * the values that the commander can order.
  */
-export interface Case extends Pick<Scene, "traitors" | "order"> {
-  readonly runs: number;
-  /** Each loyal (non-Byzantine) node's vote tally and decision. */
-  readonly votes: Readonly<Record<string, VoteTally>>;
-}
+export interface Case extends Pick<Scene, "traitors" | "order">, Decoded<typeof caseFields> {}
+const CaseSchema = struct<Case>(caseFields).annotations({ identifier: "Case" });
 
-/** One node's vote tally and resulting decision. */
-export interface VoteTally {
-  /** The votes that the node counted, by sender. */
-  readonly counts: Readonly<Record<string, Json>>;
-  readonly decides: Json;
-}
-
-/**
- * A lie: a Byzantine node's message, or silence, that differs from what a correct node would send.
- */
-export interface ReportedLie extends Pick<Read, "from" | "message" | "truth"> {
-  readonly round: number;
-  readonly to: string;
-}
+export const scenesReportFields = {
+  version: S.Literal(1),
+  model: S.String,
+  parameters: byName(JsonValue),
+  adversary: S.NullOr(AdversarySchema),
+  /**
+   * The result of the search for an impossibility proof. `chain`: a chain of indistinguishable runs
+   * proves that no decision rule works. `no-chain`: some rule works.
+   */
+  outcome: S.Literal("chain", "no-chain", "vacuous", "budget-exceeded"),
+  /** The verdict of `check` on the model's own decision rule. */
+  verdict: described(VerdictSchema, "Verdict on the model's own decision rule."),
+  /** Properties that the model's decision rule violates, and reachability goals that it misses. */
+  failing: described(Texts, "Properties that fail under the model's own decision rule."),
+  /** Properties skipped because synchronous rounds do not support them. Absent if none. */
+  notChecked: optional(Texts, "Properties that could not be checked."),
+  /** The nodes that give the orders (the commanders, in the Byzantine generals problem). */
+  givers: described(Texts, "The commanders: nodes whose order must be obeyed."),
+  /** The nodes that receive messages and decide (the lieutenants). */
+  readers: described(Texts, "The lieutenants: nodes that receive messages and decide."),
+  /**
+   * The number of distinct runs, identified by their Byzantine nodes, the commander's order and the
+   * messages that each node received.
+   */
+  scenes: count,
+  /** The number of distinct views: pairs of a correct node and the messages it received. */
+  views: count,
+  /** The indistinguishability chain that proves impossibility; null if none was found. */
+  chain: described(
+    S.NullOr(S.Array(SceneSchema)),
+    "The indistinguishability chain; null if none was found or searched for.",
+  ),
+  /**
+   * Whether it is proved that no chain of indistinguishable runs of this length has fewer Byzantine
+   * lies per run.
+   */
+  minimal: described(S.Boolean, "Whether no chain of this length needs fewer lies per scene."),
+  /**
+   * All Byzantine behaviours, grouped into cases up to symmetry. Null unless the model's decision
+   * rule is correct and the model declares how its nodes vote.
+   */
+  cases: described(
+    S.NullOr(S.Array(CaseSchema)),
+    "All traitor behaviours up to symmetry, if the model's rule holds and it declares votes.",
+  ),
+  /** Whether the list of Byzantine behaviours (`cases`) is null because there are too many. */
+  tooManyCases: described(S.Boolean, "Whether `cases` is null because there are too many."),
+  /** The number of distinct global states. */
+  states: count,
+  /** The number of states excluded by the scenario's state constraint (`within`). */
+  cut: count,
+  seconds: S.NonNegative,
+  ...stopFields,
+};
+export interface ScenesReport extends Stop, Decoded<typeof scenesReportFields> {}

@@ -1,7 +1,17 @@
 /**
  * The public option and report types of `simulate` (random testing). Scripts rely on these fields.
  */
-import type { CheckOptions, CheckReport, Counterexample, Problem } from "./report.ts";
+import { Schema as S } from "@effect/schema";
+import { NOT_CHECKED_REASONS } from "./constants.ts";
+import { count, type Decoded, defaulted, described, optional, struct, Text } from "./fields.ts";
+import {
+  caveatFields,
+  type CheckOptions,
+  ProblemSchema,
+  type ReportSubject,
+  subjectFields,
+} from "./report.ts";
+import { CounterexampleSchema } from "./trace.ts";
 
 export interface SimulateOptions extends Pick<
   CheckOptions,
@@ -22,49 +32,10 @@ export interface SimulateOptions extends Pick<
   readonly onRuns?: (done: number, seconds: number) => void;
 }
 
-/** The result of `simulate`. */
-export interface SimulateReport extends Pick<
-  CheckReport,
-  "version" | "model" | "digest" | "scenario" | "bug" | "parameters" | "seconds" | "assumptions"
-> {
-  readonly verdict: "nothing-found" | "violated" | "budget-exceeded" | "invalid-model";
-  /** All properties that were checked. The verdict does not cover any others. */
-  readonly properties: readonly { readonly name: string }[];
-  /**
-   * The liveness properties, which simulation checks only in states where a run can stay forever
-   * and, if it is guided, on the fair cycles that a schedule closes.
-   */
-  readonly partlyChecked: readonly { readonly name: string }[];
-  /** Properties that were requested but not checked at all. */
-  readonly notChecked: readonly NotChecked[];
-  /** The violated property; null if there is none. */
-  readonly property: string | null;
-  readonly random: {
-    readonly seed: number;
-    readonly runs: number;
-    /** The number of schedules that were run, including the one with the violation. */
-    readonly done: number;
-    readonly steps: number;
-    /** Absent if the schedules were not guided. */
-    readonly guided?: true;
-  };
-  readonly coverage: RunCoverage;
-  readonly stopped: "time" | "interrupt" | "memory" | "heap" | null;
-  /** The shrunk counterexample. It is only locally minimal: a shorter one may exist. */
-  readonly counterexample: Counterexample | null;
-  readonly problem: Problem | null;
-}
+const Names = S.Array(S.Struct({ name: S.String }));
 
-export const NOT_CHECKED_REASONS = [
-  "not-quiescent",
-  "other-expected",
-  "rounds",
-  "open-search",
-  "stutters",
-] as const;
-
-export interface NotChecked {
-  readonly name: string;
+const notCheckedFields = {
+  name: S.String,
   /**
    * The reason why the property was not checked:
    * - `not-quiescent`: it is checked in states where a run can stay forever, and no schedule
@@ -75,33 +46,88 @@ export interface NotChecked {
    * - `open-search`: it is `alwaysPossible`, and from some state the search for its goal met a bound
    *   or a limit, or too many states.
    */
-  readonly reason: (typeof NOT_CHECKED_REASONS)[number];
-}
+  reason: S.Literal(...NOT_CHECKED_REASONS),
+};
+export interface NotChecked extends Decoded<typeof notCheckedFields> {}
+const NotCheckedSchema = struct<NotChecked>(notCheckedFields);
 
-/** Coverage of all random schedules as generated, before any shrinking. */
-export interface RunCoverage {
+const runCoverageFields = {
   /** The total number of steps in all schedules. A prefix that guided ones share counts once. */
-  readonly steps: number;
+  steps: count,
   /** The length of the shortest schedule, in steps. */
-  readonly shortest: number;
-  readonly median: number;
-  readonly longest: number;
+  shortest: defaulted(count, 0),
+  median: defaulted(count, 0),
+  longest: count,
   /**
    * The number of distinct global states visited; counting stops at `MAX_STATES`. For guided
    * schedules it is a lower bound: the most that one search has visited.
    */
-  readonly states: number;
+  states: described(
+    count,
+    "Number of distinct states visited, up to a fixed limit; a lower bound if guided.",
+  ),
   /** The number of schedules that ended in a quiescent state, which only a fault could change. */
-  readonly ended: number;
+  ended: described(
+    count,
+    "Schedules that ended in a quiescent state: only a fault could change it.",
+  ),
   /** The total number of injected faults and Byzantine lies in all schedules. */
-  readonly wrongs: number;
+  wrongs: described(count, "Number of faults and lies in all schedules."),
   /**
    * The number of times that each rule fired. Schedules skip stuttering steps; such a step counts
    * once for each state in which it is enabled.
    */
-  readonly rules: readonly { readonly rule: string; readonly times: number }[];
+  rules: S.Array(S.Struct({ rule: S.String, times: count })),
   /** For each witness (reachability goal), the number of schedules that reached it. */
-  readonly witnesses: readonly { readonly property: string; readonly runs: number }[];
-}
+  witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
+};
+/** Coverage of all random schedules as generated, before any shrinking. */
+export interface RunCoverage extends Decoded<typeof runCoverageFields> {}
+const RunCoverageSchema = struct<RunCoverage>(runCoverageFields);
 
-export const MAX_STATES = 200_000;
+export const simulateReportFields = {
+  ...subjectFields,
+  verdict: S.Literal("nothing-found", "violated", "budget-exceeded", "invalid-model"),
+  /** All properties that were checked. The verdict does not cover any others. */
+  properties: defaulted(Names, []),
+  /**
+   * The liveness properties, which simulation checks only in states where a run can stay forever
+   * and, if it is guided, on the fair cycles that a schedule closes.
+   */
+  partlyChecked: defaulted(
+    Names,
+    [],
+    "Liveness properties: checked in quiescent states and, if guided, on the cycles found.",
+  ),
+  /** Properties that were requested but not checked at all. */
+  notChecked: defaulted(
+    S.Array(NotCheckedSchema),
+    [],
+    "Properties that the verdict does not cover.",
+  ),
+  /** The violated property; null if there is none. */
+  property: Text,
+  /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
+  assumptions: caveatFields.assumptions,
+  random: S.Struct({
+    seed: count,
+    runs: count,
+    /** The number of schedules that were run, including the one with the violation. */
+    done: described(
+      count,
+      "Number of schedules that ran, up to and including the first violation.",
+    ),
+    steps: count,
+    /** Absent if the schedules were not guided. */
+    guided: optional(S.Literal(true)),
+  }),
+  coverage: RunCoverageSchema,
+  stopped: S.NullOr(S.Literal("time", "interrupt", "memory", "heap")),
+  /** The shrunk counterexample. It is only locally minimal: a shorter one may exist. */
+  counterexample: S.NullOr(CounterexampleSchema),
+  problem: S.NullOr(ProblemSchema),
+  /** Elapsed wall-clock time, in seconds. */
+  seconds: S.NonNegative,
+};
+/** The result of `simulate`. */
+export interface SimulateReport extends ReportSubject, Decoded<typeof simulateReportFields> {}

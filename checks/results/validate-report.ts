@@ -1,7 +1,15 @@
 /** The public option and report types of trace validation (`validate`). Scripts rely on them. */
+import { Schema as S } from "@effect/schema";
+import { count, type Decoded, described, JsonValue, struct, Text, Texts } from "./fields.ts";
 import type { LogMapping, LogOptions } from "./log.ts";
-import type { LogExcerpt } from "./log-excerpt.ts";
-import type { Json, Problem, Stop } from "./report.ts";
+import {
+  ProblemSchema,
+  type ReportSubject,
+  type Stop,
+  stopFields,
+  subjectFields,
+} from "./report.ts";
+import { type Counterexample, counterexampleFields, type Step, stepFields } from "./trace.ts";
 
 export interface ValidateOptions extends LogOptions {
   /** Translates a log that is not in the standard format. */
@@ -32,116 +40,168 @@ export interface ValidateOptions extends LogOptions {
   readonly onLines?: ((lines: LineCounts, seconds: number) => void) | undefined;
 }
 
-export type ValidateVerdict =
+const ValidateVerdictSchema = S.Literal(
   /** A run of the model explains every line, and satisfies the invariants. */
-  | "explained"
+  "explained",
   /** No run within the bounds explains the log. */
-  | "not-explained"
+  "not-explained",
   /** The run that explains the log violates an invariant. */
-  | "violated"
+  "violated",
   /** No line made a rule of the model fire. */
-  | "vacuous"
-  | "budget-exceeded"
-  | "invalid-model";
+  "vacuous",
+  "budget-exceeded",
+  "invalid-model",
+);
+export type ValidateVerdict = typeof ValidateVerdictSchema.Type;
 
-export interface ValidateReport extends Stop {
-  /** The version of the JSON format. */
-  readonly version: 1;
-  readonly model: string;
-  readonly digest: string;
-  readonly scenario: string;
-  readonly bug: string | null;
-  readonly parameters: Readonly<Record<string, Json>>;
-  readonly verdict: ValidateVerdict;
-  readonly bounds: {
-    readonly window: number;
-    readonly unlogged: readonly string[];
-    readonly maxUnlogged: number;
-  };
-  /** What the verdict takes for granted, such as `any message may be lost`. */
-  readonly assumptions: readonly string[];
-  readonly lines: LineCounts;
-  /** The nodes that have a log. */
-  readonly nodes: readonly {
-    readonly node: string;
-    /** The log's name for it. */
-    readonly name: string;
-    readonly lines: number;
-    /** The fields of its state that any line gives. */
-    readonly compared: readonly string[];
-  }[];
-  readonly rules: readonly RuleUse[];
-  readonly properties: readonly InvariantReport[];
-  /** The violated invariant, and the line at which it first fails. */
-  readonly violation: { readonly property: string; readonly at: LogPlace | null } | null;
-  /** The first line that no state survives. Over budget, the line at which the best run ended. */
-  readonly rejection: Rejection | null;
-  /** What was left out while reading, such as a last line that is cut off. */
-  readonly warnings: readonly string[];
-  /** The steps that matter to the violation or the rejection, which is at the last of them. */
-  readonly excerpt: LogExcerpt | null;
-  readonly problem: Problem | null;
-  readonly seconds: number;
-}
+const placeFields = { file: S.String, line: count };
 
-export interface LineCounts {
-  /** The lines of nodes that were read. */
-  readonly read: number;
-  /** Those that the run explains, including the undone ones. */
-  readonly explained: number;
-  /** Those whose effect a restart undid. */
-  readonly undone: number;
-  /** The lines of other loggers. */
-  readonly skipped: number;
-}
-
-/** How often the run that explains the log used a rule. */
-export interface RuleUse {
-  /** The role and the event, such as `server.Vote`. */
-  readonly name: string;
-  readonly logged: number;
-  readonly unlogged: number;
-  /** The messages that were received while the rule was not enabled. */
-  readonly ignored: number;
-}
-
-export interface InvariantReport {
-  readonly name: string;
-  readonly kind: string;
-  /**
-   * Only `always`, `alwaysStep` and `refines` are checked; not if they read `inboxEmpty`, nor a
-   * refinement under which the whole log stutters.
-   */
-  readonly status: "holds" | "violated" | "not-judged";
-}
-
-export interface LogPlace {
-  readonly node: string;
-  readonly file: string;
-  readonly line: number;
-}
-
-export interface Rejection extends LogPlace {
-  /** The line's value as JSON; a long one is cut. */
-  readonly logged: string;
-  /** Why the line fails, for the possible state that explains most of it. */
-  readonly reasons: readonly Reason[];
-  /** The rules of which one unlogged step would explain the line, such as `server.Tick`. */
-  readonly unlogged: readonly string[];
-}
-
-export interface Reason {
+const reasonFields = {
   /**
    * `guard`: the rule is not enabled. `state`, `sends`: its result differs from the log. `unsent`:
    * no node has sent the message. `undone`: the restart loses a step whose message was received.
    */
-  readonly kind: "guard" | "state" | "sends" | "unsent" | "undone";
+  kind: described(
+    S.Literal("guard", "state", "sends", "unsent", "undone"),
+    "guard: the rule is not enabled. state, sends: its result differs from the log. unsent: the message cannot be delivered. undone: the restart loses a step whose message was received.",
+  ),
   /** The rule of the step that fails, such as `server.Vote`; null if the line has none. */
-  readonly rule: string | null;
+  rule: Text,
   /** The rule's source location, and the section of the paper that it cites. */
-  readonly source: string | null;
-  readonly section: string | null;
+  source: Text,
+  section: Text,
   /** For a rule that is not enabled, the source location of its last read. */
-  readonly guard: string | null;
-  readonly text: string;
-}
+  guard: described(Text, "For a rule that is not enabled, the source location of its last read."),
+  text: S.String,
+};
+export interface Reason extends Decoded<typeof reasonFields> {}
+const ReasonSchema = struct<Reason>(reasonFields).annotations({ identifier: "Reason" });
+
+const rejectionFields = {
+  node: S.String,
+  ...placeFields,
+  /** The line's value as JSON; a long one is cut. */
+  logged: described(S.String, "The line's value as JSON; a long one is cut."),
+  /** Why the line fails, for the possible state that explains most of it. */
+  reasons: S.Array(ReasonSchema),
+  /** The rules of which one unlogged step would explain the line, such as `server.Tick`. */
+  unlogged: described(Texts, "The rules of which one unlogged step would explain the line."),
+};
+export interface Rejection extends Decoded<typeof rejectionFields> {}
+const RejectionSchema = struct<Rejection>(rejectionFields).annotations({ identifier: "Rejection" });
+
+const excerptStepFields = {
+  ...stepFields,
+  /** Null if the step is not logged. */
+  at: described(S.NullOr(S.Struct(placeFields)), "Null if it is not logged."),
+  /** `rejected`: the log has the step, but the model cannot take it as logged. */
+  status: S.Literal("taken", "undone", "rejected"),
+  /** The state of the node before the step. */
+  before: JsonValue,
+  /** The number of the step that sent the received message; null if it is not in the excerpt. */
+  cause: described(
+    S.NullOr(count),
+    "The step of the excerpt, from 1, that sent the message that this one receives.",
+  ),
+};
+/** The action `turn` stands for a start of the node, or for a step that only compares its state. */
+export interface ExcerptStep extends Step, Decoded<typeof excerptStepFields> {}
+const ExcerptStepSchema = struct<ExcerptStep>(excerptStepFields).annotations({
+  identifier: "ExcerptStep",
+});
+
+const lineCountsFields = {
+  /** The lines of nodes that were read. */
+  read: count,
+  /** Those that the run explains, including the undone ones. */
+  explained: count,
+  /** Those whose effect a restart undid. */
+  undone: count,
+  /** The lines of other loggers. */
+  skipped: count,
+};
+export interface LineCounts extends Decoded<typeof lineCountsFields> {}
+const LineCountsSchema = struct<LineCounts>(lineCountsFields);
+
+const ruleUseFields = {
+  /** The role and the event, such as `server.Vote`. */
+  name: S.String,
+  logged: count,
+  unlogged: count,
+  /** The messages that were received while the rule was not enabled. */
+  ignored: count,
+};
+/** How often the run that explains the log used a rule. */
+export interface RuleUse extends Decoded<typeof ruleUseFields> {}
+const RuleUseSchema = struct<RuleUse>(ruleUseFields);
+
+const invariantReportFields = {
+  name: S.String,
+  kind: S.String,
+  /**
+   * Only `always`, `alwaysStep` and `refines` are checked; not if they read `inboxEmpty`, nor a
+   * refinement under which the whole log stutters.
+   */
+  status: S.Literal("holds", "violated", "not-judged"),
+};
+export interface InvariantReport extends Decoded<typeof invariantReportFields> {}
+const InvariantReportSchema = struct<InvariantReport>(invariantReportFields);
+
+const logPlaceFields = { node: S.String, ...placeFields };
+export interface LogPlace extends Decoded<typeof logPlaceFields> {}
+const LogPlaceSchema = struct<LogPlace>(logPlaceFields);
+
+const logExcerptFields = { ...counterexampleFields, steps: S.Array(ExcerptStepSchema) };
+/** Other steps may lie between two of an excerpt, so it cannot be replayed. */
+export interface LogExcerpt
+  extends Omit<Counterexample, "steps">, Decoded<typeof logExcerptFields> {}
+const LogExcerptSchema = struct<LogExcerpt>(logExcerptFields);
+
+export const validateReportFields = {
+  ...subjectFields,
+  verdict: ValidateVerdictSchema,
+  bounds: S.Struct({ window: count, unlogged: Texts, maxUnlogged: count }),
+  /** What the verdict takes for granted, such as `any message may be lost`. */
+  assumptions: Texts,
+  lines: described(
+    LineCountsSchema,
+    "`explained` includes `undone`; `skipped` counts the lines of other loggers.",
+  ),
+  /** The nodes that have a log. */
+  nodes: described(
+    S.Array(
+      S.Struct({
+        node: S.String,
+        /** The log's name for it. */
+        name: S.String,
+        lines: count,
+        /** The fields of its state that any line gives. */
+        compared: Texts,
+      }),
+    ),
+    "`name` is the log's name for a node; `compared` the fields of its state that lines give.",
+  ),
+  rules: described(
+    S.Array(RuleUseSchema),
+    "How often each rule fired, and how often it was not enabled for a message.",
+  ),
+  properties: S.Array(InvariantReportSchema),
+  /** The violated invariant, and the line at which it first fails. */
+  violation: S.NullOr(S.Struct({ property: S.String, at: S.NullOr(LogPlaceSchema) })),
+  /** The first line that no state survives. Over budget, the line at which the best run ended. */
+  rejection: described(
+    S.NullOr(RejectionSchema),
+    "The first line that no state survives; over budget, where the best run ended.",
+  ),
+  /** The steps that matter to the violation or the rejection, which is at the last of them. */
+  excerpt: described(
+    S.NullOr(LogExcerptSchema),
+    "The steps that matter to the verdict. Others lie between them, so it is no run.",
+  ),
+  /** What was left out while reading, such as a last line that is cut off. */
+  warnings: Texts,
+  ...stopFields,
+  problem: S.NullOr(ProblemSchema),
+  seconds: S.NonNegative,
+};
+export interface ValidateReport extends ReportSubject, Stop, Decoded<typeof validateReportFields> {}

@@ -1,10 +1,23 @@
-/** The public option and report types of the simulator. Scripts rely on these fields. */
-import { type FaultKey, faultKeys } from "./faults.ts";
-import type { Problem, PropertyReport, Verdict } from "./report.ts";
-import type { WorldTrace } from "./world-trace.ts";
-
-export const WORLD_FAULTS = faultKeys("simulator");
-export type WorldFault = FaultKey<"simulator">;
+/**
+ * The public options and report of the simulator. Its trace is that of a model, with more fields.
+ * Scripts rely on them.
+ */
+import { Schema as S } from "@effect/schema";
+import { STATUSES, WORLD_EVENTS } from "./constants.ts";
+import {
+  byName,
+  count,
+  type Decoded,
+  described,
+  type Json,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
+import { type PropertyReport, VerdictSchema } from "./report.ts";
+import { type Counterexample, counterexampleFields, type Step, stepFields } from "./trace.ts";
 
 /**
  * How often a fault may occur in a run: on all hosts together, or by the name or role of a host.
@@ -86,101 +99,197 @@ export interface WorldOptions extends WorldBounds {
   readonly onRuns?: (done: number, seconds: number) => void;
 }
 
-/** By default faults and delays may begin for this many ms, and then for some more steps. */
-export const DURATION = 10_000;
-export const EXTRA_STEPS = 200;
+const worldStepFields = {
+  ...stepFields,
+  event: described(S.Literal(...WORLD_EVENTS), "What happens; `action` is the nearest in a model."),
+  /** Virtual time, in milliseconds. */
+  time: described(S.NonNegative, "Virtual time, in ms."),
+  /** The step in words: `a: mkdir /f.lock`. */
+  text: S.String,
+  /** What the host printed or noted, and its synchronous disk calls. */
+  notes: Texts,
+  /** The deviations that take effect in this step, in words. A fault is a step of its own. */
+  deviations: described(Texts, "The deviations that take effect in this step, other than faults."),
+  /** The number of the step that has scheduled or sent this event; null if none in the trace has. */
+  cause: described(S.NullOr(count), "The step that has scheduled or sent this event, from 1."),
+  /** The variables of the violated property after this step; absent if they did not change. */
+  observed: optional(JsonValue).annotations({
+    description: "The variables of the violated property after this step, if they have changed.",
+  }),
+  /** In a very long run, the number of steps that are left out before this one; absent if none. */
+  skipped: optional(count).annotations({
+    description: "In a run of over 2,000 steps, the number that is left out before this one.",
+  }),
+};
+/**
+ * An event of a run, with the callbacks that follow from it at once. Its `action` is the nearest one
+ * that models have, and its `state` is null: the memory of hosts is not recorded.
+ */
+export interface WorldStep extends Step, Decoded<typeof worldStepFields> {}
+const WorldStepSchema = struct<WorldStep>(worldStepFields).annotations({ identifier: "WorldStep" });
 
-/** The built-in property that an uncaught exception or an unhandled rejection violates. */
-export const NO_UNCAUGHT_ERROR = "no uncaught error";
+const Call = S.Struct({
+  client: S.String,
+  key: Text,
+  call: JsonValue as S.Schema.Any as S.Schema<{
+    readonly do: string;
+    readonly [field: string]: Json;
+  }>,
+  answer: JsonValue,
+  /** The positions of invocation and response in the history; `end` is null without a response. */
+  start: count,
+  end: S.NullOr(count),
+});
 
-/** The result of searching a world. */
-export interface WorldReport {
+const worldConflictFields = { guarantee: S.String, isFewest: S.Boolean, calls: S.Array(Call) };
+export interface WorldConflict extends Decoded<typeof worldConflictFields> {}
+const WorldConflictSchema = struct<WorldConflict>(worldConflictFields);
+
+const worldTraceFields = {
+  steps: S.Array(WorldStepSchema),
+  /** For each message of `pending`, the number of the step that has sent it. */
+  pendingSince: described(S.Array(count), "For each pending message, the step that has sent it."),
+  /** The variables that the violated property reads, by name; null if none could be read. */
+  observed: described(
+    S.NullOr(S.Struct({ initial: JsonValue, arrays: byName(S.Literal("list", "map")) })),
+    "The variables that the violated property reads, before the first step.",
+  ),
+  /** For a history that violates its guarantee, the calls that cannot be ordered. */
+  conflict: described(
+    S.NullOr(WorldConflictSchema),
+    "The calls of a history that cannot be ordered.",
+  ),
+};
+/** In `why.seen`, each `node` is the name of a variable. */
+export interface WorldTrace
+  extends Omit<Counterexample, "steps">, Decoded<typeof worldTraceFields> {}
+const WorldTraceSchema = struct<WorldTrace>({
+  ...S.Struct(counterexampleFields).omit(
+    "chosen",
+    "down",
+    "apart",
+    "without",
+    "timing",
+    "arrays",
+    "loop",
+    "trap",
+  ).fields,
+  ...worldTraceFields,
+}).annotations({ identifier: "WorldTrace" });
+
+const logCoverageFields = {
+  /** The lines that the model explains. */
+  lines: count,
+  /** How often each rule of the model fired. */
+  rules: S.Array(S.Struct({ rule: S.String, times: count })),
+};
+export interface LogCoverage extends Decoded<typeof logCoverageFields> {}
+const LogCoverageSchema = struct<LogCoverage>(logCoverageFields);
+
+const worldProblemFields = {
+  message: S.String,
+  /** The source location of the defect; null if unknown. */
+  source: Text,
+  /** The host in which it occurred, if any. */
+  host: Text,
+  /** The schedule in which it occurred, if it is known. */
+  token: Text,
+};
+/** Something that the simulator cannot control, or a mistake in the world's definition. */
+export interface WorldProblem extends Decoded<typeof worldProblemFields> {}
+const WorldProblemSchema = struct<WorldProblem>(worldProblemFields);
+
+export const worldReportFields = {
   /** The version of the JSON format. */
-  readonly version: 1;
+  version: S.Literal(1),
   /** The world's name. */
-  readonly world: string;
+  world: S.String,
   /**
    * `holds-within-bounds` if all schedules with at least one deviation were run (`search.complete`);
    * `nothing-found` if the runs were only a sample.
    */
-  readonly verdict: Verdict | "nothing-found";
+  verdict: S.Literal(...VerdictSchema.literals, "nothing-found"),
   /** The violated property, if any. */
-  readonly property: string | null;
+  property: Text,
   /** The properties that were checked. */
-  readonly properties: readonly Pick<PropertyReport, "name" | "kind" | "status">[];
-  readonly hosts: readonly string[];
-  readonly bounds: {
+  properties: S.Array(
+    struct<Pick<PropertyReport, "name" | "kind" | "status">>({
+      name: S.String,
+      kind: S.String,
+      status: S.Literal(...STATUSES),
+    }),
+  ),
+  hosts: Texts,
+  bounds: S.Struct({
     /** An unlimited budget is `null`, since JSON has no infinity. */
-    readonly faults: Readonly<Record<string, unknown>>;
+    faults: described(byName(JsonValue as S.Schema<unknown>), "Budgets; null is unlimited."),
     /** Null for the default, which extends to long timers. */
-    readonly duration: number | null;
-    readonly settle: number;
-    readonly delays: readonly number[];
-    readonly outages: readonly number[];
-    readonly drift: number;
-  };
-  readonly search: {
-    readonly seed: number;
+    duration: described(S.NullOr(S.NonNegative), "In virtual ms; null for the default."),
+    settle: S.NonNegative,
+    delays: S.Array(S.NonNegative),
+    outages: S.Array(S.NonNegative),
+    drift: S.NonNegative,
+  }),
+  search: S.Struct({
+    seed: count,
     /** All runs up to the verdict, without those for shrinking and for checks of determinism. */
-    readonly runs: number;
+    runs: count,
     /** The number of random runs among them. */
-    readonly random: number;
+    random: count,
     /** All schedules with up to this many deviations were run; null for a replay or an early end. */
-    readonly complete: number | null;
+    complete: described(S.NullOr(count), "All schedules with up to this many deviations were run."),
     /** The number of schedules with one deviation. */
-    readonly singles: number;
+    singles: count,
     /** The token that was replayed in place of a search, if any. */
-    readonly replayed: string | null;
-  };
-  readonly coverage: {
+    replayed: described(Text, "The token that was replayed in place of a search."),
+  }),
+  coverage: S.Struct({
     /** The steps of all runs together. */
-    readonly steps: number;
+    steps: count,
     /** The virtual time of all runs together, in seconds. */
-    readonly simulatedSeconds: number;
+    simulatedSeconds: S.NonNegative,
     /** For each fault with a budget, how often it occurred. */
-    readonly faults: readonly { readonly fault: string; readonly times: number }[];
+    faults: S.Array(S.Struct({ fault: S.String, times: count })),
     /** For each `sometimes` property, the number of runs that met it. */
-    readonly witnesses: readonly { readonly property: string; readonly runs: number }[];
+    witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
     /** Present if the logs of hosts are checked. */
-    readonly logs?: LogCoverage;
-  };
+    logs: optional(LogCoverageSchema).annotations({
+      description:
+        "With `w.logs`: the lines that the model explains, and how often each rule fired.",
+    }),
+  }),
   /** Elapsed wall-clock time, in seconds. */
-  readonly seconds: number;
+  seconds: S.NonNegative,
   /** `history`, `logs`: a recorded history, or the logs of a run, were too hard to check. */
-  readonly stopped: "time" | "interrupt" | "history" | "logs" | null;
+  stopped: S.NullOr(S.Literal("time", "interrupt", "history", "logs")),
   /** Reasons why a result without violations is vacuous, one line each. */
-  readonly vacuity: readonly string[];
+  vacuity: Texts,
   /** Probable mistakes in the world, such as a host that never finished. */
-  readonly warnings: readonly string[];
+  warnings: Texts,
   /** What was not explored; each completes "assuming that". */
-  readonly assumptions: readonly string[];
+  assumptions: described(Texts, 'What was not explored; each completes "assuming that".'),
   /** The shrunk schedule of the violation; null if there is none. */
-  readonly schedule: {
-    /** The argument for the option `replay`. */
-    readonly token: string;
-    /** Each deviation from the calm run, in words. */
-    readonly deviations: readonly string[];
-    /** The number of deviations before shrinking. */
-    readonly before: number;
-  } | null;
+  schedule: described(
+    S.NullOr(
+      S.Struct({
+        /** The argument for the option `replay`. */
+        token: S.String,
+        /** Each deviation from the calm run, in words. */
+        deviations: Texts,
+        /** The number of deviations before shrinking. */
+        before: count,
+      }),
+    ),
+    "The replay token of the violation, its deviations, and their number before shrinking.",
+  ),
   /** What violates the property, if more can be said: an error's message, a conflict of calls. */
-  readonly reason: string | null;
-  readonly counterexample: WorldTrace | null;
+  reason: described(
+    Text,
+    "What violates the property: an error, a conflict of calls, or a line of a log.",
+  ),
+  counterexample: S.NullOr(WorldTraceSchema),
   /** Why the world cannot be simulated, if the verdict is `invalid-model`. */
-  readonly problem: WorldProblem | null;
-}
-
-export interface LogCoverage {
-  /** The lines that the model explains. */
-  readonly lines: number;
-  /** How often each rule of the model fired. */
-  readonly rules: readonly { readonly rule: string; readonly times: number }[];
-}
-
-/** Something that the simulator cannot control, or a mistake in the world's definition. */
-export interface WorldProblem extends Pick<Problem, "message" | "source"> {
-  /** The host in which it occurred, if any. */
-  readonly host: string | null;
-  /** The schedule in which it occurred, if it is known. */
-  readonly token: string | null;
-}
+  problem: S.NullOr(WorldProblemSchema),
+};
+/** The result of searching a world. */
+export interface WorldReport extends Decoded<typeof worldReportFields> {}

@@ -4,7 +4,7 @@
  */
 import { PairMap } from "../base/memory/pair-map.ts";
 import { FAULT_ACTIONS, faultRow } from "../results/faults.ts";
-import { ACTION_KINDS, type ActionKind } from "../results/trace.ts";
+import { ACTION_KINDS, type ActionKind } from "../results/constants.ts";
 
 /**
  * One scheduler choice. Depending on the kind of action, `subject` is the id of a message

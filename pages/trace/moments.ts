@@ -10,7 +10,7 @@ import {
 } from "../../checks/reports/trace/stage/marks.ts";
 import { faultStep, isFaultAction, strikes } from "../../checks/results/faults.ts";
 import type { Json, Step } from "../../checks/results/trace.ts";
-import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
+import { isWorldStep, isWorldTrace } from "../../checks/results/narrowing.ts";
 import type { Flight } from "../../checks/semantics/explanation/in-flight.ts";
 import type { Cast, Moment, Partition, StageMessage, StageNode } from "../stage/moment.ts";
 import { signOf } from "./diagram/label.ts";

@@ -6,7 +6,7 @@ import { isRecord } from "../../checks/base/values.ts";
 import { print } from "../../checks/model/schema/print.ts";
 import type { TraceView } from "../../checks/reports/render/page-document.ts";
 import { messageText } from "../../checks/reports/trace/message-text.ts";
-import { isWorldTrace } from "../../checks/results/world-trace.ts";
+import { isWorldTrace } from "../../checks/results/narrowing.ts";
 import type { Flight } from "../../checks/semantics/explanation/in-flight.ts";
 import type { Situation } from "./situations.ts";
 import { printIn } from "./values.ts";

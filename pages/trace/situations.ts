@@ -1,8 +1,7 @@
 /** Computes the global state after every step: node states, crashed nodes, messages in flight. */
 import type { TraceView } from "../../checks/reports/render/page-document.ts";
-import { isExcerptStep } from "../../checks/results/log-excerpt.ts";
+import { isExcerptStep, isWorldStep, isWorldTrace } from "../../checks/results/narrowing.ts";
 import type { Json } from "../../checks/results/trace.ts";
-import { isWorldStep, isWorldTrace } from "../../checks/results/world-trace.ts";
 import type { Flight } from "../../checks/semantics/explanation/in-flight.ts";
 import { changedBy, downBy, pausedBy } from "../../checks/semantics/explanation/step-effects.ts";
 

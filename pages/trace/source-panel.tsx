@@ -1,6 +1,6 @@
 /** Shows the source of the rules that fire in a step and, at the last step, of the property. */
 import type { Excerpts, TraceView } from "../../checks/reports/render/page-document.ts";
-import { isWorldTrace } from "../../checks/results/world-trace.ts";
+import { isWorldTrace } from "../../checks/results/narrowing.ts";
 import { Source } from "../parts/source.tsx";
 
 interface Props {

@@ -1,6 +1,6 @@
 /** Prints the values of a trace. */
 import { printShort } from "../../checks/model/schema/truncate.ts";
-import { isExcerptStep } from "../../checks/results/log-excerpt.ts";
+import { isExcerptStep } from "../../checks/results/narrowing.ts";
 import type { Counterexample, Json } from "../../checks/results/trace.ts";
 
 const MAX_LOGGED = 600;

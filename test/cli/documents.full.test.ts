@@ -4,28 +4,34 @@ import { pathToFileURL } from "node:url";
 import { JSONSchema, type Schema } from "@effect/schema";
 import { Ajv } from "ajv";
 import { describe, expect, it } from "vitest";
-import { BoundsDocument } from "../../checks/reports/documents/bounds-document.ts";
-import { AllDocument } from "../../checks/reports/documents/all-document.ts";
 import {
+  ListDocument,
+  GalleryDocument,
+} from "../../checks/reports/documents/catalogue-documents.ts";
+import {
+  LinearizeDocument,
+  TransactionsDocument,
+} from "../../checks/reports/documents/history-documents.ts";
+import {
+  BoundsDocument,
+  AllDocument,
   CheckDocument,
   PathDocument,
   ReplayDocument,
   ScenesDocument,
   WitnessDocument,
+  InitDocument,
+  ConformDocument,
+  SimulateDocument,
+  ValidateDocument,
+  WorldDocument,
 } from "../../checks/reports/documents/documents.ts";
-import { ListDocument } from "../../checks/reports/documents/list-document.ts";
-import { InitDocument } from "../../checks/reports/documents/init-document.ts";
-import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
 import { LogLineDocument } from "../../checks/reports/documents/log-document.ts";
-import { GalleryDocument } from "../../checks/reports/documents/gallery-document.ts";
-import { ConformDocument } from "../../checks/reports/documents/conform-document.ts";
-import { SimulateDocument } from "../../checks/reports/documents/simulate-document.ts";
-import { CompareDocument } from "../../checks/reports/documents/compare-document.ts";
-import { SplitBrainDocument } from "../../checks/reports/documents/split-brain-document.ts";
+import {
+  CompareDocument,
+  SplitBrainDocument,
+} from "../../checks/reports/documents/compare-document.ts";
 import { TestDocument } from "../../checks/reports/documents/test-document.ts";
-import { TransactionsDocument } from "../../checks/reports/documents/transactions-document.ts";
-import { ValidateDocument } from "../../checks/reports/documents/validate-document.ts";
-import { WorldDocument } from "../../checks/reports/documents/world-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";

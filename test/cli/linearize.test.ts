@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
+import { LinearizeDocument } from "../../checks/reports/documents/history-documents.ts";
 import type { HistoriesPage } from "../../checks/reports/render/page-document.ts";
 import { Project } from "../docs/project.ts";
 import { jsonLinesOf, simulated } from "../histories/linearizability/simulated.ts";

@@ -1,9 +1,8 @@
 /** Tests which commands skip, and which run, the scenarios and bugs marked `nightly`. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { AllDocument } from "../../checks/reports/documents/all-document.ts";
-import { ConformDocument } from "../../checks/reports/documents/conform-document.ts";
-import { ListDocument } from "../../checks/reports/documents/list-document.ts";
+import { AllDocument, ConformDocument } from "../../checks/reports/documents/documents.ts";
+import { ListDocument } from "../../checks/reports/documents/catalogue-documents.ts";
 import { checkAll } from "../../checks/index.ts";
 import { counter as counting, graph } from "../support/toys.ts";
 import { counter } from "./counter.ts";

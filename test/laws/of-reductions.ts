@@ -7,7 +7,7 @@ import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts
 import { KINDS, modelOf, randomSpec, type Spec } from "./table-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
 import { randomMessages, messageModelOf } from "./message-models.ts";
-import { PARTIAL_ORDER } from "../../checks/results/trace.ts";
+import { PARTIAL_ORDER } from "../../checks/results/constants.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { KINDS as PROPERTY_KINDS } from "../../checks/model/kinds.ts";
 

@@ -1,7 +1,7 @@
 /** Tests that traces of models show the calls and answers of clients. */
 import { describe, expect, it } from "vitest";
 import { check, replay, simulate, type Counterexample } from "../../checks/index.ts";
-import { Counterexample as TraceSchema } from "../../checks/reports/documents/trace-document.ts";
+import { CounterexampleSchema as TraceSchema } from "../../checks/results/trace.ts";
 import { breakable, plain } from "../../checks/reports/render/terminal.ts";
 import { traceText } from "../../checks/reports/trace/counterexample-text.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";

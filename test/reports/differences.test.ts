@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
 import { arrayKindsOf } from "../../checks/model/schema/arrays.ts";
 import { shapeOf } from "../../checks/model/schema/read.ts";
-import { Counterexample } from "../../checks/reports/documents/trace-document.ts";
+import { CounterexampleSchema as Counterexample } from "../../checks/results/trace.ts";
 import { storyOf } from "../../checks/reports/trace/counterexample-text.ts";
 import { valueDifferences } from "../../checks/reports/trace/differences.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";

@@ -3,7 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { defaultGuarantee } from "../../checks/histories/invariants/check-invariants.ts";
 import type { ObjectKind } from "../../checks/histories/linearizability/history.ts";
-import { LinearizeDocument } from "../../checks/reports/documents/linearize-document.ts";
+import { LinearizeDocument } from "../../checks/reports/documents/history-documents.ts";
 import { pageOfHistories } from "../../checks/reports/histories/histories-page.ts";
 import { historiesText } from "../../checks/reports/histories/histories-text.ts";
 import type { HistoryReport } from "../../checks/reports/histories/history-report.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check, type Counterexample, type Step } from "../../checks/index.ts";
 import { mermaidText } from "../../checks/reports/trace/mermaid.ts";
-import { ACTION_KINDS } from "../../checks/results/trace.ts";
+import { ACTION_KINDS } from "../../checks/results/constants.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";
 import { blankStep } from "../support/blank-step.ts";

@@ -5,7 +5,7 @@ import { traceText } from "../../checks/reports/trace/counterexample-text.ts";
 import { describeAction } from "../../checks/reports/trace/steps-text.ts";
 import { swimlane } from "../../checks/reports/trace/swimlane/swimlane.ts";
 import { endText } from "../../checks/reports/trace/why-text.ts";
-import { ACTION_KINDS } from "../../checks/results/trace.ts";
+import { ACTION_KINDS } from "../../checks/results/constants.ts";
 import { received, step, trace, why, word } from "./steps.ts";
 import { readFrom, turn } from "./three-generals.ts";
 

@@ -1,6 +1,6 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { ValidateDocument } from "../../checks/reports/documents/validate-document.ts";
+import { ValidateDocument } from "../../checks/reports/documents/documents.ts";
 import { jsonText, plain } from "../../checks/reports/render/terminal.ts";
 import { validateText } from "../../checks/reports/validate/validate-text.ts";
 import type { LimitOptions } from "../../checks/results/report.ts";

@@ -18,7 +18,7 @@ import {
 import { traceOf } from "../../checks/semantics/traces/counterexample.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
 import { endOf } from "../../checks/semantics/traces/replay.ts";
-import { ACTION_KINDS } from "../../checks/results/trace.ts";
+import { ACTION_KINDS } from "../../checks/results/constants.ts";
 import { catalogue } from "../../models/index.ts";
 import { modelOf } from "../fuzz/interpret.ts";
 import { randomByzantineRecipe, randomRecipe } from "../fuzz/models.ts";

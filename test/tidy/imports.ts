@@ -32,6 +32,10 @@ const CLI = /^checks\/(?:cli|io|jobs|harness\/cluster)\//;
 const DOOR = "checks/base/host/host.ts";
 const HOST = /^(?:checks\/(?:cli|io|jobs|reports|sim|harness|base\/host)\/|impl\/runtime\/)/;
 
+/** The declarations of reports, which load the schema library, and the files that may do so. */
+const SCHEMAS = /^checks\/results\/(?:fields|trace|(?:[\w-]+-)?report)\.ts$/;
+const DOCUMENTS = /^checks\/reports\/documents\//;
+
 /** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
   effect.ts
@@ -74,6 +78,9 @@ function upwards(from: string, to: string): string | null {
 /** Explains why an import between two files of this repository is forbidden; null if allowed. */
 function forbidden(from: string, to: string, clause: string): string | null {
   const [folder, target] = [from.split("/")[0], to.split("/")[0]];
+  const mayLoadSchemas = folder === "test" || SCHEMAS.test(from) || DOCUMENTS.test(from);
+  if (SCHEMAS.test(to) && !mayLoadSchemas && !/^\s*type\b/.test(clause))
+    return "write `import type`, or it loads the schema library";
   if (folder === "pages")
     return target === "pages" || target === "checks" ? null : "pages import checks only";
   if (folder !== "models" && folder !== "checks" && folder !== "impl") return null;

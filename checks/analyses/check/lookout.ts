@@ -16,7 +16,7 @@ import { isNamed } from "../../model/instance/for-each.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { warn } from "../../model/warnings.ts";
 import type { CheckOptions } from "../../results/report.ts";
-import type { Reduction } from "../../results/trace.ts";
+import type { Reduction } from "../../results/constants.ts";
 
 /** Tests change these, so that tiny searches are looked at. */
 export const lookoutTuning = {

@@ -8,7 +8,7 @@ import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
-import { PARTIAL_ORDER } from "../../results/trace.ts";
+import { PARTIAL_ORDER } from "../../results/constants.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { missedWitnesses } from "./statuses.ts";
 import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";

@@ -4,12 +4,8 @@ import { RECURSION } from "../../engine/reductions/assumptions.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import {
-  type CheckOptions,
-  type CheckReport,
-  type Counterexample,
-  UNSTOPPED,
-} from "../../results/report.ts";
+import { UNSTOPPED } from "../../results/constants.ts";
+import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer, turnsUntil } from "../../semantics/traces/round-counterexample.ts";
 import { caveatsOf } from "./caveats.ts";

@@ -15,7 +15,7 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { CheckOptions, Progress } from "../../results/report.ts";
-import type { Reduction } from "../../results/trace.ts";
+import type { Reduction } from "../../results/constants.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { Lookout } from "./lookout.ts";

@@ -5,7 +5,7 @@ import type { Watching } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
-import type { Reduction } from "../../results/trace.ts";
+import type { Reduction } from "../../results/constants.ts";
 import type { Lookout } from "./lookout.ts";
 
 /** The inputs of every phase of a check. */

@@ -1,8 +1,13 @@
 /** Helpers for checking the model variants that `compare` and `split-brain` derive. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
-import { witnessOf, type WitnessReport } from "../../results/witness-report.ts";
+import { witnessOf } from "../../results/narrowing.ts";
+import type {
+  CheckOptions,
+  CheckReport,
+  Counterexample,
+  WitnessReport,
+} from "../../results/report.ts";
 
 export type RunCheck = (model: Model, options: CheckOptions) => Promise<CheckReport>;
 

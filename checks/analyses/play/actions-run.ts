@@ -11,7 +11,8 @@ import {
 import { settles } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { strikes } from "../../results/faults.ts";
-import { actsOnMessage, type Counterexample } from "../../results/trace.ts";
+import { actsOnMessage } from "../../results/constants.ts";
+import type { Counterexample } from "../../results/trace.ts";
 import { type Action, isSameAction, isSlowDrift } from "../../semantics/actions.ts";
 import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";

@@ -7,7 +7,8 @@ import { CannotHappen } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { print } from "../../model/schema/print.ts";
-import type { ActionKind, Counterexample, Message } from "../../results/trace.ts";
+import type { ActionKind } from "../../results/constants.ts";
+import type { Counterexample, Message } from "../../results/trace.ts";
 
 export interface PlayMove {
   readonly head: string;

@@ -17,7 +17,7 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { uncheckableNames } from "../../model/validation/checkable.ts";
-import { UNSTOPPED } from "../../results/report.ts";
+import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planCheck } from "../check/plan.ts";

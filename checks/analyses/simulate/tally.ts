@@ -5,7 +5,8 @@ import { isWitness, type CheckedProperty } from "../../model/properties/checked-
 import { isRetransmitting, isSame, mayEndIn } from "../../engine/states/quiescence.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { StateChecker, RunState } from "../../engine/evaluation/state-checker.ts";
-import { MAX_STATES, type RunCoverage } from "../../results/simulate-report.ts";
+import { MAX_STATES } from "../../results/constants.ts";
+import type { RunCoverage } from "../../results/simulate-report.ts";
 import { countFaultsAndLies } from "./shrink.ts";
 import type { WalkedPath, PathWalker } from "./walker.ts";
 

@@ -2,7 +2,7 @@
  * What random runs need to know about time. Shrinking a run shifts its later steps in time, so they
  * are recognised whatever their durations and the ages of their messages.
  */
-import { actsOnMessage } from "../../results/trace.ts";
+import { actsOnMessage } from "../../results/constants.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { stretchesOfTime } from "../../semantics/explanation/step-effects.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";

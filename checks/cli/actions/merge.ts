@@ -3,7 +3,7 @@ import { findDeadRules, markVacuous, withRuleSources } from "../../analyses/suit
 import { mergeReports, type ReportFile } from "../../analyses/suite/merge-reports.ts";
 import { UsageError } from "../../base/errors.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
-import { AllDocument } from "../../reports/documents/all-document.ts";
+import { AllDocument } from "../../reports/documents/documents.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";

@@ -32,7 +32,7 @@ import { violationFiles, withModule, witnessFiles } from "../output/trace-files.
 export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
   const read = readJson(file);
   if (isOfWorld(read)) {
-    const { WorldDocument } = await import("../../reports/documents/world-document.ts");
+    const { WorldDocument } = await import("../../reports/documents/documents.ts");
     const { runReplayWorld } = await import("./world.ts");
     return runReplayWorld(file, decodedAs(WorldDocument, read), flags);
   }

@@ -11,7 +11,7 @@ import { witnessText } from "../../reports/check/witness-text.ts";
 import { choiceWords, pathLines } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
-import { witnessOf } from "../../results/witness-report.ts";
+import { witnessOf } from "../../results/narrowing.ts";
 import type { WitnessFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { limitsGiven, parametersGiven } from "../options/given.ts";

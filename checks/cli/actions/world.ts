@@ -6,7 +6,7 @@ import { withoutUndefined } from "../../base/values.ts";
 import { recordedModule } from "../../io/loaders/load-model.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import { simulateWorldOn } from "../../jobs/kinds/worlds.ts";
-import type { WorldDocument } from "../../reports/documents/world-document.ts";
+import type { WorldDocument } from "../../reports/documents/documents.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { paint, sanitize } from "../../reports/render/terminal.ts";
 import { worldFiles } from "../../reports/world/world-files.ts";

@@ -6,7 +6,8 @@ import { grouped } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { dotText } from "../../reports/trace/dot.ts";
-import { type CheckOptions, type CheckReport, MAX_DRAWN } from "../../results/report.ts";
+import { MAX_DRAWN } from "../../results/constants.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import type { StateGraph } from "../../results/state-graph.ts";
 
 interface Drawing {

@@ -1,7 +1,7 @@
 /** The result of checking one liveness property on the state graph. */
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Fallback } from "../../results/report.ts";
-import type { Reduction } from "../../results/trace.ts";
+import type { Reduction } from "../../results/constants.ts";
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { FoundGraph } from "../search/search.ts";

@@ -1,8 +1,12 @@
 /** Reads saved traces from files, with one-line error messages. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { CheckDocument, PathDocument, WitnessDocument } from "../../reports/documents/documents.ts";
-import { SimulateDocument } from "../../reports/documents/simulate-document.ts";
+import {
+  CheckDocument,
+  PathDocument,
+  WitnessDocument,
+  SimulateDocument,
+} from "../../reports/documents/documents.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { Violation } from "../../semantics/traces/recorded.ts";
 import { decodedAs, readJson, type JsonFile } from "./json-file.ts";

@@ -4,7 +4,7 @@
  */
 import { UsageError } from "../../base/errors.ts";
 import { type FaultKey, faultKeys, faultNames, FAULTS } from "../../results/faults.ts";
-import type { PartialOrder, Reduction } from "../../results/trace.ts";
+import type { PartialOrder, Reduction } from "../../results/constants.ts";
 import { SCENARIO_FAULTS, type Budgets } from "./budgets.ts";
 
 type Fault = FaultKey<"checker">;

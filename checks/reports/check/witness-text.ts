@@ -1,8 +1,7 @@
 /** Renders the reports that consist of one trace: of `witness`, and of `replay --path`. */
 import type { Followed } from "../../analyses/simulate/follow.ts";
 import { counted, grouped } from "../../base/text.ts";
-import type { LimitOptions } from "../../results/report.ts";
-import type { WitnessReport } from "../../results/witness-report.ts";
+import type { LimitOptions, WitnessReport } from "../../results/report.ts";
 import { lengthUnit, secondsText } from "../render/numbers.ts";
 import { againLines, headLines, rowLines, summaryText } from "../render/summary-text.ts";
 import { verdictSummary, type Wording } from "../render/summary.ts";

@@ -2,7 +2,7 @@
  * Builds the HTML page data for `scenes`: the chain of indistinguishable runs, the conditions on a
  * decision rule, and the impossibility proof.
  */
-import { type LimitOptions } from "../../results/report.ts";
+import type { LimitOptions } from "../../results/report.ts";
 import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { liesText } from "../render/numbers.ts";
 import type { ReadingView, ScenesPage, SceneView } from "../render/page-document.ts";

@@ -2,12 +2,8 @@
 import { counted, grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import type { LimitOptions } from "../../results/report.ts";
-import {
-  MAX_STATES,
-  NOT_CHECKED_REASONS,
-  type NotChecked,
-  type SimulateReport,
-} from "../../results/simulate-report.ts";
+import { MAX_STATES, NOT_CHECKED_REASONS } from "../../results/constants.ts";
+import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
 import { scenarioHead } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";

@@ -1,5 +1,6 @@
 /** Selects the steps of a world's trace that tell its story in a terminal. */
-import { isFault, type WorldStep, type WorldTrace } from "../../results/world-trace.ts";
+import { isFault } from "../../results/constants.ts";
+import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
 
 /** A trace is filled up to about this many lines, if it has no more that must be shown. */
 const MAX_LINES = 28;

@@ -9,15 +9,8 @@ import { shapeOf } from "../../model/schema/read.ts";
 import type { Field, Shape } from "../../model/schema/shape.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
 import { isList } from "../../model/schema/truncate.ts";
-import {
-  actsOnMessage,
-  type Counterexample,
-  type Json,
-  type Message,
-  type Read,
-  type Sent,
-  type Step,
-} from "../../results/trace.ts";
+import { actsOnMessage } from "../../results/constants.ts";
+import type { Counterexample, Json, Message, Read, Sent, Step } from "../../results/trace.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import type { World } from "../../semantics/interpreter/world.ts";

@@ -1,7 +1,6 @@
 /** Builds the page of `validate`: the verdict, its reasons, and the excerpt as a trace. */
-import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
-import type { ValidateReport } from "../../results/validate-report.ts";
+import type { ExcerptStep, LogExcerpt, ValidateReport } from "../../results/validate-report.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import type { TraceStepView, TraceView, ValidatePage } from "../render/page-document.ts";
 import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";

@@ -1,9 +1,15 @@
 /** Words the report of `validate`, for both the terminal and the page. */
 import { counted, grouped, listed, truncated } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
-import type { ExcerptStep, LogExcerpt } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
-import type { LogPlace, Reason, RuleUse, ValidateReport } from "../../results/validate-report.ts";
+import type {
+  ExcerptStep,
+  LogExcerpt,
+  LogPlace,
+  Reason,
+  RuleUse,
+  ValidateReport,
+} from "../../results/validate-report.ts";
 import { bugText, parametersText } from "../check/bounds-text.ts";
 import { problemLine, stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";

@@ -1,7 +1,6 @@
 /** Renders the report of `validate` for a terminal. */
-import type { ExcerptStep } from "../../results/log-excerpt.ts";
 import type { LimitOptions } from "../../results/report.ts";
-import type { ValidateReport } from "../../results/validate-report.ts";
+import type { ExcerptStep, ValidateReport } from "../../results/validate-report.ts";
 import { rowLines, summaryText } from "../render/summary-text.ts";
 import {
   folded,

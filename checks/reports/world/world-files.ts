@@ -1,7 +1,7 @@
 /** Renders the files of a world's counterexample: a diagram, a regression test and a page. */
 import { capitalised } from "../../base/text.ts";
-import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
-import { isFault, type WorldTrace } from "../../results/world-trace.ts";
+import { isFault } from "../../results/constants.ts";
+import type { WorldOptions, WorldReport, WorldTrace } from "../../results/world-report.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";

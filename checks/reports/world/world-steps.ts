@@ -2,7 +2,7 @@
 import { capitalised, counted, grouped } from "../../base/text.ts";
 import type { Guarantee } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
-import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-trace.ts";
+import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { conflictText } from "../histories/history-report.ts";
 import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
 import { changesText } from "../trace/phrases.ts";

@@ -1,6 +1,7 @@
 /** Renders the report of a world for a terminal. */
 import { counted, grouped } from "../../base/text.ts";
-import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import type { WorldReport } from "../../results/world-report.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { secondsText } from "../render/numbers.ts";

@@ -1,7 +1,7 @@
 /** Renders the counterexample of a world for a terminal: deviations, swimlanes and outcome. */
 import type { Step } from "../../results/trace.ts";
-import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
-import type { WorldStep, WorldTrace } from "../../results/world-trace.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import type { WorldReport, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { paint, sanitize, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
 import { handshakesOf, LINE, shownSteps } from "../trace/elision.ts";

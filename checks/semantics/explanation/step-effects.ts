@@ -4,7 +4,8 @@
  */
 import { stopsNode } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
-import type { ActionKind, Interrupted } from "../../results/trace.ts";
+import type { ActionKind } from "../../results/constants.ts";
+import type { Interrupted } from "../../results/trace.ts";
 
 /** The nodes that take part in a step, with their states after it. */
 export const changedBy = ({

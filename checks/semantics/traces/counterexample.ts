@@ -13,14 +13,8 @@ import type { Instance } from "../../model/instance.ts";
 import { arrayKindsOf } from "../../model/schema/arrays.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
 import { strikes } from "../../results/faults.ts";
-import {
-  actsOnMessage,
-  type ClientEvent,
-  type Counterexample,
-  type Json,
-  type Message,
-  type Step,
-} from "../../results/trace.ts";
+import { actsOnMessage } from "../../results/constants.ts";
+import type { ClientEvent, Counterexample, Json, Message, Step } from "../../results/trace.ts";
 import { type Action, isFault, isSlowDrift } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { type ActionResult, inFlight, NotEnabled, type World } from "../interpreter/world.ts";

@@ -3,7 +3,8 @@
  * model.
  */
 import type { CheckReport } from "../../results/report.ts";
-import type { ActionKind, Counterexample, Json, Read, Sent, Step } from "../../results/trace.ts";
+import type { ActionKind } from "../../results/constants.ts";
+import type { Counterexample, Json, Read, Sent, Step } from "../../results/trace.ts";
 
 /** A recorded trace. A `check` report with a counterexample also has this type. */
 export interface Trace {

@@ -6,7 +6,7 @@ import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { strikes } from "../../results/faults.ts";
 import type { Sent } from "../../results/report.ts";
-import { actsOnMessage } from "../../results/trace.ts";
+import { actsOnMessage } from "../../results/constants.ts";
 import { driftOf, type Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, type World } from "../interpreter/world.ts";

@@ -1,5 +1,5 @@
 /** Translates a path of the reduced model into a path of the model without reductions. */
-import { actsOnMessage } from "../../results/trace.ts";
+import { actsOnMessage } from "../../results/constants.ts";
 import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import { VoteGroups } from "../network/votes.ts";

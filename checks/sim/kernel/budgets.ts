@@ -1,5 +1,6 @@
 /** The fault budgets that remain in a run. */
-import type { HostSides, WorldFault, WorldFaults } from "../../results/world-report.ts";
+import type { WorldFault } from "../../results/constants.ts";
+import type { HostSides, WorldFaults } from "../../results/world-report.ts";
 
 /** The role of a host: its name without trailing digits, as `server` for `server1`. */
 export const roleOf = (host: string): string => host.replace(/[-_]?\d+$/, "");

@@ -2,7 +2,7 @@
  * Fault injection: which faults a host may suffer at each point, and their effects. The value of a
  * deviation describes its fault completely (`pause 2000`), so a replay needs no menu.
  */
-import type { WorldFault } from "../../results/world-report.ts";
+import type { WorldFault } from "../../results/constants.ts";
 import { Budgets } from "./budgets.ts";
 import type { Site } from "./choices.ts";
 import { boot, hold, kill, Killed } from "./lifecycle.ts";

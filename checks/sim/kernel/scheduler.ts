@@ -1,6 +1,6 @@
 /** Takes the steps of a run in the order of virtual time, and decides when the run is over. */
 import { grouped } from "../../base/text.ts";
-import { DURATION, EXTRA_STEPS } from "../../results/world-report.ts";
+import { DURATION, EXTRA_STEPS } from "../../results/constants.ts";
 import type { Site } from "./choices.ts";
 import { enter } from "./context.ts";
 import { type Faults, faultsOf } from "./faults.ts";

@@ -1,5 +1,6 @@
 /** Assembles the report of a search. */
-import { NO_UNCAUGHT_ERROR, type WorldReport } from "../../results/world-report.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import type { WorldReport } from "../../results/world-report.ts";
 import type { Schedule } from "../kernel/choices.ts";
 import { counterexampleOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";

@@ -16,12 +16,8 @@ import {
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
-import {
-  NO_UNCAUGHT_ERROR,
-  WORLD_FAULTS,
-  type WorldFaults,
-  type WorldOptions,
-} from "../../results/world-report.ts";
+import { NO_UNCAUGHT_ERROR, WORLD_FAULTS } from "../../results/constants.ts";
+import type { WorldFaults, WorldOptions } from "../../results/world-report.ts";
 import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { isSides, roleOf } from "../kernel/budgets.ts";
 import type { RunLimits } from "../kernel/scheduler.ts";

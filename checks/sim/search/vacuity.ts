@@ -1,6 +1,6 @@
 /** Finds the reasons why a search without a violation shows nothing. */
 import { grouped } from "../../base/text.ts";
-import { WORLD_FAULTS, type WorldFault } from "../../results/world-report.ts";
+import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import { Timer } from "../builtins/timers.ts";
 import { Budgets } from "../kernel/budgets.ts";
 import type { Played } from "./play.ts";

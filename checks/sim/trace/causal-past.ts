@@ -1,5 +1,5 @@
 /** Finds the entries of a log on which its outcome causally depends. */
-import { isFault } from "../../results/world-trace.ts";
+import { isFault } from "../../results/constants.ts";
 import type { Recording } from "./recording.ts";
 
 /**

@@ -1,12 +1,8 @@
 /** Converts the recording of a run to the trace format of models. */
 import { groupedBy } from "../../base/values.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
-import {
-  isFault,
-  type WorldConflict,
-  type WorldStep,
-  type WorldTrace,
-} from "../../results/world-trace.ts";
+import { isFault } from "../../results/constants.ts";
+import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
 import { type Outline, outlineOf } from "./outline.ts";
 import type { Recording } from "./recording.ts";

@@ -1,6 +1,6 @@
 /** Describes a deviation in words. */
 import { grouped } from "../../base/text.ts";
-import { WORLD_FAULTS } from "../../results/world-report.ts";
+import { WORLD_FAULTS } from "../../results/constants.ts";
 import type { Deviation } from "../kernel/choices.ts";
 import { RACE } from "../kernel/link.ts";
 

@@ -1,6 +1,6 @@
 /** Decides which entries of a log become which steps of the trace. */
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
-import { isFault } from "../../results/world-trace.ts";
+import { isFault } from "../../results/constants.ts";
 import type { Entry } from "../kernel/log.ts";
 import { fold, type Group, notesOf } from "./fold.ts";
 import { marksOf } from "./marks.ts";

@@ -2,7 +2,7 @@
 import { inspect, types } from "node:util";
 import { counted, grouped, truncated } from "../../base/text.ts";
 import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { Run } from "../kernel/run.ts";
 import { placeOf } from "./places.ts";
 import type { Recording } from "./recording.ts";

@@ -1,7 +1,8 @@
 /** Converts a group of entries of the log to a step of a trace. */
 import { truncated } from "../../base/text.ts";
-import type { ActionKind, Message } from "../../results/trace.ts";
-import type { WorldEvent, WorldStep } from "../../results/world-trace.ts";
+import type { ActionKind, WorldEvent } from "../../results/constants.ts";
+import type { WorldStep } from "../../results/world-report.ts";
+import type { Message } from "../../results/trace.ts";
 import type { Entry, Sending } from "../kernel/log.ts";
 import { isAnswer, notesOf } from "./fold.ts";
 import { placeOf } from "./places.ts";

@@ -1,7 +1,7 @@
 /** Explains the outcome of a run: what the property observes, since when, and through which steps. */
 import { locateRules } from "../../base/host/locate.ts";
 import type { Why } from "../../results/trace.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { causalPast } from "./causal-past.ts";
 import type { Outline } from "./outline.ts";
 import { placeOfUncaught } from "./reason.ts";

@@ -1,6 +1,6 @@
 /** The properties of one run, and their evaluation between steps. */
 import { isPromise } from "../../base/values.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/world-report.ts";
+import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { within } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";
 import type { Monitor } from "../kernel/scheduler.ts";

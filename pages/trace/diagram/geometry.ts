@@ -2,7 +2,7 @@
 import type { TraceView } from "../../../checks/reports/render/page-document.ts";
 import { LOOP_HEADING } from "../../../checks/reports/trace/message-text.ts";
 import type { Step } from "../../../checks/results/trace.ts";
-import { isWorldTrace } from "../../../checks/results/world-trace.ts";
+import { isWorldTrace } from "../../../checks/results/narrowing.ts";
 import { arrowsOf, type Arrow } from "./arrows.ts";
 import { signOf } from "./label.ts";
 import type { Places, Row } from "./places.ts";

@@ -2,7 +2,7 @@
 import { isRecord } from "../../../checks/base/values.ts";
 import { print } from "../../../checks/model/schema/print.ts";
 import type { Step } from "../../../checks/results/trace.ts";
-import { isWorldStep } from "../../../checks/results/world-trace.ts";
+import { isWorldStep } from "../../../checks/results/narrowing.ts";
 import type { Flight } from "../../../checks/semantics/explanation/in-flight.ts";
 
 const MAX_LENGTH = 26;

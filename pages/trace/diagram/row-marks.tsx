@@ -7,7 +7,7 @@ import {
   strikes,
 } from "../../../checks/results/faults.ts";
 import type { Step } from "../../../checks/results/trace.ts";
-import { isWorldStep } from "../../../checks/results/world-trace.ts";
+import { isWorldStep } from "../../../checks/results/narrowing.ts";
 import { signOf } from "./label.ts";
 import { xOf, type Places, type Row } from "./places.ts";
 

@@ -3,12 +3,8 @@ import { host } from "../../../base/host/host.ts";
 import { limitsOf } from "../../../engine/search/limits.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
-import {
-  MAX_STATES,
-  type NotChecked,
-  type RunCoverage,
-  type SimulateOptions,
-} from "../../../results/simulate-report.ts";
+import { MAX_STATES } from "../../../results/constants.ts";
+import type { NotChecked, RunCoverage, SimulateOptions } from "../../../results/simulate-report.ts";
 import { explainingWithin } from "../limits.ts";
 import type { Outcome } from "../simulation.ts";
 import { lengthsIn, ruleNamesOf, witnessNamesOf } from "../tally.ts";

@@ -2,9 +2,8 @@
 import { arraysOf } from "../../../semantics/traces/counterexample.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
-import type { ExcerptStep, LogExcerpt } from "../../../results/log-excerpt.ts";
-import type { ActionKind } from "../../../results/trace.ts";
-import type { Reason } from "../../../results/validate-report.ts";
+import type { ActionKind } from "../../../results/constants.ts";
+import type { ExcerptStep, LogExcerpt, Reason } from "../../../results/validate-report.ts";
 import { prunedJson } from "./differences.ts";
 import { ruleOf } from "./guard.ts";
 import { sendingStepOf, type PastStep } from "./past.ts";

@@ -4,7 +4,7 @@ import { declaredName, unmarked } from "../../../model/instance/for-each.ts";
 import { prepared, selectedProperties } from "../../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../../model/properties/evaluate.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
-import type { LogExcerpt } from "../../../results/log-excerpt.ts";
+import type { LogExcerpt } from "../../../results/validate-report.ts";
 import { abstractRunOf } from "../../../semantics/explanation/abstract-run.ts";
 import { culpritsOf } from "../../../semantics/explanation/culprits.ts";
 import type { Observable } from "../search/invariants.ts";

@@ -7,7 +7,7 @@ import { type Choice, type Instance, instanceOf, type Node } from "../../../mode
 import { refuseTimeAndBreaks } from "../../../model/validation/unsupported.ts";
 import { refuseUnknown } from "../../../model/validation/validators.ts";
 import type { LogMapping } from "../../../results/log.ts";
-import { REDUCTIONS } from "../../../results/trace.ts";
+import { REDUCTIONS } from "../../../results/constants.ts";
 import type { ValidateOptions, ValidateReport } from "../../../results/validate-report.ts";
 import { type LogHandler, type Handlers, handlersOf, selectHandlers } from "./handlers.ts";
 

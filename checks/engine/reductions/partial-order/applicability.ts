@@ -9,7 +9,7 @@ import { type Instance, mayBeDown, type Message, type Node } from "../../../mode
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
-import { PARTIAL_ORDER, type PartialOrder } from "../../../results/trace.ts";
+import { PARTIAL_ORDER, type PartialOrder } from "../../../results/constants.ts";
 
 export interface Applicability {
   /** For each reduction, the message types that it may handle. */

@@ -2,7 +2,7 @@
 import { match } from "ts-pattern";
 import { type FaultAction, faultStep, isFaultAction, strikes } from "../../../results/faults.ts";
 import type { Read, Step } from "../../../results/report.ts";
-import { isWorldStep } from "../../../results/world-trace.ts";
+import { isWorldStep } from "../../../results/narrowing.ts";
 import { paint } from "../../render/terminal.ts";
 import { columnOf, lanesWidth, type Lanes } from "./lanes.ts";
 

@@ -1,28 +1,8 @@
-/** The public result type of `witness` (a reachability query). Scripts rely on these fields. */
-import type { CheckReport, Counterexample } from "./report.ts";
-
-export interface WitnessReport extends Pick<
-  CheckReport,
-  | "version"
-  | "model"
-  | "digest"
-  | "scenario"
-  | "bug"
-  | "parameters"
-  | "states"
-  | "generated"
-  | "depth"
-  | "seconds"
-  | "stopped"
-  | "memoryLimit"
-  | "assumptions"
-  | "fallbacks"
-> {
-  readonly property: string;
-  readonly status: "met" | "not-met" | "unknown";
-  /** A shortest trace to the goal, in the format of a counterexample; null if none was found. */
-  readonly witness: Counterexample | null;
-}
+/** Narrows a general trace or report to that of a world, a log or a witness. */
+import type { CheckReport, WitnessReport } from "./report.ts";
+import type { Counterexample, Step } from "./trace.ts";
+import type { ExcerptStep } from "./validate-report.ts";
+import type { WorldStep, WorldTrace } from "./world-report.ts";
 
 /** Converts the report of a check run with `seek` to a `WitnessReport`. */
 export const witnessOf = (report: CheckReport, property: string): WitnessReport => {
@@ -50,3 +30,9 @@ export const witnessOf = (report: CheckReport, property: string): WitnessReport 
     witness: counterexample,
   };
 };
+
+export const isExcerptStep = (step: Step): step is ExcerptStep => "status" in step;
+
+export const isWorldStep = (step: Step): step is WorldStep => "event" in step;
+
+export const isWorldTrace = (trace: Counterexample): trace is WorldTrace => "observed" in trace;

@@ -1,0 +1,143 @@
+/** Schemas of the JSON documents that `list` and `gallery` print. */
+import { Schema as S } from "@effect/schema";
+import { NETWORKS } from "../../model/instance/network-kinds.ts";
+import {
+  byName,
+  count,
+  described,
+  JsonValue,
+  optional,
+  Text,
+  Texts,
+} from "../../results/fields.ts";
+import { CounterexampleSchema } from "../../results/trace.ts";
+import { UNLIMITED } from "../render/terminal.ts";
+
+const Amount = S.Union(count, S.Literal(UNLIMITED));
+
+const Sides = S.Struct({ times: Amount, sides: S.Array(Texts) });
+
+const Parameter = described(S.String, "The parameter that bounds the drift.");
+
+const Limits = byName(Amount);
+
+const nightly = S.optional(
+  described(S.Literal(true), "Skipped by check --all unless --nightly is given."),
+);
+
+/** JSON output of `list`, for one model, for those that match a word, or for all. */
+export const ListDocument = S.Struct({
+  version: S.Literal(1),
+  models: S.Array(
+    S.Struct({
+      name: S.String,
+      source: S.String,
+      summary: optional(S.String, "The first sentence of the model's header comment, if any."),
+      group: optional(S.String).annotations({
+        description: "The title of this family of protocols; absent if a single model is listed.",
+      }),
+      purpose: optional(S.String).annotations({
+        description: "The purpose of this family of protocols; absent if a single model is listed.",
+      }),
+      parameters: S.Array(
+        S.Struct({
+          name: S.String,
+          range: S.String,
+          default: S.Boolean,
+          meaning: S.optional(described(S.String, "The comment above the parameter in the model.")),
+        }),
+      ),
+      roles: S.optional(S.Array(S.Struct({ name: S.String, ordered: Text }))),
+      scenarios: S.Array(
+        S.Struct({
+          name: S.String,
+          parameters: byName(JsonValue),
+          network: S.Union(S.Literal(...NETWORKS, "rounds"), byName(S.Literal(...NETWORKS))),
+          lossy: optional(S.Literal(true)),
+          delay: optional(S.Union(count, S.String), "The longest message delay, or its parameter."),
+          timely: optional(S.Literal("eventually"), "The delay holds only from some time on."),
+          resolution: optional(count, "The unit in which time passes; absent without time."),
+          faults: byName(S.Union(Amount, Limits, Sides, Parameter)),
+          down: optional(Texts),
+          apart: optional(Texts),
+          resetsLinks: S.Boolean,
+          perfect: Texts,
+          silence: Texts,
+          unfair: optional(Texts, "The actions that need never happen."),
+          stronglyFair: optional(Texts, "The actions that are strongly fair."),
+          caps: Limits,
+          limits: Limits,
+          outOfReach: Texts,
+          nightly,
+          pinned: S.Boolean,
+          expect: S.Union(
+            S.Struct({
+              verdict: S.Literal("holds-within-bounds"),
+              states: S.optional(count),
+              generated: S.optional(count),
+              depth: S.optional(count),
+            }),
+            S.Struct({
+              verdict: S.Literal("violated"),
+              property: S.String,
+              length: S.optional(count),
+            }),
+          ),
+        }),
+      ),
+      properties: S.Array(
+        S.Struct({
+          name: S.String,
+          kind: S.String,
+          forEach: optional(Texts, "The roles for each of whose nodes it is checked."),
+        }),
+      ),
+      bugs: S.Array(
+        S.Struct({ name: S.String, breaks: S.String, in: S.String, length: count, nightly }),
+      ),
+    }),
+  ),
+});
+
+const Passage = S.Struct({ source: Text, text: S.String }).annotations({ identifier: "Passage" });
+
+/** A bug's counterexample and the model parts that it changes; set only if one bug is selected. */
+const BugDetails = S.Struct({
+  property: S.String,
+  changes: described(
+    S.Array(S.Struct({ part: S.String, faulty: Passage, mended: Passage })),
+    "The parts of the model that the bug replaces, or the two scenarios that differ.",
+  ),
+  counterexample: CounterexampleSchema,
+});
+
+export const FamousBug = S.Struct({
+  name: S.String,
+  year: count,
+  where: described(S.String, "The paper or product in which the bug was found."),
+  origin: optional(
+    S.Literal("protocol", "product"),
+    "Whether the bug is in a published protocol or in a product.",
+  ),
+  sentence: S.String,
+  report: S.Struct({ title: S.String, url: S.String }),
+  model: S.String,
+  shown: S.Union(
+    S.Struct({ bug: S.String }),
+    described(
+      S.Struct({
+        fails: S.String,
+        holds: S.String,
+        of: optional(S.String).annotations({
+          description: "The model of the scenario that holds, if it differs from `model`.",
+        }),
+        because: described(S.String, "Why the flaw does not occur in the scenario that holds."),
+      }),
+      "For a flaw of the protocol itself: one scenario that fails and one that holds.",
+    ),
+  ),
+  told: optional(BugDetails),
+});
+
+/** JSON output of `gallery`. */
+export const GalleryDocument = S.Struct({ version: S.Literal(1), bugs: S.Array(FamousBug) });
