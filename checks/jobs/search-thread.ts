@@ -3,14 +3,15 @@ import { parentPort, receiveMessageOnPort } from "node:worker_threads";
 import { collectGarbage } from "../base/host/machine.ts";
 import { restoreLengths } from "../base/memory/sharing.ts";
 import { Word } from "../engine/parallel/board.ts";
-import { serve, type Assignment } from "../engine/parallel/serve.ts";
-import type { Snapshot } from "../engine/parallel/snapshot.ts";
+import { serve, type WorkerSetup } from "../engine/parallel/serve.ts";
+import type { SharedArrays } from "../engine/parallel/snapshot.ts";
 
 const port = parentPort!;
 
-const receive = (): Snapshot => restoreLengths(receiveMessageOnPort(port)!.message as Snapshot);
+const receive = (): SharedArrays =>
+  restoreLengths(receiveMessageOnPort(port)!.message as SharedArrays);
 
-port.on("message", (message: Assignment | Snapshot) => {
+port.on("message", (message: WorkerSetup | SharedArrays) => {
   // A snapshot here is left over from a search that has ended.
   if (!("board" in message)) return;
   try {

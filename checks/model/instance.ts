@@ -52,7 +52,7 @@ import { parametersOf } from "./instance/parameters.ts";
 import { initiallyDown, initialPartition, settingOf } from "./instance/setting.ts";
 import {
   delayOf,
-  durationOf,
+  namedDuration,
   scaleOf,
   type Time,
   instanceTimeOf,
@@ -68,7 +68,7 @@ import { withFractions } from "./schema/countdowns.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
 import { type Shape } from "./schema/shape.ts";
 import { named, chosenScenario } from "./validation/named.ts";
-import { validate, validateBug, validateScenario } from "./validation/validate.ts";
+import { validateModel, validateBug, validateScenario } from "./validation/validate.ts";
 import { guardedContext } from "./warnings.ts";
 
 export interface Instance extends Traitors {
@@ -115,7 +115,7 @@ export interface Node {
    * The message types that the node handles, in declaration order. A type's index is its numeric
    * id.
    */
-  readonly receives: readonly Message[];
+  readonly receives: readonly MessageType[];
   /** The index of each message type that nodes can send to this one. */
   readonly tagNumber: ReadonlyMap<string, number>;
   /**
@@ -145,7 +145,7 @@ type FaultBudgets<Faults extends readonly string[]> = Readonly<Record<Faults[num
 export const mayBeDown = ({ startsDown, faults }: Node): boolean =>
   startsDown || CRASH_KEYS.some((fault) => faults[fault] >= 0);
 
-export interface Message extends FaultBudgets<typeof MESSAGE_FAULTS> {
+export interface MessageType extends FaultBudgets<typeof MESSAGE_FAULTS> {
   /** The handler's name: its role and event, such as `server.Vote`. */
   readonly name: string;
   readonly tag: string;
@@ -190,7 +190,7 @@ export interface Choice {
  * @throws InvalidModel for a model that cannot be run.
  */
 export const instanceOf = (model: Model, choice: Choice): Instance => {
-  validate(model);
+  validateModel(model);
   const bug = choice.bug === undefined ? null : named("bug", model.bugs, choice.bug, model);
   if (choice.bug !== undefined) validateBug(model, choice.bug);
   if (Object.keys(model.scenarios).length === 0)
@@ -216,7 +216,7 @@ export const instanceWithout = (
   const without = REDUCTIONS.filter((name) => written[name] && reductions.includes(name));
   const scenario = inScenario(scenarioName, () =>
     withDurations(withTiming(unreduced(model, written, without), timing), (name, path) =>
-      durationOf(name, parameters, path),
+      namedDuration(name, parameters, path),
     ),
   );
   const setting = settingOf(model, parameters, bug);
@@ -349,7 +349,7 @@ const kindOf = (parts: Parts, role: string) => {
   refuseUnknownFields(role, state, durable, declared.unsynced ?? {});
   validateDeadlines({ role, state, timers: declared.timers ?? {} }, rules, scenario);
   const before = precedingRule(declared, rules);
-  const receives = Object.entries(declared.receives ?? {}).map(([tag, fields]): Message => {
+  const receives = Object.entries(declared.receives ?? {}).map(([tag, fields]): MessageType => {
     const shape = withFractions(shapeOfFields(fields, parameters), parts.scale);
     const name = `${role}.${tag}`;
     const slot = slotOf(fields, parameters, ids);
@@ -376,7 +376,7 @@ const kindOf = (parts: Parts, role: string) => {
     };
   });
   const mayDisconnect = hasConnections(scenario, budgets);
-  const notices = (mayDisconnect ? noticeTags(declared) : []).map((tag): Message => {
+  const notices = (mayDisconnect ? noticeTags(declared) : []).map((tag): MessageType => {
     const shape = shapeOfFields({}, parameters);
     return {
       name: `${role}.${tag}`,
@@ -415,5 +415,5 @@ const kindOf = (parts: Parts, role: string) => {
 };
 
 /** Returns a state as rules receive it: a frozen copy, with sets and maps in canonical order. */
-export const canonicalState = (node: Node, state: object): object =>
+export const canonicalNodeState = (node: Node, state: object): object =>
   deepFreeze(node.state.decode(node.state.encode(state)) as object);

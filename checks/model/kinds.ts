@@ -5,7 +5,7 @@
  */
 import type { Property } from "../../models/language/protocol.ts";
 
-export type Kind = Property["kind"];
+export type PropertyKind = Property["kind"];
 
 /**
  * Where a property is evaluated:
@@ -54,7 +54,7 @@ export const KINDS = {
   infinitelyOften: { scope: "run", isWitness: false, supportedIn: "without rounds" },
   eventuallyAlways: { scope: "run", isWitness: false, supportedIn: "without rounds" },
   leadsTo: { scope: "run", isWitness: false, supportedIn: "without rounds" },
-} as const satisfies Readonly<Record<Kind, Supported>>;
+} as const satisfies Readonly<Record<PropertyKind, Supported>>;
 
 /** Whether a property kind is liveness: it has a goal that every fair run must reach. */
 export const isLiveness = (kind: string): boolean =>

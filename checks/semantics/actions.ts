@@ -36,13 +36,13 @@ export interface Action {
  * (delivery of a forged message) and `induced` (a timeout provoked by a traitor).
  */
 export const ALL_KINDS = [...ACTION_KINDS, "mid-step", "lie", "induced"] as const;
-export type Kind = (typeof ALL_KINDS)[number];
+export type EncodedKind = (typeof ALL_KINDS)[number];
 const BITS = 5;
 if (ALL_KINDS.length > 1 << BITS)
   throw new Error(`${ALL_KINDS.length} kinds of actions do not fit into ${BITS} bits: raise BITS`);
 
 /** The action kinds that are faults. Quiescence and deadlock checks ignore them. */
-export const FAULT_KINDS: ReadonlySet<Kind> = new Set([
+export const FAULT_KINDS: ReadonlySet<EncodedKind> = new Set([
   ...FAULT_ACTIONS.filter((name) => faultRow(name).isRecovery !== true),
   "mid-step",
   "lie",
@@ -62,7 +62,7 @@ interface Losses {
  * Whether a run may end while an action is enabled: faults are never required, and neither are
  * deliveries of messages that may be lost.
  */
-export const isOptional = (kind: Kind, subject: number, network: Losses): boolean =>
+export const isOptional = (kind: EncodedKind, subject: number, network: Losses): boolean =>
   FAULT_KINDS.has(kind) ||
   (network.isLossy && kind === "deliver") ||
   ((kind === "deliver" || kind === "discard") && network.mayNeverArrive?.(subject) === true);
@@ -90,9 +90,9 @@ export const isSameAction = (one: Action, other: Action | undefined): boolean =>
 
 /** Returns the index of an action's kind in `ALL_KINDS`. */
 export const kindIndexOf = (action: number): number => action & ((1 << BITS) - 1);
-export const kindOf = (action: number): Kind => ALL_KINDS[kindIndexOf(action)]!;
+export const kindOf = (action: number): EncodedKind => ALL_KINDS[kindIndexOf(action)]!;
 export const subjectOf = (action: number): number => action >> BITS;
-export const actionOf = (kind: Kind, subject: number): number =>
+export const actionOf = (kind: EncodedKind, subject: number): number =>
   (subject << BITS) | ALL_KINDS.indexOf(kind);
 
 /** The subject of a drift, in which a node's clock gains or loses one unit of time. */

@@ -13,10 +13,10 @@
 import { PairMap } from "../base/memory/pair-map.ts";
 import type { Instance } from "../model/instance.ts";
 import { faultStep, isFaultAction, strikes } from "../results/faults.ts";
-import { type Action, actionOf, isOptionalAction, type Kind } from "./actions.ts";
+import { type Action, actionOf, isOptionalAction, type EncodedKind } from "./actions.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
 
-type Described = Pick<Action, "node" | "subject"> & { readonly kind: Kind };
+type Described = Pick<Action, "node" | "subject"> & { readonly kind: EncodedKind };
 
 /** An enabled action and its effect. */
 export interface Transition {

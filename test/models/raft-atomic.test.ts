@@ -1,7 +1,7 @@
 /** Simulation test: `raft` can reproduce every atomic step of `raft-atomic` message by message. */
 import { describe, expect, it } from "vitest";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
-import type { World } from "../../checks/semantics/interpreter/world.ts";
+import type { GlobalState } from "../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../checks/semantics/actions.ts";
 import { initialOutcomes } from "../../checks/model/initial.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
@@ -18,7 +18,7 @@ interface Server {
   readonly commit: number;
 }
 
-const serversOf = ({ states }: World): readonly Server[] =>
+const serversOf = ({ states }: GlobalState): readonly Server[] =>
   (states as readonly Server[]).map(({ phase, term, log, commit }) => ({
     phase,
     term,
@@ -28,10 +28,10 @@ const serversOf = ({ states }: World): readonly Server[] =>
 
 /** A run of `raft` that delivers only the messages needed to simulate a step of `raft-atomic`. */
 class Simulation {
-  world: World;
+  world: GlobalState;
   readonly #raft: Interpreter;
 
-  constructor(interpreter: Interpreter, world: World) {
+  constructor(interpreter: Interpreter, world: GlobalState) {
     this.#raft = interpreter;
     this.world = world;
   }
@@ -107,7 +107,7 @@ const simulate = (
   run: Simulation,
   { instance }: Interpreter,
   action: Action,
-  after: World,
+  after: GlobalState,
 ): void => {
   if (action.kind !== "joint") return run.command(action.node);
   const { tag, node, partners } = instance.joint[action.subject]!;
@@ -121,10 +121,13 @@ const interpreterOf = (model: Model, scenario: Scenario, bug?: string): Interpre
   return new Interpreter(instanceOf(small, { scenario: "small", ...(bug && { bug }) }), false);
 };
 
-const startOf = (interpreter: Interpreter): World =>
+const startOf = (interpreter: Interpreter): GlobalState =>
   interpreter.start(initialOutcomes(interpreter.instance).map(([only]) => only!));
 
-const keyOf = ({ instance: { nodes } }: Interpreter, { states, inboxes, left }: World): string => {
+const keyOf = (
+  { instance: { nodes } }: Interpreter,
+  { states, inboxes, left }: GlobalState,
+): string => {
   const bytes = nodes.map(({ index, state }) => state.encode(states[index]!).join());
   return JSON.stringify([bytes, inboxes.map((inbox) => [...inbox]), left]);
 };

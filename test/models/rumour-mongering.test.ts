@@ -1,14 +1,14 @@
 /** Compares the computed probabilities of rumour mongering with the model's runs and the paper. */
 import { describe, expect, it } from "vitest";
 import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
-import type { World } from "../../checks/semantics/interpreter/world.ts";
+import type { GlobalState } from "../../checks/semantics/interpreter/world.ts";
 import { initialOutcomes } from "../../checks/model/initial.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import model from "../../models/replication/rumour-mongering.ts";
 import { expected, type Rumour } from "../../models/replication/shared/rumours.ts";
 import { sized } from "../support/tiers.ts";
 
-const phasesIn = ({ states }: World): readonly string[] =>
+const phasesIn = ({ states }: GlobalState): readonly string[] =>
   (states as readonly { readonly phase: string }[]).map(({ phase }) => phase);
 
 /** The probability that a rumour misses a node, if all state-changing steps are equally likely. */
@@ -18,13 +18,13 @@ const chanceInRuns = (rumour: Rumour): number => {
   const interpreter = new Interpreter(instance, false);
   const known = new Map<string, number>();
 
-  const chanceFrom = (world: World): number => {
+  const chanceFrom = (world: GlobalState): number => {
     const key = JSON.stringify(world.states);
     const chance = known.get(key) ?? meanAfter(world, key);
     known.set(key, chance);
     return chance;
   };
-  const meanAfter = (world: World, key: string): number => {
+  const meanAfter = (world: GlobalState, key: string): number => {
     const next = [...interpreter.enabled.faultFree(world)]
       .map((action) => interpreter.take(world, action).world)
       .filter(({ states }) => JSON.stringify(states) !== key);

@@ -13,7 +13,7 @@ import { Interpreter } from "../../checks/semantics/interpreter/interpreter.ts";
 import {
   Impossible,
   globalStateKey,
-  type World,
+  type GlobalState,
 } from "../../checks/semantics/interpreter/world.ts";
 import { traceOf } from "../../checks/semantics/traces/counterexample.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
@@ -131,7 +131,11 @@ const walk = (instance: Instance, prng: Prng): readonly string[] => {
 };
 
 /** Expands a mid-step crash into one action for each subset of the step's messages. */
-const unabridged = (interpreter: Interpreter, world: World, action: Action): readonly Action[] => {
+const unabridged = (
+  interpreter: Interpreter,
+  world: GlobalState,
+  action: Action,
+): readonly Action[] => {
   if (action.leaving === undefined) return [action];
   const { sends, unsent } = interpreter.take(world, action);
   const length = 2 ** (sends.length + unsent.length);
@@ -148,7 +152,7 @@ const IGNORE_LEAVING: ReadonlySet<string> = new Set(["drop", "duplicate", "resta
  * Returns the actions that the interpreter accepts, by trying each one. Does not try `discard`
  * actions on messages from Byzantine nodes.
  */
-const accepted = (interpreter: Interpreter, world: World): readonly Action[] => {
+const accepted = (interpreter: Interpreter, world: GlobalState): readonly Action[] => {
   const { instance, envelopes } = interpreter;
   // If messages are signed, it suffices to try the forged ones that the engine has generated.
   for (const from of instance.signatures.isEmpty ? world.traitors : [])
@@ -224,7 +228,7 @@ const accepted = (interpreter: Interpreter, world: World): readonly Action[] => 
  */
 const omissions = (
   interpreter: Interpreter,
-  world: World,
+  world: GlobalState,
   listed: readonly Action[],
   ofEngine: readonly Action[],
 ): readonly string[] => {

@@ -8,7 +8,7 @@ import {
 } from "../../engine/reductions/assumptions.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Instance } from "../../model/instance.ts";
-import { isLiveness, type Kind, KINDS } from "../../model/kinds.ts";
+import { isLiveness, type PropertyKind, KINDS } from "../../model/kinds.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { NotReducible } from "../../model/reductions.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -103,7 +103,7 @@ export const qualifyPasses = (
   const { properties = [] } = report;
   const isUnsafe = properties.some(
     ({ kind, status }) =>
-      status === "violated" && ["state", "step"].includes(KINDS[kind as Kind].scope),
+      status === "violated" && ["state", "step"].includes(KINDS[kind as PropertyKind].scope),
   );
   if (instead !== null && !isUnsafe) throw instead;
   const holding = properties.filter(({ status }) => status === "holds").map(({ name }) => name);

@@ -3,7 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { bits } from "../../engine/memos/environment.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
-import { Impossible, type World } from "../../semantics/interpreter/world.ts";
+import { Impossible, type GlobalState } from "../../semantics/interpreter/world.ts";
 import type { Start } from "../../engine/states/starts.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { CheckOptions } from "../../results/report.ts";
@@ -37,7 +37,7 @@ const replayRecorded = (
   interpreter: Interpreter,
   recorded: NonNullable<CheckOptions["from"]>["counterexample"],
   keepsHistory: boolean,
-): PlainPath & { readonly world: World } => {
+): PlainPath & { readonly world: GlobalState } => {
   const { without = [] } = recorded;
   if (withoutIn(interpreter.instance).without?.every((one) => without.includes(one)) ?? true)
     return endOf(interpreter, recorded);
@@ -58,7 +58,7 @@ const replayRecorded = (
 /** Packs a plain state whose messages are interned in `tables.envelopes`. */
 export const columnsOf = (
   { instance, cells, steps, coalitions, environment, history, envelopes }: Tables,
-  { states, up, inboxes, left, cut, paused, history: historyValue, traitors, known }: World,
+  { states, up, inboxes, left, cut, paused, history: historyValue, traitors, known }: GlobalState,
 ): readonly number[] => {
   const coalition = coalitions.findIndex((set) => [...set].join() === traitors.join());
   const nodes = instance.nodes.map(({ index }) => {

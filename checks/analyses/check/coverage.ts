@@ -5,7 +5,7 @@ import type { Search } from "../../engine/search/search.ts";
 import { hasFiles } from "../../model/faults/restarts.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Coverage, RuleReport } from "../../results/report.ts";
-import type { Kind } from "../../semantics/actions.ts";
+import type { EncodedKind } from "../../semantics/actions.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 
 /** The number of local states sampled per node to count the distinct values of each field. */
@@ -65,10 +65,10 @@ const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "
 /** Transition counts by role (in declaration order) and by kind of action. */
 const actionsOf = ({ tables }: Search): Coverage["actions"] => {
   const { instance, steps } = tables;
-  const byRole = new Map<string | null, Map<Kind, number>>();
+  const byRole = new Map<string | null, Map<EncodedKind, number>>();
   for (const [node, kinds] of steps.coverage.kinds.entries()) {
     const role = instance.nodes[node]?.role ?? null;
-    const sums = byRole.get(role) ?? new Map<Kind, number>();
+    const sums = byRole.get(role) ?? new Map<EncodedKind, number>();
     for (const [kind, times] of kinds) sums.set(kind, (sums.get(kind) ?? 0) + times);
     byRole.set(role, sums);
   }

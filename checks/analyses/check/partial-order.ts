@@ -1,6 +1,6 @@
 /** The parts of `check` that concern partial-order reduction (`reduce`). */
 import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
-import { shrunk } from "../../engine/reductions/partial-order/plain-path.ts";
+import { shrinkPath } from "../../engine/reductions/partial-order/plain-path.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
@@ -66,7 +66,7 @@ export const shrunkViolation = (
 ): FoundViolation => {
   const { tables, monitor, found } = search;
   const path = search.pathTo(monitor.settled.get(property)!.row);
-  const short = shrunk(tables, path, found.starts[path.initial]!, property);
+  const short = shrinkPath(tables, path, found.starts[path.initial]!, property);
   const shown = { property, properties, minimal: false };
   const counterexample = counterexampleOf(replayerOf(tables, properties), short, shown);
   return { property, counterexample, notLeast: null, others: [] };

@@ -13,7 +13,7 @@ import {
 } from "../../engine/reductions/vote-guards.ts";
 import { needProgress } from "../../engine/reductions/vote-simulation.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Message } from "../../model/instance.ts";
+import type { MessageType } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { warn } from "../../model/warnings.ts";
@@ -25,7 +25,7 @@ interface Findings {
   readonly properties: readonly CheckedProperty[];
   readonly liveness: readonly LivenessOutcome[];
   /** A message whose rule stores no votes, and has a meaning only with `countsVotes`. */
-  readonly guard: Message | null;
+  readonly guard: MessageType | null;
 }
 
 /**

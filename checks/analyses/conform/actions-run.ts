@@ -5,7 +5,7 @@ import { type FaultWith, stopsNode } from "../../results/faults.ts";
 import { traceOf } from "../../semantics/traces/counterexample.ts";
 import { EnabledActions } from "../../semantics/interpreter/enabled.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import type { World } from "../../semantics/interpreter/world.ts";
+import type { GlobalState } from "../../semantics/interpreter/world.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined } from "../../semantics/network/inbox.ts";
@@ -54,7 +54,7 @@ export interface RunStart {
  * disabled.
  */
 interface CachedActions {
-  readonly world: World;
+  readonly world: GlobalState;
   readonly actions: readonly Action[];
   readonly declined: readonly number[];
 }
@@ -75,7 +75,7 @@ export class LockstepActions {
   readonly #start: RunStart;
   readonly #cached: (CachedActions | undefined)[] = [];
   readonly #actions: Action[] = [];
-  #world: World;
+  #world: GlobalState;
 
   constructor(sources: ModelMemos, adapter: Adapter, start: RunStart) {
     const { outcomes, traitors } = start;
@@ -185,7 +185,7 @@ export class LockstepActions {
  * Whether two global states of one run agree on everything that determines a node's enabled
  * actions.
  */
-const hasSameEnabledActions = (a: World, b: World, { index }: Node): boolean =>
+const hasSameEnabledActions = (a: GlobalState, b: GlobalState, { index }: Node): boolean =>
   a.states[index] === b.states[index] &&
   a.inboxes[index] === b.inboxes[index] &&
   a.left === b.left &&

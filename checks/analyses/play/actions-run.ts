@@ -16,7 +16,7 @@ import type { Counterexample } from "../../results/trace.ts";
 import { type Action, isSameAction, isSlowDrift } from "../../semantics/actions.ts";
 import { interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import type { World } from "../../semantics/interpreter/world.ts";
+import type { GlobalState } from "../../semantics/interpreter/world.ts";
 import {
   actionReplayer,
   eventOf,
@@ -33,7 +33,7 @@ import {
 } from "../../semantics/traces/lasso-check.ts";
 import { seesLostMessages } from "../../semantics/traces/lost-messages.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
-import { actionOf } from "../../semantics/traces/trace-actions.ts";
+import { actionOfStep } from "../../semantics/traces/trace-actions.ts";
 import { columnsOf } from "../check/continue-trace.ts";
 import {
   byName,
@@ -50,7 +50,7 @@ import type { Begin } from "./opening.ts";
 interface Context {
   readonly interpreter: Interpreter;
   readonly properties: readonly CheckedProperty[];
-  readonly isOutside: (world: World) => boolean;
+  readonly isOutside: (world: GlobalState) => boolean;
   readonly maxFollowing: number;
 }
 
@@ -63,7 +63,7 @@ export const actionsRuns = (
   const tables = tablesOf(instance, keepsHistory);
   const bounds = new StateChecker(tables, []);
   const interpreter = new Interpreter(instance, keepsHistory, tables.envelopes);
-  const isOutside = (world: World): boolean => bounds.isOutside(columnsOf(tables, world));
+  const isOutside = (world: GlobalState): boolean => bounds.isOutside(columnsOf(tables, world));
   return ({ outcomes, traitors }) =>
     new ActionsRun(
       { interpreter, properties, isOutside, maxFollowing },
@@ -77,10 +77,10 @@ class ActionsRun implements PlayedRun {
   readonly #context: Context;
   readonly #path: PlainPath;
   /** The current state, then the previous one. */
-  readonly #worlds: readonly [World, World?];
+  readonly #worlds: readonly [GlobalState, GlobalState?];
   #enabled: ReadonlyMap<string, { readonly action: Action; readonly move: PlayMove }> | undefined;
 
-  constructor(context: Context, path: PlainPath, worlds: readonly [World, World?]) {
+  constructor(context: Context, path: PlainPath, worlds: readonly [GlobalState, GlobalState?]) {
     this.#context = context;
     this.#path = path;
     this.#worlds = worlds;
@@ -143,7 +143,7 @@ class ActionsRun implements PlayedRun {
   nextIn({ steps }: Counterexample): string | null {
     const step = steps[this.#path.actions.length];
     if (step === undefined) return null;
-    const action = actionOf(this.#context.interpreter, this.#worlds[0], step);
+    const action = actionOfStep(this.#context.interpreter, this.#worlds[0], step);
     const { leaving } = action;
     const listed = leaving === undefined ? action : { ...action, leaving: 0 };
     const found = [...this.#actions].find(([, one]) => isSameAction(one.action, listed));
@@ -187,7 +187,7 @@ class ActionsRun implements PlayedRun {
 }
 
 /** Names an action. */
-const moveOf = (interpreter: Interpreter, action: Action, world: World): PlayMove => {
+const moveOf = (interpreter: Interpreter, action: Action, world: GlobalState): PlayMove => {
   const { kind, leaving, said, subject } = action;
   const { nodes, partitions } = interpreter.instance;
   const side = strikes(kind, "sides") ? partitions[subject]!.side : [];

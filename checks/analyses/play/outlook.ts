@@ -3,7 +3,7 @@ import { CannotHappen, InvalidModel, unlessInterrupted } from "../../base/errors
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { cheapest } from "../../engine/search/cheapest.ts";
-import { movesIn, type Move } from "../../engine/states/moves.ts";
+import { movesIn, type CostedMove } from "../../engine/states/moves.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { continued, pathFrom } from "../../engine/states/path.ts";
 import { startFrom } from "../../engine/states/starts.ts";
@@ -155,12 +155,12 @@ const continueRounds = async (
  * Repeats a run on the engine's tables. They keep one of all lies with the same effect, so each turn
  * is matched by its effect: the node's state, its messages, and whether the round keeps the run going.
  */
-const packed = (tables: Tables, run: RoundRun, start: readonly number[]): readonly Move[] => {
+const packed = (tables: Tables, run: RoundRun, start: readonly number[]): readonly CostedMove[] => {
   const { instance, envelopes, steps, cells, turns } = tables;
   const { traitors } = run.strategy;
   const again = new RoundRun(instance, run.strategy, envelopes).run(0);
   /** The turns of the traitors' loyal copies that come next; they have no choices. */
-  const shadows = (columns: readonly number[]): readonly Move[] => {
+  const shadows = (columns: readonly number[]): readonly CostedMove[] => {
     const [move] = movesIn(tables, columns);
     return move && traitors.includes(move.action.node) ? [move, ...shadows(move.columns)] : [];
   };

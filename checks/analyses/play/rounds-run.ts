@@ -6,7 +6,7 @@ import { equal } from "../../../models/language/protocol.ts";
 import { groupedBy, isRecord } from "../../base/values.ts";
 import { applyRule, insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { subsetsOf } from "../../model/schema/domain.ts";
@@ -181,7 +181,7 @@ const acceptedOf = (
       const outcome = applyRule(rule, state, event, node.context, place);
       if (outcome === null) continue;
       accepted.add(envelope);
-      reached.push(insideSchema("state", place, () => canonicalState(node, outcome.state)));
+      reached.push(insideSchema("state", place, () => canonicalNodeState(node, outcome.state)));
     }
     // The state before the turn is always kept: a turn is skipped if nothing is accepted in it.
     reached.splice(1, Math.max(0, reached.length - MAX_STATES));

@@ -8,7 +8,7 @@ import { InvalidModel } from "../../base/errors.ts";
 import { groupedBy, isRecord } from "../../base/values.ts";
 import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
 import type { Search } from "../../engine/search/search.ts";
-import { traitorsOf, type Tables } from "../../engine/states/tables.ts";
+import { traitorsInState, type Tables } from "../../engine/states/tables.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { symmetryClasses, countPermutations, orders } from "../../model/instance/permutations.ts";
 import { type ObserveFunction, textOf } from "../../model/observed.ts";
@@ -174,7 +174,7 @@ const outcomeReader = (tables: Tables, { givers, scenes }: SceneTable, vote: Vot
       return [[id, { counts: recordOf(seen), decides }] as const];
     });
     return {
-      traitors: new Set([...traitorsOf(tables, columns)].map((at) => instance.nodes[at]!.id)),
+      traitors: new Set([...traitorsInState(tables, columns)].map((at) => instance.nodes[at]!.id)),
       order: given.includes(ABSENT) ? null : given.length === 1 ? given[0]! : given,
       votes: Object.fromEntries(votes),
     };

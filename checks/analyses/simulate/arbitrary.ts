@@ -11,7 +11,7 @@ import {
 } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
-import { pathText } from "../../engine/states/path.ts";
+import { pathArgument } from "../../engine/states/path.ts";
 import { mayEndIn } from "../../engine/states/quiescence.ts";
 import { drawSchedule } from "./draw.ts";
 import { StateChecker } from "../../engine/evaluation/state-checker.ts";
@@ -161,7 +161,7 @@ class LazySchedule implements Schedule {
     this.walked = walked;
     this.violated = violated;
     this.notChecked = notChecked;
-    this.path = pathText(walked)!;
+    this.path = pathArgument(walked)!;
     this.length = walker.lengthOf(walked);
     this.wrongs = countFaultsAndLies(walked);
   }

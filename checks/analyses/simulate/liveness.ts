@@ -6,7 +6,7 @@ import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { isFault } from "../../semantics/actions.ts";
-import { pathText } from "../../engine/states/path.ts";
+import { pathArgument } from "../../engine/states/path.ts";
 import { isQuiescent, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
 import type { RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { StatePredicate } from "../../engine/evaluation/state-predicate.ts";
@@ -91,7 +91,7 @@ export class LivenessChecker {
     if (ending === null || ending === undefined) return ending;
     const { properties } = this.#walker;
     const trace = livenessTrace(this.#interpreter, run, { property, properties }, ending);
-    return { ...trace, path: pathText(path) };
+    return { ...trace, path: pathArgument(path) };
   }
 
   #replayed(path: WalkedPath) {

@@ -12,7 +12,7 @@ import { shivizText } from "../../reports/trace/shiviz/shiviz.ts";
 import { testFileText } from "../../reports/trace/test-file.ts";
 import { pageOfCheck, pageOfTrace, type TraceSubject } from "../../reports/trace/trace-page.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
-import { recordedOf, type Violation } from "../../semantics/traces/recorded.ts";
+import { recordedOf, type ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { type OutFiles, specifierOf } from "./out-folder.ts";
 
 /** Adds the model's path to a report, relative to the document's folder, if it is a file. */
@@ -26,7 +26,7 @@ export const withModule = (report: object, { module }: Loaded, folder = ""): obj
  */
 export const violationFiles =
   (
-    report: Violation,
+    report: ReportedViolation,
     loaded: Loaded,
     { schema, document = report }: Omit<OutFiles, "texts">,
     found: string,

@@ -1,7 +1,7 @@
 /** What a search has found out besides its states. It is small, so each checkpoint has all of it. */
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { misspeltReadsOf, modelWarningsOf, warn } from "../../model/warnings.ts";
-import type { Kind } from "../../semantics/actions.ts";
+import type { EncodedKind } from "../../semantics/actions.ts";
 import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { RuleCoverage } from "../memos/coverage.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
@@ -12,7 +12,7 @@ export interface Findings {
   readonly settled: readonly (readonly [property: string, Settlement])[];
   /** `first` is null for a rule that was never enabled. */
   readonly rules: readonly (Omit<RuleCoverage, "first"> & { readonly first: number | null })[];
-  readonly kinds: readonly (readonly (readonly [Kind, number])[])[];
+  readonly kinds: readonly (readonly (readonly [EncodedKind, number])[])[];
   readonly repeats: Readonly<Record<"runs" | "repeated" | "numerous", number>>;
   readonly work: Verification["work"] | null;
   readonly widths: readonly (readonly [rule: string, number])[];

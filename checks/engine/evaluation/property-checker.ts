@@ -43,14 +43,14 @@ export class PropertyChecker {
           isQuiescent() &&
           !this.#predicate.holds(columns) &&
           !isRetransmitting(this.#tables, columns) &&
-          !seesLostMessages(this.#tables, columns, this.property)
+          !vectorSeesLostMessages(this.#tables, columns, this.property)
         );
       case "deadlock":
         return (
           !isOutside &&
           isDeadlock(this.#tables, columns) &&
           !this.#predicate.holds(columns) &&
-          !seesLostMessages(this.#tables, columns, this.property)
+          !vectorSeesLostMessages(this.#tables, columns, this.property)
         );
       case "step":
       case "run":
@@ -75,7 +75,7 @@ export class PropertyChecker {
  * `holdsAfterLoss` for a state in which a run ends, or through which it cycles. The property must
  * have been evaluated there, which shows whether it reads `inboxEmpty`.
  */
-export const seesLostMessages = (
+export const vectorSeesLostMessages = (
   tables: Tables,
   columns: readonly number[],
   property: CheckedProperty,

@@ -2,7 +2,7 @@
 import { singlesOutNode } from "../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import { follow } from "../../semantics/traces/counterexample.ts";
+import { followPath } from "../../semantics/traces/counterexample.ts";
 import { obligationAfter } from "../../semantics/traces/lasso-check.ts";
 import type { IsOver, FoundGraph } from "../search/search.ts";
 import { checkAlwaysPossible } from "./always-possible.ts";
@@ -80,7 +80,7 @@ const isPendingAfterTrace = (
 ): boolean | undefined => {
   if (!continuesTrace) return undefined;
   const interpreter = new Interpreter(tables.instance, tables.history.isKept, tables.envelopes);
-  const worlds = follow(interpreter, found.pathTo(0)).map(({ world }) => world);
+  const worlds = followPath(interpreter, found.pathTo(0)).map(({ world }) => world);
   return obligationAfter(interpreter, property, worlds).isPending;
 };
 

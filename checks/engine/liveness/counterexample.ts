@@ -2,11 +2,11 @@
 import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import { follow, timingIn, withoutIn } from "../../semantics/traces/counterexample.ts";
+import { followPath, timingIn, withoutIn } from "../../semantics/traces/counterexample.ts";
 import { violatesLiveness, canReach, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { stepBetween } from "../search/found.ts";
 import type { Search } from "../search/search.ts";
-import { continued, pathText, type Path } from "../states/path.ts";
+import { continued, pathArgument, type Path } from "../states/path.ts";
 import { withoutShadows, withShadows } from "../states/shadows.ts";
 import { explainUnreachableGoal, type SearchedPart } from "./explain-unreachable.ts";
 import type { Lasso, LivenessViolation } from "./result.ts";
@@ -54,7 +54,7 @@ export const counterexampleAlong = (
   const { tables } = explored;
   const { instance, envelopes } = tables;
   const interpreter = new Interpreter(instance, readsHistory(instance, properties), envelopes);
-  const worlds = follow(interpreter, path).map(({ world }) => world);
+  const worlds = followPath(interpreter, path).map(({ world }) => world);
   const isViolated =
     loop === undefined
       ? canReach(interpreter, property, worlds.at(-1)!, MAX_WORLDS) !== true
@@ -81,7 +81,7 @@ export const counterexampleAlong = (
       withoutIn(instance).without ||
       timingIn(instance).timing
         ? null
-        : pathText(replayPath),
+        : pathArgument(replayPath),
   };
 };
 

@@ -14,7 +14,7 @@ import { discardsDeclined } from "../../semantics/network/inbox.ts";
 import { lowerBound } from "../search/levels.ts";
 import type { IsOver, FoundGraph } from "../search/search.ts";
 import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
-import { type Tables, traitorsOf } from "../states/tables.ts";
+import { type Tables, traitorsInState } from "../states/tables.ts";
 import { ROWS_APART } from "./sweeps.ts";
 
 /** State indices in ascending order. */
@@ -124,7 +124,7 @@ export const stepsFrom = (
   row: number,
 ): readonly ClassifiedStep[] => {
   const from = found.columns(row);
-  const traitors = [...traitorsOf(tables, from)];
+  const traitors = [...traitorsInState(tables, from)];
   const steps: ClassifiedStep[] = [];
   const add = (action: Action, number: number, to: number, sends: readonly number[]): void => {
     const transition = { action, changesState: to !== row, sends };
@@ -155,7 +155,7 @@ const idleLieTo = (tables: Tables, columns: readonly number[], node: Node): Acti
   const [table, cell] = [cells[node.index]!, columns[node.index]!];
   if (!table.isUp(cell)) return null;
   const [environmentId, local] = [columns[cells.length]!, table.local(cell)];
-  const traitors = traitorsOf(tables, columns);
+  const traitors = traitorsInState(tables, columns);
   const { known } = environment.value(environmentId);
   for (const sender of traitors) {
     const open = [sender * instance.nodes.length + node.index];

@@ -5,7 +5,13 @@
  */
 import type { Instance } from "../../model/instance.ts";
 import { isPreceding } from "../../model/instance/before-message.ts";
-import { ALL_KINDS, kindIndexOf, kindOf, subjectOf, type Kind } from "../../semantics/actions.ts";
+import {
+  ALL_KINDS,
+  kindIndexOf,
+  kindOf,
+  subjectOf,
+  type EncodedKind,
+} from "../../semantics/actions.ts";
 import { COUNTER, entryLength, GATE_COUNTER, GATED, HEADER } from "../store/entries.ts";
 import type { ListPool } from "../store/list-pool.ts";
 import type { Observer } from "./observer.ts";
@@ -71,7 +77,7 @@ export class CoverageCounts implements Observer {
   /** Sets the counts to what `rules` and `kinds` were at a checkpoint. */
   restore(
     rules: readonly RuleCoverage[],
-    kinds: readonly Iterable<readonly [Kind, number]>[],
+    kinds: readonly Iterable<readonly [EncodedKind, number]>[],
   ): void {
     for (const { rule, times, first, declined } of rules) {
       const at = this.rule(rule);
@@ -101,9 +107,9 @@ export class CoverageCounts implements Observer {
   }
 
   /** Action counts by kind, for each node; the last entry counts actions that belong to no node. */
-  get kinds(): readonly ReadonlyMap<Kind, number>[] {
+  get kinds(): readonly ReadonlyMap<EncodedKind, number>[] {
     return this.#taken.map((taken) => {
-      const kinds = new Map<Kind, number>(ALL_KINDS.map((kind, at) => [kind, taken[at]!]));
+      const kinds = new Map<EncodedKind, number>(ALL_KINDS.map((kind, at) => [kind, taken[at]!]));
       kinds.set("timer", kinds.get("timer")! + kinds.get("induced")!).delete("induced");
       return new Map([...kinds].filter(([, times]) => times !== 0));
     });

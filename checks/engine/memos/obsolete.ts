@@ -7,7 +7,7 @@ import { InvalidModel } from "../../base/errors.ts";
 import type { JournalEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
-import type { Instance, Message, Node } from "../../model/instance.ts";
+import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { print } from "../../model/schema/print.ts";
 import type { StepMemo } from "./steps.ts";
@@ -133,7 +133,7 @@ export class ObsoleteMessages implements Journalled {
     }
   }
 
-  #declarationOf(node: Node, message: Message, tag: number): readonly Declaration[] {
+  #declarationOf(node: Node, message: MessageType, tag: number): readonly Declaration[] {
     const { obsolete, rule, name } = message;
     if (obsolete === null) return [];
     const { envelopes, steps } = this.#sources;

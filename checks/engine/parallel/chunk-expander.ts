@@ -13,7 +13,7 @@ import { VisitedSet } from "../store/visited.ts";
 import { RowOutcome, type Chunk } from "./board.ts";
 import { FILTER_BITS, Prefilter } from "./prefilter.ts";
 import { ReadingStepper, ReadingSymmetry } from "./readers.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SharedArrays } from "./snapshot.ts";
 
 /** The batch is flushed only between states, once fewer than this many places are free. */
 const MIN_FREE = BATCH / 4;
@@ -30,7 +30,7 @@ export class ChunkExpander implements Pace {
   readonly #counts = new Counters();
   readonly #prefilter: Prefilter;
   readonly #fired: boolean[] = [];
-  #snapshot!: Snapshot;
+  #snapshot!: SharedArrays;
   #stepper!: ReadingStepper;
   #walk!: Walk;
   #symmetry: ReadingSymmetry | null = null;
@@ -41,7 +41,7 @@ export class ChunkExpander implements Pace {
   /** The latest state that was begun; -1 between chunks. */
   #open = -1;
 
-  constructor(snapshot: Snapshot, counts: Int32Array) {
+  constructor(snapshot: SharedArrays, counts: Int32Array) {
     this.store = new Store(snapshot.store.layout);
     this.#batch.adopt(snapshot.store.layout);
     this.#batch.isFiltering = snapshot.steps.length === 0;
@@ -52,7 +52,7 @@ export class ChunkExpander implements Pace {
   }
 
   /** Switches to a later snapshot with the same number of recalls. */
-  adopt(snapshot: Snapshot): void {
+  adopt(snapshot: SharedArrays): void {
     const { store } = this;
     store.rows = snapshot.store.rows;
     store.visited = new VisitedSet(snapshot.store.slots);

@@ -46,7 +46,7 @@ const [MIN_REST, MAX_REST] = [16, 1024];
 /** The least number of states for which rehashing is shared out, and a generous time for each. */
 const [MIN_REHASHED, REHASH_SECONDS] = [2 ** 15, 1e-6];
 
-export interface SearchParts {
+export interface DividedSearch {
   readonly tables: Tables;
   readonly expander: Expander;
   readonly observers: readonly Observer[];
@@ -55,7 +55,7 @@ export interface SearchParts {
 }
 
 class Coordinator implements Lookahead {
-  readonly #parts: SearchParts;
+  readonly #parts: DividedSearch;
   readonly #columns: Columns;
   readonly #board: Board;
   readonly #workers: Workers;
@@ -75,12 +75,12 @@ class Coordinator implements Lookahead {
   #restsUntil = 0;
 
   /** Starts up to `count` workers; returns null if the platform has none. */
-  static start(parts: SearchParts, count: number): Coordinator | null {
+  static start(parts: DividedSearch, count: number): Coordinator | null {
     const threads = Array.from({ length: count }, borrowThread).filter((one) => one !== null);
     return threads.length === 0 ? null : new Coordinator(parts, threads);
   }
 
-  private constructor(parts: SearchParts, threads: readonly Thread[]) {
+  private constructor(parts: DividedSearch, threads: readonly Thread[]) {
     const { tables, expander, observers } = parts;
     const { chunkBits, lead } = threadTuning;
     const all = threads.length + 1;
@@ -275,7 +275,7 @@ class Coordinator implements Lookahead {
  * Whether workers can expand any state. Synchronous rounds have no memo of sends; lists of forgeries
  * and urgent steps are looked up by code that reads the model.
  */
-const isDivisible = ({ tables, observers }: SearchParts): boolean =>
+const isDivisible = ({ tables, observers }: DividedSearch): boolean =>
   !tables.instance.inRounds &&
   !tables.lists.hasForgeryLists &&
   tables.urgent === null &&
@@ -283,13 +283,13 @@ const isDivisible = ({ tables, observers }: SearchParts): boolean =>
 
 /** Decides when a search starts and releases its worker threads. */
 export class Threading {
-  readonly #parts: SearchParts;
+  readonly #parts: DividedSearch;
   /** The number of threads that are yet to be started, and after how many seconds. */
   #wanted = 0;
   #after = 0;
   #coordinator: Coordinator | null = null;
 
-  constructor(parts: SearchParts) {
+  constructor(parts: DividedSearch) {
     this.#parts = parts;
   }
 

@@ -10,7 +10,7 @@ import { BATCH, type Batch } from "../store/batch.ts";
 import { packInto, unpackInto } from "../store/layout.ts";
 import type { CandidateStates, Store } from "../store/store.ts";
 import type { ReadingSymmetry } from "./readers.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SharedArrays } from "./snapshot.ts";
 
 /**
  * A worker's caches of recent states have 2^14 entries. A single thread would lose more to their cache
@@ -31,7 +31,7 @@ export class Prefilter {
   /** A direct-mapped cache of recent representatives, like `Batch.filter`. */
   readonly #recent: Int32Array;
 
-  constructor({ steps, store: { layout } }: Snapshot) {
+  constructor({ steps, store: { layout } }: SharedArrays) {
     this.#steps = steps.map(({ length }) => new StepFilter(length));
     this.#probes = { items: new Int32Array(BATCH * (layout.words + 2)), pending: 0 };
     this.#columns = new Int32Array(layout.word.length);
@@ -41,7 +41,7 @@ export class Prefilter {
   mark(
     batch: Batch,
     store: Store,
-    steps: Snapshot["steps"],
+    steps: SharedArrays["steps"],
     symmetry: ReadingSymmetry | null,
   ): void {
     const { isKept } = this;

@@ -11,7 +11,7 @@ import { PermutationGroup, Mapping, numberIn } from "../states/group.ts";
 import { addArcs, Labelling, type NodeHashes } from "../states/labelling.ts";
 import type { SharedSymmetry } from "../states/symmetry.ts";
 import { COUNTER } from "../store/entries.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SharedArrays } from "./snapshot.ts";
 
 /** Stands for a miss. It fits no bit field, so the state is abandoned as on an overflow. */
 const MISSING = 2 ** 31 - 1;
@@ -21,7 +21,7 @@ class SharedEffects {
   readonly #history: PairMap;
   readonly #sends: SparseTable;
 
-  constructor({ gates, history, sends }: Snapshot) {
+  constructor({ gates, history, sends }: SharedArrays) {
     this.#gates = new GateMemo(gates);
     this.#history = new PairMap(history);
     this.#sends = new SparseTable(sends);
@@ -55,13 +55,13 @@ export interface ReadingParts extends WalkerParts {
 
 export class ReadingStepper extends Stepper {
   /** The transition lists, with an index of those that this thread has seen complete. */
-  readonly pool: Snapshot["pool"];
+  readonly pool: SharedArrays["pool"];
   /** The lists below this offset are complete. */
   complete = 0;
-  readonly #snapshot: Snapshot;
+  readonly #snapshot: SharedArrays;
   readonly #parts: ReadingParts;
 
-  constructor(snapshot: Snapshot, parts: ReadingParts) {
+  constructor(snapshot: SharedArrays, parts: ReadingParts) {
     super(effectsOf(new SharedEffects(snapshot)), parts);
     const { words, starts, firsts } = snapshot.pool;
     this.pool = { words, starts: new Int32Array(starts.length).fill(-1), firsts };

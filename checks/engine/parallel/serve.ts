@@ -1,10 +1,10 @@
 /** The loop of a worker thread: claims chunks and parts of a rehash until the search ends. */
 import { claim, rehashParts, Status, Word, type Board } from "./board.ts";
 import { ChunkExpander } from "./chunk-expander.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SharedArrays } from "./snapshot.ts";
 
 /** The first message of a search to a worker. All further ones are snapshots. */
-export interface Assignment {
+export interface WorkerSetup {
   readonly board: Board;
   /** This worker's coverage counters. */
   readonly counts: Int32Array;
@@ -12,8 +12,8 @@ export interface Assignment {
 
 /** @param receive returns the next snapshot, which has been posted already. */
 export const serve = (
-  { board, counts }: Assignment,
-  receive: () => Snapshot,
+  { board, counts }: WorkerSetup,
+  receive: () => SharedArrays,
   collectGarbage: () => void,
 ): void => {
   const { control, chunks, chunkBits, threads } = board;

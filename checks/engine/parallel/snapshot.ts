@@ -10,7 +10,7 @@ import type { Tables } from "../states/tables.ts";
 import type { ListPool } from "../store/list-pool.ts";
 import type { SharedStore, Store } from "../store/store.ts";
 
-export interface Snapshot {
+export interface SharedArrays {
   /** The number of recalls so far. A worker's results from before the latest may have been dropped. */
   readonly recalls: number;
   readonly store: SharedStore;
@@ -42,7 +42,7 @@ export class Snapshots {
    * Returns a snapshot, and the size in bytes of the arrays that it supersedes; null if the last one
    * is up to date. The first call moves the arrays to shared memory.
    */
-  next(recalls: number): { readonly snapshot: Snapshot; readonly superseded: number } | null {
+  next(recalls: number): { readonly snapshot: SharedArrays; readonly superseded: number } | null {
     const { lists, environment, history, sending, symmetry, steps } = this.#tables;
     if (steps.size > this.#rules.length) this.#rules = grown(this.#rules, steps.size);
     for (; this.#steps < steps.size; this.#steps++)

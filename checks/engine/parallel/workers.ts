@@ -3,7 +3,7 @@ import { WorkerFailure } from "../../base/errors.ts";
 import { collectGarbage, host, type Thread } from "../../base/host/host.ts";
 import { sharedIntegers } from "../../base/memory/sharing.ts";
 import { Word, type Board } from "./board.ts";
-import type { Assignment } from "./serve.ts";
+import type { WorkerSetup } from "./serve.ts";
 import type { Snapshots } from "./snapshot.ts";
 
 /** More coverage counters than the largest pool of transition lists has. */
@@ -28,7 +28,7 @@ export class Workers {
     this.#snapshots = snapshots;
     this.#threads = threads.map((thread) => ({ thread, counts: sharedIntegers(MAX_COUNTERS) }));
     for (const { thread, counts } of this.#threads)
-      thread.post({ board, counts } satisfies Assignment);
+      thread.post({ board, counts } satisfies WorkerSetup);
     this.inform(0);
   }
 

@@ -7,12 +7,12 @@ import { equal, type NodeId, type Outcome } from "../../../models/language/proto
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { applyRule } from "../../model/apply.ts";
-import type { Message, Node } from "../../model/instance.ts";
+import type { MessageType, Node } from "../../model/instance.ts";
 import { holdsVote } from "../../model/instance/votes.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** Returns the first message whose rule has acted as a guard in a search; null if there is none. */
-export const guardAmongVotes = (tables: Tables): Message | null => {
+export const guardAmongVotes = (tables: Tables): MessageType | null => {
   const { instance, steps, envelopes, voteGroups, lists } = tables;
   const storing = instance.nodes.map(() => new PairMap());
   for (let step = 0; step < steps.size; step++) {
@@ -70,7 +70,7 @@ const holds = ({ envelopes }: Tables, state: object, vote: number): boolean => {
 };
 
 /** Says what is wrong with a rule that uses votes as a guard, and what to write. */
-export const guardAdvice = ({ votes }: Message): string => {
+export const guardAdvice = ({ votes }: MessageType): string => {
   const { field } = votes!;
   return (
     "stores no vote below its quorum, so single deliveries never reach it; " +
@@ -79,7 +79,7 @@ export const guardAdvice = ({ votes }: Message): string => {
 };
 
 /** The error for a check that needs single deliveries, for the given reason. */
-export const needsSingleVotes = (guard: Message, reason: string): InvalidModel =>
+export const needsSingleVotes = (guard: MessageType, reason: string): InvalidModel =>
   new InvalidModel(`it ${guardAdvice(guard)}. countsVotes cannot be used: ${reason}`, {
     rule: guard.name,
   });

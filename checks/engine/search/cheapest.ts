@@ -10,7 +10,7 @@ import { pathFrom, type NumberedAction, type Path } from "../states/path.ts";
 import { mayEndIn } from "../states/quiescence.ts";
 import { distinctStarts, type Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
-import { movesIn, type Move } from "../states/moves.ts";
+import { movesIn, type CostedMove } from "../states/moves.ts";
 import { metered, type WorkMeter } from "../memos/work-meter.ts";
 
 export interface Cheapest {
@@ -37,7 +37,7 @@ interface CostLimits {
   /** The maximum number of rounds, for models whose runs do not terminate. */
   readonly maxRounds?: number;
   /** A filter on the transitions that the search follows. */
-  readonly allows?: (from: SearchNode, move: Move) => boolean;
+  readonly allows?: (from: SearchNode, move: CostedMove) => boolean;
   readonly maxNodes?: number;
   /** Enforces time and memory limits within the expansion of one state. */
   readonly meter?: WorkMeter | null;
@@ -192,7 +192,7 @@ const MAX_WAITING = 64;
 
 const after = (
   parent: SearchNode,
-  { columns, lies, events, action, number }: Move,
+  { columns, lies, events, action, number }: CostedMove,
 ): SearchNode => ({
   columns,
   lies: parent.lies + lies,

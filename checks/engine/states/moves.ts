@@ -4,20 +4,20 @@
  */
 import type { Action } from "../../semantics/actions.ts";
 import { afterTurn, successors, type NumberedAction } from "./path.ts";
-import { traitorsOf, type Tables } from "./tables.ts";
+import { traitorsInState, type Tables } from "./tables.ts";
 
-export interface Move extends NumberedAction {
+export interface CostedMove extends NumberedAction {
   readonly columns: readonly number[];
   readonly lies: number;
   readonly events: number;
 }
 
 /** Returns all transitions of a state with their costs, in the fixed order of actions. */
-export const movesIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
+export const movesIn = (tables: Tables, columns: readonly number[]): readonly CostedMove[] =>
   tables.instance.inRounds ? turnsIn(tables, columns) : actionsIn(tables, columns);
 
 /** In synchronous rounds: returns each possible step of the node that is next to act. */
-const turnsIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
+const turnsIn = (tables: Tables, columns: readonly number[]): readonly CostedMove[] =>
   tables.instance.nodes.flatMap((node) =>
     tables.turns.of(node, columns[node.index]!).map((turn, number) => ({
       action: { kind: "turn" as const, node: node.index, subject: number },
@@ -28,8 +28,8 @@ const turnsIn = (tables: Tables, columns: readonly number[]): readonly Move[] =>
     })),
   );
 
-const actionsIn = (tables: Tables, columns: readonly number[]): readonly Move[] => {
-  const traitors = traitorsOf(tables, columns);
+const actionsIn = (tables: Tables, columns: readonly number[]): readonly CostedMove[] => {
+  const traitors = traitorsInState(tables, columns);
   const isUnread = ({ kind, subject }: Action): boolean =>
     kind === "discard" && traitors.has(tables.envelopes.sender(subject));
   return [...successors(tables, columns)].map(({ action, columns: after }, number) => ({

@@ -8,7 +8,7 @@ import { RoundRun } from "../../semantics/rounds/run.ts";
 import { actionReplayer, timingIn, withoutIn } from "../../semantics/traces/counterexample.ts";
 import type { Replayer } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer } from "../../semantics/traces/round-counterexample.ts";
-import { afterTurn, type Path, pathText } from "./path.ts";
+import { afterTurn, type Path, pathArgument } from "./path.ts";
 import { withFewestLies, withoutShadows } from "./shadows.ts";
 import type { Tables } from "./tables.ts";
 
@@ -27,7 +27,7 @@ export const replayerOf = (
     withoutIn(instance).without === undefined &&
     timingIn(instance).timing === undefined &&
     (turns.counting || (!instance.inRounds && instance.traitors === 0));
-  const pathOf = (path: Path): string | null => (hasNumbers ? pathText(path) : null);
+  const pathOf = (path: Path): string | null => (hasNumbers ? pathArgument(path) : null);
   if (!instance.inRounds) {
     const keepsHistory = readsHistory(instance, properties);
     const { traceOf, snapshots } = actionReplayer(

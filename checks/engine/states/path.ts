@@ -5,7 +5,7 @@ import type { TurnOutcome } from "../rounds/turns.ts";
 import { listEntries, type ReadEntry } from "../store/entries.ts";
 import { isGlobalStepEnabled, takeGlobalStep } from "./global-steps.ts";
 import type { Start } from "./starts.ts";
-import { type Tables, traitorsOf } from "./tables.ts";
+import { type Tables, traitorsInState } from "./tables.ts";
 
 export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
   /** The index of the path's initial state. */
@@ -61,7 +61,10 @@ export const afterTurn = (
 };
 
 /** Formats a path for `replay --path`, such as `0.2.1`; null if its actions have no indices. */
-export const pathText = ({ initial, numbers }: Pick<Path, "initial" | "numbers">): string | null =>
+export const pathArgument = ({
+  initial,
+  numbers,
+}: Pick<Path, "initial" | "numbers">): string | null =>
   numbers === null ? null : [initial, ...numbers].join(".");
 
 /** An enabled action, and the state vector after it. */
@@ -160,7 +163,7 @@ export const afterJoint = (tables: Tables, columns: number[], number: number): b
     const table = cells[of]!;
     columns[of] = table.next(columns[of]!, effect.after[at]!, table.inbox(columns[of]!));
   }
-  const learnt = learning.from(traitorsOf(tables, columns), effect.sends);
+  const learnt = learning.from(traitorsInState(tables, columns), effect.sends);
   columns[cells.length] = environment.learn(columns[cells.length]!, learnt);
   for (const envelope of effect.sends) {
     const to = envelopes.receiver(envelope);

@@ -6,14 +6,14 @@ import {
   type Action,
   isOptional,
   isOptionalAction,
-  type Kind,
+  type EncodedKind,
   kindOf,
   subjectOf,
 } from "../../semantics/actions.ts";
 import { retransmits } from "../../semantics/fairness.ts";
 import { listEntries } from "../store/entries.ts";
 import { isEnabled, sendsOf, type Successor, successors } from "./path.ts";
-import { type Tables, traitorsOf } from "./tables.ts";
+import { type Tables, traitorsInState } from "./tables.ts";
 
 type Sources = Pick<Tables, "envelopes" | "cells" | "coalitions">;
 
@@ -59,8 +59,8 @@ export const mayEndIn = (
 export const traitorsAct = (
   tables: Sources,
   columns: readonly number[],
-): ((action: Pick<Action, "node" | "subject"> & { readonly kind: Kind }) => boolean) => {
-  const traitors = traitorsOf(tables, columns);
+): ((action: Pick<Action, "node" | "subject"> & { readonly kind: EncodedKind }) => boolean) => {
+  const traitors = traitorsInState(tables, columns);
   return ({ kind, node, subject }) =>
     traitors.has(node) ||
     ((kind === "deliver" || kind === "discard") && traitors.has(tables.envelopes.sender(subject)));

@@ -7,7 +7,7 @@ import { attempt, InvalidModel } from "../../base/errors.ts";
 import { groupedBy } from "../../base/values.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { isSameAction, type Action } from "../../semantics/actions.ts";
-import { movesIn, type Move } from "./moves.ts";
+import { movesIn, type CostedMove } from "./moves.ts";
 import { continued, pathFrom, type Path } from "./path.ts";
 import { distinctStarts } from "./starts.ts";
 import { countingTables, type Tables } from "./tables.ts";
@@ -62,7 +62,7 @@ class Shadows {
   readonly #tables: Tables;
   readonly #traitors: readonly number[];
   /** Memo of transitions by state, since most states are expanded more than once. */
-  readonly #moves = new Map<string, readonly Move[]>();
+  readonly #moves = new Map<string, readonly CostedMove[]>();
 
   constructor(counting: Tables, traitors: readonly number[]) {
     this.#tables = counting;
@@ -126,7 +126,7 @@ class Shadows {
    * Returns the transition for `action` and, if it delivers a traitor's lie, the deliveries of
    * truthful messages with the same effect.
    */
-  #movesLike(prefix: Prefix, action: Action): readonly Move[] {
+  #movesLike(prefix: Prefix, action: Action): readonly CostedMove[] {
     const moves = this.#movesAfter(prefix);
     const same = moves.find((move) => isSameAction(move.action, action));
     if (same?.action.said !== "lie") return same === undefined ? [] : [same];
@@ -138,14 +138,14 @@ class Shadows {
       const { sender } = this.#tables.envelopes;
       return `${cells.local(cell)} ${inbox.filter((envelope) => sender(envelope) === node).join()}`;
     };
-    const hasSameEffect = ({ columns }: Move): boolean =>
+    const hasSameEffect = ({ columns }: CostedMove): boolean =>
       effectOn(columns[node]!) === effectOn(same.columns[node]!) &&
       columns.every((column, at) => at === node || column === same.columns[at]);
     const truths = moves.filter(({ action: one }) => one.node === node && one.said === "truth");
     return [same, ...truths.filter(hasSameEffect)];
   }
 
-  #movesAfter({ columns }: Prefix): readonly Move[] {
+  #movesAfter({ columns }: Prefix): readonly CostedMove[] {
     const key = columns.join();
     const known = this.#moves.get(key);
     if (known !== undefined) return known;
@@ -161,7 +161,7 @@ class Shadows {
    * Marks a delivery as truthful if the loyal node simulated in the traitor's place sent the
    * message. Needed because the `countsVotes` reduction labels all votes of traitors as lies.
    */
-  #marked(move: Move, before: readonly number[]): Move {
+  #marked(move: CostedMove, before: readonly number[]): CostedMove {
     const { kind, node, subject, said } = move.action;
     const { envelopes, cells, voteGroups } = this.#tables;
     if (kind !== "deliver" || !this.#traitors.includes(envelopes.sender(subject))) return move;
@@ -171,7 +171,7 @@ class Shadows {
   }
 }
 
-const after = ({ path }: Prefix, move: Move): Prefix => ({
+const after = ({ path }: Prefix, move: CostedMove): Prefix => ({
   path: continued(path, [move]),
   columns: move.columns,
 });

@@ -64,7 +64,7 @@ export interface Tables {
 }
 
 /** Returns the set of traitors in a global state; it is stored with every node's local state. */
-export const traitorsOf = (
+export const traitorsInState = (
   { cells, coalitions }: Pick<Tables, "cells" | "coalitions">,
   columns: readonly number[],
 ): ReadonlySet<number> => coalitions[cells[0]?.coalition(columns[0]!) ?? 0]!;

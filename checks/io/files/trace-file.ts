@@ -8,10 +8,10 @@ import {
   SimulateDocument,
 } from "../../reports/documents/documents.ts";
 import type { Counterexample } from "../../results/report.ts";
-import type { Violation } from "../../semantics/traces/recorded.ts";
+import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { decodedAs, readJson, type JsonFile } from "./json-file.ts";
 
-export interface TraceFile extends Violation {
+export interface TraceFile extends ReportedViolation {
   readonly digest: string;
   readonly counterexample: Counterexample;
   readonly property: string;

@@ -68,7 +68,7 @@ export const driftsOf = ({ faults }: Scenario): readonly number[] =>
 export const MAX_UNITS = 100_000;
 
 /** The value of a duration that names a parameter. @throws UsageError */
-export const durationOf = (name: string, parameters: object, path = ""): number =>
+export const namedDuration = (name: string, parameters: object, path = ""): number =>
   resolveBounds({ min: name, max: name }, parameters, path).min;
 
 /** Replaces the names of parameters in `delay` and `faults.drift`. */

@@ -18,7 +18,7 @@ export interface Votes {
 }
 
 /** A vote and its sender. */
-export interface Vote {
+export interface CastVote {
   readonly by: NodeId;
   readonly payload: object;
 }
@@ -39,7 +39,7 @@ interface Counting {
 type State = Readonly<Record<string, unknown>>;
 
 /** Converts a vote to the form in which the node's vote set stores it. */
-const memberOf = ({ has }: Votes, { by, payload }: Vote): unknown => {
+const memberOf = ({ has }: Votes, { by, payload }: CastVote): unknown => {
   if (has === "nodes") return by;
   return has === "records" ? { by, ...payload } : (payload as State)[has.signed];
 };
@@ -48,7 +48,7 @@ const setOf = (state: object, { field }: Votes): ReadonlySet<unknown> =>
   (state as State)[field] as ReadonlySet<unknown>;
 
 /** Adds received votes to a node's state. */
-export const withVotes = (state: object, votes: Votes, received: readonly Vote[]): object => ({
+export const withVotes = (state: object, votes: Votes, received: readonly CastVote[]): object => ({
   ...state,
   [votes.field]: new Set([
     ...setOf(state, votes),
@@ -56,7 +56,7 @@ export const withVotes = (state: object, votes: Votes, received: readonly Vote[]
   ]),
 });
 
-export const holdsVote = (state: object, votes: Votes, vote: Vote): boolean => {
+export const holdsVote = (state: object, votes: Votes, vote: CastVote): boolean => {
   const member = memberOf(votes, vote);
   return [...setOf(state, votes)].some((held) => equal(held, member));
 };
@@ -68,7 +68,7 @@ export const withoutVotes = ({ id, receives }: Counting, state: object): object 
     if (votes === null) continue;
     const kept = new Set();
     for (const vote of setOf(state, votes))
-      if ((votes.has === "nodes" ? vote : (vote as Vote).by) === id) kept.add(vote);
+      if ((votes.has === "nodes" ? vote : (vote as CastVote).by) === id) kept.add(vote);
     own[votes.field] = kept;
   }
   return own;

@@ -25,7 +25,7 @@ import { locateRules } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
 import { noticeTags } from "../faults/connections.ts";
 import { precedingTags } from "../instance/before-message.ts";
-import { type Kind, KINDS } from "../kinds.ts";
+import { type PropertyKind, KINDS } from "../kinds.ts";
 import { print } from "../schema/print.ts";
 import {
   all,
@@ -161,7 +161,7 @@ const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
       { kind: oneOf("leadsTo"), due: callable, ...predicate },
       "leadsTo(observation, due, predicate)",
     ),
-  } satisfies Record<Kind, Validator>),
+  } satisfies Record<PropertyKind, Validator>),
 );
 /** Validates a property, whose fields depend on its kind. */
 const property: Validator = (value, of, part) => {

@@ -24,7 +24,7 @@ export const isModel = (value: unknown): value is Model =>
  * @throws UsageError for features that are not supported yet.
  * @throws InvalidModel for a missing rule or initial state, or an unknown role in an observation.
  */
-export const validate = (model: Model): void => {
+export const validateModel = (model: Model): void => {
   validateParts(model);
   if (model.vocabulary.synchronous) refuseInRounds(model);
   const ending = model.vocabulary.synchronous ? ["Round"] : [];

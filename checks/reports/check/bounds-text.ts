@@ -10,7 +10,7 @@ import { counted, grouped, listed } from "../../base/text.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/instance/parameters.ts";
-import { durationOf, passingText, withDurations } from "../../model/instance/time.ts";
+import { namedDuration, passingText, withDurations } from "../../model/instance/time.ts";
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
@@ -98,7 +98,7 @@ export const boundsText = (bounds: Bounds): readonly string[] => clausesOf(withV
 const withValues = (bounds: Bounds): Bounds =>
   withDurations(bounds, (name) => {
     try {
-      return durationOf(name, bounds.parameters ?? {});
+      return namedDuration(name, bounds.parameters ?? {});
     } catch {
       return `the value of ${name}`;
     }

@@ -13,9 +13,9 @@ import { actsOnMessage } from "../../results/constants.ts";
 import type { Counterexample, Json, Message, Read, Sent, Step } from "../../results/trace.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
-import type { World } from "../../semantics/interpreter/world.ts";
+import type { GlobalState } from "../../semantics/interpreter/world.ts";
 import { isTimely } from "../../semantics/time/passage.ts";
-import { follow, messageOf as messageIn } from "../../semantics/traces/counterexample.ts";
+import { followPath, messageOf as messageIn } from "../../semantics/traces/counterexample.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { jsonText } from "../render/terminal.ts";
 
@@ -90,11 +90,11 @@ const environmentsOf = (instance: Instance, trace: Counterexample): readonly Var
   // Update the history variable only if the property reads it: otherwise the search never ran the
   // model's code that updates it, which may throw.
   const interpreter = new Interpreter(instance, readsHistory(instance, properties));
-  const taken = follow(interpreter, endOf(interpreter, trace));
+  const taken = followPath(interpreter, endOf(interpreter, trace));
   return taken.map(({ world }) => environmentOf(interpreter, world));
 };
 
-const environmentOf = (interpreter: Interpreter, world: World): Variables => {
+const environmentOf = (interpreter: Interpreter, world: GlobalState): Variables => {
   const { instance, envelopes } = interpreter;
   const { nodes, budgets } = instance;
   const inInboxes = (areNotices: boolean): Itf =>
@@ -118,7 +118,7 @@ const environmentOf = (interpreter: Interpreter, world: World): Variables => {
   };
 };
 
-const historyOf = ({ model, parameters }: Instance, { history }: World): Variables => {
+const historyOf = ({ model, parameters }: Instance, { history }: GlobalState): Variables => {
   const schema = model.vocabulary.history;
   return schema === undefined || history === undefined
     ? {}

@@ -6,7 +6,7 @@ import type { CheckReport, Counterexample, Json, Why } from "../../results/repor
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
-import type { Violation } from "../../semantics/traces/recorded.ts";
+import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { boundsOf, parametersText, titleOf } from "../check/bounds-text.ts";
 import { assumingText, caveatNotes, type Caveats } from "../check/caveats.ts";
 import type { Excerpts, TracePage, TraceStepView, TraceView } from "../render/page-document.ts";
@@ -29,7 +29,7 @@ export type ReplayCommands = (trace: Counterexample) => readonly string[];
 
 /** Builds the page of a violation: its counterexample, and others if the report has any. */
 export const pageOfCheck = (
-  report: Violation,
+  report: ReportedViolation,
   counterexample: Counterexample,
   instance: Instance,
   again: ReplayCommands,

@@ -1,6 +1,6 @@
 /** Enumerates the messages that traitors can forge for a node, from the message schemas. */
 import { InvalidModel } from "../../base/errors.ts";
-import type { Instance, Message, Node } from "../../model/instance.ts";
+import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import { domainOf, HOW_TO_BOUND, NotFinite } from "../../model/schema/domain.ts";
 
 /** A message that a traitor can forge. */
@@ -38,7 +38,7 @@ export const forgeriesFor = (instance: Instance, node: Node, tag?: number): read
  */
 export const forgeriesIn = (
   { receives }: Node,
-  payloadsOf: (message: Message) => readonly unknown[],
+  payloadsOf: (message: MessageType) => readonly unknown[],
   only?: number,
 ): readonly Forgery[] =>
   receives.flatMap((message, tag) =>
@@ -64,7 +64,10 @@ export const largestMenu = (instance: Instance): number | null =>
  * Enumerates the payloads of a message type.
  * @throws InvalidModel naming the message, if its domain is infinite.
  */
-export const enumeratePayloads = <T>(message: Message, enumerate: (message: Message) => T): T => {
+export const enumeratePayloads = <T>(
+  message: MessageType,
+  enumerate: (message: MessageType) => T,
+): T => {
   try {
     return enumerate(message);
   } catch (error) {

@@ -4,7 +4,7 @@
  */
 import type { JournalEntry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
-import type { Instance, Message, Node } from "../../model/instance.ts";
+import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import type { Forgery } from "./forgeries.ts";
 import { forgeriesBy } from "./signing.ts";
@@ -77,7 +77,7 @@ export class Menus implements AdversaryMenus {
    */
   readonly #menusByForgeries = new Map<readonly Forgery[], Map<string, Menu>>();
   /** Per message type, the schemas of the signed values that it can contain. */
-  readonly #schemas = new Map<Message, ReadonlySet<number>>();
+  readonly #schemas = new Map<MessageType, ReadonlySet<number>>();
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
@@ -151,7 +151,7 @@ export class Menus implements AdversaryMenus {
     return forgeries;
   }
 
-  #schemasIn(message: Message): ReadonlySet<number> {
+  #schemasIn(message: MessageType): ReadonlySet<number> {
     const known = this.#schemas.get(message);
     if (known !== undefined) return known;
     const schemas = new Set(this.#instance.signatures.schemasWithin(message.shape));

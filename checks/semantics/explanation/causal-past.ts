@@ -1,6 +1,6 @@
 /** The causal past of steps, and vector clocks of nodes. */
 import type { Counterexample, Step } from "../../results/trace.ts";
-import { actorsOf, isSilent } from "./causality.ts";
+import { actorsOf, carriesNothing } from "./causality.ts";
 
 /** Returns the causal past of the given steps, including these steps, in ascending order. */
 export const causalPastOf = (
@@ -33,7 +33,7 @@ export const finalClocks = (
     steps.map((step, index) => ({
       places: actorsOf(step).map((actor) => place.get(actor)!),
       number: index + 1,
-      follows: isSilent(step) ? [] : predecessors[index]!,
+      follows: carriesNothing(step) ? [] : predecessors[index]!,
     })),
   );
   const last = lastStepsOf(steps);

@@ -18,7 +18,7 @@
  *   (`SignatureSources`).
  * - Time passes only if nothing is due anywhere, so it follows all earlier steps, and all later
  *   steps follow it. The break of a connection lies likewise between the steps of its two ends.
- *   Neither belongs to a node, or tells one node anything about another (`isSilent`).
+ *   Neither belongs to a node, or tells one node anything about another (`carriesNothing`).
  * - What comes on a broken connection, or is lost on it, follows the crashes and restarts of the peer.
  *
  * Fault budgets, and the absence of a step, are not causes. If either of two steps may be the
@@ -164,12 +164,12 @@ export interface TraceState {
 }
 
 /** Whether a step orders the steps of several nodes without carrying information between them. */
-export const isSilent = ({ action, duration }: Step): boolean =>
+export const carriesNothing = ({ action, duration }: Step): boolean =>
   duration !== undefined || action === "disconnect";
 
 /** The nodes that take part in a step. */
 export const actorsOf = (step: Step): readonly string[] =>
-  step.node === null || strikes(step.action, "message") || isSilent(step)
+  step.node === null || strikes(step.action, "message") || carriesNothing(step)
     ? []
     : [step.node, ...step.partners.map((partner) => partner.node)];
 

@@ -22,7 +22,7 @@ export const traceShape = (instance: Instance, trace: Counterexample): string =>
     ]);
   const kept = steps.flatMap((_, at) => (isIdle[at]! ? [] : [at]));
   const numbers = new Map(kept.map((at, place) => [at + 1, place + 1]));
-  return shapeOf(
+  return causalShapeOf(
     kept.map((at) => steps[at]!),
     kept.map((at) => causes[at]!.map((step) => numbers.get(step)!)),
   );
@@ -48,7 +48,7 @@ const idleIn = ({ initial, steps }: Counterexample): readonly boolean[] => {
  * of such steps. Steps on one line are not distinguished, so in rare cases different graphs get the
  * same text.
  */
-export const shapeOf = (
+export const causalShapeOf = (
   steps: readonly Step[],
   predecessors: readonly (readonly number[])[],
 ): string => {

@@ -17,10 +17,16 @@ import { deliverable, discardsDeclined } from "../network/inbox.ts";
 import { RuleRunner } from "./rule-runner.ts";
 import { canBreak, needsLink } from "../network/connections.ts";
 import { WorldTime } from "./time.ts";
-import { hasBudget, isSilent, isSilentByChoice, mayCrashDuring, type World } from "./world.ts";
+import {
+  hasBudget,
+  isSilent,
+  isSilentByChoice,
+  mayCrashDuring,
+  type GlobalState,
+} from "./world.ts";
 
 /** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
-type Guard = (world: World, node: Node, event: number) => boolean;
+type Guard = (world: GlobalState, node: Node, event: number) => boolean;
 
 export class EnabledActions {
   readonly time: WorldTime;
@@ -44,7 +50,7 @@ export class EnabledActions {
   }
 
   /** Lists all enabled actions: those of each node, then the global ones. */
-  all(world: World): readonly Action[] {
+  all(world: GlobalState): readonly Action[] {
     return [...this.#instance.nodes.flatMap((node) => this.at(world, node)), ...this.global(world)];
   }
 
@@ -53,7 +59,7 @@ export class EnabledActions {
    * false suspicions, or restarts if the node is down; drops; duplications; a crash; a power loss; a
    * pause; mid-step crashes; crashes between file calls. A forged message is marked as a lie, even if a loyal node might have sent it.
    */
-  at(world: World, node: Node): readonly Action[] {
+  at(world: GlobalState, node: Node): readonly Action[] {
     if (world.paused.has(node.index))
       return [
         ...this.#inputs(world, node),
@@ -79,7 +85,7 @@ export class EnabledActions {
     ];
   }
 
-  *#fileCrashes(world: World, node: Node, steps: readonly Action[]): Generator<Action> {
+  *#fileCrashes(world: GlobalState, node: Node, steps: readonly Action[]): Generator<Action> {
     if (!node.interruptedBy.some((fault) => hasBudget(world, node.faults[fault]))) return;
     for (const step of steps)
       for (const [fileCrash, { fault }] of this.#rules.fileCrashes(world, node, step).entries())
@@ -90,7 +96,7 @@ export class EnabledActions {
    * Lists the actions that belong to no single node: multi-node steps, partitions, healing, breaks
    * of connections, and time.
    */
-  global(world: World): readonly Action[] {
+  global(world: GlobalState): readonly Action[] {
     return [
       ...this.#jointSteps(world),
       ...this.#partitions(world),
@@ -105,7 +111,7 @@ export class EnabledActions {
    * Lazily yields the actions other than faults and forged messages: deliveries and discards first,
    * then timers, requests and restarts, multi-node steps, healing the network, and time.
    */
-  *faultFree(world: World): Generator<Action> {
+  *faultFree(world: GlobalState): Generator<Action> {
     const { nodes } = this.#instance;
     for (const node of nodes) if (isActive(world, node.index)) yield* this.#receipts(world, node);
     for (const node of nodes) yield* this.#inputs(world, node);
@@ -118,7 +124,7 @@ export class EnabledActions {
    * Lists the events that may reach a running node but whose rule is not enabled: messages, then
    * timers and requests, regardless of their limits.
    */
-  declined(world: World, node: Node): readonly number[] {
+  declined(world: GlobalState, node: Node): readonly number[] {
     if (!isActive(world, node.index)) return [];
     const kept = this.#arriving(world, node).filter(
       (envelope) => !discardsDeclined(this.#envelopes.kind(envelope)),
@@ -129,7 +135,7 @@ export class EnabledActions {
     ].filter((event) => !this.#accepts(world, node, event));
   }
 
-  *#receipts(world: World, node: Node): Generator<Action> {
+  *#receipts(world: GlobalState, node: Node): Generator<Action> {
     for (const subject of this.#arriving(world, node))
       if (this.#accepts(world, node, messageEvent(subject)))
         yield { kind: "deliver", node: node.index, subject };
@@ -137,14 +143,14 @@ export class EnabledActions {
         yield { kind: "discard", node: node.index, subject };
   }
 
-  #lies(world: World, node: Node): readonly Action[] {
+  #lies(world: GlobalState, node: Node): readonly Action[] {
     return this.#forgeable(world, node)
       .filter((envelope) => this.#accepts(world, node, messageEvent(envelope)))
       .map((subject) => ({ kind: "deliver", node: node.index, subject, said: "lie" }));
   }
 
   /** Yields the timers and requests of a running node, or else its restarts or its resumption. */
-  *#inputs(world: World, node: Node, withSuspicions = false): Generator<Action> {
+  *#inputs(world: GlobalState, node: Node, withSuspicions = false): Generator<Action> {
     const { index, inputs, faults } = node;
     if (world.paused.has(index)) return yield { kind: "resume", node: index, subject: 0 };
     const isUp = world.up[index]!;
@@ -161,7 +167,7 @@ export class EnabledActions {
     }
   }
 
-  *#messageFaults(world: World, node: Node): Generator<Action> {
+  *#messageFaults(world: GlobalState, node: Node): Generator<Action> {
     for (const kind of OF_MESSAGES) {
       const { key } = FAULTS[kind];
       if (node.receives.every((message) => message[key] < 0)) continue;
@@ -171,7 +177,7 @@ export class EnabledActions {
     }
   }
 
-  *#jointSteps(world: World): Generator<Action> {
+  *#jointSteps(world: GlobalState): Generator<Action> {
     for (const [subject, step] of this.#instance.joint.entries())
       if (
         [step.node, ...step.partners].every((node) => isActive(world, node)) &&
@@ -182,18 +188,18 @@ export class EnabledActions {
         yield { kind: "joint", node: step.node, subject };
   }
 
-  *#partitions(world: World): Generator<Action> {
+  *#partitions(world: GlobalState): Generator<Action> {
     for (const [subject, { kind, links, budget }] of this.#instance.partitions.entries())
       if (hasBudget(world, budget) && links.some((link) => !world.cut.has(link)))
         yield { kind, node: -1, subject };
   }
 
-  *#heal({ cut }: World): Generator<Action> {
+  *#heal({ cut }: GlobalState): Generator<Action> {
     if (this.#instance.partitions.length > 0 && cut.size > 0)
       yield { kind: "heal", node: -1, subject: 0 };
   }
 
-  *#breaks(world: World): Generator<Action> {
+  *#breaks(world: GlobalState): Generator<Action> {
     const inboxAt = (end: number) => world.inboxes[end]!;
     for (const [subject, { ends, budget }] of this.#instance.connections.entries())
       if (hasBudget(world, budget) && canBreak(ends, inboxAt, this.#envelopes))
@@ -201,7 +207,7 @@ export class EnabledActions {
   }
 
   /** Returns the messages of loyal nodes that a node's inbox can deliver next. */
-  #deliverable({ inboxes, traitors }: World, { index }: Node): readonly number[] {
+  #deliverable({ inboxes, traitors }: GlobalState, { index }: Node): readonly number[] {
     const inbox = inboxes[index]!;
     return deliverable(inbox, this.#envelopes)
       .map((at) => inbox[at]!)
@@ -209,7 +215,7 @@ export class EnabledActions {
   }
 
   /** Returns the deliverable messages whose link is not cut. */
-  #arriving(world: World, node: Node): readonly number[] {
+  #arriving(world: GlobalState, node: Node): readonly number[] {
     return this.#deliverable(world, node).filter(
       (envelope) =>
         this.#isConnected(world, this.#envelopes.sender(envelope), node) ||
@@ -218,7 +224,7 @@ export class EnabledActions {
   }
 
   /** Returns the messages that traitors can forge for a node, over links that are not cut. */
-  #forgeable(world: World, node: Node): readonly number[] {
+  #forgeable(world: GlobalState, node: Node): readonly number[] {
     const { traitors, known } = world;
     const senders = traitors.filter((from) => this.#isConnected(world, from, node));
     // Return early if no node is Byzantine: the message schemas may then be too large to enumerate.
@@ -229,14 +235,14 @@ export class EnabledActions {
     );
   }
 
-  #isConnected({ cut }: World, from: number, to: Node): boolean {
+  #isConnected({ cut }: GlobalState, from: number, to: Node): boolean {
     return !cut.has(from * this.#instance.nodes.length + to.index);
   }
 }
 
 /** Returns the action for one of a node's timers, requests or restarts, enabled or not. */
 export const inputAction = (
-  world: World,
+  world: GlobalState,
   instance: Instance,
   node: Node,
   subject: number,
@@ -251,14 +257,15 @@ const OF_NODES = FAULT_ACTIONS.filter((kind) => strikes(kind, "node")).filter(
 );
 const OF_MESSAGES = FAULT_ACTIONS.filter((kind) => strikes(kind, "message"));
 
-function* nodeFaults(world: World, { index: node, faults }: Node): Generator<Action> {
+function* nodeFaults(world: GlobalState, { index: node, faults }: Node): Generator<Action> {
   for (const kind of OF_NODES)
     if (hasBudget(world, faults[FAULTS[kind].key]) && !(kind === "pause" && world.paused.has(node)))
       yield { kind, node, subject: 0 };
 }
 
-const isActive = ({ up, paused, traitors }: World, node: number): boolean =>
+const isActive = ({ up, paused, traitors }: GlobalState, node: number): boolean =>
   up[node]! && !paused.has(node) && !traitors.includes(node);
 
 /** Whether the limit of a timer, request or multi-node step, if it has one, is not used up. */
-const isWithinLimit = (world: World, pool: number): boolean => pool < 0 || hasBudget(world, pool);
+const isWithinLimit = (world: GlobalState, pool: number): boolean =>
+  pool < 0 || hasBudget(world, pool);

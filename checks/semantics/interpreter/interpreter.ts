@@ -6,7 +6,7 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { insideSchema } from "../../model/apply.ts";
 import type { FileCrash } from "../../model/faults/file-crashes.ts";
-import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { FAULTS, strikes } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
@@ -45,7 +45,7 @@ import {
   withoutObsolete,
   withPause,
   type ActionResult,
-  type World,
+  type GlobalState,
 } from "./world.ts";
 
 export class Interpreter {
@@ -74,15 +74,15 @@ export class Interpreter {
   }
 
   /** Returns the initial global state, given each node's initial state and messages. */
-  start(outcomes: readonly Outcome<object>[], traitors: readonly number[] = []): World {
+  start(outcomes: readonly Outcome<object>[], traitors: readonly number[] = []): GlobalState {
     const { nodes, budgets, model, apart } = this.instance;
     const sends = nodes.flatMap(({ index, role }) =>
       traitors.includes(index)
         ? []
         : this.#rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
     );
-    const quiet: World = {
-      states: nodes.map((node) => canonicalState(node, outcomes[node.index]!.state)),
+    const quiet: GlobalState = {
+      states: nodes.map((node) => canonicalNodeState(node, outcomes[node.index]!.state)),
       up: nodes.map(({ startsDown }) => !startsDown),
       inboxes: nodes.map(() => []),
       left: budgets.pools.map(({ amount }) => amount),
@@ -101,17 +101,17 @@ export class Interpreter {
    * Applies an action to a global state.
    * @throws Impossible if the action is not enabled; InvalidModel if a rule misbehaves.
    */
-  take(world: World, action: Action): ActionResult {
+  take(world: GlobalState, action: Action): ActionResult {
     const taken = this.#take(world, action);
     return { ...taken, world: withoutObsolete(taken.world, this.instance, this.envelopes) };
   }
 
-  #send(world: World, sends: readonly number[]): World {
+  #send(world: GlobalState, sends: readonly number[]): GlobalState {
     const all = this.#forwarding.with(new Set(world.traitors), sends);
     return deliverAll(world, this.instance, all, this.envelopes);
   }
 
-  #take(world: World, action: Action): ActionResult {
+  #take(world: GlobalState, action: Action): ActionResult {
     const { kind, subject } = action;
     if (kind === "turn") throw new Impossible("turns belong to rounds, and are run by strategies");
     if (kind === "joint") return this.#join(world, subject);
@@ -143,17 +143,17 @@ export class Interpreter {
   }
 
   /** The crashes between the file calls of an action's rule, as `fileCrash` numbers them. */
-  fileCrashes(world: World, action: Action): readonly FileCrash[] {
+  fileCrashes(world: GlobalState, action: Action): readonly FileCrash[] {
     return this.#rules.fileCrashes(world, this.instance.nodes[action.node]!, action);
   }
 
   /** Ends a step. One that crashes between file calls sends nothing, and is not recorded. */
-  #end(before: World, fired: Fired, node: Node, action: Action): ActionResult {
+  #end(before: GlobalState, fired: Fired, node: Node, action: Action): ActionResult {
     if (action.fileCrash === undefined) return this.#sendAll(fired, node, action);
     const crash = this.fileCrashes(before, action)[action.fileCrash];
     if (crash === undefined) throw new Impossible(`${node.id} cannot crash there`);
     const { state, fault, done, next } = crash;
-    const states = before.states.with(node.index, canonicalState(node, state));
+    const states = before.states.with(node.index, canonicalNodeState(node, state));
     const left = { ...fired.world, states, history: before.history };
     const spent = spend(left, node.faults[fault], `${fault} of ${node.id}`);
     const world = this.#down(spent, node);
@@ -161,7 +161,7 @@ export class Interpreter {
   }
 
   /** Wraps a global state in the interface through which properties read it. */
-  snapshot(world: World): Snapshot {
+  snapshot(world: GlobalState): Snapshot {
     return {
       instance: this.instance,
       states: world.states,
@@ -179,7 +179,7 @@ export class Interpreter {
    * Yields the enabled actions that prevent a run from ending: all but faults, traitors' choices
    * and lossy deliveries.
    */
-  *#requiredActions(world: World): Generator<Action> {
+  *#requiredActions(world: GlobalState): Generator<Action> {
     for (const action of this.enabled.faultFree(world))
       if (!isOptionalAction(action, this.envelopes)) yield action;
   }
@@ -188,7 +188,7 @@ export class Interpreter {
    * Whether a state is quiescent: only optional actions (faults, traitors' choices, lossy
    * deliveries) can change it.
    */
-  isQuiescent(world: World): boolean {
+  isQuiescent(world: GlobalState): boolean {
     for (const action of this.#requiredActions(world))
       if (this.transition(world, action).changesState) return false;
     return !(
@@ -200,32 +200,32 @@ export class Interpreter {
   }
 
   /** Executes an enabled action, and returns what it sends and whether it changes the state. */
-  transition(world: World, action: Action): Transition {
+  transition(world: GlobalState, action: Action): Transition {
     const { world: after, sends } = this.take(world, action);
     return { action, changesState: !isSameWorld(this.instance, world, after), sends };
   }
 
-  #crash(world: World, node: Node, kind: "crash" | "power-loss"): World {
+  #crash(world: GlobalState, node: Node, kind: "crash" | "power-loss"): GlobalState {
     const spent = spend(world, node.faults[FAULTS[kind].key], `${kind} of ${node.id}`);
     const down = this.#down(spent, node);
     if (kind === "crash") return down;
     const place = { rule: `unsynced fields of ${node.role}` };
     const state = insideSchema("state", place, () =>
-      canonicalState(node, node.afterPowerLoss(world.states[node.index]!)),
+      canonicalNodeState(node, node.afterPowerLoss(world.states[node.index]!)),
     );
     return { ...down, states: down.states.with(node.index, state) };
   }
 
-  #down(world: World, { index }: Node): World {
+  #down(world: GlobalState, { index }: Node): GlobalState {
     const down = withNodeDown(world, this.instance, index, this.envelopes);
     return this.#signal(down, index, "crash");
   }
 
-  #signal(world: World, node: number, event: "crash" | "restart"): World {
+  #signal(world: GlobalState, node: number, event: "crash" | "restart"): GlobalState {
     return deliverAll(world, this.instance, signalsOf(node, event, this.envelopes), this.envelopes);
   }
 
-  #restart(world: World, node: Node, action: Action): ActionResult {
+  #restart(world: GlobalState, node: Node, action: Action): ActionResult {
     if (world.up[node.index]) throw new Impossible(`${node.id} is up`);
     if (world.traitors.includes(node.index)) throw new Impossible(`${node.id} is a traitor`);
     const spent = spend(world, node.faults.restart, `restart of ${node.id}`);
@@ -240,7 +240,7 @@ export class Interpreter {
     return this.#end(world, fired, node, action);
   }
 
-  #placeOf({ inboxes }: World, node: Node, envelope: number): number {
+  #placeOf({ inboxes }: GlobalState, node: Node, envelope: number): number {
     const inbox = inboxes[node.index]!;
     const place = inbox.findIndex(
       (one, at) => one === envelope && isDeliverable(inbox, at, this.envelopes),
@@ -251,7 +251,7 @@ export class Interpreter {
     throw new Impossible(`${tag} from ${from} is not deliverable to ${node.id}`);
   }
 
-  #receive(world: World, node: Node, { kind, subject }: Action): Fired {
+  #receive(world: GlobalState, node: Node, { kind, subject }: Action): Fired {
     const message = node.receives[this.envelopes.tag(subject)]!;
     const link = this.envelopes.sender(subject) * this.instance.nodes.length + node.index;
     if (needsLink(subject, this.envelopes)) requireLinks(world, this.instance, [link]);
@@ -273,7 +273,7 @@ export class Interpreter {
    * Removes a message from the receiver's inbox. A traitor's message is in no inbox, so only its
    * signatures are checked.
    */
-  #withoutMessage(world: World, node: Node, envelope: number): World {
+  #withoutMessage(world: GlobalState, node: Node, envelope: number): GlobalState {
     if (world.traitors.includes(this.envelopes.sender(envelope))) {
       requireSignatures(world, this.instance, envelope, this.envelopes);
       return world;
@@ -287,7 +287,7 @@ export class Interpreter {
    * Fires a request or a timer. Kind `suspect` is a failure detector's false suspicion of its peer.
    */
   #fireInput(
-    world: World,
+    world: GlobalState,
     node: Node,
     kind: "timer" | "request" | "suspect",
     subject: number,
@@ -313,7 +313,7 @@ export class Interpreter {
     return fired;
   }
 
-  #join(world: World, number: number): ActionResult {
+  #join(world: GlobalState, number: number): ActionResult {
     const step = this.instance.joint[number];
     if (step === undefined) throw new Impossible("there is no such joint step");
     const { node, partners, links, budget, tag, name } = step;
@@ -332,7 +332,7 @@ export class Interpreter {
   /** Sends the messages of a step, or only some of them if the node crashes in mid-step. */
   #sendAll({ world, sends }: Fired, node: Node, action: Action): ActionResult {
     const { leaving } = action;
-    const sending = (from: World, some: readonly number[]): Omit<ActionResult, "unsent"> => {
+    const sending = (from: GlobalState, some: readonly number[]): Omit<ActionResult, "unsent"> => {
       if (!this.envelopes.hasNotices) return { world: this.#send(from, some), sends: some };
       const cause = causeOfSends(action.kind, action.subject);
       const connected = connectedSends(some, from.inboxes[node.index]!, cause, this.envelopes);

@@ -5,7 +5,7 @@ import { isRecord } from "../../base/values.ts";
 import { type AnyRule, applyRule, callModel, insideSchema } from "../../model/apply.ts";
 import { type FileCrash, fileUseOf, isInterruptible } from "../../model/faults/file-crashes.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/instance/votes.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
@@ -20,11 +20,11 @@ import type { Action } from "../actions.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { inputEvent } from "../network/events.ts";
 import { VoteGroups } from "../network/votes.ts";
-import { Impossible, NotEnabled, type World } from "./world.ts";
+import { Impossible, NotEnabled, type GlobalState } from "./world.ts";
 
 /** The effect of a rule on its nodes, before its messages are sent. */
 export interface Fired {
-  readonly world: World;
+  readonly world: GlobalState;
   readonly sends: readonly number[];
 }
 
@@ -48,7 +48,7 @@ export class RuleRunner {
   }
 
   /** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
-  accepts(world: World, node: Node, event: number): boolean {
+  accepts(world: GlobalState, node: Node, event: number): boolean {
     const subject = event >> 1;
     if (event === inputEvent(subject)) {
       const input = node.inputs[subject]!;
@@ -61,13 +61,13 @@ export class RuleRunner {
   }
 
   /** Runs a rule and updates the history variable. Returns null if the rule is not enabled. */
-  fire(world: World, node: Node, { rule, name, tag }: Named, event: object): Fired | null {
+  fire(world: GlobalState, node: Node, { rule, name, tag }: Named, event: object): Fired | null {
     const before = world.states[node.index]!;
     const place = { rule: name };
     const outcome = applyRule(rule, before, event, node.context, place);
     if (outcome === null) return null;
     const sends = this.sends(node.index, outcome, place);
-    const after = insideSchema("state", place, () => canonicalState(node, outcome.state));
+    const after = insideSchema("state", place, () => canonicalNodeState(node, outcome.state));
     const recorder = recorderOf(this.#instance.model, node.role, tag);
     const history =
       recorder === undefined || world.history === undefined
@@ -79,7 +79,11 @@ export class RuleRunner {
   }
 
   /** The crashes between the file calls of the rule that an action runs, whatever their budgets. */
-  fileCrashes({ states }: World, node: Node, { kind, subject }: Action): readonly FileCrash[] {
+  fileCrashes(
+    { states }: GlobalState,
+    node: Node,
+    { kind, subject }: Action,
+  ): readonly FileCrash[] {
     if (!isInterruptible(node) || kind === "discard") return [];
     const message = kind === "deliver" ? this.#envelopes.type(subject) : null;
     if (message !== null && message.votes !== null) return [];
@@ -98,17 +102,17 @@ export class RuleRunner {
    * Runs the rule for a vote as if all earlier votes of the same quorum had already been received.
    * Returns the reason if the vote is not enabled.
    */
-  count(world: World, node: Node, envelope: number, votes: Votes): Fired | Impossible {
+  count(world: GlobalState, node: Node, envelope: number, votes: Votes): Fired | Impossible {
     const { index } = node;
     const message = node.receives[this.#envelopes.tag(envelope)]!;
     const all = this.#voteGroups.matching(envelope, world.inboxes[index]!, world.traitors);
     if (!all.includes(envelope)) return new Impossible(`no node has sent this ${message.tag}`);
     const heard = this.#voteGroups.before(all, envelope);
-    const before = canonicalState(node, withVotes(world.states[index]!, votes, heard));
+    const before = canonicalNodeState(node, withVotes(world.states[index]!, votes, heard));
     const hearing = { ...world, states: world.states.with(index, before) };
     const fired = this.fire(hearing, node, message, this.#envelopes.event(envelope));
     if (fired === null) return new NotEnabled(message.name, "not enabled");
-    const after = canonicalState(node, withoutVotes(node, fired.world.states[index]!));
+    const after = canonicalNodeState(node, withoutVotes(node, fired.world.states[index]!));
     const isIdle = equal(after, world.states[index]) && fired.sends.length === 0;
     if (isIdle && fired.world.history === world.history)
       return new NotEnabled(message.name, "without effect, as there are too few votes");
@@ -116,7 +120,7 @@ export class RuleRunner {
   }
 
   /** Runs the rule of a joint (multi-node) step. Returns null if the rule is not enabled. */
-  join(world: World, step: RecordedJointStep["step"]): Fired | null {
+  join(world: GlobalState, step: RecordedJointStep["step"]): Fired | null {
     const nodes = [step.node, ...step.partners].map((index) => this.#instance.nodes[index]!);
     const before = nodes.map(({ index }) => world.states[index]!);
     const outcomes = mayInitiate(this.#instance, step, before[0]!)
@@ -125,7 +129,7 @@ export class RuleRunner {
     if (outcomes === null) return null;
     const place = { rule: step.name };
     const after = nodes.map((node, at) =>
-      insideSchema("state", place, () => canonicalState(node, outcomes[at]!.state)),
+      insideSchema("state", place, () => canonicalNodeState(node, outcomes[at]!.state)),
     );
     const sends = nodes.flatMap(({ index }, at) => this.sends(index, outcomes[at]!, place));
     const states = nodes.reduce((all, { index }, at) => all.with(index, after[at]!), world.states);
@@ -133,7 +137,10 @@ export class RuleRunner {
     return { world: { ...world, states, history }, sends };
   }
 
-  #historyAfterJoint(history: World["history"], taken: RecordedJointStep): World["history"] {
+  #historyAfterJoint(
+    history: GlobalState["history"],
+    taken: RecordedJointStep,
+  ): GlobalState["history"] {
     return history === undefined || !isJointStepRecorded(this.#instance, taken.step)
       ? history
       : this.canonicalHistory(`history.${taken.step.name}`, () =>

@@ -11,10 +11,10 @@ import {
   type Passage,
   type Timing,
 } from "../time/passage.ts";
-import { hasBudget, Impossible, spend, type World } from "./world.ts";
+import { hasBudget, Impossible, spend, type GlobalState } from "./world.ts";
 
 interface Timed {
-  readonly world: World;
+  readonly world: GlobalState;
   /** By node; null for a traitor. */
   readonly timings: readonly (Timing | null)[];
   readonly passage: Passage | null;
@@ -23,14 +23,14 @@ interface Timed {
 export class WorldTime {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
-  readonly #accepts: (world: World, node: Node, envelope: number) => boolean;
+  readonly #accepts: (world: GlobalState, node: Node, envelope: number) => boolean;
   /** Listing a state's actions and taking one of them need the same clocks. */
   #latest: Timed | null = null;
 
   constructor(
     instance: Instance,
     envelopes: EnvelopeTable,
-    accepts: (world: World, node: Node, envelope: number) => boolean,
+    accepts: (world: GlobalState, node: Node, envelope: number) => boolean,
   ) {
     this.#instance = instance;
     this.#envelopes = envelopes;
@@ -38,7 +38,7 @@ export class WorldTime {
   }
 
   /** Yields the enabled `elapse` actions, longest first, then `stabilise`. */
-  *passing(world: World): Generator<Action> {
+  *passing(world: GlobalState): Generator<Action> {
     const { time, budgets } = this.#instance;
     if (time === null) return;
     const { least, most } = this.#timed(world).passage ?? { least: 1, most: 0 };
@@ -48,7 +48,7 @@ export class WorldTime {
   }
 
   /** Yields the enabled drifts. */
-  *drifts(world: World): Generator<Action> {
+  *drifts(world: GlobalState): Generator<Action> {
     for (const node of this.#instance.nodes) {
       if (!hasBudget(world, node.faults.drift) || !this.#isRunning(world, node)) continue;
       for (const isSlow of this.#timed(world).passage === null ? [false] : [false, true])
@@ -60,7 +60,7 @@ export class WorldTime {
    * Lets time pass. It may stop where the search would not, since nothing can happen there.
    * @throws Impossible
    */
-  elapse(world: World, duration: number, except = -1): World {
+  elapse(world: GlobalState, duration: number, except = -1): GlobalState {
     const { time, nodes } = this.#instance;
     if (time === null)
       throw new Impossible("the model has no countdown, and the scenario no delay");
@@ -84,7 +84,7 @@ export class WorldTime {
   }
 
   /** A slow clock stands still while one unit elapses; a fast one advances alone. */
-  drift(world: World, subject: number): World {
+  drift(world: GlobalState, subject: number): GlobalState {
     const node = this.#instance.nodes[driftingNode(subject)]!;
     const { left } = spend(world, node.faults.drift, `drift of ${node.id}`);
     if (!this.#isRunning(world, node))
@@ -95,11 +95,11 @@ export class WorldTime {
     return { ...world, left, states: world.states.with(node.index, state) };
   }
 
-  #isRunning(world: World, { index }: Node): boolean {
+  #isRunning(world: GlobalState, { index }: Node): boolean {
     return (this.#timed(world).timings[index]?.clock.deadline ?? Infinity) < Infinity;
   }
 
-  #timed(world: World): Timed {
+  #timed(world: GlobalState): Timed {
     if (this.#latest?.world === world) return this.#latest;
     const timings = this.#instance.nodes.map((node) =>
       world.traitors.includes(node.index)
@@ -114,7 +114,7 @@ export class WorldTime {
     return (this.#latest = { world, timings, passage: passageOf(this.#instance, timings, world) });
   }
 
-  #inboxOf({ inboxes, traitors }: World, { index }: Node) {
+  #inboxOf({ inboxes, traitors }: GlobalState, { index }: Node) {
     return { inbox: inboxes[index]!, envelopes: this.#envelopes, traitors: new Set(traitors) };
   }
 }

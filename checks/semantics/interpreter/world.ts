@@ -8,7 +8,7 @@ import { withMessage, without, twice, type Envelopes, type Inbox } from "../netw
 import { afterBreak, afterCrash, afterSignal, canBreak } from "../network/connections.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 
-export interface World {
+export interface GlobalState {
   readonly states: readonly object[];
   readonly up: readonly boolean[];
   /** Each node's inbox, as message ids interned in the interpreter's table. */
@@ -29,7 +29,7 @@ export interface World {
 }
 
 export interface ActionResult {
-  readonly world: World;
+  readonly world: GlobalState;
   /** The interned ids of the messages that were sent. */
   readonly sends: readonly number[];
   /** The messages that were not sent because the node crashed mid-step. */
@@ -41,7 +41,11 @@ export interface ActionResult {
 }
 
 /** The result of an action that sends nothing. */
-export const withoutSends = (world: World): ActionResult => ({ world, sends: [], unsent: [] });
+export const withoutSends = (world: GlobalState): ActionResult => ({
+  world,
+  sends: [],
+  unsent: [],
+});
 
 /**
  * Thrown for an action that is not enabled, with the reason as its message. It has no stack trace,
@@ -72,7 +76,7 @@ export class NotEnabled extends Impossible {
  * @param pool the index of the budget, or -1 if the scenario has none.
  * @throws Impossible if the budget is missing or exhausted.
  */
-export const spend = (world: World, pool: number, what: string): World => {
+export const spend = (world: GlobalState, pool: number, what: string): GlobalState => {
   const left = world.left[pool];
   if (left === undefined) throw new Impossible(`the scenario has no budget for ${what}`);
   if (left === 0) throw new Impossible(`the budget of ${what} is used up`);
@@ -80,13 +84,18 @@ export const spend = (world: World, pool: number, what: string): World => {
 };
 
 /** Whether a fault's budget exists and is not used up. */
-export const hasBudget = ({ left }: World, pool: number): boolean => pool >= 0 && left[pool]! > 0;
+export const hasBudget = ({ left }: GlobalState, pool: number): boolean =>
+  pool >= 0 && left[pool]! > 0;
 
 const withoutMember = (set: ReadonlySet<number>, member: number): ReadonlySet<number> =>
   set.has(member) ? new Set([...set].filter((other) => other !== member)) : set;
 
 /** Pauses a running node, or resumes a paused one. */
-export const withPause = (world: World, kind: "pause" | "resume", node: Node): World => {
+export const withPause = (
+  world: GlobalState,
+  kind: "pause" | "resume",
+  node: Node,
+): GlobalState => {
   const { index, id, faults } = node;
   if (kind === "pause") {
     requireRunning(world, [node]);
@@ -98,17 +107,17 @@ export const withPause = (world: World, kind: "pause" | "resume", node: Node): W
 };
 
 /** @throws Impossible if one of the nodes is paused. */
-export const requireRunning = ({ paused }: World, nodes: readonly Node[]): void => {
+export const requireRunning = ({ paused }: GlobalState, nodes: readonly Node[]): void => {
   for (const { id, index } of nodes) if (paused.has(index)) throw new Impossible(`${id} is paused`);
 };
 
 /** Breaks a connection. With `resetsLinks`, an end that is down gets no notices. */
 export const disconnected = (
-  world: World,
+  world: GlobalState,
   { connections, scenario }: Instance,
   number: number,
   envelopes: EnvelopeTable,
-): World => {
+): GlobalState => {
   const connection = connections[number]!;
   if (!canBreak(connection.ends, (end) => world.inboxes[end]!, envelopes))
     throw new Impossible("the connection is already broken");
@@ -127,11 +136,11 @@ export const mayCrashDuring = ({ kind }: Action): boolean =>
 
 /** Takes a node down. It loses what came on its connections or, with `resetsLinks`, all messages. */
 export const withNodeDown = (
-  world: World,
+  world: GlobalState,
   { scenario }: Instance,
   node: number,
   envelopes: EnvelopeTable,
-): World => {
+): GlobalState => {
   const inbox = afterCrash(world.inboxes[node]!, node, scenario.resetsLinks === true, envelopes);
   return {
     ...world,
@@ -145,11 +154,11 @@ export const withNodeDown = (
  * Puts sent messages into their receivers' inboxes, and records the signatures that traitors learn.
  */
 export const deliverAll = (
-  world: World,
+  world: GlobalState,
   instance: Instance,
   sends: readonly number[],
   envelopes: EnvelopeTable,
-): World => {
+): GlobalState => {
   const { scenario, signatures } = instance;
   const inboxes = [...world.inboxes];
   const traitors = new Set(world.traitors);
@@ -171,7 +180,7 @@ export const deliverAll = (
 
 /** Returns the messages in flight from loyal nodes, excluding votes forwarded by traitors. */
 export const inFlight = (
-  { inboxes, traitors }: World,
+  { inboxes, traitors }: GlobalState,
   { sender, isAwaited }: Envelopes,
 ): readonly number[] =>
   inboxes.flatMap((inbox) =>
@@ -180,7 +189,7 @@ export const inFlight = (
 
 /** @throws Impossible if forging the message needs a signature that traitors do not have. */
 export const requireSignatures = (
-  { traitors, known }: World,
+  { traitors, known }: GlobalState,
   instance: Instance,
   sent: number,
   envelopes: EnvelopeTable,
@@ -195,10 +204,10 @@ export const requireSignatures = (
  * again.
  */
 export const withoutObsolete = (
-  world: World,
+  world: GlobalState,
   { nodes }: Instance,
   envelopes: EnvelopeTable,
-): World => {
+): GlobalState => {
   const inboxes = nodes.map(({ index, receives, context }) => {
     const inbox = world.inboxes[index]!;
     if (receives.every(({ obsolete }) => obsolete === null)) return inbox;
@@ -213,12 +222,12 @@ export const withoutObsolete = (
 
 /** Drops or duplicates one message of an inbox. */
 export const withMessageFault = (
-  world: World,
+  world: GlobalState,
   kind: "drop" | "duplicate",
   { index, receives }: Node,
   place: number,
   tag: number,
-): World => {
+): GlobalState => {
   const inbox = world.inboxes[index]!;
   const changed = kind === "drop" ? without(inbox, place) : twice(inbox, place);
   const spent = spend(world, receives[tag]![kind], `${kind} of ${receives[tag]!.tag}`);
@@ -226,7 +235,7 @@ export const withMessageFault = (
 };
 
 /** @throws Impossible if one of the nodes is down, or a traitor. */
-export const requireActive = ({ up, traitors }: World, nodes: readonly Node[]): void => {
+export const requireActive = ({ up, traitors }: GlobalState, nodes: readonly Node[]): void => {
   for (const { id, index } of nodes)
     if (!up[index] || traitors.includes(index))
       throw new Impossible(`${id} is ${up[index] ? "a traitor" : "down"}`);
@@ -238,7 +247,7 @@ export const requireActive = ({ up, traitors }: World, nodes: readonly Node[]): 
  * crash. What came on a broken connection is no sign of life, since it may be lost.
  */
 export const isSilent = (
-  { up, inboxes, cut, traitors }: World,
+  { up, inboxes, cut, traitors }: GlobalState,
   { indexOf, nodes }: Instance,
   { index }: Node,
   { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
@@ -252,7 +261,7 @@ export const isSilent = (
 
 /** Whether a failure detector can fire only because its peer, a traitor, chooses to stay silent. */
 export const isSilentByChoice = (
-  { cut, traitors }: World,
+  { cut, traitors }: GlobalState,
   { indexOf, nodes }: Instance,
   { index }: Node,
   { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
@@ -263,7 +272,7 @@ export const isSilentByChoice = (
 
 /** @throws Impossible if one of the links is partitioned. */
 export const requireLinks = (
-  { cut }: World,
+  { cut }: GlobalState,
   { nodes }: Instance,
   links: readonly number[],
 ): void => {
@@ -274,7 +283,11 @@ export const requireLinks = (
 };
 
 /** Cuts the links of a partition. */
-export const partitioned = (world: World, { partitions }: Instance, number: number): World => {
+export const partitioned = (
+  world: GlobalState,
+  { partitions }: Instance,
+  number: number,
+): GlobalState => {
   const partition = partitions[number];
   if (partition === undefined) throw new Impossible("the scenario has no such partition");
   const { links, budget, kind } = partition;
@@ -283,19 +296,19 @@ export const partitioned = (world: World, { partitions }: Instance, number: numb
   return { ...spend(world, budget, kind), cut: new Set([...world.cut, ...links]) };
 };
 
-export const healed = (world: World, { partitions }: Instance): World => {
+export const healed = (world: GlobalState, { partitions }: Instance): GlobalState => {
   if (partitions.length === 0) throw new Impossible("links cannot heal without a partition budget");
   if (world.cut.size === 0) throw new Impossible("no link is cut");
   return { ...world, cut: new Set() };
 };
 
-export const isSameWorld = (instance: Instance, a: World, b: World): boolean =>
+export const isSameWorld = (instance: Instance, a: GlobalState, b: GlobalState): boolean =>
   globalStateKey(instance, a) === globalStateKey(instance, b);
 
 /** Returns a canonical key for a global state. */
 export const globalStateKey = (
   { nodes, history: codec }: Instance,
-  { states, up, inboxes, left, cut, paused, history, known }: World,
+  { states, up, inboxes, left, cut, paused, history, known }: GlobalState,
 ): string => {
   const bytes = states.map((state, at) => nodes[at]!.state.encode(state).join());
   const inside = inboxes.map((inbox) => [...inbox].join());

@@ -7,7 +7,7 @@ import { ByteTable } from "../../base/memory/byte-table.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { End, Notice } from "../../model/faults/connections.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import type { Instance, Message } from "../../model/instance.ts";
+import type { Instance, MessageType } from "../../model/instance.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
 import type { InternEnvelope } from "../../model/sends.ts";
 import type { Envelopes } from "./inbox.ts";
@@ -39,7 +39,7 @@ export class EnvelopeTable implements Envelopes {
   readonly #tags: number[] = [];
   readonly #rounds: number[] = [];
   readonly #kinds: NetworkKind[] = [];
-  readonly #lateTypes = new Map<Message, Message>();
+  readonly #lateTypes = new Map<MessageType, MessageType>();
   readonly #events: object[] = [];
   readonly #signed = new Map<number, SignedValue>();
   readonly #inRounds: boolean;
@@ -64,7 +64,7 @@ export class EnvelopeTable implements Envelopes {
   /** Returns the index of a message's type in the `receives` list of the receiver's role. */
   tag = (envelope: number): number => this.#tags[envelope]!;
   /** Returns the declaration of a message's type at its receiver. A late one takes any time. */
-  type = (envelope: number): Message => {
+  type = (envelope: number): MessageType => {
     const type = this.#instance.nodes[this.receiver(envelope)]!.receives[this.tag(envelope)]!;
     if (this.late(envelope) === 0 || type.delay === Infinity) return type;
     if (!this.#lateTypes.has(type)) this.#lateTypes.set(type, { ...type, delay: Infinity });

@@ -6,7 +6,7 @@
  * Most votes matter only as parts of one anonymous certificate. Once traitors have a quorum of
  * them, the certificate replaces the votes in the list, which merges states.
  */
-import type { Instance, Message } from "../../model/instance.ts";
+import type { Instance, MessageType } from "../../model/instance.ts";
 import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
@@ -91,7 +91,7 @@ export class SignatureLearner {
    * certificate. Excludes votes whose quorum is delivered in one step: `Forwarding` models how
    * Byzantine nodes relay those.
    */
-  readonly #shownIn = ({ shape, votes }: Message): readonly number[] => {
+  readonly #shownIn = ({ shape, votes }: MessageType): readonly number[] => {
     const { signatures } = this.#instance;
     const isCounted = votes !== null && typeof votes.has === "object";
     const within = (inner: Shape): readonly number[] => [

@@ -3,8 +3,8 @@
  * counted in a fixed order.
  */
 import { InvalidModel } from "../../base/errors.ts";
-import type { Instance, Message } from "../../model/instance.ts";
-import { castBy, type Vote } from "../../model/instance/votes.ts";
+import type { Instance, MessageType } from "../../model/instance.ts";
+import { castBy, type CastVote } from "../../model/instance/votes.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 
@@ -132,7 +132,7 @@ export class VoteGroups {
   }
 
   /** Returns the votes that precede `last` in `votes`, each with its voter and payload. */
-  before(votes: readonly number[], last: number): readonly Vote[] {
+  before(votes: readonly number[], last: number): readonly CastVote[] {
     return votes.slice(0, votes.indexOf(last)).map((vote) => ({
       by: this.#instance.nodes[this.#envelopes.sender(this.direct(vote))]!.id,
       payload: this.#envelopes.payload(vote) as object,
@@ -158,7 +158,7 @@ export class VoteGroups {
     return envelopes.intern(sender, envelopes.receiver(vote), envelopes.tag(vote), cast);
   }
 
-  #messageOf(envelope: number): Message {
+  #messageOf(envelope: number): MessageType {
     const { receiver, tag } = this.#envelopes;
     return this.#instance.nodes[receiver(envelope)]!.receives[tag(envelope)]!;
   }

@@ -8,7 +8,7 @@ import { type AnyRule, applyRule, insideSchema } from "../../model/apply.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { combinations, initialOutcomes } from "../../model/initial.ts";
-import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { HeardSignatures } from "../adversary/knowledge.ts";
@@ -56,7 +56,7 @@ export class RoundRun {
     this.#inboxes = instance.nodes.map(() => []);
     this.#nextInboxes = instance.nodes.map(() => []);
     this.states = instance.nodes.map((node) =>
-      canonicalState(node, strategy.outcomes[node.index]!.state),
+      canonicalNodeState(node, strategy.outcomes[node.index]!.state),
     );
     for (const { index, role } of instance.nodes) {
       const outcome = strategy.outcomes[index]!;
@@ -249,7 +249,7 @@ export class RoundRun {
     const place = { rule: named.name };
     const outcome = applyRule(named.rule, before, deepFreeze(event), node.context, place);
     if (outcome === null) return null;
-    const after = insideSchema("state", place, () => canonicalState(node, outcome.state));
+    const after = insideSchema("state", place, () => canonicalNodeState(node, outcome.state));
     const intern = this.envelopes.internIn(this.#round + 1);
     const sends = envelopesOf(this.instance, intern, node.index, outcome, place);
     this.states[node.index] = after;

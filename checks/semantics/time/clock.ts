@@ -3,7 +3,7 @@ import type { Observation } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { shown } from "../../base/options.ts";
 import { applyRule, callModel, insideSchema } from "../../model/apply.ts";
-import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import type { Input } from "../../model/instance/inputs.ts";
 import { warnOfMisspeltCountdown } from "../../model/misspelt-countdowns.ts";
 import { type ObserveFunction, readBy } from "../../model/observed.ts";
@@ -61,7 +61,7 @@ export const clockOf = (instance: Instance, node: Node, state: object): Clock =>
 /** Returns a node's state after its clock has advanced. @throws InvalidModel */
 export const elapsed = (node: Node, state: object, duration: number): object =>
   insideSchema("state", { rule: `countdowns of ${node.role}` }, () =>
-    canonicalState(node, runDown(node.shape, state, duration)),
+    canonicalNodeState(node, runDown(node.shape, state, duration)),
   );
 
 /**
@@ -72,7 +72,7 @@ const fire = (node: Node, input: Input, state: object): object | InvalidModel | 
   attempt(() => {
     const place = { rule: input.name };
     const outcome = applyRule(input.rule, state, input.payload, node.context, place);
-    return outcome && insideSchema("state", place, () => canonicalState(node, outcome.state));
+    return outcome && insideSchema("state", place, () => canonicalNodeState(node, outcome.state));
   });
 
 /** A timer that is enabled and at its deadline, and what firing it gives. */

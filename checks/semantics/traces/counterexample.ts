@@ -17,7 +17,7 @@ import { actsOnMessage } from "../../results/constants.ts";
 import type { ClientEvent, Counterexample, Json, Message, Step } from "../../results/trace.ts";
 import { type Action, isFault, isSlowDrift } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { type ActionResult, inFlight, NotEnabled, type World } from "../interpreter/world.ts";
+import { type ActionResult, inFlight, NotEnabled, type GlobalState } from "../interpreter/world.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import { VoteGroups } from "../network/votes.ts";
 import type { Replayer } from "./replayer.ts";
@@ -36,7 +36,7 @@ export interface PlainPath {
  * Replays a path. Returns the initial global state, followed by the result of each action.
  * @throws InvalidModel if an action is not enabled, which means that a rule is nondeterministic.
  */
-export const follow = (
+export const followPath = (
   interpreter: Interpreter,
   { outcomes, actions, traitors }: PlainPath,
 ): readonly ActionResult[] => {
@@ -47,7 +47,11 @@ export const follow = (
   ];
 };
 
-const repeatAction = (interpreter: Interpreter, world: World, action: Action): ActionResult => {
+const repeatAction = (
+  interpreter: Interpreter,
+  world: GlobalState,
+  action: Action,
+): ActionResult => {
   try {
     return interpreter.take(world, action);
   } catch (error) {
@@ -63,12 +67,13 @@ const repeatAction = (interpreter: Interpreter, world: World, action: Action): A
  */
 export const actionReplayer = (interpreter: Interpreter): Replayer<PlainPath> => ({
   traceOf: (path) => traceOf(interpreter, path),
-  snapshots: (path) => follow(interpreter, path).map(({ world }) => interpreter.snapshot(world)),
+  snapshots: (path) =>
+    followPath(interpreter, path).map(({ world }) => interpreter.snapshot(world)),
 });
 
 /** Returns the trace of a path, whether or not it violates a property. */
 export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexample => {
-  const taken = follow(interpreter, path);
+  const taken = followPath(interpreter, path);
   const fired = path.actions.map((action) => firedBy(interpreter, action));
   const places = locateRules(fired.map((event) => event?.written ?? {}));
   const clientEvents = clientEventsIn(interpreter, path.actions, taken);
@@ -109,10 +114,10 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
 export const arraysOf = ({ nodes }: Instance): NonNullable<Counterexample["arrays"]> =>
   Object.fromEntries(nodes.map(({ id, shape }) => [id, arrayKindsOf(shape)]));
 
-const statesOf = ({ nodes }: Instance, { states }: World): Counterexample["initial"] =>
+const statesOf = ({ nodes }: Instance, { states }: GlobalState): Counterexample["initial"] =>
   Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(states[index])]));
 
-const downIn = ({ nodes }: Instance, { up }: World): Pick<Counterexample, "down"> => {
+const downIn = ({ nodes }: Instance, { up }: GlobalState): Pick<Counterexample, "down"> => {
   const down = nodes.flatMap(({ id, index }) => (up[index]! ? [] : [id]));
   return down.length === 0 ? {} : { down };
 };
@@ -135,10 +140,13 @@ export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> =
   return without.length === 0 ? {} : { without };
 };
 
-export const sentIn = (interpreter: Interpreter, world: World): Counterexample["sent"] =>
+export const sentIn = (interpreter: Interpreter, world: GlobalState): Counterexample["sent"] =>
   inFlight(world, interpreter.envelopes).map((envelope) => messageOf(interpreter, envelope));
 
-const noticesIn = (interpreter: Interpreter, world: World): Pick<Counterexample, "notices"> => {
+const noticesIn = (
+  interpreter: Interpreter,
+  world: GlobalState,
+): Pick<Counterexample, "notices"> => {
   const { envelopes } = interpreter;
   const notices = inFlight(world, envelopes).filter(envelopes.isNotice);
   return notices.length === 0 ? {} : { notices: notices.map((one) => messageOf(interpreter, one)) };
@@ -151,7 +159,7 @@ const noticesIn = (interpreter: Interpreter, world: World): Pick<Counterexample,
 const pendingIn = (
   interpreter: Interpreter,
   { actions }: PlainPath,
-  world: World,
+  world: GlobalState,
 ): readonly Message[] => {
   const { envelopes } = interpreter;
   const arrived = new Set([...deliveredBy(actions)].map((one) => envelopes.aged(one, 0)));
@@ -276,8 +284,8 @@ export const lateOf = ({ envelopes }: Interned, envelope: number): Pick<Step, "l
 const timeIn = (
   { instance, envelopes }: Interpreter,
   { kind, node, subject }: Action,
-  before: World,
-  { states }: World,
+  before: GlobalState,
+  { states }: GlobalState,
 ): Partial<Step> => {
   if (actsOnMessage(kind))
     return envelopes.age(subject) === 0 ? {} : { age: envelopes.age(subject) };
@@ -294,7 +302,7 @@ const timeIn = (
 const lostBy = (
   { instance, envelopes }: Interpreter,
   { kind, node, subject }: Action,
-  { inboxes }: World,
+  { inboxes }: GlobalState,
 ): Pick<Step, "lost"> => {
   if (kind !== "deliver" || !envelopes.isLossy) return {};
   const inbox = inboxes[node]!;
@@ -312,7 +320,7 @@ const lostBy = (
 const countedBefore = (
   { instance, envelopes }: Interpreter,
   { kind, node, subject }: Action,
-  { inboxes, traitors }: World,
+  { inboxes, traitors }: GlobalState,
 ): Pick<Step, "counted"> => {
   if (kind !== "deliver" || instance.nodes[node]!.receives[envelopes.tag(subject)]!.votes === null)
     return {};
@@ -346,7 +354,7 @@ const clientEventsIn = (
 /** Repeats an action on a history variable that collects the events. */
 const recordedBy = (
   interpreter: Interpreter,
-  world: World,
+  world: GlobalState,
   action: Action,
 ): readonly RecordedEvent[] => {
   const { history } = world;

@@ -13,8 +13,8 @@ import { whyOf } from "../explanation/why.ts";
 import { type Classes, Fairness, Starvation } from "../fairness.ts";
 import { inputAction } from "../interpreter/enabled.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { Impossible, isSameWorld, globalStateKey, type World } from "../interpreter/world.ts";
-import { actionReplayer, follow, traceOf, type PlainPath } from "./counterexample.ts";
+import { Impossible, isSameWorld, globalStateKey, type GlobalState } from "../interpreter/world.ts";
+import { actionReplayer, followPath, traceOf, type PlainPath } from "./counterexample.ts";
 import { seesLostMessages } from "./lost-messages.ts";
 
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
@@ -42,7 +42,7 @@ export const endingOf = (
   path: PlainPath,
   loop?: number,
 ): Ending | null | undefined => {
-  const worlds = follow(interpreter, path).map(({ world }) => world);
+  const worlds = followPath(interpreter, path).map(({ world }) => world);
   if (property.definition.kind === "alwaysPossible") {
     // This search decides the result, so it may take longer than one that only explains it.
     const isPossible = canReach(interpreter, property, worlds.at(-1)!, MAX_FOLLOWING, "distinct");
@@ -100,7 +100,7 @@ const stepsUntilUnreachable = (
   property: CheckedProperty,
   path: PlainPath,
 ): number | undefined => {
-  const states = follow(interpreter, path);
+  const states = followPath(interpreter, path);
   for (let steps = states.length - 1; steps > 0; steps--) {
     const wasPossible = canReach(interpreter, property, states[steps - 1]!.world, MAX_FOLLOWING);
     if (wasPossible === null) return undefined;
@@ -111,7 +111,7 @@ const stepsUntilUnreachable = (
 
 /** A lasso-shaped run: its states after 0, 1, 2, ... steps, and the actions between them. */
 interface Run {
-  readonly worlds: readonly World[];
+  readonly worlds: readonly GlobalState[];
   readonly actions: readonly Action[];
   /** The number of steps in the lasso's prefix; the remaining steps repeat forever. */
   readonly loop: number;
@@ -144,7 +144,7 @@ export const violatesLiveness = (
 export const obligationAfter = (
   interpreter: Interpreter,
   property: CheckedProperty,
-  worlds: readonly World[],
+  worlds: readonly GlobalState[],
 ) => {
   const seen = worlds.map((world) => interpreter.snapshot(world));
   const lastGoal = seen.findLastIndex((snapshot) => !settles(snapshot, property));
@@ -161,7 +161,7 @@ export const obligationAfter = (
 const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boolean => {
   const { instance, envelopes } = interpreter;
   const fairness = new Fairness(instance, envelopes);
-  const classify = (world: World, action: Action): Classes =>
+  const classify = (world: GlobalState, action: Action): Classes =>
     fairness.classify(interpreter.transition(world, action), world.traitors);
   const starvation = new Starvation();
   for (const [at, world] of worlds.entries()) {
@@ -181,7 +181,11 @@ const isFair = (interpreter: Interpreter, { worlds, actions, loop }: Run): boole
  * exhausted.
  * @param mayLose whether the messages they send may be lost.
  */
-const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): readonly Action[] => {
+const limitedIn = (
+  interpreter: Interpreter,
+  world: GlobalState,
+  mayLose: boolean,
+): readonly Action[] => {
   const { instance, envelopes } = interpreter;
   const fairness = new Fairness(instance, envelopes);
   const changes = (action: Action, pool: number): boolean => {
@@ -220,7 +224,7 @@ const limitedIn = (interpreter: Interpreter, world: World, mayLose: boolean): re
 export const canReach = (
   interpreter: Interpreter,
   property: CheckedProperty,
-  from: World,
+  from: GlobalState,
   most: number,
   counted: "generated" | "distinct" = "generated",
 ): boolean | null => {

@@ -6,7 +6,7 @@ import { observedValues, settles, type Snapshot } from "../../model/properties/e
 import { subsetsOf } from "../../model/schema/domain.ts";
 import type { Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import type { World } from "../interpreter/world.ts";
+import type { GlobalState } from "../interpreter/world.ts";
 import { discardsDeclined } from "../network/inbox.ts";
 
 /** With more inboxes than this, their subsets are not tried, and a violation stays in doubt. */
@@ -58,7 +58,7 @@ const neverWaits = ({ scenario: { network = "bag" } }: Instance, tag: string): b
 /** `holdsAfterLoss` for a state of the interpreter. */
 export const seesLostMessages = (
   interpreter: Interpreter,
-  world: World,
+  world: GlobalState,
   property: CheckedProperty,
 ): boolean =>
   interpreter.envelopes.isLossy &&

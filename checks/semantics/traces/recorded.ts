@@ -65,7 +65,7 @@ export interface RecordedMessage {
 }
 
 /** The fields that all reports of a violation have in common. */
-export interface Violation extends Pick<
+export interface ReportedViolation extends Pick<
   CheckReport,
   | "model"
   | "scenario"
@@ -83,7 +83,7 @@ export interface Violation extends Pick<
 
 /** Extracts the recorded trace from a report; null if it has no counterexample. */
 export const recordedOf = (
-  report: Violation,
+  report: ReportedViolation,
   /**
    * All properties of the model. The trace lists the checked properties only if they are a proper
    * subset.

@@ -13,14 +13,14 @@ import {
 import { settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { Interpreter } from "../interpreter/interpreter.ts";
-import type { World } from "../interpreter/world.ts";
+import type { GlobalState } from "../interpreter/world.ts";
 import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
 import { endingOf, livenessTrace, TOO_MANY_FOLLOW } from "./lasso-check.ts";
 import type { Recorded, RecordedStep, Trace } from "./recorded.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
-import { actionOf } from "./trace-actions.ts";
+import { actionOfStep } from "./trace-actions.ts";
 import {
   atStep,
   matchingFirst,
@@ -132,9 +132,9 @@ const followActions = (
 
 /** The final global state of a replayed trace, and the path to it. */
 export interface TraceEnd extends PlainPath {
-  readonly world: World;
+  readonly world: GlobalState;
   /** The global state before the last step; null for an empty trace. */
-  readonly previous: World | null;
+  readonly previous: GlobalState | null;
 }
 
 /**
@@ -190,7 +190,7 @@ const takeStep = (
   number: number,
 ): TraceEnd =>
   atStep(number, () => {
-    const action = actionOf(interpreter, end.world, step);
+    const action = actionOfStep(interpreter, end.world, step);
     const { world } = interpreter.take(end.world, action);
     return { ...end, world, previous: end.world, actions: [...end.actions, action] };
   });

@@ -1,7 +1,7 @@
 /** Converts the steps of a recorded trace to actions. */
 import { equal } from "../../../models/language/protocol.ts";
 import { MalformedStep, UsageError } from "../../base/errors.ts";
-import { canonicalState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { strikes } from "../../results/faults.ts";
@@ -9,7 +9,7 @@ import type { Sent } from "../../results/report.ts";
 import { actsOnMessage } from "../../results/constants.ts";
 import { driftOf, type Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { Impossible, type World } from "../interpreter/world.ts";
+import { Impossible, type GlobalState } from "../interpreter/world.ts";
 import { deliverable } from "../network/inbox.ts";
 import { messageOf } from "./counterexample.ts";
 import type { RecordedMessage, RecordedStep } from "./recorded.ts";
@@ -19,7 +19,11 @@ import { nodeNamed, readMessage } from "./trace-parts.ts";
  * Converts a recorded step to an action, without checking that the action is enabled.
  * @throws UsageError for names or values unknown to the model.
  */
-export const actionOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
+export const actionOfStep = (
+  interpreter: Interpreter,
+  world: GlobalState,
+  step: RecordedStep,
+): Action => {
   const { instance } = interpreter;
   const kind = step.action;
   if (kind === "restart") return restartOf(interpreter, world, step);
@@ -48,7 +52,7 @@ export const actionOf = (interpreter: Interpreter, world: World, step: RecordedS
   }
 };
 
-const eventOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
+const eventOf = (interpreter: Interpreter, world: GlobalState, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
   const { message = null, unsent = null } = step;
   const senderOf = interpreter.envelopes.sender;
@@ -92,7 +96,7 @@ const inputOf = (
  */
 const envelopeOf = (
   { instance, envelopes }: Interpreter,
-  { inboxes }: World,
+  { inboxes }: GlobalState,
   node: Node,
   { from, age = 0, late = 0 }: RecordedStep,
   message: RecordedMessage,
@@ -116,7 +120,7 @@ const envelopeOf = (
 /** Returns the bit mask of the messages that were recorded as sent before a mid-step crash. */
 const leavingOf = (
   interpreter: Interpreter,
-  world: World,
+  world: GlobalState,
   action: Action,
   { sends = [], unsent }: RecordedStep,
 ): number => {
@@ -134,7 +138,7 @@ const leavingOf = (
 /** Finds the crash between the file calls of one of `actions` that leaves the recorded state. */
 const fileCrashOf = (
   interpreter: Interpreter,
-  world: World,
+  world: GlobalState,
   actions: readonly Action[],
   { interrupted, state, node: id }: RecordedStep,
 ): Action => {
@@ -145,7 +149,8 @@ const fileCrashOf = (
       .fileCrashes(world, action)
       .findIndex(
         (one) =>
-          one.fault === interrupted?.fault && equal(toJson(canonicalState(node, one.state)), state),
+          one.fault === interrupted?.fault &&
+          equal(toJson(canonicalNodeState(node, one.state)), state),
       );
     if (fileCrash >= 0) return { ...action, leaving: 0, fileCrash };
   }
@@ -158,7 +163,7 @@ const textOf = ({ to, tag, payload }: Sent): string => JSON.stringify([to, tag, 
  * Finds the restart that yields the recorded state and messages. If none does, the model has
  * changed, and the first restart is used.
  */
-const restartOf = (interpreter: Interpreter, world: World, step: RecordedStep): Action => {
+const restartOf = (interpreter: Interpreter, world: GlobalState, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
   const restarts = node.inputs.flatMap(({ kind }, subject) =>
     kind === "restart" ? [subject] : [],
@@ -177,7 +182,7 @@ const restartOf = (interpreter: Interpreter, world: World, step: RecordedStep): 
 };
 
 /** Returns the state and messages after a restart, as text; null if the restart is not enabled. */
-const restarted = (interpreter: Interpreter, world: World, action: Action): string | null => {
+const restarted = (interpreter: Interpreter, world: GlobalState, action: Action): string | null => {
   try {
     const { world: after, sends } = interpreter.take(world, action);
     const state = JSON.stringify(toJson(after.states[action.node]));

@@ -3,9 +3,9 @@ import { actsOnMessage } from "../../results/constants.ts";
 import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import { VoteGroups } from "../network/votes.ts";
-import { follow, type PlainPath } from "./counterexample.ts";
+import { followPath, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { Impossible, type World } from "../interpreter/world.ts";
+import { Impossible, type GlobalState } from "../interpreter/world.ts";
 
 /**
  * The maximum number of votes that `deliverVotes` delivers, since rules may respond to votes with
@@ -18,7 +18,7 @@ const MAX_VOTES = 1_000;
  * action.
  */
 export class UnreducedRun {
-  readonly worlds: World[];
+  readonly worlds: GlobalState[];
   readonly actions: Action[] = [];
   readonly #reduced: Interpreter;
   readonly #plain: Interpreter;
@@ -27,18 +27,18 @@ export class UnreducedRun {
    * The global state before each action of the input path, which was found with state-space
    * reductions.
    */
-  readonly #before: readonly World[];
+  readonly #before: readonly GlobalState[];
   #taken = 0;
 
   constructor(reduced: Interpreter, plain: Interpreter, path: PlainPath) {
     this.#reduced = reduced;
     this.#plain = plain;
     this.#path = path;
-    this.#before = follow(reduced, path).map(({ world }) => world);
+    this.#before = followPath(reduced, path).map(({ world }) => world);
     this.worlds = [plain.start(path.outcomes, path.traitors)];
   }
 
-  get world(): World {
+  get world(): GlobalState {
     return this.worlds.at(-1)!;
   }
 

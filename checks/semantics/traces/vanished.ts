@@ -3,7 +3,7 @@ import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
 import type { Vanished } from "../../results/trace.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { inFlight, type ActionResult, type World } from "../interpreter/world.ts";
+import { inFlight, type ActionResult, type GlobalState } from "../interpreter/world.ts";
 
 /**
  * Returns the messages that disappear in a step without being delivered or dropped by it:
@@ -17,7 +17,7 @@ export const vanishedIn = (
   { world: after, sends, cutOff = [] }: ActionResult,
 ): readonly { readonly envelope: number; readonly reason: Vanished["reason"] }[] => {
   const { receiver, sender, tag, kind } = envelopes;
-  const pending = (world: World): readonly number[] =>
+  const pending = (world: GlobalState): readonly number[] =>
     inFlight(world, envelopes)
       .filter((envelope) => !envelopes.isNotice(envelope))
       .map((envelope) => ageless(envelope));
@@ -73,7 +73,7 @@ export const vanishedIn = (
 
 interface Situation {
   readonly action: Action;
-  readonly before: World;
+  readonly before: GlobalState;
   readonly delivered: ReadonlySet<number>;
 }
 
@@ -83,7 +83,7 @@ interface Situation {
 const takenBy = (
   envelopes: Interpreter["envelopes"],
   { kind, node, subject }: Action,
-  { inboxes }: World,
+  { inboxes }: GlobalState,
 ): readonly number[] => {
   if (kind !== "deliver" && kind !== "discard" && kind !== "drop") return [];
   const place = inboxes[node]!.indexOf(subject);

@@ -2,7 +2,7 @@
  * Brute-force test oracle: enumerates the state space by trying every action in every global state.
  */
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { Impossible, type GlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
 import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
 import type { Instance, Node } from "../../../checks/model/instance.ts";
@@ -11,12 +11,12 @@ import { print } from "../../../checks/model/schema/print.ts";
 
 /** A global state, and for each node whether its last crash was a power loss. */
 export interface ReachableState {
-  readonly world: World;
+  readonly world: GlobalState;
   readonly lost: readonly boolean[];
 }
 
 /** Lists every enabled action, faults included. */
-export const everyAction = (interpreter: Interpreter, world: World): readonly Action[] => {
+export const everyAction = (interpreter: Interpreter, world: GlobalState): readonly Action[] => {
   const { nodes, partitions } = interpreter.instance;
   const moves = [...interpreter.enabled.faultFree(world)];
   const faults = nodes.flatMap(({ index: node, inputs }): readonly Action[] => {
@@ -41,7 +41,7 @@ export const everyAction = (interpreter: Interpreter, world: World): readonly Ac
   return [...moves, ...tried.filter((action) => isPossible(interpreter, world, action))];
 };
 
-const isPossible = (interpreter: Interpreter, world: World, action: Action): boolean => {
+const isPossible = (interpreter: Interpreter, world: GlobalState, action: Action): boolean => {
   try {
     interpreter.take(world, action);
     return true;
@@ -98,7 +98,7 @@ export const pairsOfWorlds = (instance: Instance): ReadonlySet<string> => {
 
 const eventsAt = (
   { envelopes }: Interpreter,
-  { inboxes }: World,
+  { inboxes }: GlobalState,
   { index, inputs }: Node,
 ): readonly string[] => {
   const inbox = inboxes[index]!;

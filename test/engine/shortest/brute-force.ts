@@ -7,7 +7,7 @@ import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.t
 import {
   Impossible,
   type ActionResult,
-  type World,
+  type GlobalState,
 } from "../../../checks/semantics/interpreter/world.ts";
 import { isFault, type Action } from "../../../checks/semantics/actions.ts";
 import type { Counterexample, Json } from "../../../checks/index.ts";
@@ -143,9 +143,9 @@ interface Trial {
  */
 function* settling(
   trial: Trial,
-  world: World,
+  world: GlobalState,
   length: number,
-  before?: World,
+  before?: GlobalState,
 ): Generator<readonly Action[] | null> {
   const { interpreter, claim } = trial;
   const isInside = isWithin(interpreter, world);
@@ -165,7 +165,7 @@ function* settling(
 }
 
 /** Whether a state satisfies the scenario's state constraint, so that it is expanded. */
-const isWithin = (interpreter: Interpreter, world: World): boolean => {
+const isWithin = (interpreter: Interpreter, world: GlobalState): boolean => {
   const { within, caps: { inFlight = Infinity, copies = Infinity } = {} } =
     interpreter.instance.scenario;
   const inboxes = world.inboxes.map((inbox) => [...inbox]);
@@ -189,8 +189,8 @@ const alwaysWithin = (
 
 function* movesIn(
   interpreter: Interpreter,
-  world: World,
-): Generator<{ readonly action: Action; readonly next: World }> {
+  world: GlobalState,
+): Generator<{ readonly action: Action; readonly next: GlobalState }> {
   for (const action of candidates(interpreter, world)) {
     const taken = after(interpreter, world, action);
     if (taken === null) continue;
@@ -213,7 +213,7 @@ const mayCrashIn = ({ instance }: Interpreter, { kind, node }: Action): boolean 
   OF_RULES.has(kind) && instance.nodes[node]!.faults.crashMidStep >= 0;
 
 /** Lists all candidate actions in a state, most of which are not enabled. */
-const candidates = ({ instance }: Interpreter, world: World): readonly Action[] => [
+const candidates = ({ instance }: Interpreter, world: GlobalState): readonly Action[] => [
   ...instance.nodes.flatMap(({ index, inputs }) => [
     ...[...new Set(world.inboxes[index])].flatMap((subject) =>
       (["deliver", "discard", "drop", "duplicate"] as const).map((kind) => ({
@@ -234,7 +234,11 @@ const candidates = ({ instance }: Interpreter, world: World): readonly Action[] 
   { kind: "heal", node: -1, subject: 0 },
 ];
 
-const after = (interpreter: Interpreter, world: World, action: Action): ActionResult | null => {
+const after = (
+  interpreter: Interpreter,
+  world: GlobalState,
+  action: Action,
+): ActionResult | null => {
   try {
     return interpreter.take(world, action);
   } catch (error) {

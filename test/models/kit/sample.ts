@@ -1,6 +1,6 @@
 /** Samples the local states and rule calls of a model by random walks. */
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { Impossible, type GlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
 import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
@@ -67,7 +67,7 @@ const walkAsynchronously: Walk = (instance, random, { onState, onCall }) => {
   const interpreter = new Interpreter(instance, false);
   const starts = startsOf(interpreter);
   for (let walk = 0; walk < WALKS; walk++) {
-    let world: World | null = starts[random(starts.length)]!;
+    let world: GlobalState | null = starts[random(starts.length)]!;
     for (let step = 0; step < STEPS && world !== null; step++) {
       for (const node of instance.nodes) onState(node, world.states[node.index]!);
       for (const [key, call] of callsIn(interpreter, world)) onCall(key, call);
@@ -77,7 +77,11 @@ const walkAsynchronously: Walk = (instance, random, { onState, onCall }) => {
 };
 
 /** Takes a uniformly random enabled action; returns null if none is enabled. */
-const stepFrom = (interpreter: Interpreter, world: World, random: Random): World | null => {
+const stepFrom = (
+  interpreter: Interpreter,
+  world: GlobalState,
+  random: Random,
+): GlobalState | null => {
   const untried = actionsIn(interpreter.instance, world);
   while (untried.length > 0) {
     const [action] = untried.splice(random(untried.length), 1);
@@ -91,7 +95,7 @@ const stepFrom = (interpreter: Interpreter, world: World, random: Random): World
 };
 
 /** All candidate actions except faults, whether enabled or not. */
-const actionsIn = ({ nodes, joint }: Instance, { inboxes }: World): Action[] => [
+const actionsIn = ({ nodes, joint }: Instance, { inboxes }: GlobalState): Action[] => [
   ...nodes.flatMap(({ index: node, inputs }) => [
     ...[...new Set(inboxes[node])].flatMap((subject): readonly Action[] => [
       { kind: "deliver", node, subject },
@@ -102,14 +106,14 @@ const actionsIn = ({ nodes, joint }: Instance, { inboxes }: World): Action[] => 
   ...joint.map(({ node }, subject): Action => ({ kind: "joint", node, subject })),
 ];
 
-const startsOf = (interpreter: Interpreter): readonly World[] => {
+const startsOf = (interpreter: Interpreter): readonly GlobalState[] => {
   const choices = initialOutcomes(interpreter.instance);
   return Array.from(combinations(choices), (outcomes) => interpreter.start(outcomes));
 };
 
 function* callsIn(
   { instance, envelopes }: Interpreter,
-  world: World,
+  world: GlobalState,
 ): Generator<readonly [string, RuleCall]> {
   for (const node of instance.nodes) {
     const state = world.states[node.index]!;

@@ -16,7 +16,7 @@ import { print } from "../../../checks/model/schema/print.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { Impossible, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { Impossible, type GlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import { recordedOf, type Trace } from "../../../checks/semantics/traces/recorded.ts";
 import { replayTrace } from "../../../checks/semantics/traces/replay.ts";
@@ -77,7 +77,7 @@ const tried = (instance: Instance, traitor: number): ReadonlySet<string> => {
   const outcomes = initialOutcomes(instance).map(([first]) => first!);
   const states = new Set<string>();
   const seen = new Set<string>();
-  const open: World[] = [];
+  const open: GlobalState[] = [];
   const lies = instance.nodes.flatMap(({ index, receives }) =>
     receives.flatMap(({ shape }, tag) =>
       domainOf(shape, instance.setting.everyone).flatMap((payload) =>
@@ -85,7 +85,7 @@ const tried = (instance: Instance, traitor: number): ReadonlySet<string> => {
       ),
     ),
   );
-  const visit = (world: World): void => {
+  const visit = (world: GlobalState): void => {
     const loyal = world.states.map((state, node) => (node === traitor ? "traitor" : print(state)));
     const inboxes = world.inboxes.map((inbox) => [...inbox].join());
     const key = [loyal, inboxes, [...world.known.keys()].toSorted()].join("|");

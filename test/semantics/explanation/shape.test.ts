@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
-import { shapeOf } from "../../../checks/semantics/explanation/shape.ts";
+import { causalShapeOf } from "../../../checks/semantics/explanation/shape.ts";
 import type { Step } from "../../../checks/results/trace.ts";
 import { requests, receives, nodeEvent, turns, traceWith } from "./steps.ts";
 
 const shape = (...steps: readonly Step[]): string =>
-  shapeOf(steps, predecessorsOf(traceWith(["a", "b", "c"], steps)));
+  causalShapeOf(steps, predecessorsOf(traceWith(["a", "b", "c"], steps)));
 
 describe("the causal shape of a trace", () => {
   it("counts the steps of each kind, with their causes", () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
-import { globalStateKey, type World } from "../../../checks/semantics/interpreter/world.ts";
+import { globalStateKey, type GlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import { eventOf } from "../../../checks/semantics/traces/counterexample.ts";
 import { always, become, int, Schema as S, vocabulary } from "../../../models/language/protocol.ts";
 import { prngOf } from "../../fuzz/prng.ts";
@@ -59,7 +59,7 @@ const nameOf = (action: Action): string => {
   return [instance.nodes[action.node]!.id, ...what].join(" ");
 };
 
-const after = (worlds: readonly World[], name: string): readonly World[] =>
+const after = (worlds: readonly GlobalState[], name: string): readonly GlobalState[] =>
   worlds.flatMap((world) =>
     interpreter.enabled
       .all(world)
@@ -69,7 +69,7 @@ const after = (worlds: readonly World[], name: string): readonly World[] =>
 
 /** Returns the events up to the first that no run allows, or null. No end sees the break itself. */
 const refused = (events: readonly string[]): readonly string[] | null => {
-  let worlds: readonly World[] = [interpreter.start([become({}), become({})])];
+  let worlds: readonly GlobalState[] = [interpreter.start([become({}), become({})])];
   for (const [at, event] of events.entries()) {
     const next = after([...worlds, ...after(worlds, "disconnect")], event);
     worlds = [

@@ -12,7 +12,7 @@ import {
   respectsRegions,
   ThresholdScan,
 } from "../../../engine/reductions/digitization/constraints.ts";
-import { probesOf, type Probe } from "../../../engine/reductions/digitization/probes.ts";
+import { probesOf, type TimedCall } from "../../../engine/reductions/digitization/probes.ts";
 import { limitsOf } from "../../../engine/search/limits.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";
@@ -135,7 +135,7 @@ class DenseTime {
   }
 
   /** Names the first function that fails a test, or that there was no time to test. */
-  async #firstFailing(tables: Tables, test: (probe: Probe, unit: number) => boolean) {
+  async #firstFailing(tables: Tables, test: (probe: TimedCall, unit: number) => boolean) {
     for (const probe of probesOf(tables, this.#open))
       if ((this.#pacer.shouldYield && (await this.#pacer.isOver())) || !test(probe, this.#unit))
         return probe.name;

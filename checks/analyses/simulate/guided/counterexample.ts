@@ -2,7 +2,7 @@
 import { StateChecker } from "../../../engine/evaluation/state-checker.ts";
 import { counterexampleAlong } from "../../../engine/liveness/counterexample.ts";
 import { replayerOf } from "../../../engine/states/path-replayer.ts";
-import { pathText } from "../../../engine/states/path.ts";
+import { pathArgument } from "../../../engine/states/path.ts";
 import { withShadows } from "../../../engine/states/shadows.ts";
 import type { Counterexample } from "../../../results/report.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
@@ -38,7 +38,10 @@ const byActions = (explorer: Explorer, found: Found): Explained => {
   const { traceOf, snapshots } = replayerOf(tables, properties);
   const options = { property, properties, minimal: false };
   const trace = counterexampleOf({ traceOf, snapshots }, path ?? run.path, options);
-  return { property: property.name, counterexample: { ...trace, path: path && pathText(path) } };
+  return {
+    property: property.name,
+    counterexample: { ...trace, path: path && pathArgument(path) },
+  };
 };
 
 const inRounds = ({ tables, properties }: Explorer, found: Found): Explained => {

@@ -4,7 +4,7 @@
  * of steady progress, by different sets of nodes.
  */
 import type { Random } from "../../../base/random.ts";
-import { kindOf, type Kind } from "../../../semantics/actions.ts";
+import { kindOf, type EncodedKind } from "../../../semantics/actions.ts";
 import { shareOfElapse } from "../timing.ts";
 import type { Run } from "./run.ts";
 
@@ -18,7 +18,7 @@ export class Phase {
   readonly #random: Random;
   readonly #isTimed: boolean;
   /** By rule id or kind of action. Weights are drawn on first use, and so depend on no id. */
-  readonly #rates = new Map<number | Kind, number>();
+  readonly #rates = new Map<number | EncodedKind, number>();
   readonly #speeds: number[] = [];
   readonly #weights: number[] = [];
 

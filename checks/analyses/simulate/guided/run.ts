@@ -4,7 +4,10 @@
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { InFlightLimits } from "../../../engine/evaluation/bounds.ts";
-import { PropertyChecker, seesLostMessages } from "../../../engine/evaluation/property-checker.ts";
+import {
+  PropertyChecker,
+  vectorSeesLostMessages,
+} from "../../../engine/evaluation/property-checker.ts";
 import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { FAULT, UNFAIR } from "../../../engine/store/entries.ts";
@@ -201,7 +204,7 @@ export class Run implements Position {
       if (loop < 0) continue;
       const { property } = obligation;
       const cycle = this.#cycles.statesFrom(loop);
-      if (!cycle.some((state) => seesLostMessages(this.#tables, state, property)))
+      if (!cycle.some((state) => vectorSeesLostMessages(this.#tables, state, property)))
         this.violation = { property, loop };
     }
   }

@@ -1,14 +1,14 @@
 /** What a verdict on a log takes for granted about the network and the nodes, and leaves out. */
 import { counted, listed } from "../../../base/text.ts";
 import { groupedBy } from "../../../base/values.ts";
-import type { Message } from "../../../model/instance.ts";
+import type { MessageType } from "../../../model/instance.ts";
 import { isLiveness, isWitnessKind } from "../../../model/kinds.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";
 import type { Feed } from "../lines/feed.ts";
 import type { NodeLines } from "../lines/line.ts";
 import type { LogSetup } from "../lines/setup.ts";
 
-const deliveryOf = ({ network, duplicate }: Message): string => {
+const deliveryOf = ({ network, duplicate }: MessageType): string => {
   const isRepeated = network === "set" || duplicate >= 0;
   if (network === "bag" || network === "set")
     return isRepeated ? "lost, reordered or duplicated" : "lost or reordered";
@@ -27,7 +27,8 @@ export const assumptionsOf = (
   );
   const messages = instance.nodes.flatMap(({ receives }) => receives);
   const kinds = groupedBy(messages, deliveryOf);
-  const tagsOf = (some: readonly Message[]) => [...new Set(some.map(({ tag }) => tag))].join(", ");
+  const tagsOf = (some: readonly MessageType[]) =>
+    [...new Set(some.map(({ tag }) => tag))].join(", ");
   return [
     ...[...kinds].map(
       ([faults, some]) => `${kinds.size === 1 ? "any message" : tagsOf(some)} may be ${faults}`,

@@ -6,7 +6,7 @@
 import { gcd } from "../../../base/values.ts";
 import { MAX_SCALE } from "../../../model/instance/time.ts";
 import { fractionsOf } from "../../../semantics/time/regions.ts";
-import { becomes, effectAt, timesOf, type Probe, type Retime } from "./probes.ts";
+import { becomes, effectAt, timesOf, type TimedCall, type Retime } from "./probes.ts";
 
 /** Which of the running countdowns leave their unit together: any few, or one, or all. */
 const groupsOf = (count: number): readonly (readonly number[])[] => {
@@ -20,7 +20,7 @@ const groupsOf = (count: number): readonly (readonly number[])[] => {
 const SLIGHT = 1 / MAX_SCALE;
 
 /** Whether whatever a call does between two units, it also does at the units around. */
-export const isClosed = (probe: Probe, unit: number): boolean => {
+export const isClosed = (probe: TimedCall, unit: number): boolean => {
   const times = timesOf(probe);
   return groupsOf(times.length).every((group) =>
     leadsOf(group.length, unit).every((leads) => {
@@ -73,7 +73,7 @@ export class ThresholdScan {
     return this.#calls < MAX_SCANNED;
   }
 
-  add(probe: Probe, isThorough: boolean): void {
+  add(probe: TimedCall, isThorough: boolean): void {
     const count = (more: number): void => void (this.#calls += more);
     const divisor = gcd(this.unit, unitOfThresholds(probe, this.#resolution, isThorough, count));
     if (divisor < this.unit) [this.unit, this.reader] = [divisor, probe.name];
@@ -86,7 +86,7 @@ export class ThresholdScan {
  * @param count is told the number of calls.
  */
 const unitOfThresholds = (
-  probe: Probe,
+  probe: TimedCall,
   unit: number,
   isThorough: boolean,
   count: (calls: number) => void,
@@ -126,7 +126,7 @@ const unitOfThresholds = (
 const STEPS = [2, 3, 5, 7, 11, 13].map(Math.sqrt);
 
 /** Samples different times for each countdown, as a guard may need several to be in a window. */
-const ignoresCombinations = (probe: Probe, times: readonly number[], unit: number): boolean =>
+const ignoresCombinations = (probe: TimedCall, times: readonly number[], unit: number): boolean =>
   Array.from({ length: 2 * unit }, (_, sample) => sample + 1).every((sample) => {
     const between = times.map(
       (left, at) => left - Math.floor(((sample * STEPS[at % STEPS.length]!) % 1) * 2 * unit) / 2,
@@ -139,7 +139,7 @@ const ignoresCombinations = (probe: Probe, times: readonly number[], unit: numbe
   });
 
 /** Whether a call on the state that represents a clock region does the same all over the region. */
-export const respectsRegions = (probe: Probe, unit: number): boolean => {
+export const respectsRegions = (probe: TimedCall, unit: number): boolean => {
   const times = timesOf(probe);
   const tick = unit / MAX_SCALE;
   const largest = (fractionsOf(times, unit).at(-1) ?? 0) / tick;

@@ -22,7 +22,7 @@ import type { Tables } from "../../states/tables.ts";
 /** The next states, and all else that a call gives. Null if it adds no behaviour. */
 type Effect = { readonly states: readonly object[]; readonly rest: unknown } | null;
 
-export interface Probe {
+export interface TimedCall {
   /** The function that is called, such as `server.Read`. */
   readonly name: string;
   readonly shapes: readonly Shape[];
@@ -37,11 +37,11 @@ export interface Probe {
 
 export type Retime = (left: number) => number;
 
-export const timesOf = ({ shapes, states }: Probe): readonly number[] =>
+export const timesOf = ({ shapes, states }: TimedCall): readonly number[] =>
   states.flatMap((state, at) => runningIn(shapes[at]!, state));
 
 /** The states with each running countdown replaced, in the order of `timesOf`. */
-const withTimes = ({ shapes, states }: Probe, times: readonly number[]) => {
+const withTimes = ({ shapes, states }: TimedCall, times: readonly number[]) => {
   let at = 0;
   return retimedStates(shapes, states, () => times[at++]!);
 };
@@ -51,13 +51,13 @@ const retimedStates = (shapes: readonly Shape[], states: readonly object[], reti
     mapCountdowns(shapes[at]!, state, (left) => (left > 0 ? retime(left) : left)),
   );
 
-export const effectAt = (probe: Probe, times: readonly number[]): Effect => {
+export const effectAt = (probe: TimedCall, times: readonly number[]): Effect => {
   const effect = attempt(() => probe.call(withTimes(probe, times)));
   return effect instanceof InvalidModel ? FAILS : effect;
 };
 
 /** Whether one effect is another, once the countdowns of the first are changed. */
-export const becomes = (probe: Probe, one: Effect, retime: Retime, other: Effect): boolean =>
+export const becomes = (probe: TimedCall, one: Effect, retime: Retime, other: Effect): boolean =>
   one === null || other === null
     ? one === other
     : equal(one.rest, other.rest) &&
@@ -77,7 +77,7 @@ const effectOf = (outcomes: readonly Outcome<object>[] | null): Effect =>
 export function* probesOf(
   tables: Tables,
   properties: readonly CheckedProperty[],
-): Generator<Probe> {
+): Generator<TimedCall> {
   const { instance, steps } = tables;
   const shapes = instance.nodes.map(({ shape }) => withFractions(shape, MAX_SCALE ** 2));
   for (const node of instance.nodes) {
@@ -107,7 +107,7 @@ export function* probesOf(
   }
 }
 
-type Call = Pick<Probe, "name" | "call" | "roundsUp" | "isDeadline">;
+type Call = Pick<TimedCall, "name" | "call" | "roundsUp" | "isDeadline">;
 
 /** A node's states with running countdowns, including the instants that time has jumped over. */
 function* instantsOf({ instance, steps }: Tables, node: Node): Generator<object> {

@@ -5,7 +5,7 @@
  */
 import { isInterruptible } from "../../../model/faults/file-crashes.ts";
 import { messageFaultObstacle, nodeFaultObstacle } from "../../../model/faults/soundness.ts";
-import { type Instance, mayBeDown, type Message, type Node } from "../../../model/instance.ts";
+import { type Instance, mayBeDown, type MessageType, type Node } from "../../../model/instance.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
@@ -13,7 +13,7 @@ import { PARTIAL_ORDER, type PartialOrder } from "../../../results/constants.ts"
 
 export interface Applicability {
   /** For each reduction, the message types that it may handle. */
-  readonly messages: Readonly<Record<PartialOrder, ReadonlySet<Message>>>;
+  readonly messages: Readonly<Record<PartialOrder, ReadonlySet<MessageType>>>;
   /** The reductions that concern some message type but would be unsound for it, with the reason. */
   readonly fallbacks: readonly Fallback[];
 }
@@ -48,7 +48,7 @@ export const applicabilityOf = (
 ): Applicability => {
   const terminal = properties.find(isTerminal)?.name ?? null;
   const fallbacks: Fallback[] = [];
-  const allowedBy = (reduction: PartialOrder): ReadonlySet<Message> => {
+  const allowedBy = (reduction: PartialOrder): ReadonlySet<MessageType> => {
     const { concerns, obstacle } = CONDITIONS[reduction];
     const cases = instance.nodes.flatMap((node) =>
       node.receives.filter(concerns).map((message) => {
@@ -67,7 +67,8 @@ export const applicabilityOf = (
     for (const reason of new Set(refused.map((one) => one.reason!)))
       fallbacks.push({ reduction, property: null, reason });
     // The nodes of a role share their message types.
-    const isAllowed = (message: Message): boolean => refused.every((it) => it.message !== message);
+    const isAllowed = (message: MessageType): boolean =>
+      refused.every((it) => it.message !== message);
     return new Set(cases.map(({ message }) => message).filter(isAllowed));
   };
   const messages = {
@@ -96,7 +97,7 @@ interface Case {
   readonly instance: Instance;
   readonly node: Node;
   /** A type of message that the node receives. */
-  readonly message: Message;
+  readonly message: MessageType;
   /** The name of an `atQuiescence` or `noDeadlock` property, if one is checked. */
   readonly terminal: string | null;
   /** The objections of faults. They always count; a condition returns one only to give it precedence. */
@@ -105,7 +106,7 @@ interface Case {
 }
 
 interface Conditions {
-  readonly concerns: (message: Message) => boolean;
+  readonly concerns: (message: MessageType) => boolean;
   readonly obstacle: (one: Case) => string | null;
 }
 

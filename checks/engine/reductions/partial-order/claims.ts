@@ -1,6 +1,6 @@
 /** Records the inferred claims that a search relies on, so that they can be verified later. */
 import { PairMap } from "../../../base/memory/pair-map.ts";
-import type { Message } from "../../../model/instance.ts";
+import type { MessageType } from "../../../model/instance.ts";
 import type { Tables } from "../../states/tables.ts";
 import type { Delivery } from "./fixpoint.ts";
 
@@ -13,14 +13,14 @@ const MAX_WASTE = { times: 2, states: 20_000 } as const;
 export class Claims {
   readonly #tables: Tables;
   readonly #inference: Inference;
-  readonly #types: Set<Message>;
+  readonly #types: Set<MessageType>;
   /** For each message type, the states of the searches that its claims have invalidated. */
-  readonly #wasted = new Map<Message, number>();
+  readonly #wasted = new Map<MessageType, number>();
   #largest = 0;
   #used = new PairMap();
 
   /** @param types the message types to make claims about. */
-  constructor(tables: Tables, inference: Inference, types: ReadonlySet<Message>) {
+  constructor(tables: Tables, inference: Inference, types: ReadonlySet<MessageType>) {
     this.#tables = tables;
     this.#inference = inference;
     this.#types = new Set(types);

@@ -22,15 +22,18 @@ interface Move extends NumberedAction {
 }
 
 /** Returns the path that takes the given actions, skipping those that would change nothing. */
-export const played = (tables: Tables, { start, initial }: Origin, actions: readonly Action[]) =>
-  pathFrom(start, initial, [...movesAlong(tables, start.columns, actions)]);
+export const playActions = (
+  tables: Tables,
+  { start, initial }: Origin,
+  actions: readonly Action[],
+) => pathFrom(start, initial, [...movesAlong(tables, start.columns, actions)]);
 
 /**
  * Returns a 1-minimal counterexample.
  * @param path leads to a state that the reduced search found to violate the property; for an action
  * property, to the source of the violating step.
  */
-export const shrunk = (
+export const shrinkPath = (
   tables: Tables,
   path: Path,
   start: Start,
@@ -67,7 +70,7 @@ export const shrunk = (
     const prefix = attempt(() => violatingPrefix(actions));
     return prefix instanceof InvalidModel ? null : prefix;
   });
-  return played(tables, { start, initial: path.initial }, fewest);
+  return playActions(tables, { start, initial: path.initial }, fewest);
 };
 
 /** Delivers the dead messages, which alone keep a state of the full model from being quiescent. */

@@ -17,7 +17,7 @@ import { applicabilityOf, withoutReduction, type Applicability } from "./applica
 import { Claims } from "./claims.ts";
 import { CommutingDeliveries } from "./commuting-deliveries.ts";
 import { DeadMessages } from "./dead-messages.ts";
-import { played } from "./plain-path.ts";
+import { playActions } from "./plain-path.ts";
 import { Probe } from "./probe.ts";
 import { Divergent, UrgentSteps, type UrgentSources } from "./urgent-steps.ts";
 
@@ -158,7 +158,7 @@ export class ReducedSearch extends CheckingSearch {
       actions.push(...step.actions);
       here = step.columns;
     }
-    return played(tables, { start, initial }, actions);
+    return playActions(tables, { start, initial }, actions);
   }
 
   /** Finds a transition that leads, with its urgent steps, to the orbit of a stored state. */

@@ -5,7 +5,7 @@
  */
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { hasPartitions } from "../../../model/faults/partitions.ts";
-import type { Message, Node } from "../../../model/instance.ts";
+import type { MessageType, Node } from "../../../model/instance.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
@@ -37,7 +37,7 @@ export interface UrgentSources {
   readonly dead: Claims;
   readonly confluent: Claims;
   /** The message types that may be sent eagerly. */
-  readonly eager: ReadonlySet<Message>;
+  readonly eager: ReadonlySet<MessageType>;
 }
 
 const NO_STEPS: readonly UrgentStep[] = [];

@@ -5,7 +5,7 @@
 import type { Instance } from "../../../model/instance.ts";
 import type { Counterexample, Step } from "../../../results/trace.ts";
 import { clocksOf } from "../../../semantics/explanation/causal-past.ts";
-import { actorsOf, causesOf, isSilent } from "../../../semantics/explanation/causality.ts";
+import { actorsOf, causesOf, carriesNothing } from "../../../semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../../semantics/explanation/circumstances.ts";
 import { sanitize } from "../../render/terminal.ts";
 import { startText, eventDescriber, type EventTexts } from "./event-texts.ts";
@@ -51,7 +51,7 @@ const enterStep = (
   follows: readonly number[],
 ): readonly number[] => {
   const { partners } = step;
-  if (isSilent(step))
+  if (carriesNothing(step))
     return [log.enter(null, [], text, step.action === "disconnect" ? "connections" : "time")];
   const [node = null] = actorsOf(step);
   const heard = said.map((one) => log.enter(one.traitor, [], one.text));
