@@ -31,14 +31,17 @@ const freeMemory = (): number => {
   return Math.min(available, free + (numberIn("/sys/fs/cgroup/memory.stat", /^file (\d+)/m) || 0));
 };
 
-/** Extracts a number from a file with a regular expression; NaN if that fails. */
-const numberIn = (file: string, pattern: RegExp): number => {
+/** The text of a file of the system; empty if this system has none. */
+const textIn = (file: string): string => {
   try {
-    return Number(pattern.exec(readFileSync(file, "utf8"))?.[1]);
+    return readFileSync(file, "utf8");
   } catch {
-    return NaN;
+    return "";
   }
 };
+
+/** Extracts a number from a file with a regular expression; NaN if that fails. */
+const numberIn = (file: string, pattern: RegExp): number => Number(pattern.exec(textIn(file))?.[1]);
 
 /** The part of the heap limit that Node 20 reserves for the young generation, in bytes. */
 const YOUNG = 48 * 2 ** 20;
@@ -105,10 +108,6 @@ let cores: number | undefined;
 export const usableCores = (): number => (cores ??= Math.min(availableParallelism(), quota()));
 
 const quota = (): number => {
-  try {
-    const [time, period] = readFileSync(QUOTA_FILE, "utf8").split(" ").map(Number);
-    return Math.ceil(time! / period!) || Infinity;
-  } catch {
-    return Infinity;
-  }
+  const [time, period] = textIn(QUOTA_FILE).split(" ").map(Number);
+  return Math.ceil(time! / period!) || Infinity;
 };

@@ -4,7 +4,7 @@
  * each.
  */
 import { OutOfMemory } from "../errors.ts";
-import { alike, type Numbers } from "./sharing.ts";
+import { allocateLike, type Numbers } from "./sharing.ts";
 
 export class ByteTable {
   #bytes = new Uint8Array(1 << 10);
@@ -104,7 +104,7 @@ const hashBytes = (bytes: Uint8Array, from: number, to: number): number => {
  */
 export const grown = <T extends Numbers>(numbers: T, length: number, fill = 0): T => {
   const capacity = Math.max(length, 2 * numbers.length);
-  const copy = allocated(() => alike(numbers, capacity));
+  const copy = allocated(() => allocateLike(numbers, capacity));
   copy.set(numbers);
   if (fill !== 0) copy.fill(fill, numbers.length);
   return copy;

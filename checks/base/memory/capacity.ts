@@ -3,7 +3,7 @@
  * on first write. Copying is costly: the old array stays until the next garbage collection.
  */
 import { allocated } from "./byte-table.ts";
-import { alike } from "./sharing.ts";
+import { allocateLike } from "./sharing.ts";
 
 /** Arrays of at least this size grow straight to `AMPLE`, so that they are rarely copied again. */
 const SMALL = 2 ** 16;
@@ -39,7 +39,7 @@ export const resized = <T extends Uint8Array | Int32Array>(
   kept: number,
   length: number,
 ): T => {
-  const copy = alike(numbers, length);
+  const copy = allocateLike(numbers, length);
   copy.set(numbers.subarray(0, kept));
   return copy;
 };

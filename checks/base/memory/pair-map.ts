@@ -1,5 +1,5 @@
 import { allocated } from "./byte-table.ts";
-import { alike, shared } from "./sharing.ts";
+import { allocateLike, shared } from "./sharing.ts";
 
 /**
  * A hash map from pairs of non-negative integers to an integer, in one typed array. Other threads may
@@ -77,7 +77,7 @@ export class PairMap {
 
   #grow(): void {
     const old = this.#slots;
-    this.#slots = allocated(() => alike(old, 2 * old.length));
+    this.#slots = allocated(() => allocateLike(old, 2 * old.length));
     this.#bits++;
     for (let at = 0; at < old.length; at += 3) {
       if (old[at] === 0) continue;

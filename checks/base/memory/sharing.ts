@@ -9,7 +9,7 @@ const over = <T extends Numbers>(numbers: T, buffer: ArrayBufferLike): T =>
   new (numbers.constructor as new (buffer: ArrayBufferLike) => T)(buffer);
 
 /** Allocates a zeroed array of the same type as another, and in the same kind of memory. */
-export const alike = <T extends Numbers>(numbers: T, length: number): T => {
+export const allocateLike = <T extends Numbers>(numbers: T, length: number): T => {
   const Memory = numbers.buffer.constructor as new (bytes: number) => ArrayBufferLike;
   return over(numbers, new Memory(length * numbers.BYTES_PER_ELEMENT));
 };

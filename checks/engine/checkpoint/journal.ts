@@ -3,7 +3,7 @@
  * reductions reads them after the search, and the report counts their calls. All other memos, such
  * as the transition lists, are derived again after a resume, and run no rule for that.
  */
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import type { Tables } from "../states/tables.ts";
 import { readRecords, RecordWriter } from "./records.ts";
 
@@ -68,8 +68,8 @@ const verifiedOf = (tables: Tables): readonly Journalled[] => {
 /** Logs the inputs of a memo, and restores them by calls whose symmetry is not verified again. */
 const byInputs = <Input extends readonly unknown[]>(
   memo: { onInput: ((...input: Input) => void) | null },
-  entryOf: (...input: Input) => JournalEntry,
-  call: (entry: JournalEntry) => unknown,
+  entryOf: (...input: Input) => MemoEntry,
+  call: (entry: MemoEntry) => unknown,
 ): Journalled => {
   const verify = memo.onInput;
   const journalled: Journalled = { onEntry: null, restore: (entry) => unverified(entry) };
@@ -77,7 +77,7 @@ const byInputs = <Input extends readonly unknown[]>(
     journalled.onEntry?.(entryOf(...input));
     verify?.(...input);
   };
-  const unverified = (entry: JournalEntry): void => {
+  const unverified = (entry: MemoEntry): void => {
     memo.onInput = () => {};
     call(entry);
     memo.onInput = logged;

@@ -4,7 +4,7 @@
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { rearrange } from "../../base/arrangements.ts";
-import type { JournalEntry } from "../../base/journal.ts";
+import type { MemoEntry } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";
 import { colouringOf, type Permutation } from "../../model/instance/permutations.ts";
@@ -91,7 +91,7 @@ class Orbits {
   }
 
   /** @param entry the number of states, then their inputs; or 0, then the arguments of `classOf`. */
-  #repeat([count, ...inputs]: JournalEntry): void {
+  #repeat([count, ...inputs]: MemoEntry): void {
     const { classes } = this.#sources;
     if (count === 0) return void classes.classOf(inputs[0]!, inputs[1]!);
     const next = () => this.#starts.map((_, at) => classes.classOf(at, inputs.shift()!));

@@ -4,7 +4,7 @@
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { callModel, insideSchema } from "../../model/apply.ts";
@@ -142,7 +142,7 @@ export class HistoryMemo implements Journalled {
     return next;
   }
 
-  restore([history, step, next]: JournalEntry): void {
+  restore([history, step, next]: MemoEntry): void {
     this.#add(history!, step!, next!);
   }
 

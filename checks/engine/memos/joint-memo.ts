@@ -1,7 +1,7 @@
 /** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import { ProjectionMap } from "../../base/memory/projection-map.ts";
 import { insideSchema } from "../../model/apply.ts";
@@ -103,7 +103,7 @@ export class JointMemo implements Journalled {
     return result;
   }
 
-  restore([number, ...rest]: JournalEntry): void {
+  restore([number, ...rest]: MemoEntry): void {
     const step = this.#sources.instance.joint[number!]!;
     const before = rest.splice(0, step.nodes.length);
     const [id, ...after] = rest.splice(0, 1 + step.nodes.length);

@@ -4,7 +4,7 @@
  * all local states and messages that the search has seen.
  */
 import { InvalidModel } from "../../base/errors.ts";
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
@@ -96,7 +96,7 @@ export class ObsoleteMessages implements Journalled {
     this.onEntry?.([node, before, after, ...Array.from(rule, (letter) => letter.codePointAt(0)!)]);
   }
 
-  restore([node, before, after, ...rule]: JournalEntry): void {
+  restore([node, before, after, ...rule]: MemoEntry): void {
     this.noteJoint(node!, { before: before!, after: after!, rule: String.fromCodePoint(...rule) });
   }
 

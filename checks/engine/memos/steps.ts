@@ -5,7 +5,7 @@
  */
 import { equal } from "../../../models/language/protocol.ts";
 import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { RejectionCache } from "../../base/memory/rejection-cache.ts";
@@ -107,7 +107,7 @@ export class StepMemo implements Journalled {
     else this.onEntry?.([node, local, event, this.after(step), ...this.sends(step)]);
   }
 
-  restore(entry: JournalEntry): void {
+  restore(entry: MemoEntry): void {
     const [index, local, event, after] = entry as readonly [number, number, number, number];
     const node = this.#instance.nodes[index]!;
     if (after === GENERALISED)

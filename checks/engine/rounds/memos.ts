@@ -2,7 +2,7 @@
  * The memos of synchronous rounds: the effects of traitors' messages, and the interfaces of the
  * others.
  */
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Menu } from "../../semantics/adversary/menus.ts";
@@ -47,7 +47,7 @@ export class MenuEffects implements Journalled {
     return list;
   }
 
-  restore([node, local, key]: JournalEntry): void {
+  restore([node, local, key]: MemoEntry): void {
     this.#known[node!]!.set(local!, key!, RESTORED);
   }
 }

@@ -2,7 +2,7 @@
  * Limits the verification that a model is symmetric. Its functions are opaque, so only running them
  * on whole orbits verifies it, and a large group has orbits that are too large for that.
  */
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 
 /** The model functions whose symmetry is verified. */
 export type SymmetrySubject = "rules" | "properties";
@@ -20,7 +20,7 @@ export class Verification implements Journalled {
   /** Logs the evaluations of properties that were charged as work; see `charged`. */
   onEntry: Journalled["onEntry"] = null;
   /** For each observation, the function that repeats such an evaluation. */
-  readonly evaluations: ((entry: JournalEntry) => void)[] = [];
+  readonly evaluations: ((entry: MemoEntry) => void)[] = [];
   /** Set to verify symmetry on all inputs, however many there are. */
   isExhaustive = false;
   /** The functions that were verified only on some inputs, which a verdict has to say. */
@@ -46,14 +46,14 @@ export class Verification implements Journalled {
    * at once, so that it is not charged twice.
    * @param entry returns an index into `evaluations`, then the argument of that function.
    */
-  charged(evaluate: () => number, entry: () => JournalEntry): number {
+  charged(evaluate: () => number, entry: () => MemoEntry): number {
     const before = this.work.properties;
     const result = evaluate();
     if (before < this.work.properties && before <= MAX_WORK) this.onEntry?.(entry());
     return result;
   }
 
-  restore([number, ...entry]: JournalEntry): void {
+  restore([number, ...entry]: MemoEntry): void {
     this.evaluations[number!]?.(entry);
   }
 }

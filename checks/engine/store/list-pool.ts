@@ -4,7 +4,7 @@
  * states. Complete lists are read-only, so several readers may share them.
  */
 import { grown } from "../../base/memory/byte-table.ts";
-import { alike, shared } from "../../base/memory/sharing.ts";
+import { allocateLike, shared } from "../../base/memory/sharing.ts";
 
 /**
  * The arena size in words at which all transition lists are evicted, to be recomputed on demand. If
@@ -63,7 +63,7 @@ export class ListPool {
     const before = this.#cells[node]!;
     if (cells <= before) return;
     this.#cells[node] = Math.max(cells, 2 * before);
-    const longer = alike(
+    const longer = allocateLike(
       this.starts,
       this.#cells.reduce((sum, some) => sum + some, 0),
     ).fill(-1);

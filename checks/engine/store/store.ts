@@ -4,7 +4,7 @@
  */
 import { resized, withCapacity } from "../../base/memory/capacity.ts";
 import { hashRow } from "../../base/memory/hash.ts";
-import { alike, shared } from "../../base/memory/sharing.ts";
+import { allocateLike, shared } from "../../base/memory/sharing.ts";
 import { packInto, repackRows, type Layout } from "./layout.ts";
 import { TABLE_BITS, VisitedSet, type CandidateStates, type Slots } from "./visited.ts";
 
@@ -224,7 +224,7 @@ export class Store {
     if (layout.words !== this.layout.words)
       withCapacity(this.size >> 1, this.size, (wanted) => {
         const capacity = Math.min(wanted, this.#capacity);
-        this.rows = alike(from, capacity * layout.words);
+        this.rows = allocateLike(from, capacity * layout.words);
         this.#capacity = capacity;
       });
     repackRows(from, this.layout, this.rows, layout, this.size);

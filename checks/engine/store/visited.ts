@@ -9,7 +9,7 @@
 import { allocated } from "../../base/memory/byte-table.ts";
 import { withCapacity } from "../../base/memory/capacity.ts";
 import { hashRow, hashTwo } from "../../base/memory/hash.ts";
-import { alike, shared } from "../../base/memory/sharing.ts";
+import { allocateLike, shared } from "../../base/memory/sharing.ts";
 
 const FIRST_BITS = 10;
 /** An array has at most 2^26 slots. */
@@ -91,7 +91,8 @@ export class VisitedSet implements Slots {
     const bits = this.#bitsFor(size);
     const [first, ...rest] = this.tables as [Int32Array, ...Int32Array[]];
     const length = 2 ** Math.min(bits, tableBits);
-    const make = (slots: number): Int32Array => alike(first, Math.min(slots, 2 ** tableBits));
+    const make = (slots: number): Int32Array =>
+      allocateLike(first, Math.min(slots, 2 ** tableBits));
     const tables = [
       first.length < length ? withCapacity(first.length, length, make) : first,
       ...rest,

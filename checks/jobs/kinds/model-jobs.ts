@@ -8,10 +8,16 @@ import { quietly } from "../worker-process.ts";
 
 type Reference = Pick<PortableJob, "model" | "digest">;
 
-export const referenceTo = ({ model, module }: Loaded): Reference => ({
-  model: module === null ? model.name : nameOfModule(module),
-  digest: modelDigest(model),
-});
+/** A model has many jobs, and its digest takes milliseconds. */
+const digests = new WeakMap<Model, string>();
+
+export const referenceTo = ({ model, module }: Loaded): Reference => {
+  if (!digests.has(model)) digests.set(model, modelDigest(model));
+  return {
+    model: module === null ? model.name : nameOfModule(module),
+    digest: digests.get(model)!,
+  };
+};
 
 /** Null if the name now gives another model. */
 export const loadReferenced = async ({ model: name, digest }: Reference): Promise<Model | null> => {

@@ -1,4 +1,4 @@
-/** What coordinators and workers tell each other through the queue. It is data, and never code. */
+/** The messages between the coordinators and workers of a queue. They are data, and never code. */
 import type { Reads } from "../../io/modules/reads.ts";
 import type { Variables } from "../../io/modules/source-digest.ts";
 import type { UnboundedChannel } from "../../results/report.ts";

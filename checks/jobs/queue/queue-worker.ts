@@ -122,7 +122,7 @@ export class QueueWorker {
     if (this.#refusals.get(stream.id)?.why !== why)
       printWarning(`this worker refuses ${title}: ${why}`);
     this.#refusals.set(stream.id, { why, at: host.now() });
-    stream.tell({ kind: "refusal", worker: hostname(), why });
+    stream.announce({ kind: "refusal", worker: hostname(), why });
   }
 
   #close(run: Run, reason?: typeof GONE): void {
@@ -163,13 +163,13 @@ export class QueueWorker {
 
   async #withLease(run: Run, message: JsMsg, child: JobProcess): Promise<void> {
     const index = Number(message.subject.split(".").at(-1));
-    const tell = (): void => run.stream.tell({ kind: "working", index });
+    const announce = (): void => run.stream.announce({ kind: "working", index });
     const renew = (): void => {
       if (!this.#connection.nats.isClosed()) message.working();
-      tell();
+      announce();
     };
     const renewing = setInterval(renew, Math.min(1_000, run.consumer.config.ack_wait! / 4e6));
-    tell();
+    announce();
     try {
       await this.#handle(run, message, index, child);
     } finally {
@@ -193,7 +193,7 @@ export class QueueWorker {
     }
     if (attempt?.kind === "result" && !(await this.#store(run, index, attempt))) return;
     await tryTo(async () => message.ack());
-    stream.tell({ kind: "stored", index });
+    stream.announce({ kind: "stored", index });
   }
 
   async #attempt(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<Attempt> {
@@ -208,7 +208,7 @@ export class QueueWorker {
         ? lost("the run is closed")
         : child.run(job, {
             processes,
-            onPile: (pile) => run.stream.tell({ kind: "pile", index, pile }),
+            onPile: (pile) => run.stream.announce({ kind: "pile", index, pile }),
           });
     const attempt = await this.#memory.shared(() => runAmong(this.#processes.length));
     if (attempt.kind !== "oversized") return attempt;
@@ -230,7 +230,7 @@ export class QueueWorker {
       for (; !run.closed.signal.aborted; await pause())
         if (await this.#connection.attempt(store)) return true;
     } catch (error) {
-      if (isFull(error)) run.stream.tell({ kind: "full" });
+      if (isFull(error)) run.stream.announce({ kind: "full" });
       this.#refuse(run, `it cannot store a result: ${(error as Error).message}`);
       this.#close(run);
     }

@@ -185,7 +185,7 @@ export class RunStream {
     return this.#purge(this.subject("provisional", ">"));
   }
 
-  tell(news: News): void {
+  announce(news: News): void {
     const { nats } = this.#connection;
     if (!nats.isClosed()) nats.publish(this.subject("news"), encodeMessage(news));
   }

@@ -2,7 +2,7 @@
  * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
  * node. They are derived from the message schemas, so models need not define them.
  */
-import type { JournalEntry, Journalled } from "../../base/journal.ts";
+import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
@@ -93,7 +93,7 @@ export class Menus implements AdversaryMenus {
     return menu;
   }
 
-  restore([reader, sender, round, count, ...known]: JournalEntry): void {
+  restore([reader, sender, round, count, ...known]: MemoEntry): void {
     const traitors = new Set(known.splice(0, count));
     this.menu(this.#instance.nodes[reader!]!, { sender: sender!, round: round!, traitors, known });
   }
