@@ -42,6 +42,22 @@ export const sanitize = (text: string): string =>
 export const commandLine = (...words: readonly string[]): string =>
   ["npx", "strategos", ...words].map(quoted).join(" ");
 
+type OptionValue = string | number | boolean | null | undefined;
+
+/**
+ * The words of options, by their names without dashes. True is a flag without a value, a list repeats
+ * its option, and undefined, null and false leave it out.
+ */
+export const optionWords = (
+  options: Readonly<Record<string, OptionValue | readonly OptionValue[]>>,
+): readonly string[] =>
+  Object.entries(options).flatMap(([name, values]) =>
+    [values].flat().flatMap((value) => {
+      if (value === undefined || value === null || value === false) return [];
+      return value === true ? [`--${name}`] : [`--${name}`, String(value)];
+    }),
+  );
+
 /** Shell-quotes an argument, unless it is safe as it is. */
 export const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -1,15 +1,30 @@
 /** Paths of this package, and how paths are shown to users. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
+export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
+
+export const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
+
+/** A path with the separators of Unix, which is the same on all operating systems. */
+export const withSlashes = (path: string): string => path.replaceAll(sep, "/");
+
+/** An absolute folder, then all that contain it, up to the root. */
+export const ancestorsOf = (folder: string): readonly string[] =>
+  dirname(folder) === folder ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
+
+/** The nearest of a folder and its ancestors that has an entry of this name. */
+export const folderWith = (name: string, from: string): string | undefined =>
+  ancestorsOf(from).find((folder) => existsSync(join(folder, name)));
+
 /** The root of this package, both for sources and for `dist`. */
-export const packageRoot: string = (() => {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, "package.json")) && folder !== dirname(folder))
-    folder = dirname(folder);
-  return folder;
-})();
+export const packageRoot: string =
+  folderWith("package.json", dirname(fileURLToPath(import.meta.url))) ?? sep;
+
+/** This package's `package.json`. */
+export const readManifest = () =>
+  JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8"));
 
 /**
  * Cache folder for compiled modules, under `node_modules/.cache`. Cached code is executed, so it
@@ -46,9 +61,7 @@ export const implFiles = (): Readonly<Record<string, string>> => {
   const folder = dirname(moduleFile("impl/core"));
   const files = readdirSync(folder, { encoding: "utf8", recursive: true })
     .filter((file) => /(?<!\.d)\.[jt]s$/.test(file))
-    .map(
-      (file) => [file.slice(0, -".ts".length).replaceAll(sep, "/"), join(folder, file)] as const,
-    );
+    .map((file) => [withSlashes(file.slice(0, -".ts".length)), join(folder, file)] as const);
   const short = files
     .filter(([path]) => /^(?!adapters\/|logs\/|runtime\/)[^/]+\/[^/]+$/.test(path))
     .map(([path, file]) => [basename(path), file] as const);

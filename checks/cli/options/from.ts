@@ -1,15 +1,11 @@
 /** `--from FILE`: reads the trace to continue, along with its scenario, bug and parameters. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { optionWords } from "../../base/text.ts";
 import { readTraceToContinue } from "../../io/files/trace-file.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
-import { assignmentsOf, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { assignmentsOf, type Choices } from "../../reports/render/command-lines.ts";
 import type { CheckOptions } from "../../results/report.ts";
-
-interface Flags extends ParameterFlags {
-  readonly scenario?: string;
-  readonly bug?: string;
-}
 
 /**
  * Reads the check options that a saved trace determines.
@@ -19,16 +15,16 @@ export const readFrom = (
   model: Model,
   name: string,
   file: string,
-  flags: Flags,
+  flags: Choices,
 ): Pick<CheckOptions, "scenario" | "bug" | "parameters" | "from"> => {
   const recorded = readTraceToContinue(file);
   if (recorded.model !== model.name)
     throw new UsageError(`${file}: a trace of ${recorded.model}, not of ${name}`);
-  const chosen = [
-    ...(flags.scenario === undefined ? [] : ["--scenario"]),
-    ...(flags.bug === undefined ? [] : ["--bug"]),
-    ...(assignmentsOf(flags).length === 0 ? [] : ["--param"]),
-  ];
+  const chosen = optionWords({
+    scenario: flags.scenario !== undefined,
+    bug: flags.bug !== undefined,
+    param: assignmentsOf(flags).length > 0,
+  });
   if (chosen.length > 0)
     throw new UsageError(
       `--from cannot be combined with ${chosen.join(" or ")}: the trace sets it`,

@@ -1,18 +1,14 @@
 /** Picks the options of a search from the flags: its limits, random runs and parameters. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { assignmentsOf, type ParameterFlags } from "../../reports/render/command-lines.ts";
 import type { CheckOptions, LimitOptions } from "../../results/report.ts";
 
 /** Picks the search limits from the flags, omitting those that were not set. */
-export const limitsGiven = ({
-  maxStates,
-  maxDepth,
-  maxMemory,
-  timeout,
-}: LimitOptions): LimitOptions => {
-  const given = Object.entries({ maxStates, maxDepth, maxMemory, timeout });
-  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+export const limitsGiven = (flags: LimitOptions): LimitOptions => {
+  const { maxStates, maxDepth, maxMemory, timeout } = flags;
+  return withoutUndefined({ maxStates, maxDepth, maxMemory, timeout });
 };
 
 /** Upper limits of the flags. Seeds are 32-bit integers; larger runs would never finish. */

@@ -1,5 +1,6 @@
 /** Turns the flags of `test` into the options of a run. */
 import { UsageError } from "../../base/errors.ts";
+import { nodeName } from "../../harness/maelstrom/names.ts";
 import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
 import { levelNamed, LEVELS } from "../../histories/transactions/levels.ts";
@@ -107,7 +108,7 @@ export const atMost = <T extends number | undefined>(option: string, value: T, m
 const namesOf = ({ nodeCount, nodes = "5" }: TestFlags): readonly string[] => {
   if (nodeCount !== undefined || /^[1-9]\d*$/.test(nodes)) {
     const length = atMost("--nodes", nodeCount ?? Number(nodes), MAX.nodes);
-    return Array.from({ length }, (_, index) => `n${index}`);
+    return Array.from({ length }, (_, node) => nodeName(node));
   }
   const names = nodes.split(",").map((name) => name.trim());
   if (names.some((name) => !/^n[a-z\d-]{0,30}$/.test(name)) || new Set(names).size < names.length)

@@ -9,7 +9,6 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -23,6 +22,7 @@ import {
 } from "../../../impl/runtime.ts";
 import { NodeError } from "../../../impl/runtime/node-error.ts";
 import { UsageError } from "../../base/errors.ts";
+import { isFolder } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { destinationIn } from "../../io/files/destination.ts";
 import { forOption } from "../../io/files/errors.ts";
@@ -112,19 +112,14 @@ const copyOf = (folder: string): ClusterConfig | Error => {
   }
 };
 
-const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
-
 /** The folders in `root` that have a configuration, by the number of their node. */
-export const nodeFoldersIn = (root: string): readonly string[] => {
-  let names: readonly string[] = [];
-  if (isFolder(root)) forOption("--data", () => (names = readdirSync(root)));
-  return names
+export const nodeFoldersIn = (root: string): readonly string[] =>
+  (isFolder(root) ? forOption("--data", () => readdirSync(root)) : [])
     .filter((name) => /^n\d+$/.test(name))
     .map((name) => Number(name.slice(1)))
     .toSorted((one, other) => one - other)
     .map((node) => nodeFolder(root, node))
     .filter(isNodeFolder);
-};
 
 const identityOf = ({ cluster, protocol, founders }: ClusterConfig): string =>
   JSON.stringify([cluster, protocol, founders]);

@@ -3,7 +3,7 @@ import { keyValueApi } from "../../../impl/services/key-value-api.ts";
 import { keyValueStore } from "../../../impl/services/key-value.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, optionWords } from "../../base/text.ts";
 import { ANY_NODES, type Service, SHORT_LOG, SHORT_TAIL, storeOn } from "./service.ts";
 
 const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {
@@ -51,6 +51,10 @@ const BUNDLED: Readonly<Record<string, () => Promise<Service>>> = {
 
 export const isBundled = (name: string): boolean => Object.hasOwn(BUNDLED, name);
 
+/** The module that an argument names; undefined for a bundled protocol. */
+export const ownModule = (argument: string): string | undefined =>
+  isBundled(argument) ? undefined : argument;
+
 /** The argument that loads the service of a configuration's `protocol`, if that is a bundled one. */
 export const argumentOf = (protocol: string): string =>
   protocol === "bank" ? "presumed-abort" : protocol;
@@ -68,9 +72,4 @@ export const loadService = async (argument: string): Promise<Service> => {
 
 /** The command line that runs a node of the service which `argument` names. */
 export const serveCommand = (folder: string, argument: string, trace?: string): string =>
-  commandLine(
-    "serve",
-    folder,
-    ...(isBundled(argument) ? [] : ["--module", argument]),
-    ...(trace === undefined ? [] : ["--trace", trace]),
-  );
+  commandLine("serve", folder, ...optionWords({ module: ownModule(argument), trace }));

@@ -14,21 +14,21 @@ import { Supervisor } from "../processes/supervisor.ts";
 import { urlOf } from "./addresses.ts";
 import { nodeFolder } from "./folders.ts";
 import {
-  leaderOf,
   currentVoters,
+  fetchStatuses,
+  leaderOf,
   type MembersView,
   type Statuses,
-  fetchStatuses,
   takesRequests,
 } from "./http-client.ts";
-import { isBundled, serveCommand } from "./load-service.ts";
+import { isBundled, ownModule, serveCommand } from "./load-service.ts";
 import { type FolderOptions, type LocalFolder, openLocalFolder } from "./local-folder.ts";
 import { exitText, type NodeProcess, startNodeProcess } from "./node-process.ts";
 import {
   canReplace,
   isLoss,
-  quorumSize,
   NEVER_RESTORE,
+  quorumSize,
   replaceCommand,
   replaceMember,
   saveReplacement,
@@ -58,10 +58,9 @@ const SLOW_START_MS = 15_000;
 
 export const runLocalCluster = async (options: LocalOptions): Promise<void> => {
   const { service, data, trace, onEvent } = options;
-  let root = data ?? "";
+  const root =
+    data ?? forOption("without --data", () => mkdtempSync(join(tmpdir(), "strategos-cluster-")));
   let isKept = data !== undefined;
-  if (!isKept)
-    forOption("without --data", () => (root = mkdtempSync(join(tmpdir(), "strategos-cluster-"))));
   try {
     // The nodes would race to create the folder.
     if (trace !== undefined) destinationIn(trace, [], false, "--trace");
@@ -187,8 +186,7 @@ class LocalCluster {
     const folder = nodeFolder(root, node);
     const lines = onLog && new Lines(2 ** 16, (line) => onLog(nodeName(node), line));
     let hasFailed = false;
-    const module = isBundled(argument) ? undefined : argument;
-    const order = { folder, module, trace };
+    const order = { folder, module: ownModule(argument), trace };
     const started = await startNodeProcess(this.#supervisor, nodeName(node), order);
     started.process.stderr.on("data", (chunk: Buffer) => {
       lines?.push(chunk);

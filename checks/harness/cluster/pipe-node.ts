@@ -1,5 +1,5 @@
 /** A node whose messages are Maelstrom's: a `Host` on the runtime's durable log and timers. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { Answer, Protocol } from "../../../impl/core.ts";
 import { createCluster } from "../../../impl/runtime/config.ts";
 import { Host } from "../../../impl/runtime/host.ts";
@@ -17,7 +17,8 @@ import { Timers } from "../../../impl/runtime/timers.ts";
 import { compareAndSet, get, put, valueOf } from "../../../impl/services/key-value.ts";
 import type { ServiceRequest, ServiceTypes } from "../../../impl/services/state-machine.ts";
 import { UsageError } from "../../base/errors.ts";
-import { type MessageBody, errorBody } from "../maelstrom/message.ts";
+import { errorBody, type MessageBody } from "../maelstrom/message.ts";
+import { nodeName } from "../maelstrom/names.ts";
 
 export interface PipeNode {
   /** @throws Error if the body is no message of the protocol */
@@ -101,11 +102,11 @@ export const startPipeNode = async (options: PipeNodeOptions): Promise<PipeNode>
 /** The folder is named after the node, since Maelstrom itself starts all nodes in the same one. */
 const openFolder = async ({ protocol, names, self, fail }: PipeNodeOptions) => {
   const folder = `strategos-${encodeURIComponent(names[self]!)}`;
-  const cluster = createHash("sha256").update(JSON.stringify(names)).digest("hex");
+  const cluster = hash("sha256", JSON.stringify(names));
   try {
     if (!isDataFolder(folder)) {
       // A data folder needs a configuration, of which no address and no key is used here.
-      const nodes = names.map((_, node) => ({ host: `n${node}`, peerPort: 1, httpPort: 2 }));
+      const nodes = names.map((_, node) => ({ host: nodeName(node), peerPort: 1, httpPort: 2 }));
       const { config, privateKeys } = createCluster({ cluster, protocol: protocol.name, nodes });
       await createDataFolder({ folder, config, self, privateKey: privateKeys[self]! });
     }

@@ -50,11 +50,10 @@ export class MessageJournal {
   }
 }
 
+type JournalLine = Omit<JournalEntry, "to" | "body"> & { readonly message: WireMessage };
+
 const entryOf = (text: string): JournalEntry => {
-  const { message, ...rest } = JSON.parse(quoteLargeIntegers(text)) as Omit<
-    JournalEntry,
-    "to" | "body"
-  > & { message: WireMessage };
+  const { message, ...rest }: JournalLine = JSON.parse(quoteLargeIntegers(text));
   return { ...rest, to: message.dest, body: message.body };
 };
 

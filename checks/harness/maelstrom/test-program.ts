@@ -11,11 +11,11 @@ import { assumptionsOfRun, withoutIdleAssumptions } from "../run/assumptions.ts"
 import { withValidation, worsenVerdict } from "../run/check-run.ts";
 import { Recorder, writeHistory } from "../run/recorder.ts";
 import type { RunReport } from "../run/report.ts";
-import { randomSeed, driveWorkload, type DriveOptions } from "../run/run-workload.ts";
+import { type DriveOptions, driveWorkload, randomSeed } from "../run/run-workload.ts";
 import { latenciesOf } from "../run/statistics.ts";
-import { PipeCluster, type ClusterOptions } from "./cluster.ts";
+import { type ClusterOptions, PipeCluster } from "./cluster.ts";
 import { messagesBehind } from "./evidence.ts";
-import type { WorkloadName } from "./names.ts";
+import { nodeName, type WorkloadName } from "./names.ts";
 import type { ProgramReport, ProgramRun } from "./report.ts";
 import { assumptionsOfErrors, MAELSTROM_WORKLOADS, type WorkloadOptions } from "./workloads.ts";
 
@@ -38,7 +38,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   if (process.platform === "win32")
     throw new UsageError("testing a program needs process groups, which Windows lacks: use WSL");
   const { program, folder, nodeCount, seed = randomSeed() } = options;
-  const { names = Array.from({ length: nodeCount }, (_, index) => `n${index}`) } = options;
+  const { names = Array.from({ length: nodeCount }, (_, node) => nodeName(node)) } = options;
   const wire = MAELSTROM_WORKLOADS[options.workload]({ ...options, nodes: names });
   const wanted = [...new Set(options.faults)];
   const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));
@@ -69,7 +69,12 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
       signal: cluster.supervisor.signal,
       invoke: (request, { client, node }) =>
         cluster.call(client, node!, wire.bodyOf(request), (reply) => wire.answerOf(request, reply)),
-      beforeCheck: () => finish(cluster, recorder, folder),
+      // The check may take long, and the nodes would slow it down.
+      beforeCheck: async () => {
+        await cluster.settle();
+        await cluster.stop();
+        await writeHistory(folder, recorder.calls);
+      },
     });
   } finally {
     await cluster.stop();
@@ -125,13 +130,6 @@ const assumptionsOf = (run: RunReport, hasUsedLinks: boolean): readonly string[]
       ? ["nodes fsync what must survive a power loss (SIGKILL keeps unsynced files)"]
       : []),
   ];
-};
-
-/** Stops the nodes and writes the history before the check, which may take long, and which the nodes would slow down. */
-const finish = async (cluster: PipeCluster, recorder: Recorder, folder: string): Promise<void> => {
-  await cluster.settle();
-  await cluster.stop();
-  await writeHistory(folder, recorder.calls);
 };
 
 const stableLatencyOf = (recorder: Recorder): ProgramReport["stableLatency"] => {

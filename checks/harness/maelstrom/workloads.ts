@@ -70,10 +70,9 @@ interface Shape {
 
 const ANY: Shape = { description: "a value", parse: (value) => value };
 
-const INTEGER: Shape = {
-  description: "an integer",
-  parse: (value) => (Number.isInteger(value) ? value : undefined),
-};
+const integer = (value: Json): Json | undefined => (Number.isInteger(value) ? value : undefined);
+
+const INTEGER: Shape = { description: "an integer", parse: integer };
 
 /** Go encodes an empty slice or map as null. */
 const listOf = (value: Json, fits: (item: Json) => boolean): readonly Json[] | undefined =>
@@ -90,7 +89,7 @@ const mapOf = (description: string, parse: (value: Json) => Json | undefined): S
   },
 });
 
-const OFFSETS = mapOf("an integer", (value) => (Number.isInteger(value) ? value : undefined));
+const OFFSETS = mapOf("an integer", integer);
 
 const MESSAGES = mapOf("a list of [offset, message]", (value) =>
   listOf(value, (pair) => Array.isArray(pair) && pair.length === 2 && Number.isInteger(pair[0])),

@@ -19,7 +19,7 @@ export interface NemesisTarget {
   readonly names: readonly string[];
   /** The nodes that are no spares. Only a fault that strikes all nodes strikes the others. */
   readonly founders: readonly string[];
-  /** Whether victims are shuffle before their number is drawn. Seeds depend on that order. */
+  /** Whether victims are shuffled before their number is drawn. Seeds depend on that order. */
   readonly shufflesFirst: boolean;
   /** Resolves once the nodes take requests, or the run has ended. */
   start(nodes: readonly string[]): Promise<void>;

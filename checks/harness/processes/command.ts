@@ -1,14 +1,8 @@
 /** Finds the user's program, and explains why it cannot start. */
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  openSync,
-  readSync,
-  statSync,
-} from "node:fs";
+import { accessSync, closeSync, constants, existsSync, openSync, readSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
+import { isFile } from "../../base/host/paths.ts";
+import { orNull } from "../../base/values.ts";
 
 /**
  * Nodes run in folders of their own, so paths are made absolute: the program's, and each argument
@@ -55,16 +49,8 @@ const locate = (name: string): string | null => {
   return files.find((file) => permits(file, constants.X_OK)) ?? files[0] ?? null;
 };
 
-const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
-
-const permits = (path: string, mode: number): boolean => {
-  try {
-    accessSync(path, mode);
-    return true;
-  } catch {
-    return false;
-  }
-};
+const permits = (path: string, mode: number): boolean =>
+  orNull(() => accessSync(path, mode)) !== null;
 
 const headOf = (path: string): string => {
   const [descriptor, bytes] = [openSync(path, "r"), Buffer.alloc(256)];

@@ -2,9 +2,9 @@
 import { UsageError } from "../../base/errors.ts";
 
 /** Runs a file operation. @throws UsageError prefixed with `option` if it fails */
-export const forOption = (option: string, act: () => void): void => {
+export const forOption = <T>(option: string, act: () => T): T => {
   try {
-    act();
+    return act();
   } catch (error) {
     throw new UsageError(`${option}: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -14,11 +14,11 @@ import type { KeyOptions } from "../../workloads/keys.ts";
 import { freeAddresses, urlOf } from "../addresses.ts";
 import { createFolders } from "../folders.ts";
 import { fetchStatuses, takesRequests } from "../http-client.ts";
-import { isBundled } from "../load-service.ts";
+import { ownModule } from "../load-service.ts";
 import type { ClusterSize, Service } from "../service.ts";
 import { ChaosCluster } from "./chaos-cluster.ts";
 import { bankClient, type HttpWorkload, sendTo, storeClient } from "./clients.ts";
-import { injectChaos, cutPower } from "./faults.ts";
+import { cutPower, injectChaos } from "./faults.ts";
 
 interface ChaosOptions
   extends
@@ -42,8 +42,7 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
   const config = await createFolders(join(folder, "nodes"), service.name, addresses, size.founders);
   const urls = new Map(config.founders.map((node) => [nodeName(node), urlOf(addresses[node]!)]));
   const recorder = new Recorder();
-  const module = isBundled(argument) ? undefined : argument;
-  const cluster = new ChaosCluster({ ...options, config, module });
+  const cluster = new ChaosCluster({ ...options, config, module: ownModule(argument) });
   try {
     await cluster.start();
     await untilServing(cluster, service);

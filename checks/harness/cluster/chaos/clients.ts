@@ -4,7 +4,7 @@ import type { Workload } from "../../run/workload.ts";
 import { bank, type BankCall } from "../../workloads/bank.ts";
 import { keyValue, type KeyValueCall } from "../../workloads/key-value.ts";
 import type { KeyOptions } from "../../workloads/keys.ts";
-import { requestJson } from "../http-client.ts";
+import { type JsonResponse, requestJson } from "../http-client.ts";
 
 /** Returns the body of a success, or of one of the `expected` errors. Throws for others. */
 type Send = (
@@ -12,7 +12,7 @@ type Send = (
   path: string,
   body?: string,
   expected?: readonly string[],
-) => Promise<Readonly<Record<string, unknown>>>;
+) => Promise<JsonResponse["body"]>;
 
 export interface HttpWorkload<R extends Request = Request> {
   readonly workload: Workload<R>;
