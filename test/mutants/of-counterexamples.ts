@@ -52,7 +52,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "all-counterexamples-have-one-shape",
     class: "distinct cases merged",
     file: "checks/analyses/check/counterexamples.ts",
-    find: 'count === 1 ? "" : causalShapeOf(path)',
+    find: 'count === 1 ? "" : shapeOf(path)',
     replace: '""',
     tests: SEVERAL,
   },
