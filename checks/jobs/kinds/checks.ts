@@ -20,7 +20,8 @@ export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
   load: async (reference) => {
     const model = await loadReferenced(reference);
     if (model === null) return null;
-    return async (job, { processes, signal, maxMemory: _, ...listener }) => {
+    return async (job, context) => {
+      const { processes, signal, maxMemory: _, ...listener } = context;
       const options = { ...withThreads(job.options, processes), ...listener };
       if (options.checkpoints !== undefined) {
         const { receivedCheckpoints } = await import("../checkpoint/checkpoints.ts");

@@ -102,8 +102,9 @@ const GRACE = 10;
 const simulateAsOneJob = async (
   where: ExecutorOptions,
   loaded: Loaded,
-  { signal, onRuns: _, ...options }: Options,
+  given: Options,
 ): Promise<SimulateReport> => {
+  const { signal, onRuns: _, ...options } = given;
   const [{ model }, reference] = [loaded, referenceTo(loaded)];
   // This validates the options.
   const blank = await simulate(model, { ...options, runs: 0 });
