@@ -88,15 +88,9 @@ interface AmbiguityPolicy {
   readonly readsOfNil?: Interpretation;
 }
 
-export interface Operations {
-  /** In invocation order, excluding failed and skipped ones. */
-  readonly operations: readonly Operation[];
-  /** The calls that did not take effect, excluding skipped ones. */
-  readonly failed: readonly Operation[];
+interface Operations extends Pick<History, "operations" | "failed" | "skipped"> {
   /** The reads that failed since their key does not exist. Of a register, they are reads of null. */
   readonly absences: readonly Operation[];
-  /** The number of ambiguous responses (failed compare-and-set, read of nil) that were skipped. */
-  readonly skipped: number;
   /** The number of unknown outcomes without an invocation: Jepsen logs network events so. */
   readonly strays: number;
 }

@@ -6,7 +6,7 @@ import type { Operation } from "../linearizability/history.ts";
 import { byKey, keyText, sortedJson } from "../linearizability/values.ts";
 import { successfulReads } from "./elements.ts";
 import { type Checker, type CheckerFindings, valueExcerpt } from "./findings.ts";
-import { subsetSums } from "./subset-sums.ts";
+import { type Addend, SUMS_STEPS, sumsFor } from "./subset-sums.ts";
 
 type Balances = Readonly<Record<string, number | null>>;
 
@@ -149,14 +149,9 @@ const checkBalances = (
   return sum === total.value;
 };
 
-/** The steps that the sums of one bank may take: about a second. */
-const STEPS = 2 ** 25;
-
 /** What one transfer does to one account. */
-interface Change {
+interface Change extends Addend {
   readonly account: string;
-  readonly amount: number;
-  readonly transfer: Operation;
 }
 
 /**
@@ -176,25 +171,22 @@ const checkTransfers = (
   const amounts = [...changes.map(({ amount }) => amount), ...Object.values(initial ?? {})];
   if (initial === null || finals.length === 0 || !amounts.every(Number.isSafeInteger))
     return findings.assume(UNCOMPARED);
-  const [byAccount, budget] = [groupedBy(changes, ({ account }) => account), { steps: STEPS }];
+  const [byAccount, budget] = [groupedBy(changes, ({ account }) => account), { steps: SUMS_STEPS }];
   // Each account is checked alone, and the total ties together only the two sides of one transfer.
   if (part.filter(({ call, end }) => call.do === "transfer" && end === null).length > 1)
     findings.assume("one choice of the transfers of unknown outcome explains all accounts");
   for (const read of finals)
     for (const [account, balance] of Object.entries(read.answer as Record<string, number>)) {
-      const begun = (byAccount.get(account) ?? []).filter(
-        ({ transfer }) => transfer.start <= read.end!,
-      );
-      const isDone = ({ transfer: { end } }: Change): boolean => end !== null && end < read.start;
-      const sum = begun.filter(isDone).reduce((all, { amount }) => all + amount, initial[account]!);
-      const open = begun.filter((change) => !isDone(change)).map(({ amount }) => amount);
-      const isSum = subsetSums(open, budget);
-      if (isSum === null) return findings.assume(UNCOMPARED);
-      if (isSum(balance - sum)) continue;
+      const sums = sumsFor(read, byAccount.get(account) ?? [], budget);
+      if (sums === null) return findings.assume(UNCOMPARED);
+      if (sums.allows(balance - initial[account]!)) continue;
+      const { begun, done, sum } = sums;
       findings.report("wrong-balance", () => [
-        `the account ${account} ends with ${balance}, but its transfers leave ${sum}` +
-          (open.length === 0 ? "" : ", and those of unknown outcome do not explain the difference"),
-        [...begun.map(({ transfer }) => transfer), read],
+        `the account ${account} ends with ${balance}, but its transfers leave ${initial[account]! + sum}` +
+          (done === begun.length
+            ? ""
+            : ", and those of unknown outcome do not explain the difference"),
+        [...begun, read],
       ]);
       break;
     }
@@ -202,10 +194,10 @@ const checkTransfers = (
 
 const UNCOMPARED = "the balances match the transfers (only their total was checked)";
 
-const changesOf = (transfer: Operation): readonly Change[] => {
-  const { from, to, amount } = transfer.call;
+const changesOf = (operation: Operation): readonly Change[] => {
+  const { from, to, amount } = operation.call;
   return [
-    { account: keyText(from!), amount: -(amount as number), transfer },
-    { account: keyText(to!), amount: amount as number, transfer },
+    { account: keyText(from!), amount: -(amount as number), operation },
+    { account: keyText(to!), amount: amount as number, operation },
   ];
 };

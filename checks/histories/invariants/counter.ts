@@ -5,20 +5,17 @@ import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey } from "../linearizability/values.ts";
 import { successfulReads } from "./elements.ts";
 import { type Checker, type CheckerFindings, hasFinalMarks, takeLastAsFinal } from "./findings.ts";
-import { subsetSums, type SumsBudget } from "./subset-sums.ts";
+import { subsetSums, type Sums, SUMS_STEPS, type SumsBudget, sumsFor } from "./subset-sums.ts";
 
 const ANOMALIES = ["impossible-sum", "out-of-range"] as const;
 type Name = (typeof ANOMALIES)[number];
-
-/** The steps that one history may take: about a second. Small amounts need very few. */
-const STEPS = 2 ** 25;
 
 export const counterChecker: Checker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no final read came after a successful add",
   check(operations, findings, options) {
     const isMarked = hasFinalMarks(operations, findings, options);
-    const budget = { steps: STEPS + 8 * operations.length };
+    const budget = { steps: SUMS_STEPS + 8 * operations.length };
     for (const part of byKey(operations)) {
       const adds = part.filter(({ call }) => call.do !== "read");
       const reads = successfulReads(part);
@@ -75,28 +72,6 @@ const checkRanges = (
   }
 };
 
-/** What the adds allow a read to return. */
-interface Sums {
-  /** The adds that began before the read ended. */
-  readonly adds: readonly Operation[];
-  /** Those that were acknowledged before it began, as their number and their sum. */
-  readonly done: number;
-  readonly sum: number;
-  readonly allows: (value: number) => boolean;
-}
-
-/** Null if the budget runs out. */
-const sumsFor = (read: Operation, all: readonly Operation[], budget: SumsBudget): Sums | null => {
-  budget.steps -= all.length;
-  if (budget.steps < 0) return null;
-  const adds = all.filter(({ start }) => start <= read.end!);
-  const isDone = ({ end }: Operation): boolean => end !== null && end < read.start;
-  const done = adds.filter(isDone).map(amountOf);
-  const isSum = subsetSums(adds.filter((add) => !isDone(add)).map(amountOf), budget);
-  const sum = sumOf(done);
-  return isSum && { adds, done: done.length, sum, allows: (value) => isSum(value - sum) };
-};
-
 const checkReads = (
   reads: readonly Operation[],
   all: readonly Operation[],
@@ -104,16 +79,18 @@ const checkReads = (
   budget: SumsBudget,
 ): void => {
   const quiet = all.reduce((latest, { start, end }) => Math.max(latest, end ?? start), -Infinity);
+  const addends = all.map((operation) => ({ operation, amount: amountOf(operation) }));
+  const sumsOf = (read: Operation): Sums | null =>
+    (budget.steps -= all.length) < 0 ? null : sumsFor(read, addends, budget);
   // Usually all final reads follow all adds, and so have the same possible sums.
   let shared: Sums | null = null;
   for (const read of reads) {
-    const sums: Sums | null =
-      read.start > quiet ? (shared ??= sumsFor(read, all, budget)) : sumsFor(read, all, budget);
+    const sums: Sums | null = read.start > quiet ? (shared ??= sumsOf(read)) : sumsOf(read);
     if (sums === null) {
       findings.undecided = "the adds of unknown outcome have too many possible sums";
       return;
     }
-    const [value, { adds, done, sum }] = [read.answer as number, sums];
+    const [value, { begun: adds, done, sum }] = [read.answer as number, sums];
     if (!read.isFinal) takeLastAsFinal(findings);
     if (done > 0) findings.hasChecked = true;
     if (sums.allows(value)) continue;

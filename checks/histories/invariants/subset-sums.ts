@@ -1,9 +1,47 @@
 /** The subset sums of whole numbers, as ranges: many small numbers soon leave only one range. */
 import { gcd } from "../../base/values.ts";
+import type { Operation } from "../linearizability/history.ts";
 
 export interface SumsBudget {
   steps: number;
 }
+
+/** The steps that the sums of one history may take: about a second. Small amounts need very few. */
+export const SUMS_STEPS: number = 2 ** 25;
+
+/** An operation that adds to a counter or to an account. */
+export interface Addend {
+  readonly operation: Operation;
+  readonly amount: number;
+}
+
+/** What some additions allow a read to return. */
+export interface Sums {
+  /** The additions that began before the read ended. */
+  readonly begun: readonly Operation[];
+  /** Those that were acknowledged before it began, as their number and their sum. */
+  readonly done: number;
+  readonly sum: number;
+  readonly allows: (value: number) => boolean;
+}
+
+/** Null if the budget runs out. */
+export const sumsFor = (
+  read: Operation,
+  all: readonly Addend[],
+  budget: SumsBudget,
+): Sums | null => {
+  const isDone = ({ operation: { end } }: Addend): boolean => end !== null && end < read.start;
+  const some = all.filter(({ operation }) => operation.start <= read.end!);
+  const [done, open] = [some.filter(isDone), some.filter((one) => !isDone(one))];
+  const isSum = subsetSums(
+    open.map(({ amount }) => amount),
+    budget,
+  );
+  const sum = done.reduce((total, { amount }) => total + amount, 0);
+  const begun = some.map(({ operation }) => operation);
+  return isSum && { begun, done: done.length, sum, allows: (value) => isSum(value - sum) };
+};
 
 /** Returns a test for whether some of the numbers have a given sum; null if the budget runs out. */
 export const subsetSums = (

@@ -1,6 +1,6 @@
 /** The result of checking a history of transactions against one isolation level. */
 import { counted } from "../../base/text.ts";
-import type { Ignored } from "../formats/event.ts";
+import type { Consumed, Ignored } from "../formats/event.ts";
 import { assumptionsOfReading } from "../linearizability/history.ts";
 import { type Dependency, type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
@@ -67,12 +67,10 @@ export interface Anomaly {
   readonly cycle?: readonly Dependency[];
 }
 
-export interface Analysis {
+export interface Analysis extends Omit<Consumed<unknown>, "result"> {
   readonly history: TxnHistory;
   readonly findings: TxnFindings;
-  readonly ignored: Ignored;
-  /** The reader's guesses, each after its line. */
-  readonly warnings: readonly string[];
+
   /** Why the analysis ended early; null if it is complete. */
   readonly stopped: string | null;
 }
