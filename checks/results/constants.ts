@@ -116,5 +116,5 @@ export const WORLD_EVENTS = [
 export type WorldEvent = (typeof WORLD_EVENTS)[number];
 
 /** The events that the simulator injects. */
-export const isFault = (event: WorldEvent): boolean =>
+export const isInjectedEvent = (event: WorldEvent): boolean =>
   ["crash", "power-loss", "pause", "partition", "one-way", "clock"].includes(event);

@@ -1,5 +1,5 @@
 /** Selects the steps of a world's trace that tell its story in a terminal. */
-import { isFault } from "../../results/constants.ts";
+import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
 
 /** A trace is filled up to about this many lines, if it has no more that must be shown. */
@@ -27,7 +27,7 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, read
   const where = (is: (step: WorldStep) => boolean): number[] => all.filter((at) => is(steps[at]!));
   const noise = noiseOf(steps);
   const signal = all.filter((at) => !noise.has(at));
-  const deviating = where((step) => step.deviations.length > 0 || isFault(step.event));
+  const deviating = where((step) => step.deviations.length > 0 || isInjectedEvent(step.event));
   const changing = where(({ observed }) => observed !== undefined).slice(-MAX_NOTABLE);
   const chain = chainOf(steps);
   const outcome = [...changing, ...chain.filter((at) => !noise.has(at)).slice(0, LAST_STEPS)];

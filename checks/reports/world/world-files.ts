@@ -1,6 +1,6 @@
 /** Renders the files of a world's counterexample: a diagram, a regression test and a page. */
 import { capitalised } from "../../base/text.ts";
-import { isFault } from "../../results/constants.ts";
+import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldOptions, WorldReport, WorldTrace } from "../../results/world-report.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
@@ -79,7 +79,7 @@ const pageOfWorld = (
       (trace.why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
     ),
     faults: trace.steps.flatMap(({ event, text }, at) =>
-      isFault(event) ? [`step ${at + 1}: ${text}`] : [],
+      isInjectedEvent(event) ? [`step ${at + 1}: ${text}`] : [],
     ),
     lies: [],
     heard: [],

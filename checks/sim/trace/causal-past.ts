@@ -1,5 +1,5 @@
 /** Finds the entries of a log on which its outcome causally depends. */
-import { isFault } from "../../results/constants.ts";
+import { isInjectedEvent } from "../../results/constants.ts";
 import type { Recording } from "./recording.ts";
 
 /**
@@ -11,7 +11,7 @@ export const causalPast = (
   outcomes: Iterable<number>,
 ): readonly boolean[] => {
   const { machines } = stage.observer.run;
-  const isPast = log.entries.map(({ kind, host }) => isFault(kind) || host === null);
+  const isPast = log.entries.map(({ kind, host }) => isInjectedEvent(kind) || host === null);
   for (const at of outcomes) if (at >= 0) isPast[at] = true;
   const reached = new Set<unknown>();
   for (let at = isPast.length - 1; at >= 0; at--) {

@@ -1,7 +1,7 @@
 /** Converts the recording of a run to the trace format of models. */
 import { groupedBy } from "../../base/values.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
-import { isFault } from "../../results/constants.ts";
+import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
 import { type Outline, outlineOf } from "./outline.ts";
@@ -33,7 +33,7 @@ export const counterexampleOf = (
   return {
     length: steps.length,
     lies: 0,
-    faults: steps.filter(({ event }) => isFault(event)).length,
+    faults: steps.filter(({ event }) => isInjectedEvent(event)).length,
     traitors: [],
     minimal: false,
     initial: Object.fromEntries(nodes.map(({ name }) => [name, null])),

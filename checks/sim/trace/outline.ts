@@ -1,6 +1,6 @@
 /** Decides which entries of a log become which steps of the trace. */
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
-import { isFault } from "../../results/constants.ts";
+import { isInjectedEvent } from "../../results/constants.ts";
 import type { Entry } from "../kernel/log.ts";
 import { fold, type Group, notesOf } from "./fold.ts";
 import { marksOf } from "./marks.ts";
@@ -37,7 +37,9 @@ export const outlineOf = (recording: Recording, history: CheckHistoryResult | nu
   const { failingEntry } = recording.stage.logs;
   if (failingEntry !== undefined) conflicting.push(failingEntry);
   // Histories and logs are checked after the run, whose rest has nothing to do with the conflict.
-  const deviating = log.entries.findLastIndex(({ kind }, at) => marks.has(at) || isFault(kind));
+  const deviating = log.entries.findLastIndex(
+    ({ kind }, at) => marks.has(at) || isInjectedEvent(kind),
+  );
   const end = conflicting.length === 0 ? Infinity : Math.max(deviating, ...conflicting);
   const entries = log.entries.slice(0, end + 1);
   const groups = fold(entries, isNotable);
