@@ -123,7 +123,8 @@ describe("npm run mutants", () => {
       `unknown mutant "${first!.name}s"; did you mean "${first!.name}"? (see --list)`,
     );
     expect(selected("--from", second!.name)).toEqual(MUTANTS.slice(1));
-    expect(["1/3", "2/3", "3/3"].map((part) => selected("--shard", part)).flat()).toEqual(MUTANTS);
+    const parts = ["1/3", "2/3", "3/3"].map((part) => selected("--shard", part));
+    expect(parts.flat()).toEqual(MUTANTS);
     expect(selected("--shard", "4/3")).toMatch(/^--shard: expected K\/N/);
     expect(selected("--from", "nobody")).toMatch(/^unknown mutant "nobody"/);
     expect(selected("--quick")).toMatch(/^Unknown option '--quick'[^\n]*$/);
