@@ -119,6 +119,13 @@ export class Pacer {
     return this.stopped !== null;
   }
 
+  /** Yields to the event loop and starts a new time slice. Returns why work must stop, or null. */
+  async pause(seconds?: number): Promise<StopReason | null> {
+    await this.host.pause(seconds);
+    this.begin();
+    return this.#options.signal?.aborted === true ? "interrupt" : this.exhausted(true);
+  }
+
   /**
    * The resource that is exhausted, or null. Memory is sampled on every 64th call, or always with
    * `mustSample`.

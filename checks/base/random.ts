@@ -25,6 +25,20 @@ export class Random {
   below(limit: number): number {
     return Math.floor(this.next() * limit);
   }
+
+  /** A random index below `count`, with probabilities in proportion to the weights. */
+  weighted(weights: readonly number[], count = weights.length): number {
+    let sum = 0;
+    for (let at = 0; at < count; at++) sum += weights[at]!;
+    let left = this.next() * sum;
+    let drawn = 0;
+    for (let at = 0; at < count && left >= 0; at++) {
+      if (weights[at] === 0) continue;
+      drawn = at;
+      left -= weights[at]!;
+    }
+    return drawn;
+  }
 }
 
 /** The finalizer of MurmurHash3: every input bit affects all output bits. */

@@ -301,7 +301,7 @@ export const SOUNDNESS: readonly Mutant[] = [
   {
     name: "simulate-passes-liveness-in-silence",
     class: "unsound verdict",
-    file: "checks/analyses/simulate/properties.ts",
+    file: "checks/analyses/simulate/coverage.ts",
     find: "      notChecked,\n",
     replace: "      notChecked: [],\n",
     tests: commands,

@@ -2,6 +2,8 @@
 import * as fc from "fast-check";
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { Random } from "../../base/random.ts";
+import { pathArgument } from "../../engine/states/path.ts";
 import { instanceOf } from "../../model/instance.ts";
 import {
   propertyScope,
@@ -11,15 +13,10 @@ import {
 } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
-import { pathArgument } from "../../engine/states/path.ts";
-import { mayEndIn } from "../../engine/states/quiescence.ts";
 import { drawSchedule } from "./draw.ts";
-import { StateChecker } from "../../engine/evaluation/state-checker.ts";
-import { isLiveness, LivenessChecker } from "./liveness.ts";
-import { Random } from "../../base/random.ts";
+import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { shrinkCandidates, countFaultsAndLies } from "./shrink.ts";
-import type { StopWhen } from "./walk.ts";
-import { PathWalker, type WalkedPath } from "./walker.ts";
+import { PathWalker, type StopWhen, type WalkedPath } from "./walker.ts";
 
 /** One path through a model. */
 export interface Schedule {
@@ -68,9 +65,7 @@ export const scheduleArbitrary = (
     throw new UsageError(`steps: expected a whole number, actual ${String(steps)}`);
   const instance = instanceOf(model, chosen);
   const properties = propertiesOf(instance, undefined, chosen.parameters !== undefined);
-  const walker = new PathWalker(instance, properties);
-  const stateChecker = new StateChecker(walker.tables, properties);
-  return new Schedules(walker, stateChecker, steps);
+  return new Schedules(new PathWalker(instance, properties), steps);
 };
 
 /**
@@ -79,27 +74,26 @@ export const scheduleArbitrary = (
  */
 class Schedules extends fc.Arbitrary<Schedule> {
   readonly #walker: PathWalker;
-  readonly #stateChecker: StateChecker;
   readonly #steps: number;
   readonly #liveness: readonly LivenessChecker[];
   readonly #names: readonly string[];
   #violated: readonly string[] = [];
 
-  constructor(walker: PathWalker, stateChecker: StateChecker, steps: number) {
+  constructor(walker: PathWalker, steps: number) {
     super();
     this.#walker = walker;
-    this.#stateChecker = stateChecker;
     this.#steps = steps;
     this.#names = selectedProperties(walker.instance).map(({ name }) => name);
     this.#liveness = walker.properties
-      .filter(isLiveness)
-      .map((property) => new LivenessChecker(walker, stateChecker, property));
+      .filter(isLivenessProperty)
+      .map((property) => new LivenessChecker(walker, property));
   }
 
   override generate(mrng: fc.Random): fc.Value<Schedule> {
     const random = new Random(mrng.nextInt(0, 2 ** 31 - 1));
-    const drawing = { random, steps: this.#steps };
-    return this.#valueOf(drawSchedule(this.#walker, this.#stateChecker, drawing, this.#stopWhen));
+    return this.#valueOf(
+      drawSchedule(this.#walker, { random, steps: this.#steps }, this.#stopWhen),
+    );
   }
 
   override canShrinkWithoutContext(value: unknown): value is Schedule {
@@ -108,24 +102,22 @@ class Schedules extends fc.Arbitrary<Schedule> {
 
   override shrink(value: Schedule): fc.Stream<fc.Value<Schedule>> {
     if (!(value instanceof LazySchedule)) return fc.Stream.nil();
-    const { walked } = value;
     return fc
-      .stream(shrinkCandidates(this.#walker, this.#stateChecker, walked, this.#stopWhen))
+      .stream(shrinkCandidates(this.#walker, value.walked, this.#stopWhen))
       .map((shorter) => this.#valueOf(shorter));
   }
 
   readonly #stopWhen: StopWhen = (moment) => {
-    const settled = this.#stateChecker.settled(moment).filter(isViolation);
+    const settled = this.#walker.checker.settled(moment).filter(isViolation);
     this.#violated = settled.map(({ name }) => name);
     return this.#violated.length > 0;
   };
 
   #valueOf(walked: WalkedPath): fc.Value<Schedule> {
-    const { properties, tables } = this.#walker;
-    const { columns, moves } = walked.moments.at(-1)!;
-    const isQuiescent = mayEndIn(tables, columns, moves) && !this.#stateChecker.isOutside(columns);
-    const safety = properties.filter(
-      (property) => !isLiveness(property) && (isQuiescent || propertyScope(property) !== "final"),
+    const isQuiescent = this.#walker.mayEndIn(walked.moments.at(-1)!);
+    const safety = this.#walker.properties.filter(
+      (property) =>
+        !isLivenessProperty(property) && (isQuiescent || propertyScope(property) !== "final"),
     );
     const [violated, checked] = [[...this.#violated], safety.map(({ name }) => name)];
     for (const checker of this.#liveness) {

@@ -1,24 +1,35 @@
-/** Generates one random schedule, until the step limit or until no action changes the state. */
-import { isSame } from "../../engine/states/quiescence.ts";
-import { BiasedPicker, type IsKnown } from "./biased-picker.ts";
-import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
+/** Draws one unguided random schedule. */
 import type { Random } from "../../base/random.ts";
-import { walk, type StopWhen, type PickMove } from "./walk.ts";
-import type { WalkedPath, PathWalker } from "./walker.ts";
+import { isSame } from "../../engine/states/quiescence.ts";
+import type { Instance } from "../../model/instance.ts";
+import { isFault, type Action } from "../../semantics/actions.ts";
+import { shareOfElapse } from "./timing.ts";
+import type { WalkedMove, PathWalker, PickMove, StopWhen, WalkedPath } from "./walker.ts";
 
-export interface Drawing {
-  readonly random: Random;
-  /** The maximum number of steps in the schedule. */
-  readonly steps: number;
-  /** Tests whether a state was visited before. By default, every state counts as unvisited. */
-  readonly isKnown?: IsKnown;
-}
+/** The random scheduler's weights for rules, nodes and lies are drawn between 2^-bits and 1. */
+const PENALTY_BITS = { rule: 12, node: 3, lie: 6 } as const;
+/** Actions that lead to an unvisited state get up to 2^20 times their weight. */
+const NOVELTY_BITS = 20;
+/**
+ * Weights of a fault after and before its scheduled step. An early fault happens only if almost
+ * nothing else is enabled.
+ */
+const FAULT_WEIGHT = { due: 2, early: 1e-4 } as const;
+/**
+ * Faults are scheduled within this many steps in 3 of 4 runs; in the others, within 4, 16, ...
+ * times as many (geometrically distributed).
+ */
+const USUAL_HORIZON = 12;
 
+/** Whether an earlier schedule has visited a state. */
+type IsKnown = (columns: readonly number[]) => boolean;
+
+/** Runs a schedule of at most `steps` steps, which ends when no action changes the state. */
 export const drawSchedule = (
   walker: PathWalker,
-  stateChecker: StateChecker,
-  { random, steps, isKnown = () => false }: Drawing,
+  { random, steps }: { readonly random: Random; readonly steps: number },
   stopWhen: StopWhen,
+  isKnown: IsKnown = () => false,
 ): WalkedPath => {
   const initial = random.below(walker.starts.length);
   const picker = new BiasedPicker(walker.instance, random, isKnown);
@@ -26,8 +37,98 @@ export const drawSchedule = (
   const pick: PickMove = (possible, columns) =>
     picker.pick(possible.filter((move) => !isSame(columns, move.columns)));
   const picks = Array.from({ length: steps }, () => pick);
-  return walk(walker, stateChecker, { initial, picks }, (moment) => {
+  return walker.walk(initial, picks, (moment) => {
     const { columns, moves } = moment;
     return stopWhen(moment) || moves.every((move) => isSame(columns, move.columns));
   });
+};
+
+/**
+ * Picks the actions of one random schedule, using weights drawn per schedule for rules, nodes, lies
+ * and unvisited states. With uniform weights all schedules would be similar: few would delay a
+ * message for long, and faults would come early or never. For the same reason, each kind of fault
+ * is scheduled for a random step.
+ */
+class BiasedPicker {
+  readonly #instance: Instance;
+  readonly #random: Random;
+  readonly #isKnown: IsKnown;
+  readonly #noveltyWeight: number;
+  readonly #lieWeight: number;
+  readonly #faultHorizon: number;
+  readonly #weights = new Map<string, number>();
+  /** Per kind of fault, the step it is scheduled for. Redrawn after every fault. */
+  readonly #faultSteps = new Map<string, number>();
+  #taken = 0;
+
+  constructor(instance: Instance, random: Random, isKnown: IsKnown) {
+    this.#instance = instance;
+    this.#random = random;
+    this.#isKnown = isKnown;
+    this.#noveltyWeight = 2 ** (NOVELTY_BITS * random.next());
+    this.#lieWeight = 2 ** (-PENALTY_BITS.lie * random.next());
+    this.#faultHorizon =
+      USUAL_HORIZON * 4 ** Math.floor(-Math.log(1 - random.next()) / Math.log(4));
+  }
+
+  /** Picks one of the enabled actions, and counts it as taken. */
+  pick(moves: readonly WalkedMove[]): WalkedMove {
+    const counts = new Map<string, number>();
+    const kinds = moves.map((move) => this.#kindOf(move));
+    for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    const longest = kinds.indexOf("elapse");
+    const weights = moves.map((move, at) => {
+      const count = counts.get(kinds[at]!)!;
+      const share = move.action.kind === "elapse" ? shareOfElapse(at === longest, count) : 1;
+      const weight = share * this.#weightOfMove(move, kinds[at]!, count);
+      return this.#isKnown(move.columns) ? weight : weight * this.#noveltyWeight;
+    });
+    const move = moves[this.#random.weighted(weights)]!;
+    this.#taken++;
+    if (isFault(move.action)) this.#faultSteps.clear();
+    return move;
+  }
+
+  /**
+   * Returns the class of a transition, for random weighting. In synchronous models all transitions
+   * from a state are steps of one node, and are classed by their number of lies.
+   */
+  #kindOf({ action, faultsAndLies }: WalkedMove): string {
+    return this.#instance.inRounds ? String(faultsAndLies) : nameOf(this.#instance, action);
+  }
+
+  /**
+   * @param count the number of enabled transitions of the same kind. They share one random weight,
+   * since a Byzantine message or a crash has many variants.
+   */
+  #weightOfMove({ action, faultsAndLies }: WalkedMove, kind: string, count: number): number {
+    if (this.#instance.inRounds) return this.#lieWeight ** faultsAndLies / count;
+    if (isFault(action))
+      return (this.#isScheduled(kind) ? FAULT_WEIGHT.due : FAULT_WEIGHT.early) / count;
+    const ruleWeight = action.kind === "deliver" ? 1 : this.#weightOf(kind, PENALTY_BITS.rule);
+    return ruleWeight * this.#weightOf(`at ${action.node}`, PENALTY_BITS.node);
+  }
+
+  #isScheduled(fault: string): boolean {
+    const left = Math.max(0, this.#faultHorizon - this.#taken);
+    const due = this.#faultSteps.get(fault) ?? this.#taken + this.#random.below(left);
+    this.#faultSteps.set(fault, due);
+    return this.#taken >= due;
+  }
+
+  #weightOf(what: string, penaltyBits: number): number {
+    const weight = this.#weights.get(what) ?? 2 ** (-penaltyBits * this.#random.next());
+    this.#weights.set(what, weight);
+    return weight;
+  }
+}
+
+/**
+ * The key for an action's random weight: the rule name for timers, requests and atomic multi-node
+ * steps, otherwise the kind of action.
+ */
+const nameOf = ({ nodes, joint }: Instance, { kind, node, subject, leaving }: Action): string => {
+  if (leaving !== undefined) return "mid-step";
+  if (kind === "joint") return joint[subject]!.name;
+  return kind === "timer" || kind === "request" ? nodes[node]!.inputs[subject]!.name : kind;
 };

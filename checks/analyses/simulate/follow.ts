@@ -4,7 +4,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { StateChecker, type RunState } from "../../engine/evaluation/state-checker.ts";
+import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import {
@@ -16,9 +16,8 @@ import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { uncheckableNames } from "../../model/validation/checkable.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
 import { reportIdentityOf } from "../check/identity.ts";
-import { isLiveness, LivenessChecker } from "./liveness.ts";
-import { walk, type PickMove } from "./walk.ts";
-import { PathWalker, type WalkedPath } from "./walker.ts";
+import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
+import { endsRun, PathWalker, type PickMove, type WalkedPath } from "./walker.ts";
 
 export interface Followed {
   readonly version: 1;
@@ -72,35 +71,38 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const instance = instanceOf(model, choice);
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
-  const stateChecker = new StateChecker(walker.tables, checkedProperties);
   const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
   if (initial >= length)
     throw new UsageError(`path: it begins in initial state ${initial}, but ${onlyText(length)}`);
-  let [last, settled]: [RunState | null, readonly CheckedProperty[]] = [null, []];
+  let settled: readonly CheckedProperty[] = [];
   const picks = actions.map((number, at): PickMove => (possible) => {
     const move = possible[number];
     if (move === undefined) throw new UsageError(impossible(at + 1, number, possible.length));
     return move;
   });
-  const walked = walk(walker, stateChecker, { initial, picks }, (moment) => {
-    [last, settled] = [moment, stateChecker.settled(moment)];
-    return settled.some(isDecided);
+  const walked = walker.walk(initial, picks, (moment) => {
+    settled = walker.checker.settled(moment);
+    return settled.some(endsRun);
   });
   const { length: taken } = walked.moves;
-  if (taken < actions.length) assertStoppedAtViolation(stateChecker, last!, taken + 1, settled);
-  if (!settled.some(isDecided)) settled = stateChecker.settled(amongLoyal(walked));
+  const isOutside = walker.checker.isOutside(walked.moments.at(-1)!.columns);
+  // Only a violation within the bounds may end the replay before the end of its path.
+  if (taken < actions.length && isOutside)
+    throw new UsageError(`path: step ${taken + 1} is beyond the bounds of the scenario`);
+  if (taken < actions.length && !walked.isStopped)
+    throw new UsageError(impossible(taken + 1, 0, 0));
+  if (!walked.isStopped) settled = walker.checker.settled(amongLoyal(walked));
   const violated = settled.filter(isViolation);
   const decided = violated.find(({ decides }) => decides);
   // If a bug is enabled, check the property it should violate first.
   const liveness = checkedProperties
-    .filter((one) => isLiveness(one) && (one.decides || settled.length === 0))
+    .filter((one) => isLivenessProperty(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
   const { violation, undecided } = checkLiveness(
     walker,
-    stateChecker,
     walked,
-    decided ? [] : liveness,
+    decided || isOutside ? [] : liveness,
   );
   const property = decided ?? violated[0] ?? settled[0] ?? null;
   const header = {
@@ -136,42 +138,19 @@ interface LivenessResult {
   readonly undecided: readonly string[];
 }
 
-/**
- * Checks liveness properties at the end of a path. A path that ends outside the bounds violates
- * none.
- */
+/** Checks liveness properties at the end of a path, which must be within the bounds. */
 const checkLiveness = (
   walker: PathWalker,
-  stateChecker: StateChecker,
   path: WalkedPath,
   properties: readonly CheckedProperty[],
 ): LivenessResult => {
   const undecided: string[] = [];
-  for (const property of stateChecker.isOutside(path.moments.at(-1)!.columns) ? [] : properties) {
-    const trace = new LivenessChecker(walker, stateChecker, property).counterexampleOf(path);
+  for (const property of properties) {
+    const trace = new LivenessChecker(walker, property).counterexampleOf(path);
     if (trace) return { violation: { property: property.name, trace }, undecided };
     if (trace === undefined) undecided.push(property.name);
   }
   return { violation: null, undecided };
-};
-
-/** Whether a property can be violated and affects the verdict, so its violation ends the replay. */
-const isDecided = (property: CheckedProperty): boolean => property.decides && isViolation(property);
-
-/**
- * Handles a replay that stopped before the end of its path. Returns normally if it stopped at a
- * violation.
- * @throws UsageError if it left the bounds, or reached a state with no enabled action.
- */
-const assertStoppedAtViolation = (
-  stateChecker: StateChecker,
-  { columns }: RunState,
-  step: number,
-  settled: readonly CheckedProperty[],
-): void => {
-  if (stateChecker.isOutside(columns))
-    throw new UsageError(`path: step ${step} is beyond the bounds of the scenario`);
-  if (!settled.some(isDecided)) throw new UsageError(impossible(step, 0, 0));
 };
 
 const numbersIn = (path: string): readonly number[] => {

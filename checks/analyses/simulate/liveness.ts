@@ -8,7 +8,7 @@ import { endOf } from "../../semantics/traces/replay.ts";
 import { isFault } from "../../semantics/actions.ts";
 import { pathArgument } from "../../engine/states/path.ts";
 import { isQuiescent, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
-import type { RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
+import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { StatePredicate } from "../../engine/evaluation/state-predicate.ts";
 import {
   propertyScope,
@@ -25,12 +25,12 @@ import { withFewestLies } from "../../engine/states/shadows.ts";
  */
 type Result = "holds" | "violated" | null;
 
-export const isLiveness = (property: CheckedProperty): boolean => propertyScope(property) === "run";
+export const isLivenessProperty = (property: CheckedProperty): boolean =>
+  propertyScope(property) === "run";
 
 export class LivenessChecker {
   readonly property: CheckedProperty;
   readonly #walker: PathWalker;
-  readonly #stateChecker: StateChecker;
   readonly #interpreter: Interpreter;
   readonly #goal: StatePredicate;
   /** The trigger predicate of a property; null if it has none. */
@@ -41,13 +41,12 @@ export class LivenessChecker {
    */
   readonly #confirmed = new Map<string, boolean>();
 
-  constructor(walker: PathWalker, stateChecker: StateChecker, checked: CheckedProperty) {
+  constructor(walker: PathWalker, checked: CheckedProperty) {
     const { instance, properties, tables } = walker;
     const { name, definition } = checked;
     const { observation } = definition;
     this.property = checked;
     this.#walker = walker;
-    this.#stateChecker = stateChecker;
     this.#interpreter = new Interpreter(
       instance,
       readsHistory(instance, properties),
@@ -114,8 +113,8 @@ export class LivenessChecker {
    * that only faults and traitors can change the state.
    */
   #mayStay({ columns, moves }: RunState): boolean {
-    const { tables } = this.#walker;
-    if (this.#stateChecker.isOutside(columns)) return false;
+    const { tables, checker } = this.#walker;
+    if (checker.isOutside(columns)) return false;
     if (this.property.definition.kind !== "alwaysPossible") {
       const fair = moves.filter(({ action }) => !tables.fairness.isListedUnfair(action));
       return isQuiescent(tables, columns, fair);

@@ -2,26 +2,27 @@
  * Shrinks schedules: first to fewer faults and lies, then to fewer steps, then to actions that come
  * earlier in the canonical order.
  */
-import type { Action } from "../../semantics/actions.ts";
-import type { StateChecker } from "../../engine/evaluation/state-checker.ts";
-import { withMergedElapses } from "./timing.ts";
-import { sameAction, similarAction, walk, type StopWhen, type PickMove } from "./walk.ts";
-import type { Move, WalkedPath, PathWalker } from "./walker.ts";
+import { ddmin } from "../../base/ddmin.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { type Action, isSameAction } from "../../semantics/actions.ts";
+import type { LivenessChecker } from "./liveness.ts";
+import { nearestInTime, withMergedElapses } from "./timing.ts";
+import {
+  endsRun,
+  type WalkedMove,
+  type PathWalker,
+  type PickMove,
+  type StopWhen,
+  type WalkedPath,
+} from "./walker.ts";
 
 /**
  * Yields shrink candidates for a path, largest reductions first. Each is re-executed, which also
  * removes the actions that depend on a removed action.
  */
-export function* shrinkCandidates(
-  walker: PathWalker,
-  stateChecker: StateChecker,
-  path: WalkedPath,
-  stopWhen: StopWhen,
-): Generator<WalkedPath> {
-  const { initial } = path;
-  const tries = walker.instance.inRounds ? inRounds(path) : byActions(walker, path);
-  for (const picks of tries) {
-    const shorter = walk(walker, stateChecker, { initial, picks }, stopWhen);
+export function* shrinkCandidates(walker: PathWalker, path: WalkedPath, stopWhen: StopWhen) {
+  for (const picks of walker.instance.inRounds ? inRounds(path) : byActions(walker, path)) {
+    const shorter = walker.walk(path.initial, picks, stopWhen);
     if (isLess(shorter, path)) yield shorter;
   }
 }
@@ -84,7 +85,7 @@ function* inRounds({ moves }: WalkedPath): Generator<readonly PickMove[]> {
  * differs, picks the one with the fewest lies instead.
  */
 const sameTurn =
-  ({ action, faultsAndLies }: Move): PickMove =>
+  ({ action, faultsAndLies }: WalkedMove): PickMove =>
   (possible) => {
     const same = possible.find(
       (one) => isSameTurn(one.action, action) && one.faultsAndLies === faultsAndLies,
@@ -94,5 +95,82 @@ const sameTurn =
 
 const isSameTurn = (a: Action, b: Action): boolean => a.node === b.node && a.subject === b.subject;
 
-const mostTruthful = (possible: readonly Move[]): Move | null =>
+const mostTruthful = (possible: readonly WalkedMove[]): WalkedMove | null =>
   possible.toSorted((a, b) => a.faultsAndLies - b.faultsAndLies)[0] ?? null;
+
+/**
+ * Shrinks a violating path until it is 1-minimal: removing any one action (in synchronous models,
+ * any one lie or the last step) loses the violation.
+ */
+export const minimisePath = (
+  walker: PathWalker,
+  path: WalkedPath,
+  property: CheckedProperty,
+): WalkedPath => {
+  const violates: StopWhen = (moment) => walker.checker.settled(moment).includes(property);
+  if (!walker.instance.inRounds)
+    return withFewerActions(walker, path, (picks) => {
+      const taken = walker.walk(path.initial, picks, violates);
+      return taken.isStopped ? taken : null;
+    });
+  for (const shorter of shrinkCandidates(walker, path, violates))
+    if (shorter.isStopped) return minimisePath(walker, shorter, property);
+  return path;
+};
+
+/** Like `minimisePath`, for liveness. Rejects candidates that violate a safety property. */
+export const minimiseLasso = (
+  walker: PathWalker,
+  path: WalkedPath,
+  liveness: LivenessChecker,
+): WalkedPath =>
+  withFewerActions(walker, path, (picks) => {
+    const taken = walker.walk(path.initial, picks, (moment) =>
+      walker.checker.settled(moment).some(endsRun),
+    );
+    return taken.isStopped ? null : liveness.violatingPrefix(taken);
+  });
+
+/**
+ * Minimises a path by delta debugging (ddmin), and by merging its elapses.
+ * @param play executes the chosen actions that are enabled, up to the violation; returns null if
+ * there is none.
+ */
+const withFewerActions = (
+  walker: PathWalker,
+  path: WalkedPath,
+  play: (picks: readonly PickMove[]) => WalkedPath | null,
+): WalkedPath => {
+  const violating = (actions: readonly Action[]) =>
+    play(actions.map((action) => sameAction(walker, action)));
+  const shortest = ddmin(path.actions, (actions) => violating(actions)?.actions ?? null);
+  const shrunk = violating(shortest) ?? path;
+  for (const moves of withMergedElapses(shrunk.moves)) {
+    const merged = violating(moves.map(({ action }) => action));
+    if (merged !== null) return withFewerActions(walker, merged, play);
+  }
+  return shrunk;
+};
+
+/** Picks a given action if it is enabled, if need be with another duration or age. */
+const sameAction =
+  ({ instance, tables }: PathWalker, action: Action): PickMove =>
+  (possible) => {
+    if (instance.time === null)
+      return possible.find((one) => isSameAction(one.action, action)) ?? null;
+    const enabled = possible.map((one) => one.action);
+    return possible[nearestInTime(tables.envelopes, action, enabled)] ?? null;
+  };
+
+/**
+ * Picks the given action if enabled, or else the first action of the same kind at the same node.
+ */
+const similarAction =
+  (walker: PathWalker, action: Action): PickMove =>
+  (possible, columns) =>
+    sameAction(walker, action)(possible, columns) ??
+    possible.find((one) => isSimilar(one.action, action)) ??
+    null;
+
+const isSimilar = (a: Action, b: Action): boolean =>
+  a.kind === b.kind && a.node === b.node && a.leaving === b.leaving;

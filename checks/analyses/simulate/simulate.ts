@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
-import { Pacer } from "../../base/pacer.ts";
+import { withDeadline } from "../../base/pacer.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
@@ -13,9 +13,13 @@ import type {
   SimulateReport,
 } from "../../results/simulate-report.ts";
 import { defectOf, reportIdentityOf, selectionOf } from "../check/identity.ts";
-import { inThisProcess, simulateGuided, type SearchRunner } from "./guided/guided.ts";
-import { explainingWithin, pausedFor } from "./limits.ts";
-import { Simulation, type Outcome, type ViolatingSchedule } from "./simulation.ts";
+import {
+  inThisProcess,
+  sampleGuided,
+  GuidedSearcher,
+  type SearchRunner,
+} from "./guided/searcher.ts";
+import { Simulation } from "./simulation.ts";
 
 export const BUDGET = { runs: 1_000, steps: 200 };
 const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
@@ -37,10 +41,10 @@ const EMPTY_COVERAGE: RunCoverage = {
  * @throws UsageError for an unknown scenario, bug, property or parameter value.
  */
 export const simulate = (model: Model, options: SimulateOptions = {}): Promise<SimulateReport> =>
-  simulateWith(inThisProcess, model, options);
+  simulateModel(inThisProcess, model, options);
 
 /** @param runner runs the searches of a guided simulation. */
-export const simulateWith = async (
+export const simulateModel = async (
   runner: SearchRunner,
   model: Model,
   options: SimulateOptions,
@@ -66,18 +70,25 @@ export const simulateWith = async (
   const simulated = async (): Promise<SimulateReport> => {
     const instance = instanceOf(model, selectionOf(options));
     const searches = { ...selectionOf(options), ...(properties && { properties }), ...random };
-    const { done, ...outcome } = await (guided
-      ? simulateGuided(instance, searches, options, runner)
-      : runSchedules(new Simulation(instance, options, random), options, runs));
-    const isViolated = outcome.property !== null;
-    const nothing = outcome.stopped === null ? "nothing-found" : "budget-exceeded";
+    const simulation = guided
+      ? new GuidedSearcher(instance, searches)
+      : new Simulation(instance, options);
+    const { counts, stopped, explain } = await (simulation instanceof GuidedSearcher
+      ? sampleGuided(simulation, options, runner)
+      : simulation.sample(random, options));
+    const secondsLeft = (options.timeout ?? Infinity) - (host.now() - since);
+    const violation = explain && explainWithin(secondsLeft, explain);
+    const isViolated = violation !== null;
+    const nothing = stopped === null ? "nothing-found" : "budget-exceeded";
     const assumptions = assumptionsOfSchedules(instance, isViolated);
     return {
       ...named,
       parameters: toJsonRecord(instance.parameters),
       verdict: isViolated ? "violated" : nothing,
-      ...outcome,
-      random: { ...random, done },
+      ...simulation.properties.report(violation?.property ?? null, counts),
+      ...violation,
+      stopped,
+      random: { ...random, done: counts.schedules },
       ...(assumptions.length > 0 && { assumptions }),
       seconds: host.now() - since,
     };
@@ -91,29 +102,11 @@ export const simulateWith = async (
   }
 };
 
-const runSchedules = async (
-  simulation: Simulation,
-  { timeout = Infinity, maxMemory = Infinity, signal, onRuns }: SimulateOptions,
-  runs: number,
-): Promise<Outcome> => {
-  const pacer = new Pacer(host, { timeout, maxMemory: maxMemory * 2 ** 20 });
-  let [found, stopped]: [ViolatingSchedule | null, Outcome["stopped"]] = [null, null];
-  while (found === null && simulation.done < runs) {
-    if (pacer.shouldYield) {
-      onRuns?.(simulation.done, pacer.seconds);
-      stopped = await pausedFor(pacer, signal);
-    }
-    if (stopped !== null) break;
-    found = simulation.play();
-  }
-  const property = found?.property.name ?? null;
-  return {
-    ...simulation.checked(property),
-    property,
-    done: simulation.done,
-    coverage: simulation.coverage,
-    stopped,
-    counterexample:
-      found && explainingWithin(timeout - pacer.seconds, () => simulation.counterexampleOf(found)),
-  };
+/** The seconds after the timeout for which a violation is still shrunk and explained. */
+const GRACE = 1;
+
+/** Builds a counterexample. The searches that only improve it give up soon after the timeout. */
+const explainWithin = <T>(secondsLeft: number, explain: () => T): T => {
+  const end = host.now() + Math.max(0, secondsLeft) + GRACE;
+  return withDeadline(() => host.now() >= end, explain);
 };

@@ -1,122 +1,136 @@
-/** Generates and checks the unguided random schedules of one seed, one at a time. */
-import type { Instance } from "../../model/instance.ts";
-import {
-  propertyScope,
-  isViolation,
-  type CheckedProperty,
-} from "../../model/properties/checked-property.ts";
-import type { Counterexample } from "../../results/report.ts";
-import { drawSchedule } from "./draw.ts";
-import { StateChecker } from "../../engine/evaluation/state-checker.ts";
-import { isLiveness, LivenessChecker } from "./liveness.ts";
-import { minimised, minimisedForLiveness } from "./minimise.ts";
+/** Unguided simulation: runs and checks the random schedules of one seed, one at a time. */
+import { host } from "../../base/host/host.ts";
+import { Pacer } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
-import type {
-  NotChecked,
-  RunCoverage,
-  SimulateOptions,
-  SimulateReport,
-} from "../../results/simulate-report.ts";
-import { SimulatedProperties, type Checked } from "./properties.ts";
-import { Tally } from "./tally.ts";
-import { PathWalker, type WalkedPath } from "./walker.ts";
-
-/** A schedule that ends with a violation. */
-export interface ViolatingSchedule {
-  readonly property: CheckedProperty;
-  readonly path: WalkedPath;
-}
-
-/** The parts of a report that its schedules determine. */
-export interface Outcome
-  extends Checked, Pick<SimulateReport, "property" | "coverage" | "stopped" | "counterexample"> {
-  /** The number of schedules that were run. */
-  readonly done: number;
-}
+import type { RunState } from "../../engine/evaluation/state-checker.ts";
+import { isRetransmitting, isSame } from "../../engine/states/quiescence.ts";
+import type { Instance } from "../../model/instance.ts";
+import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
+import { firedBy } from "../../semantics/traces/counterexample.ts";
+import { MAX_STATES } from "../../results/constants.ts";
+import { unfiredRules } from "../check/coverage.ts";
+import {
+  countIn,
+  type ExplainedViolation,
+  noCounts,
+  type Sample,
+  SimulatedProperties,
+} from "./coverage.ts";
+import { drawSchedule } from "./draw.ts";
+import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
+import { countFaultsAndLies, minimiseLasso, minimisePath } from "./shrink.ts";
+import { endsRun, PathWalker, type WalkedPath } from "./walker.ts";
 
 export class Simulation {
-  /** The number of schedules run so far. */
-  done = 0;
+  readonly properties: SimulatedProperties;
   readonly #walker: PathWalker;
-  readonly #stateChecker: StateChecker;
-  readonly #tally: Tally;
-  readonly #random: Pick<SimulateReport["random"], "seed" | "steps">;
-  readonly #properties: SimulatedProperties;
   readonly #liveness: readonly LivenessChecker[];
-  /** The liveness properties that could be evaluated in at least one state. */
-  readonly #evaluated = new Set<CheckedProperty>();
+  readonly #counts = noCounts();
+  readonly #visited = new Set<string>();
+  /** By rule id, the number of visited states in which it stutters without a transition. */
+  readonly #stutters: number[] = [];
 
-  constructor(
-    instance: Instance,
-    options: Pick<SimulateOptions, "properties" | "parameters">,
-    random: Pick<SimulateReport["random"], "seed" | "steps">,
-  ) {
-    this.#properties = new SimulatedProperties(instance, options);
-    const checkedProperties = this.#properties.all;
-    this.#walker = new PathWalker(instance, checkedProperties);
-    this.#stateChecker = new StateChecker(this.#walker.tables, checkedProperties);
-    this.#tally = new Tally(this.#walker, this.#stateChecker);
-    this.#random = random;
-    this.#liveness = checkedProperties
-      .filter((property) => property.decides && isLiveness(property))
-      .map((property) => new LivenessChecker(this.#walker, this.#stateChecker, property));
+  constructor(instance: Instance, options: Pick<SimulateOptions, "properties" | "parameters">) {
+    this.properties = new SimulatedProperties(instance, options);
+    this.#walker = new PathWalker(instance, this.properties.all);
+    this.#liveness = this.properties.all
+      .filter((property) => property.decides && isLivenessProperty(property))
+      .map((property) => new LivenessChecker(this.#walker, property));
+    for (const { rule } of unfiredRules(instance)) this.#counts.rules.set(rule, 0);
   }
 
-  /** Reports which of the selected properties the schedules so far have checked. */
-  checked(violated: string | null): Checked {
-    return this.#properties.checked(violated, (property) => this.#gapOf(property));
+  /** Runs schedules until one violates a property. Each has a separate PRNG stream. */
+  async sample(
+    { seed, runs, steps }: Omit<SimulateReport["random"], "done">,
+    { timeout = Infinity, maxMemory = Infinity, signal, onRuns }: SimulateOptions,
+  ): Promise<Sample> {
+    const counts = this.#counts;
+    const pacer = new Pacer(host, { timeout, maxMemory: maxMemory * 2 ** 20, signal });
+    let [explain, stopped]: [Sample["explain"], Sample["stopped"]] = [null, null];
+    while (explain === null && counts.schedules < runs) {
+      if (pacer.shouldYield) {
+        onRuns?.(counts.schedules, pacer.seconds);
+        stopped = await pacer.pause();
+      }
+      if (stopped !== null) break;
+      explain = this.#play(new Random(seed, ++counts.schedules), steps);
+    }
+    counts.states = this.#visited.size;
+    for (const [id, { rule }] of this.#walker.tables.steps.coverage.rules.entries())
+      countIn(counts.rules, rule, this.#stutters[id] ?? 0);
+    this.properties.countRefinements(counts);
+    return { counts, stopped, explain };
   }
 
-  get coverage(): RunCoverage {
-    return this.#tally.coverage;
+  /** Runs a schedule, which prefers states that no earlier one has visited. */
+  #play(random: Random, steps: number): Sample["explain"] {
+    const walker = this.#walker;
+    let violated: CheckedProperty | undefined;
+    const met = new Set<CheckedProperty>();
+    const stopWhen = (moment: RunState): boolean => {
+      const settled = walker.checker.settled(moment);
+      for (const one of settled) if (!isViolation(one)) met.add(one);
+      this.#countState(moment);
+      return (violated = settled.find(endsRun)) !== undefined;
+    };
+    const isKnown = (columns: readonly number[]): boolean => this.#visited.has(columns.join());
+    const path = drawSchedule(walker, { random, steps }, stopWhen, isKnown);
+    this.#countPath(path, met);
+    const [liveness = null] = this.#liveness.flatMap((checker) => this.#check(checker, path) ?? []);
+    const property = violated;
+    if (property === undefined) return liveness;
+    return () => ({
+      property: property.name,
+      counterexample: walker.counterexampleOf(minimisePath(walker, path, property), property),
+    });
+  }
+
+  #check(liveness: LivenessChecker, path: WalkedPath): (() => ExplainedViolation) | null {
+    const [walker, property] = [this.#walker, liveness.property.name];
+    const results = liveness.resultsAlong(path);
+    if (results.some((result) => result !== null)) this.#counts.decided.add(property);
+    const length = results.indexOf("violated");
+    if (length < 0) return null;
+    return () => {
+      const shortest = minimiseLasso(walker, walker.prefixOf(path, length), liveness);
+      return { property, counterexample: liveness.counterexampleOf(shortest)! };
+    };
   }
 
   /**
-   * Runs the next schedule, and returns its violation or null. Each schedule has a separate PRNG
-   * stream, and prefers states that no earlier schedule has visited.
+   * Counts a visited state and, if it is new, the rules of its stuttering steps, which schedules
+   * skip. Synchronous models have none, since every step changes which node runs next.
    */
-  play(): ViolatingSchedule | null {
-    const { seed, steps } = this.#random;
-    const random = new Random(seed, ++this.done);
-    const drawing = { random, steps, isKnown: this.#tally.hasVisited };
-    let property: CheckedProperty | null = null;
-    const met = new Set<CheckedProperty>();
-    const path = drawSchedule(this.#walker, this.#stateChecker, drawing, (moment) => {
-      const settled = this.#stateChecker.settled(moment);
-      for (const one of settled) if (!isViolation(one)) met.add(one);
-      property ??= settled.find((one) => one.decides && isViolation(one)) ?? null;
-      this.#tally.state(moment);
-      return property !== null;
-    });
-    this.#tally.run(path, met);
-    const [liveness = null] = this.#liveness.flatMap((checker) => this.#check(checker, path) ?? []);
-    return property === null ? liveness : { property, path };
+  #countState(moment: RunState): void {
+    const [walker, { columns, moves }] = [this.#walker, moment];
+    this.#counts.hasSeenQuiescence ||=
+      walker.mayEndIn(moment) && !isRetransmitting(walker.tables, columns);
+    const { size } = this.#visited;
+    if (size >= MAX_STATES || this.#visited.add(columns.join()).size === size) return;
+    if (walker.instance.inRounds) return;
+    this.#countRules(moves.filter((move) => isSame(columns, move.columns)));
+    walker.stepper.countStuttering(this.#stutters);
   }
 
-  /** Returns the minimised counterexample for a violation found by `play`. */
-  counterexampleOf({ property, path }: ViolatingSchedule): Counterexample {
-    const checker = this.#liveness.find((one) => one.property === property);
-    if (checker !== undefined) {
-      const shortest = minimisedForLiveness(this.#walker, this.#stateChecker, path, checker);
-      return checker.counterexampleOf(shortest)!;
+  #countPath(path: WalkedPath, met: ReadonlySet<CheckedProperty>): void {
+    const [walker, counts] = [this.#walker, this.#counts];
+    const length = walker.lengthOf(path);
+    countIn(counts.lengths, length);
+    counts.steps += length;
+    counts.faultsAndLies += countFaultsAndLies(path);
+    if (walker.mayEndIn(path.moments.at(-1)!)) counts.ended++;
+    for (const { name } of met) countIn(counts.witnesses, name);
+    if (!walker.instance.inRounds) return this.#countRules(path.moves);
+    // A synchronous path is re-executed, since the memo tables do not record its rules.
+    for (const step of walker.traceOf(path).steps)
+      for (const { rule } of [step, ...step.reads]) if (rule !== null) countIn(counts.rules, rule);
+  }
+
+  #countRules(moves: RunState["moves"]): void {
+    for (const { action } of moves) {
+      const event = firedBy(this.#walker.tables, action);
+      if (event !== null && event.written !== null) countIn(this.#counts.rules, event.name);
     }
-    const shortest = minimised(this.#walker, this.#stateChecker, path, property);
-    return this.#walker.counterexampleOf(shortest, property);
-  }
-
-  #check(checker: LivenessChecker, path: WalkedPath): ViolatingSchedule | null {
-    const { property } = checker;
-    const results = checker.resultsAlong(path);
-    if (results.some((result) => result !== null)) this.#evaluated.add(property);
-    const length = results.indexOf("violated");
-    return length < 0 ? null : { property, path: this.#walker.prefixOf(path, length) };
-  }
-
-  #gapOf(property: CheckedProperty): NotChecked["reason"] | null {
-    if (property.refinement?.hasMoved === false) return "stutters";
-    if (isLiveness(property)) return this.#evaluated.has(property) ? null : "not-quiescent";
-    return propertyScope(property) === "final" && !this.#tally.hasSeenQuiescence
-      ? "not-quiescent"
-      : null;
   }
 }

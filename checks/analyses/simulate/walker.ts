@@ -1,41 +1,64 @@
 /**
- * Steps through a model one action at a time. It keeps no visited set, so it can go far deeper than
- * an exhaustive search.
+ * Steps through a model one action at a time, with all successors of each state at hand: for
+ * unguided schedules, their shrinking, and printed paths. It keeps no visited set, so it can go far
+ * deeper than an exhaustive search.
  */
+import { type RunState, StateChecker } from "../../engine/evaluation/state-checker.ts";
+import { movesIn } from "../../engine/states/moves.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
-import { counterexampleOf, type Replayer } from "../../semantics/traces/replayer.ts";
-import { isFault } from "../../semantics/actions.ts";
 import {
   pathFrom,
   type NumberedAction,
   type Path,
   type Successor,
 } from "../../engine/states/path.ts";
+import { mayEndIn } from "../../engine/states/quiescence.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { countingTables, tablesOf, type Tables } from "../../engine/states/tables.ts";
-import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import type { Instance } from "../../model/instance.ts";
-import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import { movesIn } from "../../engine/states/moves.ts";
+import {
+  isViolation,
+  readsHistory,
+  type CheckedProperty,
+} from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
+import { isFault } from "../../semantics/actions.ts";
+import { counterexampleOf, type Replayer } from "../../semantics/traces/replayer.ts";
+import { ListStepper } from "./stepper.ts";
 
 /** An enabled action, with its index and its successor state. */
-export interface Move extends NumberedAction, Successor {
+export interface WalkedMove extends NumberedAction, Successor {
   /** The number of Byzantine lies in this transition, plus 1 if the transition is a fault. */
   readonly faultsAndLies: number;
 }
 
 export interface WalkedPath extends Path {
-  readonly moves: readonly Move[];
+  readonly moves: readonly WalkedMove[];
   /** The states of the path, starting with the initial state: one more than there are moves. */
   readonly moments: readonly RunState[];
 }
+
+/** Picks one of the enabled transitions, or returns null to let the next callback pick. */
+export type PickMove = (
+  possible: readonly WalkedMove[],
+  columns: readonly number[],
+) => WalkedMove | null;
+
+/** Called with every state of a walk, including the initial state. Returning true ends the walk. */
+export type StopWhen = (moment: RunState) => boolean;
+
+/** Whether a property that a state settles is violated, and decides the verdict. */
+export const endsRun = (property: CheckedProperty): boolean =>
+  property.decides && isViolation(property);
 
 export class PathWalker {
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
   readonly tables: Tables;
   readonly starts: readonly Start[];
+  readonly checker: StateChecker;
+  /** In an asynchronous model, lists the actions of the state that `stopWhen` is called with. */
+  readonly stepper: ListStepper;
   readonly #replayer: Replayer<Path>;
 
   constructor(instance: Instance, properties: readonly CheckedProperty[]) {
@@ -47,25 +70,68 @@ export class PathWalker {
     const counts = instance.inRounds || instance.traitors > 0;
     this.tables = counts ? countingTables(tables) : tables;
     this.starts = distinctStarts(this.tables);
+    this.checker = new StateChecker(this.tables, properties);
+    this.stepper = new ListStepper(this.tables);
     this.#replayer = replayerOf(this.tables, properties);
   }
 
-  /** Returns the enabled actions of a state, in canonical order. */
-  moves(columns: readonly number[]): readonly Move[] {
-    return movesIn(this.tables, columns).map((move) => ({
-      ...move,
-      faultsAndLies: move.lies + Number(isFault(move.action)),
-    }));
+  /**
+   * Executes a path until the callbacks that choose its steps run out, no action is enabled, the
+   * state is outside the bounds, or `stopWhen` returns true.
+   * @param initial the index of the initial state.
+   */
+  walk(
+    initial: number,
+    picks: Iterable<PickMove>,
+    stopWhen: StopWhen,
+  ): WalkedPath & { readonly isStopped: boolean } {
+    const moves: WalkedMove[] = [];
+    let { columns } = this.starts[initial]!;
+    let possible = this.#movesIn(columns);
+    const moments: RunState[] = [{ before: null, columns, moves: possible }];
+    let isStopped = stopWhen(moments[0]!);
+    for (const pick of picks) {
+      if (isStopped || possible.length === 0 || this.checker.isOutside(columns)) break;
+      const move = pick(possible, columns);
+      if (move === null) continue;
+      moves.push(move);
+      const before = columns;
+      ({ columns } = move);
+      possible = this.#movesIn(columns);
+      moments.push({ before, columns, moves: possible });
+      isStopped = stopWhen(moments.at(-1)!);
+    }
+    return { ...this.#pathOf(initial, moves, moments), isStopped };
   }
 
-  /** @param initial the index of the initial state. */
-  pathOf(initial: number, moves: readonly Move[], moments: readonly RunState[]): WalkedPath {
+  /** Returns the enabled actions of a state, in canonical order. */
+  #movesIn(state: readonly number[]): readonly WalkedMove[] {
+    // Transition lists would compute each turn again, and do not have its number of lies.
+    if (this.instance.inRounds)
+      return movesIn(this.tables, state).map((move) => withCost(move, move.lies));
+    const { stepper } = this;
+    const moves: WalkedMove[] = [];
+    stepper.list(state);
+    for (let number = 0; number < stepper.count; number++) {
+      const [action, columns] = [stepper.action(number), state.slice()];
+      stepper.apply(number, columns);
+      moves.push(withCost({ action, number, columns }, Number(action.said === "lie")));
+    }
+    return moves;
+  }
+
+  /** Whether a run may end in a state. Outside the bounds it may not, since it could continue. */
+  mayEndIn({ columns, moves }: RunState): boolean {
+    return mayEndIn(this.tables, columns, moves) && !this.checker.isOutside(columns);
+  }
+
+  #pathOf(initial: number, moves: readonly WalkedMove[], moments: readonly RunState[]): WalkedPath {
     return { ...pathFrom(this.starts[initial]!, initial, moves), moves, moments };
   }
 
   /** Returns the first `length` moves of a path. */
   prefixOf({ initial, moves, moments }: WalkedPath, length: number): WalkedPath {
-    return this.pathOf(initial, moves.slice(0, length), moments.slice(0, length + 1));
+    return this.#pathOf(initial, moves.slice(0, length), moments.slice(0, length + 1));
   }
 
   /**
@@ -92,3 +158,8 @@ export class PathWalker {
     });
   }
 }
+
+const withCost = (
+  { action, number, columns }: NumberedAction & Successor,
+  lies: number,
+): WalkedMove => ({ action, number, columns, faultsAndLies: lies + Number(isFault(action)) });

@@ -95,16 +95,14 @@ class Validation {
   async #searchUntilStopped(): Promise<Stop> {
     const { signal, onLines, maxMemory, timeout } = this.#options;
     const limits = limitsOf({ ...(maxMemory && { maxMemory }), ...(timeout && { timeout }) }, host);
-    const [search, pacer] = [this.#search, new Pacer(host, limits)];
+    const [search, pacer] = [this.#search, new Pacer(host, { ...limits, signal })];
     while (search.outcome === null) {
       const isWaiting = await this.#read();
       if (isWaiting) search.decideEarly();
       if (search.outcome === null) search.advance();
       if (search.outcome !== null || !(isWaiting || pacer.shouldYield)) continue;
       onLines?.(this.#lines(), pacer.seconds);
-      await host.pause(isWaiting ? POLL : undefined);
-      pacer.begin();
-      const stopped = signal?.aborted === true ? "interrupt" : pacer.exhausted(true);
+      const stopped = await pacer.pause(isWaiting ? POLL : undefined);
       if (stopped !== null) return { stopped, memoryLimit: memoryLimitOf(limits, stopped) };
     }
     if (search.outcome === "not-explained" && this.#isCutShort)

@@ -1,9 +1,13 @@
 /** The random simulation of a model as jobs: one for each guided search, or one for all schedules. */
 import { selectionOf } from "../../analyses/check/identity.ts";
-import { noCounts } from "../../analyses/simulate/guided/counts.ts";
-import type { SearchRunner } from "../../analyses/simulate/guided/guided.ts";
-import { isOutOfMemory, type Searched, Searcher } from "../../analyses/simulate/guided/searcher.ts";
-import { BUDGET, simulate, simulateWith } from "../../analyses/simulate/simulate.ts";
+import { noCounts } from "../../analyses/simulate/coverage.ts";
+import {
+  isOutOfMemory,
+  type GuidedResult,
+  GuidedSearcher,
+  type SearchRunner,
+} from "../../analyses/simulate/guided/searcher.ts";
+import { BUDGET, simulate, simulateModel } from "../../analyses/simulate/simulate.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import { partOfMemory } from "../../engine/search/limits.ts";
@@ -24,18 +28,18 @@ export const simulateOn = (
 ): Promise<SimulateReport> =>
   where.queue !== undefined && options.guided !== true
     ? simulateAsOneJob(where, loaded, options)
-    : simulateWith(searchRunnerFor(where, loaded, options), loaded.model, options);
+    : simulateModel(searchRunnerFor(where, loaded, options), loaded.model, options);
 
 const onAssumption = (text: string): void => printWarning(`assuming that ${text}`);
 
-export const guidedSearches: JobKind<JobOf<"search">, Searched> = {
+export const guidedSearches: JobKind<JobOf<"search">, GuidedResult> = {
   isRepeatable: true,
   load: async (reference) => {
     const model = await loadReferenced(reference);
     if (model === null) return null;
-    let searcher: Searcher | undefined;
+    let searcher: GuidedSearcher | undefined;
     return async ({ options, index, maxMemory: own }, { processes, maxMemory: share }) => {
-      searcher ??= new Searcher(instanceOf(model, selectionOf(options)), options);
+      searcher ??= new GuidedSearcher(instanceOf(model, selectionOf(options)), options);
       const maxMemory = share ?? (own ?? partOfMemory(processes, host)) * 2 ** 20;
       const searched = await searcher.search(index, { timeout: Infinity, maxMemory });
       const isShared = processes > 1 && (share !== undefined || own === null);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { bugsOf } from "../../../bench/simulate.ts";
 import { GuidedSearch } from "../../../checks/analyses/simulate/guided/search.ts";
-import { Searcher } from "../../../checks/analyses/simulate/guided/searcher.ts";
+import { GuidedSearcher } from "../../../checks/analyses/simulate/guided/searcher.ts";
 import { Random } from "../../../checks/base/random.ts";
 import { follow, replay, simulate } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -54,7 +54,10 @@ describe("a guided search", () => {
   it.each(names)("of %s does not depend on what the memos hold", async (name) => {
     const instance = instanceOf(named(name), {});
     const options = { seed: 1, runs: 150, steps: 100 };
-    const [cold, warm] = [new Searcher(instance, options), new Searcher(instance, options)];
+    const [cold, warm] = [
+      new GuidedSearcher(instance, options),
+      new GuidedSearcher(instance, options),
+    ];
     const other = new GuidedSearch(warm.explorer, new Random(2), options.steps);
     while (other.schedules < options.runs) other.play();
     expect(await warm.search(0, limits)).toEqual(await cold.search(0, limits));

@@ -8,9 +8,9 @@ import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { MAX_FOLLOWING } from "../../../semantics/traces/lasso-check.ts";
+import { ListStepper, type StateVector } from "../stepper.ts";
 import type { Test } from "./observations.ts";
-import { tested, type Run } from "./run.ts";
-import { Stepper, type Columns } from "./stepper.ts";
+import { tested, type GuidedRun } from "./run.ts";
 
 /** `open`: the search met neither the goal nor an end. */
 export type Reachability = "reachable" | "unreachable" | "open";
@@ -32,19 +32,19 @@ export class ClosedSearch {
   /** The number of successors computed since `forgetStates`. */
   work = 0;
   readonly #premise: Test;
-  readonly #run: Run;
-  readonly #actions: Stepper;
+  readonly #run: GuidedRun;
+  readonly #actions: ListStepper;
   readonly #limited: LimitBlockedActions;
   #ids = new ListInterner();
   #known = new Map<number, Reachability>();
 
   /** @param run lends its observations, and must be resumed after each search. */
-  constructor(tables: Tables, run: Run, property: CheckedProperty) {
+  constructor(tables: Tables, run: GuidedRun, property: CheckedProperty) {
     this.property = property;
     this.holds = tested(run.observations, property).holds;
     this.#premise = run.triggerOf(property);
     this.#run = run;
-    this.#actions = new Stepper(tables);
+    this.#actions = new ListStepper(tables);
     this.#limited = new LimitBlockedActions(tables, false);
   }
 
@@ -92,7 +92,7 @@ export class ClosedSearch {
 
   /** Backtracks to the next successor that has not been seen; null if there is none. */
   #nextOn(stack: Frame[], seen: ReadonlySet<number>): readonly number[] | null {
-    const next: Columns = [];
+    const next: StateVector = [];
     for (let frame = stack.at(-1); frame !== undefined; stack.pop(), frame = stack.at(-1)) {
       this.#actions.list(frame.state);
       while (frame.number < this.#actions.count) {

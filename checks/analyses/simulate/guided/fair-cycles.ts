@@ -5,7 +5,7 @@
 import type { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { isStrong } from "../../../semantics/fairness.ts";
-import { copyInto, Stepper, type Columns } from "./stepper.ts";
+import { copyInto, ListStepper, type StateVector } from "../stepper.ts";
 
 /** The fairness classes of a state: those enabled, and those of each action. */
 interface Classes {
@@ -19,13 +19,13 @@ const MAX_KNOWN = 2 ** 14;
 export class FairCycles {
   readonly #tables: Tables;
   readonly #limited: LimitBlockedActions;
-  readonly #actions: Stepper;
+  readonly #actions: ListStepper;
   readonly #known = new Map<number, Classes>();
   /** The length of the run in the first state that is recorded. */
   #first = 0;
   /** For each recorded state: its id, its columns, and the number of the action that led to it. */
   readonly #ids: number[] = [];
-  readonly #states: Columns[] = [];
+  readonly #states: StateVector[] = [];
   readonly #numbers: number[] = [];
   /** The number of recorded states that `#starvedSince` accounts for. */
   #accounted = 0;
@@ -38,7 +38,7 @@ export class FairCycles {
   constructor(tables: Tables, limited: LimitBlockedActions) {
     this.#tables = tables;
     this.#limited = limited;
-    this.#actions = new Stepper(tables);
+    this.#actions = new ListStepper(tables);
   }
 
   /** Call it when states get new ids. */
@@ -85,7 +85,7 @@ export class FairCycles {
   }
 
   /** The states of the run after its first `length` steps. */
-  statesFrom(length: number): readonly Columns[] {
+  statesFrom(length: number): readonly StateVector[] {
     return this.#states.slice(length - this.#first, this.#ids.length);
   }
 

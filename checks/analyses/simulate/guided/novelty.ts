@@ -8,7 +8,7 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { textOf } from "../../../model/observed.ts";
 import { isViolation, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Observations, Watch } from "./observations.ts";
-import type { Run } from "./run.ts";
+import type { GuidedRun } from "./run.ts";
 
 export class Novelty {
   /**
@@ -31,7 +31,7 @@ export class Novelty {
   }
 
   /** Computes the classes of the state that is being observed. */
-  classify({ state, id, pending }: Run): void {
+  classify({ state, id, pending }: GuidedRun): void {
     const environment = state[this.#tables.cells.length]!;
     let shared = (this.#environments[environment] ??= this.#hashOf(environment));
     for (const isPending of pending) shared = mixed(shared, Number(isPending));

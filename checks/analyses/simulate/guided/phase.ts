@@ -6,7 +6,7 @@
 import type { Random } from "../../../base/random.ts";
 import { kindOf, type EncodedKind } from "../../../semantics/actions.ts";
 import { shareOfElapse } from "../timing.ts";
-import type { Run } from "./run.ts";
+import type { GuidedRun } from "./run.ts";
 
 /** Actions other than deliveries weigh between 2^-bits and 1. */
 const RATE_BITS = 8;
@@ -14,7 +14,7 @@ const FAULT_WEIGHT = 1 / 4;
 const STALLED = { chance: 0.3, weight: 1e-3 } as const;
 
 export class Phase {
-  readonly #run: Run;
+  readonly #run: GuidedRun;
   readonly #random: Random;
   readonly #isTimed: boolean;
   /** By rule id or kind of action. Weights are drawn on first use, and so depend on no id. */
@@ -22,7 +22,7 @@ export class Phase {
   readonly #speeds: number[] = [];
   readonly #weights: number[] = [];
 
-  constructor(run: Run, random: Random, isTimed: boolean) {
+  constructor(run: GuidedRun, random: Random, isTimed: boolean) {
     this.#isTimed = isTimed;
     this.#run = run;
     this.#random = random;
@@ -46,7 +46,7 @@ export class Phase {
     for (let number = 0; number < count; number++) weights[number] = this.#weightOf(number);
     if (this.#isTimed) this.#shareElapses();
     for (let left = count; left > 0; left--) {
-      const number = this.#draw(count);
+      const number = this.#random.weighted(weights, count);
       if (run.tryAction(number) && isAllowed()) return number;
       weights[number] = 0;
     }
@@ -75,20 +75,5 @@ export class Phase {
     let rate = this.#rates.get(key);
     if (rate === undefined) this.#rates.set(key, (rate = 2 ** (-RATE_BITS * this.#random.next())));
     return speed * rate * (isFault ? FAULT_WEIGHT : 1);
-  }
-
-  /** Draws an action with a probability in proportion to its weight. */
-  #draw(count: number): number {
-    const weights = this.#weights;
-    let sum = 0;
-    for (let number = 0; number < count; number++) sum += weights[number]!;
-    let left = this.#random.next() * sum;
-    let drawn = 0;
-    for (let number = 0; number < count && left >= 0; number++) {
-      if (weights[number] === 0) continue;
-      drawn = number;
-      left -= weights[number]!;
-    }
-    return drawn;
   }
 }

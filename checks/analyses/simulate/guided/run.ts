@@ -17,12 +17,12 @@ import {
   propertyScope,
   type CheckedProperty,
 } from "../../../model/properties/checked-property.ts";
+import { copyInto, ListStepper, type StateVector } from "../stepper.ts";
 import { FairCycles } from "./fair-cycles.ts";
 import { Observations, type Test } from "./observations.ts";
-import { copyInto, Stepper, type Columns } from "./stepper.ts";
 
 /** All that a run needs in order to continue from a state. */
-export interface Position {
+export interface RunPosition {
   readonly state: readonly number[];
   /** The number of steps from the initial state. */
   readonly length: number;
@@ -30,7 +30,7 @@ export interface Position {
   readonly pending: readonly boolean[] | null;
 }
 
-export interface Violation {
+export interface ViolationAt {
   readonly property: CheckedProperty;
   /** For a lasso, the length of its prefix: that of the run, if it stutters in its last state. */
   readonly loop?: number;
@@ -47,11 +47,11 @@ interface Obligation extends Tested {
   since: number;
 }
 
-export class Run implements Position {
-  state: Columns = [];
+export class GuidedRun implements RunPosition {
+  state: StateVector = [];
   length = 0;
   pending: readonly boolean[] = [];
-  violation: Violation | null = null;
+  violation: ViolationAt | null = null;
   isOutside = false;
   /** Whether only faults and traitors can change the state. */
   isQuiescent = false;
@@ -62,7 +62,7 @@ export class Run implements Position {
   /** The number of distinct states visited since `forgetStates`. */
   states = 0;
   /** The actions of the current state; none if it is outside the bounds. */
-  readonly actions: Stepper;
+  readonly actions: ListStepper;
   readonly observations: Observations;
   readonly witnesses: readonly Tested[];
   readonly obligations: readonly Obligation[];
@@ -75,7 +75,7 @@ export class Run implements Position {
   readonly #limited: LimitBlockedActions;
   readonly #cycles: FairCycles;
   #visited = new ListInterner();
-  #next: Columns = [];
+  #next: StateVector = [];
   #number = -1;
 
   constructor(tables: Tables, properties: readonly CheckedProperty[]) {
@@ -85,7 +85,7 @@ export class Run implements Position {
     const inScopes = (...scopes: readonly string[]) =>
       deciding.filter((one) => scopes.includes(propertyScope(one)));
     this.#tables = tables;
-    this.actions = new Stepper(tables);
+    this.actions = new ListStepper(tables);
     this.observations = observations;
     this.#isWithin = within
       ? observations.test("within", within.observation, (...seen) => within.holds(...seen))
@@ -119,7 +119,7 @@ export class Run implements Position {
     this.#cycles.forgetStates();
   }
 
-  resume({ state, length, pending }: Position): void {
+  resume({ state, length, pending }: RunPosition): void {
     copyInto(this.state, state);
     this.length = length;
     this.pending = pending ?? this.obligations.map(() => false);

@@ -3,11 +3,16 @@
  * phase. What it does depends on its PRNG stream alone, and not on what the memos hold.
  */
 import type { Random } from "../../../base/random.ts";
-import { Archive, numbersOf, type Trail } from "./archive.ts";
-import { countIn, noCounts, type Counts } from "./counts.ts";
-import type { Explorer } from "./explorer.ts";
-import { Phase } from "./phase.ts";
 import { isRetransmitting } from "../../../engine/states/quiescence.ts";
+import { distinctStarts, type Start } from "../../../engine/states/starts.ts";
+import { countingTables, tablesOf, type Tables } from "../../../engine/states/tables.ts";
+import type { Instance } from "../../../model/instance.ts";
+import { readsHistory, type CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { countIn, noCounts, type ScheduleCounts } from "../coverage.ts";
+import { ClosedSearch } from "./closed-search.ts";
+import { Novelty } from "./novelty.ts";
+import { Phase } from "./phase.ts";
+import { type RunPosition, GuidedRun } from "./run.ts";
 
 /** A path that violates a property. */
 export interface Found {
@@ -65,7 +70,7 @@ export class GuidedSearch {
     return this.#counts.schedules;
   }
 
-  get counts(): Counts {
+  get counts(): ScheduleCounts {
     const { tables, run } = this.#explorer;
     const fired = tables.steps.coverage.rules.map(
       ({ rule }, id) => [rule, this.#timesByRule[id] ?? 0] as const,
@@ -187,5 +192,104 @@ export class GuidedSearch {
       this.#counts[result === "open" ? "open" : "decided"].add(search.property.name);
     }
     return null;
+  }
+}
+
+/** A path as a linked list of its states, the last one first. */
+export interface Trail extends RunPosition {
+  readonly before: Trail | null;
+  /** The number of the last action; without one, the index of the initial state. */
+  readonly number: number;
+}
+
+const numbersOf = (trail: Trail): readonly number[] => {
+  const numbers: number[] = [];
+  for (let link: Trail | null = trail; link !== null; link = link.before) numbers.push(link.number);
+  return numbers.toReversed();
+};
+
+interface Class {
+  trail: Trail;
+  /** How often a schedule has entered the class. */
+  entries: number;
+  /** How often a schedule has entered the class, or was drawn from it. */
+  visits: number;
+}
+
+/** The number of random classes among which the least visited is chosen. */
+const TOURNAMENT = 32;
+
+/** Keeps a path to each class of states, so that schedules can continue those to rare classes. */
+class Archive {
+  readonly #random: Random;
+  readonly #byHash = new Map<number, Class>();
+  readonly #classes: Class[] = [];
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  /** Counts a path that enters a class. The one that is kept is a reservoir sample of them all. */
+  enter(hash: number, trail: Trail): void {
+    const known = this.#byHash.get(hash);
+    if (known === undefined) {
+      this.#classes.push({ trail, entries: 1, visits: 1 });
+      this.#byHash.set(hash, this.#classes.at(-1)!);
+      return;
+    }
+    known.visits++;
+    if (this.#random.next() * ++known.entries < 1) known.trail = trail;
+  }
+
+  /** Returns the path to a class that has seldom been visited; null if there is no class. */
+  draw(): Trail | null {
+    if (this.#classes.length === 0) return null;
+    let rarest = this.#any();
+    for (let round = 1; round < TOURNAMENT; round++) {
+      const other = this.#any();
+      if (other.visits < rarest.visits) rarest = other;
+    }
+    rarest.visits++;
+    return rarest.trail;
+  }
+
+  #any(): Class {
+    return this.#classes[this.#random.below(this.#classes.length)]!;
+  }
+}
+
+/** The memo tables and checkers that all guided searches of one process share. */
+export class Explorer {
+  readonly properties: readonly CheckedProperty[];
+  readonly tables: Tables;
+  readonly starts: readonly Start[];
+  readonly run: GuidedRun;
+  readonly novelty: Novelty;
+  /** One for each `alwaysPossible` property that decides the verdict. */
+  readonly closedSearches: readonly ClosedSearch[];
+
+  constructor(instance: Instance, properties: readonly CheckedProperty[]) {
+    const tables = tablesOf(instance, readsHistory(instance, properties));
+    this.properties = properties;
+    // Only in synchronous rounds must lies be told from truths while a path is drawn. Elsewhere
+    // that is done for the counterexample alone, which saves the steps of traitors' loyal copies.
+    this.tables = instance.inRounds ? countingTables(tables) : tables;
+    this.starts = distinctStarts(this.tables);
+    this.run = new GuidedRun(this.tables, properties);
+    this.novelty = new Novelty(this.tables, this.run.observations, properties);
+    this.closedSearches = properties
+      .filter(({ decides, definition }) => decides && definition.kind === "alwaysPossible")
+      .map((property) => new ClosedSearch(this.tables, this.run, property));
+  }
+
+  /** @param initial the index of an initial state. */
+  startAt(initial: number): RunPosition {
+    return { state: this.starts[initial]!.columns, length: 0, pending: null };
+  }
+
+  /** Drops all that depends on the states visited so far, except memos of pure functions. */
+  forgetStates(): void {
+    this.run.forgetStates();
+    for (const search of this.closedSearches) search.forgetStates();
   }
 }

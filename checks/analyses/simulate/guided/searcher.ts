@@ -4,16 +4,21 @@
  */
 import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
 import { collectGarbage, host } from "../../../base/host/host.ts";
-import { Pacer, type Limits, withDeadline } from "../../../base/pacer.ts";
+import { type Limits, Pacer, withDeadline } from "../../../base/pacer.ts";
 import { Random } from "../../../base/random.ts";
 import { metered } from "../../../engine/memos/work-meter.ts";
+import { limitsOf } from "../../../engine/search/limits.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { SimulateOptions, SimulateReport } from "../../../results/simulate-report.ts";
-import { pausedFor } from "../limits.ts";
-import { SimulatedProperties } from "../properties.ts";
-import type { Counts } from "./counts.ts";
-import { Explorer } from "./explorer.ts";
-import { GuidedSearch, type Found } from "./search.ts";
+import {
+  addCounts,
+  type ScheduleCounts,
+  noCounts,
+  type Sample,
+  SimulatedProperties,
+} from "../coverage.ts";
+import { explainFound } from "./counterexample.ts";
+import { Explorer, type Found, GuidedSearch } from "./search.ts";
 
 /** The number of schedules in one search. */
 export const SEARCH_SIZE = 10_000;
@@ -29,28 +34,28 @@ export interface GuidedLimits extends Limits {
   readonly onProgress?: (schedules: number) => void;
 }
 
-export interface Searched {
-  readonly counts: Counts;
+export interface GuidedResult {
+  readonly counts: ScheduleCounts;
   readonly found: Found | null;
   readonly stopped: SimulateReport["stopped"];
 }
 
-export const isOutOfMemory = ({ stopped }: Searched): boolean =>
+export const isOutOfMemory = ({ stopped }: GuidedResult): boolean =>
   stopped === "memory" || stopped === "heap";
 
-export class Searcher {
+export class GuidedSearcher {
   readonly properties: SimulatedProperties;
   /** The number of searches. */
   readonly count: number;
+  readonly options: SearchOptions;
   readonly #instance: Instance;
-  readonly #options: SearchOptions;
   #explorer: Explorer | null = null;
 
   constructor(instance: Instance, options: SearchOptions) {
     this.properties = new SimulatedProperties(instance, options);
     this.count = Math.ceil(options.runs / SEARCH_SIZE);
     this.#instance = instance;
-    this.#options = options;
+    this.options = options;
   }
 
   get explorer(): Explorer {
@@ -58,7 +63,7 @@ export class Searcher {
   }
 
   /** Runs one search. If it lacks the memory, it starts again without the memos of earlier ones. */
-  async search(index: number, limits: GuidedLimits): Promise<Searched> {
+  async search(index: number, limits: GuidedLimits): Promise<GuidedResult> {
     const [since, hasMemos] = [host.now(), this.#explorer !== null];
     const searched = await this.#search(index, limits);
     if (!hasMemos || !isOutOfMemory(searched)) return searched;
@@ -67,12 +72,12 @@ export class Searcher {
     return this.#search(index, { ...limits, timeout: limits.timeout - (host.now() - since) });
   }
 
-  async #search(index: number, limits: GuidedLimits): Promise<Searched> {
-    const { seed, runs, steps } = this.#options;
+  async #search(index: number, limits: GuidedLimits): Promise<GuidedResult> {
+    const { seed, runs, steps } = this.options;
     const size = Math.min(SEARCH_SIZE, runs - index * SEARCH_SIZE);
     const pacer = new Pacer(host, limits);
     const search = new GuidedSearch(this.explorer, new Random(seed, index), steps);
-    let [found, stopped]: [Found | null, Searched["stopped"]] = [null, null];
+    let [found, stopped]: [Found | null, GuidedResult["stopped"]] = [null, null];
     const meter = { isOver: () => (stopped ??= pacer.exhausted()) !== null, work: 0 };
     const isOver = (): boolean => found !== null || stopped !== null || search.schedules >= size;
     const playSlice = (): void => {
@@ -80,7 +85,7 @@ export class Searcher {
       while (!isOver() && !pacer.shouldYield);
       limits.onProgress?.(search.schedules);
     };
-    while (!isOver() && (stopped = await pausedFor(pacer, limits.signal)) === null) {
+    while (!isOver() && (stopped = await pacer.pause()) === null) {
       try {
         withDeadline(meter.isOver, () => metered(meter, playSlice));
       } catch (error) {
@@ -88,8 +93,62 @@ export class Searcher {
         stopped ??= "memory";
       }
     }
-    for (const { name, refinement } of this.properties.all)
-      if (refinement?.hasMoved === true) search.counts.decided.add(name);
+    this.properties.countRefinements(search.counts);
     return { counts: search.counts, found, stopped };
   }
 }
+
+/** The searches of one simulation. */
+export interface Searches {
+  readonly count: number;
+  /** What another process needs in order to run one. */
+  readonly options: SearchOptions;
+  /** The memory limit of all processes together, in bytes. */
+  readonly maxMemory: number;
+  /** Runs one in this process. */
+  readonly run: (
+    index: number,
+    limits?: Pick<GuidedLimits, "signal" | "maxMemory">,
+  ) => Promise<GuidedResult>;
+}
+
+/**
+ * Yields the results of searches by ascending index, until one finds a violation or is stopped.
+ * After a stop, it may add the results of later searches that were complete by then.
+ */
+export type SearchRunner = (searches: Searches) => AsyncIterable<GuidedResult>;
+
+export const inThisProcess: SearchRunner = async function* ({ count, run }) {
+  for (let index = 0; index < count; index++) {
+    const searched = await run(index);
+    yield searched;
+    if (searched.stopped !== null) return;
+  }
+};
+
+/** Runs searches in order until one finds a violation, and adds their counts. */
+export const sampleGuided = async (
+  searcher: GuidedSearcher,
+  given: Pick<SimulateOptions, "timeout" | "maxMemory" | "signal" | "onRuns">,
+  runner: SearchRunner,
+): Promise<Sample> => {
+  const { count, options } = searcher;
+  const [since, counts] = [host.now(), noCounts()];
+  const { timeout, maxMemory } = limitsOf(given, host);
+  const run: Searches["run"] = (index, limits) =>
+    searcher.search(index, {
+      timeout: timeout - (host.now() - since),
+      maxMemory,
+      signal: given.signal,
+      onProgress: (schedules) => given.onRuns?.(counts.schedules + schedules, host.now() - since),
+      ...limits,
+    });
+  let [found, stopped]: [GuidedResult["found"], GuidedResult["stopped"]] = [null, null];
+  for await (const searched of runner({ count, options, maxMemory, run })) {
+    addCounts(counts, searched.counts);
+    stopped ??= searched.stopped;
+    found = searched.found;
+    if (found !== null) break;
+  }
+  return { counts, stopped, explain: found && (() => explainFound(searcher.explorer, found)) };
+};

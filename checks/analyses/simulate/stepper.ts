@@ -2,11 +2,10 @@
  * Lists the enabled actions of a state from the memoised transition lists, and computes a successor
  * only on request. Actions are numbered as in a path.
  */
-import { subjectOf, type Action } from "../../../semantics/actions.ts";
-import { afterJoint, decodedAction } from "../../../engine/states/path.ts";
-import { isGlobalStepEnabled, takeGlobalStep } from "../../../engine/states/global-steps.ts";
-import { isSame } from "../../../engine/states/quiescence.ts";
-import type { Tables } from "../../../engine/states/tables.ts";
+import { isGlobalStepEnabled, takeGlobalStep } from "../../engine/states/global-steps.ts";
+import { afterJoint, decodedAction } from "../../engine/states/path.ts";
+import { isSame } from "../../engine/states/quiescence.ts";
+import type { Tables } from "../../engine/states/tables.ts";
 import {
   entryLength,
   FAULT,
@@ -18,16 +17,17 @@ import {
   RECORDED,
   SENDS_SHIFT,
   UNFAIR,
-} from "../../../engine/store/entries.ts";
+} from "../../engine/store/entries.ts";
+import { subjectOf, type Action } from "../../semantics/actions.ts";
 
 /** A state vector that is overwritten in place. */
-export type Columns = number[];
+export type StateVector = number[];
 
-export const copyInto = (to: Columns, from: readonly number[]): void => {
+export const copyInto = (to: StateVector, from: readonly number[]): void => {
   for (let column = 0; column < from.length; column++) to[column] = from[column]!;
 };
 
-export class Stepper {
+export class ListStepper {
   /** The number of enabled actions. */
   count = 0;
   readonly #tables: Tables;
@@ -38,7 +38,7 @@ export class Stepper {
   /** The offsets of the state's transition lists. */
   readonly #lists: number[] = [];
   readonly #locals: Int32Array;
-  readonly #scratch: Columns = [];
+  readonly #scratch: StateVector = [];
   readonly #jointRules: readonly number[];
 
   constructor(tables: Tables) {
@@ -136,7 +136,7 @@ export class Stepper {
   }
 
   /** Writes the successor of an action to `next`, and returns whether it differs from the state. */
-  apply(number: number, next: Columns): boolean {
+  apply(number: number, next: StateVector): boolean {
     const { lists, environment, history, sending, cells } = this.#tables;
     const { words } = lists.pool;
     const state = this.#state;
