@@ -2,6 +2,7 @@
 import type { Command, CommanderError } from "commander";
 import { nearestOf, unknownName } from "../base/names.ts";
 import { commandLine } from "../base/text.ts";
+import { withoutUndefined } from "../base/values.ts";
 import { catalogueNames } from "../io/loaders/catalogue.ts";
 import { respell } from "./options/declaration.ts";
 
@@ -34,8 +35,7 @@ const unknownOption = (option: string, command: Command, program: Command): stri
   const of = command === program ? undefined : command.name();
   const meant = optionAlias(option, known) ?? otherCommand(respell(option), program);
   const list = (): string => commandLine(...(of === undefined ? [] : [of]), "--help");
-  if (meant === null)
-    return unknownName("option", option, known, { ...(of !== undefined && { of }), list });
+  if (meant === null) return unknownName("option", option, known, withoutUndefined({ of, list }));
   const where = of === undefined ? "" : ` of ${of}`;
   return `unknown option "${option}"${where}; did you mean "${meant}"?`;
 };

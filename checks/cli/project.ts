@@ -1,8 +1,8 @@
 /** For `init`: the user's project, as its package.json describes it, and the starters for it. */
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { readFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
 import { UsageError } from "../base/errors.ts";
-import { packageRoot } from "../base/host/paths.ts";
+import { folderWith, packageRoot } from "../base/host/paths.ts";
 import { isRecord } from "../base/values.ts";
 import { readText } from "../io/files/text.ts";
 
@@ -27,10 +27,10 @@ export interface Project {
  * @throws UsageError
  */
 export const projectHere = (): Project => {
-  const found = findUpwards("package.json");
-  if (found === null)
+  const root = folderWith("package.json", resolve(""));
+  if (root === undefined)
     throw new UsageError("there is no package.json in this folder or above; run npm init -y first");
-  const manifest = relative("", found);
+  const manifest = relative("", join(root, "package.json"));
   const text = readText(manifest);
   const fields = parseManifest(manifest, text);
   if (!isRecord(fields)) throw new UsageError(`${manifest}: expected an object`);
@@ -38,25 +38,18 @@ export const projectHere = (): Project => {
   if (!isRecord(scripts)) throw new UsageError(`${manifest}: scripts: expected an object`);
   return {
     manifest,
-    folder: relative(dirname(found), ""),
+    folder: relative(root, ""),
     text,
     indent: /^\{\s*?\n([\t ]+)"/.exec(text)?.[1] ?? "  ",
     fields,
     scripts,
     isModule: fields["type"] === "module",
-    hasTypes: findUpwards("tsconfig.json") !== null,
+    hasTypes: isHereOrAbove("tsconfig.json"),
   };
 };
 
-/**
- * The nearest file of this name in the folder or its ancestors, as Node and compilers resolve it;
- * null if there is none.
- */
-const findUpwards = (name: string, folder: string = resolve("")): string | null => {
-  const file = join(folder, name);
-  if (existsSync(file)) return file;
-  return dirname(folder) === folder ? null : findUpwards(name, dirname(folder));
-};
+/** Looks for a file as Node and compilers do. */
+const isHereOrAbove = (name: string): boolean => folderWith(name, resolve("")) !== undefined;
 
 const parseManifest = (manifest: string, text: string): unknown => {
   try {
@@ -78,7 +71,7 @@ export const withScripts = (
 };
 
 export const isInNodeModules = (name: string): boolean =>
-  findUpwards(join("node_modules", name, "package.json")) !== null;
+  isHereOrAbove(join("node_modules", name, "package.json"));
 
 /** A file that `init` creates. It comes from `templates/`, which is type-checked and tested. */
 export interface Template {

@@ -1,9 +1,8 @@
 /** Runs one command line, and returns its exit status. Every error is reported in one line. */
-import { readFileSync, writeSync } from "node:fs";
-import { join } from "node:path";
+import { writeSync } from "node:fs";
 import { type Command, CommanderError } from "commander";
 import { InvalidParameter } from "../base/errors.ts";
-import { packageRoot } from "../base/host/paths.ts";
+import { readManifest } from "../base/host/paths.ts";
 import { type StuckCall, watchCalls } from "../base/host/watchdog/stuck-calls.ts";
 import { errorLine, printError } from "../io/process/print-error.ts";
 import { INTERRUPTED, reportError } from "../io/process/process-exit.ts";
@@ -12,7 +11,7 @@ import { programOf } from "./program.ts";
 
 export const run = async (typed: readonly string[]): Promise<number> => {
   let status = 0;
-  const program = programOf(versionOf(), (ended) => (status = ended));
+  const program = programOf(readManifest().version, (ended) => (status = ended));
   if (typed.length === 0) {
     process.stderr.write(program.helpInformation());
     printError("no command was given");
@@ -31,7 +30,7 @@ export const run = async (typed: readonly string[]): Promise<number> => {
 
 const failed = async (
   error: unknown,
-  program: ReturnType<typeof programOf>,
+  program: Command,
   args: readonly string[],
 ): Promise<number> => {
   if (error instanceof CommanderError && error.exitCode === 0) return 0;
@@ -41,9 +40,6 @@ const failed = async (
   else return reportError(error);
   return 2;
 };
-
-const versionOf = (): string =>
-  String(JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")).version);
 
 /**
  * Names a parameter in an error by the flag that set it, such as `--param prepare` or `--nodes`;

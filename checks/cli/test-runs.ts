@@ -166,13 +166,12 @@ const clearRun = (folder: string): void =>
 
 const createInStore = (workload: string): string => {
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
-  let folder = "";
-  forOption("without --out", () => {
+  const folder = forOption("without --out", () => {
     if (!existsSync(STORE)) {
       mkdirSync(STORE, { recursive: true });
       writeFileSync(join(STORE, ".gitignore"), "*\n");
     }
-    folder = mkdtempSync(join(STORE, `${workload}-${time}-`));
+    return mkdtempSync(join(STORE, `${workload}-${time}-`));
   });
   try {
     rmSync(join(STORE, "latest"), { force: true });

@@ -69,19 +69,13 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
  */
 const withModelNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
   const { nodes, traitors, param = [], ...others } = flags;
-  const short = Object.entries({ nodes, traitors }).flatMap(([name, text]): readonly Assignment[] =>
-    text === undefined ? [] : [[name, text]],
-  );
+  const short = Object.entries(withoutUndefined({ nodes, traitors }));
   const all = inModelNames(model, [...short, ...param]);
   const given = all.slice(short.length);
   const [size = "nodes"] = nodes === undefined ? [] : all[0]!;
   if (size === "nodes") return { ...flags, param: given };
   const range = /^\d+$/.test(nodes!) ? `${nodes}..${nodes}` : nodes!;
-  return {
-    ...others,
-    ...(traitors !== undefined && { traitors }),
-    param: [[size, range], ...given],
-  };
+  return { ...others, ...withoutUndefined({ traitors }), param: [[size, range], ...given] };
 };
 
 /** Whether a `--param` value is a range or list (`1..3`, `10,25,40`) of values to check in turn. */

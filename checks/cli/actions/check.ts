@@ -5,12 +5,12 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { adviceFor } from "../../analyses/check/advice.ts";
 import {
-  unmetExpectations,
   type Expectation,
   expectationOf,
+  unmetExpectations,
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
@@ -23,7 +23,7 @@ import { conclusionOfCheck } from "../../results/conclusion.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import type { CheckFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus } from "../execute.ts";
-import { limitsGiven, parametersGiven } from "../options/given.ts";
+import { configurationGiven, limitsGiven } from "../options/given.ts";
 import { prepareDrawing } from "../output/drawing.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
@@ -77,13 +77,9 @@ const optionsOf = async (
   name: string,
   flags: CheckFlags,
 ): Promise<CheckOptions> => {
-  const { scenario, bug, property, method, from, counterexamples, samples } = flags;
-  const parameters = await parametersGiven(model, flags);
+  const { method, from, counterexamples, samples } = flags;
   return withoutUndefined({
-    scenario,
-    bug,
-    properties: property,
-    parameters,
+    ...(await configurationGiven(model, flags)),
     method,
     goOn: flags.continue,
     verifyReductions: flags.verifyReductions,
@@ -175,14 +171,8 @@ const famousBugHints = ({ name, flags, report }: CheckResult): readonly string[]
  * The flags that reproduce this result. Search limits are omitted: a counterexample is found
  * without them too.
  */
-const choicesOf = (flags: CheckFlags): readonly string[] =>
-  choiceWords(flags, [
-    ...(flags.method === undefined ? [] : ["--method", flags.method]),
-    ...(flags.reduce === undefined ? [] : [flags.reduce ? "--reduce" : "--no-reduce"]),
-    ...(flags.from === undefined ? [] : ["--from", flags.from]),
-    ...(flags.counterexamples === undefined
-      ? []
-      : ["--counterexamples", String(flags.counterexamples)]),
-    ...(flags.samples === undefined ? [] : ["--samples"]),
-    ...(typeof flags.samples === "number" ? [String(flags.samples)] : []),
-  ]);
+const choicesOf = (flags: CheckFlags): readonly string[] => {
+  const { method, reduce, from, counterexamples, samples } = flags;
+  const more = { method, reduce, "no-reduce": reduce === false, from, counterexamples, samples };
+  return choiceWords(flags, optionWords(more));
+};

@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import type { ConformOptions } from "../../analyses/conform/conform.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
@@ -22,7 +22,7 @@ import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/report.ts";
 import type { ConformFlags } from "../commands/real-code.ts";
-import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
+import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
 import { limitsGiven, randomGiven } from "../options/given.ts";
 
@@ -70,8 +70,9 @@ export const runConform = async (name: string, flags: ConformFlags): Promise<Exi
   });
 };
 
-const assertRandom = ({ runs, seed, steps, maxStates, maxMemory }: ConformFlags): void => {
-  const [first] = Object.keys(randomGiven({ runs, seed, steps }));
+const assertRandom = (flags: ConformFlags): void => {
+  const { runs, maxStates, maxMemory } = flags;
+  const [first] = Object.keys(randomGiven(flags));
   if (runs === undefined && first !== undefined)
     throw new UsageError(`--${first} is for --runs only`);
   const limit = maxStates !== undefined ? "states" : maxMemory !== undefined ? "memory" : null;
@@ -109,12 +110,12 @@ const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
 };
 
 const optionsOf = ({ model, flags }: ConformRequest): ConformOptions => {
-  const { maxStates, maxMemory, timeout, runs, seed, steps } = flags;
+  const { runs, seed, steps } = flags;
   const given = assignmentsOf(flags);
   return {
     ...(runs !== undefined && { random: { runs, ...withoutUndefined({ seed, steps }) } }),
     ...(given.length > 0 && { parameters: chosenParameters(model, given) }),
-    ...withoutUndefined({ maxStates, maxMemory, timeout }),
+    ...limitsGiven(flags),
   };
 };
 
@@ -132,7 +133,7 @@ const compareScenario = async (
     showText?.(`${done} of ${random?.runs} runs`, seconds);
   let hasStarted = false;
   const onProgress = (progress: Progress): void => {
-    const impl = flags.impl === undefined ? [] : ["--impl", flags.impl];
+    const impl = optionWords({ impl: flags.impl });
     if (!hasStarted && !flags.nightly)
       warnIfNightly(model, name, { ...flags, scenario }, ["conform", name, ...impl]);
     hasStarted = true;
@@ -163,15 +164,6 @@ const surroundingsOf = (
 
 const againOf = ({ name, flags }: ConformRequest, scenario: string, seed = flags.seed): string => {
   const { impl, runs, steps } = flags;
-  return commandLine(
-    "conform",
-    name,
-    ...(impl === undefined ? [] : ["--impl", impl]),
-    "--scenario",
-    scenario,
-    ...assignmentWords(assignmentsOf(flags)),
-    ...(runs === undefined ? [] : ["--runs", String(runs)]),
-    ...(seed === undefined ? [] : ["--seed", String(seed)]),
-    ...(steps === undefined ? [] : ["--steps", String(steps)]),
-  );
+  const words = [...assignmentWords(assignmentsOf(flags)), ...optionWords({ runs, seed, steps })];
+  return commandLine("conform", name, ...optionWords({ impl, scenario }), ...words);
 };

@@ -24,10 +24,7 @@ export const runExplore = async (
   const file = pageFile(flags);
   if (file === undefined) assertForceHasOut(flags);
   const { property, ...choices } = flags;
-  const words = choiceWords({
-    ...choices,
-    ...(property !== undefined && { property: [property] }),
-  });
+  const words = choiceWords({ ...choices, property: property === undefined ? [] : [property] });
   if (name === undefined && words.length > 0) throw new UsageError(`${words[0]} needs a model`);
   const build = async (): Promise<string> => htmlOf(await explorePage(name, flags));
   const isFile = name !== undefined && isPath(name);
@@ -117,16 +114,8 @@ const rebuild = async (
   signal: AbortSignal,
 ): Promise<void> => {
   const [, program = ""] = process.argv;
-  const args = [
-    ...process.execArgv,
-    program,
-    "explore",
-    "--output-file",
-    "-",
-    ...options,
-    "--",
-    file,
-  ];
+  const words = ["explore", "--output-file", "-", ...options, "--", file];
+  const args = [...process.execArgv, program, ...words];
   const limits = { signal, maxBuffer: Infinity, killSignal: "SIGKILL" } as const;
   try {
     server.fail(`${sanitize(file)} has changed, and is loading…`);

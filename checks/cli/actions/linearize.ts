@@ -1,6 +1,6 @@
 /** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted } from "../../base/text.ts";
+import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { isRecord, withoutUndefined } from "../../base/values.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
@@ -22,7 +22,7 @@ import { secondsText } from "../../reports/render/numbers.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { Json } from "../../results/trace.ts";
 import type { LinearizeFlags } from "../commands/histories.ts";
-import { execute, EXIT_STATUSES, type ExitStatus, type CommandSession } from "../execute.ts";
+import { type CommandSession, execute, EXIT_STATUSES, type ExitStatus } from "../execute.ts";
 import { initialOf } from "../options/values.ts";
 import { pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
 
@@ -91,20 +91,12 @@ const choicesOf = async (flags: LinearizeFlags): Promise<Choices> => {
 /** What `strategos test` checked in a run's folder, unless the user has chosen another object. */
 const choicesOfRun = (argument: string, chosen: Choices): Choices => {
   const { history } = runReportOf(argument);
-  const {
-    object: named,
-    guarantee: recorded,
-    initial,
-  } = isRecord(history) ? history : ({} as Choices);
-  const object = OBJECTS.find((name) => name === named);
-  const guarantee = GUARANTEES.find((name) => name === recorded);
+  const recorded = isRecord(history) ? history : {};
+  const object = OBJECTS.find((name) => name === recorded["object"]);
+  const guarantee = GUARANTEES.find((name) => name === recorded["guarantee"]);
   if (object === undefined || object !== (chosen.object ?? object)) return {};
-  return {
-    object,
-    marksFinalReads: true,
-    ...(guarantee !== undefined && { guarantee }),
-    ...(initial !== undefined && { initial: initial as Json }),
-  };
+  const initial = recorded["initial"] as Json | undefined;
+  return { object, marksFinalReads: true, ...withoutUndefined({ guarantee, initial }) };
 };
 
 /** A parsed history file, with the options for checking it. */
@@ -145,16 +137,15 @@ const historyIn = async (
 
 /** The flags that affect the verdict, for a command line that reproduces it. */
 const choiceWords = (flags: LinearizeFlags): readonly string[] =>
-  Object.entries({
-    "--object": flags.object,
-    "--initial": flags.initial,
-    "--consistency": flags.guarantee,
-    "--failed-cas": flags.failedCas,
-    "--reads-of-nil": flags.readsOfNil,
-    "--encoding": flags.encoding,
-  })
-    .flatMap(([option, value]) => (value === undefined ? [] : [option, value]))
-    .concat(flags.negativeBalances ? ["--negative-balances"] : []);
+  optionWords({
+    object: flags.object,
+    initial: flags.initial,
+    consistency: flags.guarantee,
+    "failed-cas": flags.failedCas,
+    "reads-of-nil": flags.readsOfNil,
+    encoding: flags.encoding,
+    "negative-balances": flags.negativeBalances,
+  });
 
 /** Checks one history, and shows the elapsed time. */
 const checkFile = async (

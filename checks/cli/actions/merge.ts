@@ -37,8 +37,7 @@ export const runMerge = (files: readonly string[], flags: ReporterFlags): Promis
 
 const readPart = (file: string): ReportFile => {
   const read = readJson(file);
-  const { value } = read;
-  const found: object = typeof value === "object" && value !== null ? value : {};
+  const found: object = Object(read.value);
   if (!("version" in found && "results" in found))
     throw new UsageError(`${file}: not a report of check --all --json`);
   if (found.version !== 1)

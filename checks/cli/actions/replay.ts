@@ -7,8 +7,7 @@ import { follow, type Followed } from "../../analyses/simulate/follow.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { withDeadline } from "../../base/pacer.ts";
-import { commandLine, counted } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
 import { modelNamed } from "../../io/loaders/catalogue.ts";
@@ -25,7 +24,7 @@ import { TOO_MANY_FOLLOW } from "../../semantics/traces/lasso-check.ts";
 import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
 import type { ReplayFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus, isInterruptPending } from "../execute.ts";
-import { parametersGiven } from "../options/given.ts";
+import { configurationGiven } from "../options/given.ts";
 import { type OutFiles, TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
 
@@ -111,14 +110,10 @@ const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<
  * @throws UsageError
  */
 const replayFile = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
-  const result = tryReplay(model, trace, file, sameModel);
-  if (!sameModel || result.reason === null) return result;
-  throw new UsageError(`${file}: ${result.reason}`);
-};
-
-const tryReplay = (model: Model, trace: TraceFile, file: string, sameModel: boolean): Replay => {
   try {
-    return replay(model, trace);
+    const result = replay(model, trace);
+    if (sameModel && result.reason !== null) throw new UsageError(result.reason);
+    return result;
   } catch (error) {
     if (!(error instanceof UsageError) || error instanceof GaveUp) throw error;
     const changed = sameModel
@@ -158,9 +153,7 @@ export const runPath = async (
 ): Promise<ExitStatus> => {
   const loaded = await loadModel(name);
   const { model } = loaded;
-  const { scenario, bug, property: properties } = flags;
-  const parameters = await parametersGiven(model, flags);
-  const options = withoutUndefined({ scenario, bug, properties, parameters });
+  const options = await configurationGiven(model, flags);
   const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
   return runMoves(loaded, found, flags, () => namingOption(() => follow(model, path, options)));
 };
@@ -178,11 +171,7 @@ export const runLink = async (
       `link: the catalogue has no model "${link.model}"; name its file with --model`,
     );
   const loaded = model === null ? await loadModel(file!) : { model, module: null };
-  const found = commandLine(
-    "replay",
-    fragmentOf(link),
-    ...(file === undefined ? [] : ["--model", file]),
-  );
+  const found = commandLine("replay", fragmentOf(link), ...optionWords({ model: file }));
   const property = link.property === undefined ? {} : { property: [link.property] };
   return runMoves(loaded, found, { ...flags, ...property }, () => followLink(loaded.model, link));
 };

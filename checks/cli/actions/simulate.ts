@@ -1,7 +1,7 @@
 /** `strategos simulate MODEL`: runs random schedules of models that are too large to explore. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted } from "../../base/text.ts";
+import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
@@ -13,8 +13,8 @@ import { conclusionOfSimulation } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import type { SimulateFlags } from "../commands/checking.ts";
-import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
-import { parametersGiven, randomGiven } from "../options/given.ts";
+import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
+import { configurationGiven, limitsGiven, randomGiven } from "../options/given.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { problemErrors } from "../run-checks.ts";
@@ -65,18 +65,7 @@ const optionsOf = async (model: Model, flags: SimulateFlags): Promise<SimulateOp
   const guided = flags.guided ?? Object.keys(random).length === 0;
   if (!guided && flags.jobs !== undefined)
     throw new UsageError("--jobs: only guided schedules run in parallel; add --guided");
-  const { scenario, bug, property: properties, timeout, maxMemory } = flags;
-  const parameters = await parametersGiven(model, flags);
-  return withoutUndefined({
-    scenario,
-    bug,
-    properties,
-    parameters,
-    timeout,
-    maxMemory,
-    guided,
-    ...random,
-  });
+  return { ...(await configurationGiven(model, flags)), ...limitsGiven(flags), guided, ...random };
 };
 
 const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {
@@ -109,20 +98,17 @@ const choicesOf = (
 ): readonly string[] => {
   const { seed, steps, done, guided } = random;
   const runs = verdict === "budget-exceeded" && done > 0 ? done : random.runs;
-  const words = ["--seed", seed, "--runs", runs, "--steps", steps].map(String);
-  return choiceWords(flags, [guided ? "--guided" : "--no-guided", ...words]);
+  return choiceWords(flags, optionWords({ guided, "no-guided": !guided, seed, runs, steps }));
 };
 
 const search = async (
-  session: CommandSession,
+  { signal, progress }: CommandSession,
   loaded: Loaded,
   options: SimulateOptions,
   { jobs, queue }: SimulateFlags,
 ): Promise<SimulateReport> => {
-  const { model } = loaded;
   const { simulateOn } = await import("../../jobs/kinds/simulations.ts");
-  const { signal, progress } = session;
-  const { showText } = progress(model.name);
+  const { showText } = progress(loaded.model.name);
   return simulateOn({ jobs, queue }, loaded, {
     ...options,
     signal,

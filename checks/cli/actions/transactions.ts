@@ -1,7 +1,7 @@
 /** `strategos transactions FILE...`: reports which isolation levels a recorded history violates. */
 import { runInNewContext } from "node:vm";
 import { Interrupted } from "../../base/errors.ts";
-import { commandLine, counted } from "../../base/text.ts";
+import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import {
   CHECK_INTERRUPTED,
@@ -32,15 +32,12 @@ export const runTransactions = async (
     const histories = await checkFiles(files, level, initial, flags);
     if (histories.length === 0) return { conclusion: "invalid" };
     const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
-    const encoding = flags.encoding === undefined ? [] : ["--encoding", flags.encoding];
-    const command = commandLine(
-      "transactions",
-      ...files,
-      "--consistency",
-      histories[0]!.level,
-      ...(flags.initial === undefined ? [] : ["--initial", flags.initial]),
-      ...encoding,
-    );
+    const given = {
+      consistency: histories[0]!.level,
+      initial: flags.initial,
+      encoding: flags.encoding,
+    };
+    const command = commandLine("transactions", ...files, ...optionWords(given));
     const conclusions = histories.map(({ verdict = "unknown" }) => conclusionOf(verdict));
     return {
       conclusion: unreadable.length > 0 ? "invalid" : worstConclusion(conclusions),

@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted, grouped } from "../../base/text.ts";
+import { commandLine, counted, grouped, optionWords } from "../../base/text.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { FollowedLogs } from "../../io/logs/followed-logs.ts";
 import { logFilesOf } from "../../io/logs/log-files.ts";
@@ -15,8 +15,8 @@ import {
   sizeFor,
 } from "../../io/logs/log-mapping.ts";
 import { logSourceOf } from "../../io/logs/log-source.ts";
-import { printError } from "../../io/process/print-error.ts";
-import { limitWords, problemLine } from "../../reports/check/stop-text.ts";
+import { printError, printWarning } from "../../io/process/print-error.ts";
+import { problemLine } from "../../reports/check/stop-text.ts";
 import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
@@ -54,15 +54,16 @@ export const runValidate = async (
 /** The command that checks the same logs again, once they have ended. */
 const commandOf = (name: string, paths: readonly string[], flags: ValidateFlags): string => {
   const { nodes, ...choices } = flags;
-  const { mapping, unlogged, window, encoding } = flags;
-  const given = { mapping, nodes, unlogged, "max-unlogged": flags.maxUnlogged, window, encoding };
-  const options = Object.entries(given).flatMap(([option, value]) =>
-    value === undefined ? [] : [`--${option}`, String(value)],
-  );
-  const { maxStates, ...others } = limitsGiven(flags);
-  const calls = maxStates === undefined ? [] : ["--max-rule-calls", String(maxStates)];
-  const limits = flags.follow ? [] : [...calls, ...limitWords(others)];
-  return commandLine("validate", name, ...paths, ...choiceWords(choices, options), ...limits);
+  const { mapping, unlogged, maxUnlogged, window, encoding } = flags;
+  const lists = { nodes: nodes?.toString(), unlogged: unlogged?.join() };
+  const given = { mapping, ...lists, "max-unlogged": maxUnlogged, window, encoding };
+  const { maxStates, maxMemory, timeout } = flags;
+  const limits = { "max-rule-calls": maxStates, "max-memory": maxMemory, timeout };
+  const words = [
+    ...choiceWords(choices, optionWords(given)),
+    ...optionWords(flags.follow ? {} : limits),
+  ];
+  return commandLine("validate", name, ...paths, ...words);
 };
 
 /** @param nodes those of the run of `test` whose logs these are, before its report is saved. */
@@ -78,8 +79,7 @@ export const checkLogs = async (
   const warnings: string[] = [];
   const warn = (warning: string): void => {
     warnings.push(warning);
-    progress.clear();
-    printError(warning);
+    printWarning(warning);
   };
   const reading = { encoding: flags.encoding, warn };
   const followed = flags.follow ? new FollowedLogs(paths, reading) : null;

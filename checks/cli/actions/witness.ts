@@ -3,7 +3,6 @@
  * (`sometimes`) property.
  */
 import { commandLine } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { assertWitness } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
@@ -14,7 +13,7 @@ import { conclusionOf } from "../../results/conclusion.ts";
 import { witnessOf } from "../../results/narrowing.ts";
 import type { WitnessFlags } from "../commands/understanding.ts";
 import { execute, type ExitStatus } from "../execute.ts";
-import { limitsGiven, parametersGiven } from "../options/given.ts";
+import { configurationGiven, limitsGiven } from "../options/given.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { witnessFiles } from "../output/trace-files.ts";
 import { checkWithProgress, problemErrors } from "../run-checks.ts";
@@ -26,10 +25,8 @@ export const runWitness = async (
 ): Promise<ExitStatus> => {
   const { model } = await loadModel(name);
   assertWitness(model, property);
-  const { scenario, bug } = flags;
-  const parameters = await parametersGiven(model, flags);
   const limits = limitsGiven(flags);
-  const options = { ...withoutUndefined({ scenario, bug, parameters }), seek: property, ...limits };
+  const options = { ...(await configurationGiven(model, flags)), seek: property, ...limits };
   return execute(flags, TRACES, async (session) => {
     const report = await checkWithProgress(
       session,

@@ -1,7 +1,8 @@
 /** `--dump FILE.dot`: draws the state graph of a small search. */
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { UsageError } from "../../base/errors.ts";
+import { isFolder } from "../../base/host/paths.ts";
 import { grouped } from "../../base/text.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { forOption } from "../../io/files/errors.ts";
@@ -22,8 +23,7 @@ export const prepareDrawing = (file: string, force: boolean): Drawing => {
   if (existsSync(file) && !force)
     throw new UsageError(`--dump: ${file} exists; --force replaces it`);
   if (!existsSync(dirname(file))) throw new UsageError(`--dump: no folder ${dirname(file)}`);
-  if (existsSync(file) && statSync(file).isDirectory())
-    throw new UsageError(`--dump: ${file} is a folder`);
+  if (isFolder(file)) throw new UsageError(`--dump: ${file} is a folder`);
   let drawn: StateGraph | null = null;
   return {
     options: { onGraph: (graph) => void (drawn = graph) },

@@ -3,9 +3,9 @@
  * Traces share a folder: each new one is numbered, and a duplicate is not written again.
  */
 import { existsSync, rmSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { packageRoot } from "../../base/host/paths.ts";
+import { ancestorsOf, packageRoot, withSlashes } from "../../base/host/paths.ts";
 import { type Destination, destinationIn } from "../../io/files/destination.ts";
 import { textAt } from "../../io/files/text.ts";
 import { htmlOf } from "../../reports/render/html.ts";
@@ -120,7 +120,7 @@ const writeAll = (folder: string, stem: string, texts: OutFiles["texts"], force:
  */
 export const specifierOf = (folder: string, module: string): string => {
   const compiled = module.replace(/\.([cm]?)tsx?$/, ".$1js");
-  const path = relative(folder, compiled).split(sep).join("/");
+  const path = withSlashes(relative(folder, compiled));
   return path.startsWith("../") ? path : `./${path}`;
 };
 
@@ -133,18 +133,11 @@ export const jsonFileText = (schema: string, document: object, folder: string): 
  * package names. Falls back to the package name if no installation is found above the file.
  */
 const schemaFrom = (folder: string, name: string): string => {
-  const home = findInstallation(resolve(folder));
-  if (home === null) return `strategos/schemas/${name}`;
-  const path = relative(folder, join(home, "docs/schemas", name))
-    .split(sep)
-    .join("/");
+  // The nearest installation or clone of Strategos.
+  const home = ancestorsOf(resolve(folder))
+    .flatMap((one) => [join(one, "node_modules/strategos"), ...(one === packageRoot ? [one] : [])])
+    .find((one) => existsSync(one));
+  if (home === undefined) return `strategos/schemas/${name}`;
+  const path = withSlashes(relative(folder, join(home, "docs/schemas", name)));
   return path.startsWith(".") ? path : `./${path}`;
-};
-
-/** Finds the nearest installation or clone of Strategos at or above a folder; null if none. */
-const findInstallation = (folder: string): string | null => {
-  const installed = join(folder, "node_modules/strategos");
-  if (existsSync(installed)) return installed;
-  if (folder === packageRoot) return folder;
-  return dirname(folder) === folder ? null : findInstallation(dirname(folder));
 };

@@ -1,10 +1,10 @@
 /**
  * Routes results to reporters: streamed lines to standard output, a document there or to a file.
  */
-import { existsSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { match } from "ts-pattern";
 import { UsageError } from "../../base/errors.ts";
+import { folderWith } from "../../base/host/paths.ts";
 import { type Destination, destinationIn, discardingOnError } from "../../io/files/destination.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
 import { githubReporter } from "../../reports/suite/github.ts";
@@ -14,8 +14,8 @@ import { jsonReporter, type Reporter, type RerunCommand } from "../../reports/su
 import { dotReporter, textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
 import { conclusionOfAll } from "../../results/conclusion.ts";
-import { execute, type ExitStatus, type CommandSession, withConclusion } from "../execute.ts";
 import type { ReporterFlags } from "../commands/projects.ts";
+import { type CommandSession, execute, type ExitStatus, withConclusion } from "../execute.ts";
 
 type ReporterName = NonNullable<ReporterFlags["format"]>;
 
@@ -92,13 +92,5 @@ const folderFrom = (root: string): string => {
  */
 const folderInWorkspace = (): string => folderFrom(process.env["GITHUB_WORKSPACE"] ?? "");
 
-const folderInRepository = (): string => folderFrom(findRepositoryRoot(resolve("")));
-
-/**
- * The root of the Git repository that contains a folder; empty if there is none. `.git` can be a
- * file, as in submodules and linked worktrees.
- */
-const findRepositoryRoot = (folder: string): string => {
-  if (existsSync(join(folder, ".git"))) return folder;
-  return dirname(folder) === folder ? "" : findRepositoryRoot(dirname(folder));
-};
+/** `.git` can be a file, as in submodules and linked worktrees. */
+const folderInRepository = (): string => folderFrom(folderWith(".git", resolve("")) ?? "");

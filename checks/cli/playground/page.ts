@@ -2,27 +2,23 @@
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
 import { sanitize } from "../../base/text.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
-import { loadModel, type Loaded } from "../../io/loaders/load-model.ts";
+import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
 import type { ExplorePage, ModelView } from "../../reports/explore/document.ts";
-import { assignmentsOf, type ParameterFlags } from "../../reports/render/command-lines.ts";
+import { assignmentsOf } from "../../reports/render/command-lines.ts";
 import { builtPage } from "../../reports/render/html.ts";
 import { commentAbove } from "../../reports/trace/source-comments.ts";
+import type { ExploreFlags } from "../commands/understanding.ts";
 import { inModelNames } from "../options/assignments.ts";
 import { linkedScript } from "./linker.ts";
-
-interface Choices extends ParameterFlags {
-  readonly scenario?: string;
-  readonly bug?: string;
-  readonly property?: string;
-}
 
 /** @throws UsageError if the model cannot be loaded, or played with these choices. */
 export const explorePage = async (
   name: string | undefined,
-  flags: Choices,
+  flags: ExploreFlags,
 ): Promise<ExplorePage> => {
   const loaded = name === undefined ? null : await loadModel(name);
   const module = loaded?.module ?? null;
@@ -38,13 +34,11 @@ export const explorePage = async (
   };
 };
 
-const startOf = ({ model }: Loaded, flags: Choices): string => {
+const startOf = ({ model }: Loaded, flags: ExploreFlags): string => {
   const { scenario, bug, property } = flags;
   const link = {
     model: model.name,
-    ...(scenario !== undefined && { scenario }),
-    ...(bug !== undefined && { bug }),
-    ...(property !== undefined && { property }),
+    ...withoutUndefined({ scenario, bug, property }),
     parameters: Object.fromEntries(inModelNames(model, assignmentsOf(flags))),
     moves: [],
   };

@@ -1,10 +1,10 @@
 /** Serves the playground on loopback, and notifies open pages when it has changed. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { UsageError } from "../../base/errors.ts";
-import { BUILD_META, CHANGES, type Build } from "../../reports/explore/document.ts";
+import { type Build, BUILD_META, CHANGES } from "../../reports/explore/document.ts";
 import { mayFetch } from "../../reports/render/html.ts";
 
 export interface PageServer {
@@ -30,7 +30,7 @@ export const servePage = async (
 ): Promise<PageServer> => {
   const listeners = new Set<ServerResponse>();
   let html = first;
-  let build: Build = { id: idOf(first), failure: null };
+  let build: Build = { id: hash("sha256", first), failure: null };
   const notify = (response: ServerResponse) => response.write(`data: ${JSON.stringify(build)}\n\n`);
   const announce = (next: Build): void => {
     build = next;
@@ -60,7 +60,7 @@ export const servePage = async (
   }
   return {
     url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`,
-    replace: (next) => announce({ id: idOf((html = next)), failure: null }),
+    replace: (next) => announce({ id: hash("sha256", (html = next)), failure: null }),
     fail: (failure) => announce({ ...build, failure }),
     close: async () => {
       server.close().closeAllConnections();
@@ -72,8 +72,6 @@ export const servePage = async (
 /** Browsers omit the default port. */
 const hostsOf = (port: number): readonly string[] =>
   [LOOPBACK, "localhost"].flatMap((name) => [`${name}:${port}`, ...(port === 80 ? [name] : [])]);
-
-const idOf = (html: string): string => createHash("sha256").update(html).digest("hex");
 
 const watching = (html: string, { id }: Build): string =>
   mayFetch(html).replace("<title>", `<meta name="${BUILD_META}" content="${id}" />$&`);
