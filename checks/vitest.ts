@@ -3,9 +3,13 @@ import { expect } from "vitest";
 import type { Model } from "../models/language/protocol.ts";
 import type { LogsOptions, LogsOrPaths } from "./io/logs/validate-any.ts";
 import type { WorldOptions } from "./results/world-report.ts";
-import { matchers, type Asked, type AskedWithin } from "./vitest/matchers.ts";
+import { type MatcherOptions, matchers, type TraceMatcherOptions } from "./vitest/matchers.ts";
 
-export type { Asked, AskedWithin };
+export type { MatcherOptions, TraceMatcherOptions };
+/** An older name of `MatcherOptions`. */
+export type Asked = MatcherOptions;
+/** An older name of `TraceMatcherOptions`. */
+export type AskedWithin = TraceMatcherOptions;
 
 declare module "vitest" {
   interface Matchers<T> {
@@ -13,14 +17,14 @@ declare module "vitest" {
      * Passes if every reachable state was visited, no property is violated, and the result is not
      * vacuous. For a world: if no run violates a property, and the result is not vacuous.
      */
-    toHold: OfSubject<T, [options?: Asked], [options?: WorldOptions]>;
+    toHold: OfSubject<T, [options?: MatcherOptions], [options?: WorldOptions]>;
     /**
      * Passes if the given property (by default, any property) is violated; with `within`, in at
      * most that many actions.
      */
-    toViolate: OfSubject<T, PropertyWords<AskedWithin>, PropertyWords<WorldOptions>>;
+    toViolate: OfSubject<T, PropertyWords<TraceMatcherOptions>, PropertyWords<WorldOptions>>;
     /** Passes if this `sometimes` property is met; with `within`, in at most that many actions. */
-    toReach: OfModel<T, [witness: string, options?: AskedWithin]>;
+    toReach: OfModel<T, [witness: string, options?: TraceMatcherOptions]>;
     /**
      * Passes if a run of the model explains every line of the logs and satisfies the invariants,
      * and some line made a rule fire.

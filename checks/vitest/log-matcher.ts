@@ -6,7 +6,7 @@ import { problemLine } from "../reports/check/stop-text.ts";
 import { sanitize } from "../reports/render/terminal.ts";
 import { validateText } from "../reports/validate/validate-text.ts";
 import type { LimitOptions } from "../results/report.ts";
-import { isPass, matcherResult, type Matching, type Result } from "./outcome.ts";
+import { isPass, type MatcherResult, matcherResult, type Matching } from "./outcome.ts";
 
 const FOUND = {
   explained: "they are explained",
@@ -22,7 +22,7 @@ export const logsExplained = async (
   logs: LogsOrPaths,
   model: Model,
   options: LogsOptions,
-): Promise<Result> => {
+): Promise<MatcherResult> => {
   const report = await validateAny(model, logs, options);
   const { verdict, problem } = report;
   // A passing matcher prints nothing else.

@@ -7,12 +7,12 @@ import { isModel } from "../model/validation/validate.ts";
 import type { CheckOptions } from "../results/report.ts";
 import { isWorld } from "../sim/world/world.ts";
 import { checkHolds, checkReaches, checkViolates } from "./model-matchers.ts";
-import type { Matching, Result } from "./outcome.ts";
+import type { MatcherResult, Matching } from "./outcome.ts";
 
 /** Options that a matcher passes on to `check`. The matcher sets `seek` itself. */
-export type Asked = Omit<CheckOptions, "seek" | "from">;
+export type MatcherOptions = Omit<CheckOptions, "seek" | "from">;
 
-export interface AskedWithin extends Asked {
+export interface TraceMatcherOptions extends MatcherOptions {
   /**
    * The maximum trace length: in actions or, for synchronous models, messages read by loyal nodes.
    */
@@ -23,11 +23,11 @@ export interface AskedWithin extends Asked {
  * Fails a test that ends before its matcher: without `await`, Vitest would exit before the search
  * has found anything.
  */
-const awaited = async (
+const requireAwait = async (
   { task }: Matching,
   what: string,
-  run: () => Promise<Result>,
-): Promise<Result> => {
+  run: () => Promise<MatcherResult>,
+): Promise<MatcherResult> => {
   let isRunning = true;
   try {
     (task?.context.onTestFinished ?? onTestFinished)((context) => {
@@ -47,13 +47,17 @@ const awaited = async (
 /** Runs a matcher for worlds, which is loaded only now, since it loads the simulator. */
 const ofWorld = (
   matching: Matching,
-  run: (loaded: typeof import("./world-matchers.ts")) => Promise<Result>,
-): Promise<Result> =>
-  awaited(matching, "the search of its world", () => import("./world-matchers.ts").then(run));
+  run: (loaded: typeof import("./world-matchers.ts")) => Promise<MatcherResult>,
+): Promise<MatcherResult> =>
+  requireAwait(matching, "the search of its world", () => import("./world-matchers.ts").then(run));
 
 /** The matchers for `expect.extend`. Vitest sets `this.isNot` when one is negated with `.not`. */
 export const matchers = {
-  async toHold(this: Matching, received: unknown, options: Asked = {}): Promise<Result> {
+  async toHold(
+    this: Matching,
+    received: unknown,
+    options: MatcherOptions = {},
+  ): Promise<MatcherResult> {
     if (isWorld(received))
       return ofWorld(this, ({ worldHolds }) => worldHolds(this, received, options));
     const model = modelFor("toHold", received);
@@ -63,8 +67,8 @@ export const matchers = {
   async toViolate(
     this: Matching,
     received: unknown,
-    ...[first, second]: [(string | AskedWithin)?, AskedWithin?]
-  ): Promise<Result> {
+    ...[first, second]: [(string | TraceMatcherOptions)?, TraceMatcherOptions?]
+  ): Promise<MatcherResult> {
     const [property, given] = typeof first === "object" ? [undefined, first] : [first, second];
     const { within, ...options } = given ?? {};
     if (isWorld(received)) {
@@ -79,8 +83,8 @@ export const matchers = {
     this: Matching,
     received: unknown,
     witness: string,
-    { within, ...options }: AskedWithin = {},
-  ): Promise<Result> {
+    { within, ...options }: TraceMatcherOptions = {},
+  ): Promise<MatcherResult> {
     if (isWorld(received)) throw new UsageError(NO_REACH);
     const model = modelFor("toReach", received);
     return checkReaches(this, model, witness, maxLengthOf(within), options);
@@ -91,10 +95,10 @@ export const matchers = {
     received: unknown,
     model: unknown,
     options: LogsOptions = {},
-  ): Promise<Result> {
+  ): Promise<MatcherResult> {
     if (isWorld(received)) throw new UsageError(NO_LOGS);
     const checked = modelFor("toBeExplainedBy", model);
-    return awaited(this, "its logs were checked", async () => {
+    return requireAwait(this, "its logs were checked", async () => {
       const { logsExplained } = await import("./log-matcher.ts");
       return logsExplained(this, received as LogsOrPaths, checked, options);
     });

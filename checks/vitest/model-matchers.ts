@@ -16,7 +16,7 @@ import { filledRows, type Row } from "../reports/render/summary.ts";
 import { sanitize, sanitizeReport } from "../reports/render/terminal.ts";
 import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
 import type { CheckOptions, CheckReport, PropertyReport } from "../results/report.ts";
-import { isPass, matcherResult, type Matching, type Result } from "./outcome.ts";
+import { isPass, type MatcherResult, matcherResult, type Matching } from "./outcome.ts";
 
 interface Checked {
   readonly model: Model;
@@ -29,7 +29,7 @@ export const checkHolds = async (
   matching: Matching,
   model: Model,
   options: CheckOptions,
-): Promise<Result> => {
+): Promise<MatcherResult> => {
   const checked = await runCheck(model, options);
   return resultOf(matching, checked, "hold", isHolding(checked.report));
 };
@@ -41,7 +41,7 @@ export const checkViolates = async (
   property: string | undefined,
   within: number,
   more: CheckOptions,
-): Promise<Result> => {
+): Promise<MatcherResult> => {
   if (property !== undefined) assertNotWitness(model, property, more);
   const options = property === undefined ? more : { ...more, properties: [property] };
   const checked = await runCheck(model, options);
@@ -55,7 +55,7 @@ export const checkReaches = async (
   witness: string,
   within: number,
   more: CheckOptions,
-): Promise<Result> => {
+): Promise<MatcherResult> => {
   assertWitness(model, witness);
   const checked = await runCheck(model, { ...more, seek: witness });
   const expectation = `reach ${witness}${withinText(model, within)}`;
@@ -102,7 +102,7 @@ const resultOf = (
   checked: Checked,
   expectation: string,
   isSatisfied: boolean | null,
-): Result => {
+): MatcherResult => {
   const caveat =
     isSatisfied === null && checked.report.verdict === "violated" ? MAY_BE_SHORTER : "";
   const found = foundText(checked) + caveat;

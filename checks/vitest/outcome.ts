@@ -13,7 +13,7 @@ export interface Matching {
     | undefined;
 }
 
-export interface Result {
+export interface MatcherResult {
   readonly pass: boolean;
   readonly message: () => string;
 }
@@ -42,7 +42,7 @@ export const matcherResult = (
   { isNot }: Matching,
   { subject, expectation, isSatisfied, found }: Assertion,
   details: () => readonly (readonly string[])[],
-): Result => {
+): MatcherResult => {
   const headline = `expected ${subject} ${isNot ? "not " : ""}to ${expectation}: ${found}`;
   return {
     pass: isSatisfied ?? isNot,

@@ -15,14 +15,14 @@ import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
 import { simulate } from "../sim/search/simulate.ts";
 import type { World } from "../sim/world/world.ts";
-import { isPass, matcherResult, type Matching, type Result } from "./outcome.ts";
+import { isPass, type MatcherResult, matcherResult, type Matching } from "./outcome.ts";
 
 export const worldHolds = async (
   matching: Matching,
   world: World,
   options: WorldOptions,
-): Promise<Result> => {
-  const report = await searched(matching, world, options);
+): Promise<MatcherResult> => {
+  const report = await searchWorld(matching, world, options);
   const isViolated = violationIn(report, undefined);
   return resultOf(matching, report, options, "hold", isViolated === null ? null : !isViolated);
 };
@@ -33,9 +33,9 @@ export const worldViolates = async (
   world: World,
   property: string | undefined,
   more: WorldOptions,
-): Promise<Result> => {
+): Promise<MatcherResult> => {
   const options = property === undefined ? more : { ...more, properties: [property] };
-  const report = await searched(matching, world, options);
+  const report = await searchWorld(matching, world, options);
   if (report.properties.some(({ name, kind }) => name === property && kind === "sometimes"))
     throw new UsageError(`"${property}" is a witness, which no run can violate: use toHold`);
   const expectation = `violate ${property === undefined ? "a property" : `"${property}"`}`;
@@ -48,11 +48,11 @@ export const worldViolates = async (
  */
 const violationIn = (
   { verdict, property }: WorldReport,
-  asked: string | undefined,
+  expected: string | undefined,
 ): boolean | null => {
   const passed = isPass(verdict);
   if (passed !== false) return passed ? false : null;
-  return property !== NO_UNCAUGHT_ERROR || asked === property ? true : null;
+  return property !== NO_UNCAUGHT_ERROR || expected === property ? true : null;
 };
 
 const resultOf = (
@@ -61,7 +61,7 @@ const resultOf = (
   options: WorldOptions,
   expectation: string,
   isSatisfied: boolean | null,
-): Result => {
+): MatcherResult => {
   const assertion = { subject: report.world, expectation, isSatisfied, found: foundText(report) };
   const result = matcherResult(matching, assertion, () => detailsOf(report, options));
   if (result.pass !== matching.isNot) warnOfWorld(report);
@@ -102,7 +102,7 @@ const foundText = (report: WorldReport): string => {
  * Searches a world. Vitest does not stop a test that has timed out, so this ends the search then,
  * and makes the next test wait until the simulator has restored the globals.
  */
-const searched = async (
+const searchWorld = async (
   { task }: Matching,
   world: World,
   options: WorldOptions,

@@ -3,7 +3,7 @@
  * label, so that none depends on colour alone.
  */
 import type { BoundsPage, CellView } from "../../checks/reports/render/page-document.ts";
-import { idOf, hasDetails } from "./ids.ts";
+import { hasDetails, idOf } from "./ids.ts";
 import { Table } from "./table.tsx";
 
 /** A table of verdicts with more columns than this takes the full page width. */
@@ -18,7 +18,7 @@ const longestWord = ({ rowAxes, rows }: BoundsPage): number => {
 };
 
 export const Grid = ({ page }: { readonly page: BoundsPage }) => {
-  const { title, columns, rows, resilience, legend, summary, figures } = page;
+  const { title, columns, rows, resilience, legend, summary, metrics } = page;
   const [time, agreement, ...differing] = summary;
   return (
     <div class={columns.length > MANY ? "grid-page wide" : "grid-page"}>
@@ -50,15 +50,15 @@ export const Grid = ({ page }: { readonly page: BoundsPage }) => {
         </ul>
         <DetailHint cells={rows.flatMap(({ cells }) => cells)} />
       </section>
-      {figures.length === 0 ? null : <Metrics figures={figures} />}
+      {metrics.length === 0 ? null : <Metrics metrics={metrics} />}
     </div>
   );
 };
 
 /** Tables of the metrics that the model computes from its parameters, without a search. */
-const Metrics = ({ figures }: Pick<BoundsPage, "figures">) => (
+const Metrics = ({ metrics }: Pick<BoundsPage, "metrics">) => (
   <div class="figures">
-    {figures.map((metric) => (
+    {metrics.map((metric) => (
       <section key={metric.title} class="grid-frame" tabIndex={0} aria-label={metric.title}>
         <h2>{metric.title}</h2>
         <Table

@@ -37,10 +37,10 @@ export const BugPage = ({ bug, excerpts }: Props) => {
         The fix
       </h2>
       {because === null ? null : <p>{because}</p>}
-      {changes.map(([faulty, mended]) => (
+      {changes.map(([faulty, fixed]) => (
         <div key={faulty.title} class="change">
           <Passage passage={faulty} Mark="del" />
-          <Passage passage={mended} Mark="ins" />
+          <Passage passage={fixed} Mark="ins" />
         </div>
       ))}
     </article>

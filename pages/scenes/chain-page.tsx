@@ -14,7 +14,7 @@ import { highlightAfter } from "./highlight.ts";
 const START = "before the first sentence";
 
 export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
-  const { chain, argument, duties, doubt, conclusion } = page;
+  const { chain, argument, duties, doubt, impossibility } = page;
   const [step, go] = useState(0);
   const [pointed, point] = useState<number | null>(null);
   const picture = useRef<HTMLDivElement>(null);
@@ -60,7 +60,7 @@ export const ChainPage = ({ page }: { readonly page: ScenesPage }) => {
             <kbd>←</kbd> <kbd>→</kbd> one sentence
           </p>
         </section>
-        <p class="conclusion">{conclusion}</p>
+        <p class="conclusion">{impossibility}</p>
       </div>
     </div>
   );

@@ -3,9 +3,10 @@
  * runs), or why the model's does (a list of all traitor behaviours).
  */
 import type { ScenesPage as Page } from "../../checks/reports/render/page-document.ts";
-import { Cases } from "./cases.tsx";
 import { Again } from "../parts/again.tsx";
 import { Head } from "../parts/head.tsx";
+import { Headline } from "../parts/summary.tsx";
+import { Cases } from "./cases.tsx";
 import { ChainPage } from "./chain-page.tsx";
 import "./scenes.css";
 
@@ -23,12 +24,12 @@ export const ScenesPage = ({ page }: { readonly page: Page }) => (
  * embedded in the report of a parameter sweep.
  */
 export const ScenesBody = ({ page }: { readonly page: Page }) => {
-  const { tone, headline, meaning, looked, chain, cases, command } = page;
+  const { sentences, looked, chain, cases, command } = page;
   return (
     <div class="scenes">
       <section class="answer" aria-label="result">
         <p>
-          <strong class={`tone ${tone}`}>{headline}</strong> {meaning}
+          <Headline {...page} /> {sentences.join(" ")}
         </p>
         <p class="faint">{looked.join("; ")}</p>
       </section>

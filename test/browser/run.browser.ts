@@ -45,6 +45,10 @@ describe("the page of a stale read", () => {
       "2\tc2\tn2\t3.000 to 3.010 s\tget: null",
     ]);
     expect(await page.getByText("between calls 1 and 2").textContent()).toContain("crash n1");
+    const summary = await page.locator(".head :is(h1, p), .answer, dt, dd").allTextContents();
+    await expect(summary.map((text) => `${text.trim()}\n`).join("")).toMatchFileSnapshot(
+      "../reports/golden/page.txt",
+    );
   });
 
   it("starts each arrow in its own row and its sender's lane, and crosses the lost one", async () => {

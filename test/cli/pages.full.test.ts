@@ -180,7 +180,7 @@ describe("scenes --out", () => {
       command: `npx strategos scenes ${generals} --param nodes=7`,
     });
     expect(pageIn(join(limited, "scenes.html"))).toMatchObject({
-      meaning: "Stopped by --max-states 5. Whether there is a chain is unknown.",
+      sentences: ["Stopped by --max-states 5. Whether there is a chain is unknown."],
     });
   });
 });

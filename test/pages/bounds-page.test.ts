@@ -5,8 +5,8 @@ import { htmlOf } from "../../checks/reports/render/html.ts";
 import type { BoundsPage, CellView } from "../../checks/reports/render/page-document.ts";
 import { pageOfScenes } from "../../checks/reports/scenes/scenes-page.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
-import { GRID, idOf, hasDetails } from "../../pages/bounds/ids.ts";
-import { violated, cell, failureOf, gridOf, nothing } from "./grids.ts";
+import { GRID, hasDetails, idOf } from "../../pages/bounds/ids.ts";
+import { cell, failureOf, gridOf, nothing, violated } from "./grids.ts";
 import { documentIn } from "./page-in.ts";
 
 const cellsOf = ({ rows }: BoundsPage): readonly CellView[] => rows.flatMap(({ cells }) => cells);
@@ -79,7 +79,7 @@ describe("the page of a grid", () => {
         "n/a: fewer than two loyal nodes, so agreement is trivial",
       ],
       summary: ["4 cells, 0.75 s of work", "all 4 verdicts are those that theory predicts"],
-      figures: [],
+      metrics: [],
       excerpts: {},
     });
   });
@@ -128,8 +128,8 @@ describe("the page of a grid", () => {
     const cells = [3, 4].flatMap((nodes) =>
       [1, 2].map((traitors) => cell(nodes, traitors, { figures: { share: traitors / nodes } })),
     );
-    const { figures } = pageOfGrid(gridOf([...cells, cell(5, 1), cell(5, 2)]), []);
-    expect(figures).toEqual([
+    const { metrics } = pageOfGrid(gridOf([...cells, cell(5, 1), cell(5, 2)]), []);
+    expect(metrics).toEqual([
       {
         title: "share, by nodes and traitors",
         rowAxes: ["nodes"],

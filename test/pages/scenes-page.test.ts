@@ -82,15 +82,15 @@ describe("the page of an indistinguishability chain", () => {
     const report = await reportOf({ nodes: 7, traitors: 2, m: 1 });
     const page = pageOfScenes({ ...report, minimal: false }, {}, COMMAND);
     const text = scenesText({ ...report, minimal: false }, {}).replaceAll(/\s+/g, " ");
-    const { headline, meaning, looked, doubt, conclusion, bounds, chain, argument, duties } = page;
+    const { headline, looked, doubt, impossibility, bounds, chain, argument, duties } = page;
     const sentences = [
       page.title,
       bounds.join("; "),
       headline,
-      meaning,
+      ...page.sentences,
       ...looked,
       doubt,
-      conclusion,
+      impossibility,
       ...chain.flatMap(({ titles, lieCount, lies }) => [...titles, lieCount, ...lies]),
       ...argument.map(({ sentence }) => sentence),
       ...duties.map(({ name, text: condition }) => `${name} ${condition}`),
@@ -113,8 +113,8 @@ describe("the page of all traitor behaviours", () => {
     const report = await reportOf({ nodes: 4, traitors: 1 });
     const page = pageOfScenes(report, {}, COMMAND);
     const text = scenesText(report, {}).replaceAll(/\s+/g, " ");
-    const { title, headline, meaning, looked, cases } = page;
-    const sentences = [title, headline, meaning, ...looked].concat(
+    const { title, headline, looked, cases } = page;
+    const sentences = [title, headline, ...page.sentences, ...looked].concat(
       cases.flatMap((view) => [
         view.title,
         view.why ?? "nothing",
@@ -136,18 +136,18 @@ describe("the page of all traitor behaviours", () => {
 
 describe("the page without an indistinguishability chain", () => {
   it.each([
-    ["good", "no chain: some decision rule works", { nodes: 4, traitors: 1, m: 2 }],
-    ["doubtful", "vacuous", { nodes: 3, traitors: 2 }],
-    ["doubtful", "budget exceeded", { nodes: 6, traitors: 2 }],
-  ])("shows the outcome and no proof: %s, %s", async (tone, headline, parameters) => {
+    ["passed", "no chain: some decision rule works", { nodes: 4, traitors: 1, m: 2 }],
+    ["vacuous", "vacuous", { nodes: 3, traitors: 2 }],
+    ["incomplete", "budget exceeded", { nodes: 6, traitors: 2 }],
+  ])("shows the outcome and no proof: %s, %s", async (conclusion, headline, parameters) => {
     const page = await pageOf(parameters);
-    expect(page).toMatchObject({ tone, headline, chain: [], argument: [], duties: [] });
-    expect(page).toMatchObject({ doubt: null, conclusion: null, command: COMMAND });
+    expect(page).toMatchObject({ conclusion, headline, chain: [], argument: [], duties: [] });
+    expect(page).toMatchObject({ doubt: null, impossibility: null, command: COMMAND });
   });
 
   it("names the limit that ended the search", async () => {
     const report = await scenes(oralMessages, { maxStates: 20 });
-    expect(pageOfScenes(report, { maxStates: 20 }, COMMAND).meaning).toBe(
+    expect(pageOfScenes(report, { maxStates: 20 }, COMMAND).sentences.join()).toBe(
       "Stopped by --max-states 20. Whether there is a chain is unknown.",
     );
   });

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import { Ajv } from "ajv";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { jsonText } from "../../checks/reports/render/terminal.ts";
 import { worldFiles } from "../../checks/reports/world/world-files.ts";
@@ -90,7 +90,7 @@ describe("the text of a world's report", () => {
       /^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 steps;/m,
     );
     expect(sampled).toMatch(
-      /^search +seed 7; the calm run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,
+      /^search +seed 7; the fault-free run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,
     );
     const complete = worldText(await simulate(shop("atomic"), { deviations: 1 }), { again: [] });
     expect(complete).toContain(

@@ -7,7 +7,7 @@ import { loadService, serveCommand } from "../../harness/cluster/load-service.ts
 import { runLocalCluster } from "../../harness/cluster/local-cluster.ts";
 import { clusterSize } from "../../harness/cluster/service.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
-import { eventText, writtenNodesText } from "../../reports/harness/cluster-text.ts";
+import { clusterEventText, writtenNodesText } from "../../reports/harness/cluster-text.ts";
 import { jsonText, sanitize } from "../../reports/render/terminal.ts";
 import type { ClusterFlags } from "../commands/running.ts";
 import type { ExitStatus } from "../execute.ts";
@@ -54,7 +54,9 @@ const runLocal = async (argument: string, flags: ClusterFlags): Promise<void> =>
     service,
     signal: stopSignal().signal,
     onEvent: (event) =>
-      process.stdout.write(flags.json ? jsonText(event) : `${eventText(event, service.kind)}\n`),
+      process.stdout.write(
+        flags.json ? jsonText(event) : `${clusterEventText(event, service.kind)}\n`,
+      ),
     onLog:
       flags.logStderr && ((node, line) => process.stderr.write(`${node}: ${sanitize(line)}\n`)),
   });

@@ -15,7 +15,7 @@ import { type Loaded, loadModel, recordedModule } from "../../io/loaders/load-mo
 import { replay, type Replay } from "../../replay.ts";
 import { boundsOf, parametersText } from "../../reports/check/bounds-text.ts";
 import { stopText } from "../../reports/check/stop-text.ts";
-import { pathText } from "../../reports/check/witness-text.ts";
+import { followedPathText } from "../../reports/check/witness-text.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import { paint, sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { Conclusion } from "../../results/conclusion.ts";
@@ -194,7 +194,8 @@ const runMoves = (
     return {
       conclusion: followed.outcome !== "holds" ? "passed" : gaveUp ? "incomplete" : "failed",
       document: followed,
-      text: () => pathText(followed, { inRounds, bounds: boundsOf(model, followed), ...gaveUp }),
+      text: () =>
+        followedPathText(followed, { inRounds, bounds: boundsOf(model, followed), ...gaveUp }),
       files: (folder) => filesOfMoves(followed, loaded, found, flags, folder),
     };
   });

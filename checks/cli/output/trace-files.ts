@@ -4,7 +4,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
-import { titleOf } from "../../reports/check/bounds-text.ts";
+import { instanceTitle } from "../../reports/check/bounds-text.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import { itfText } from "../../reports/trace/itf.ts";
 import { mermaidText } from "../../reports/trace/mermaid.ts";
@@ -71,8 +71,8 @@ export const witnessFiles = (
 };
 
 const exportsOf = (instance: Instance, trace: Counterexample, end: string): OutFiles["texts"] => ({
-  "itf.json": itfText(instance, trace, `${titleOf(instance)}: ${end}`),
-  mmd: mermaidText(trace, titleOf(instance), end),
+  "itf.json": itfText(instance, trace, `${instanceTitle(instance)}: ${end}`),
+  mmd: mermaidText(trace, instanceTitle(instance), end),
   "shiviz.log": shivizText(instance, trace, end),
 });
 

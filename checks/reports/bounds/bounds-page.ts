@@ -8,7 +8,7 @@ import { strategiesText } from "../check/bounds-text.ts";
 import { secondsText, statesText } from "../render/numbers.ts";
 import type { BoundsPage, CellView, ScenesPage, TraceView } from "../render/page-document.ts";
 import { excerptsIn, traceView } from "../trace/trace-page.ts";
-import { gridTexts, type Grid } from "./grid.ts";
+import { type CellTexts, type Grid, gridTexts } from "./grid.ts";
 
 /**
  * A counterexample from a parameter sweep, and the model with the parameter values that gave it.
@@ -17,8 +17,6 @@ export interface Failure {
   readonly instance: Instance;
   readonly trace: Counterexample;
 }
-
-type CellTexts = ReturnType<typeof gridTexts>["cells"][number];
 
 /**
  * Builds the HTML page data of a parameter sweep. Both lists are in the order of its checks.
@@ -52,7 +50,7 @@ export const pageOfGrid = (
     resilience: grid.resilience,
     legend: grid.legend,
     summary: [grid.time, grid.agreement, ...differing],
-    figures: grid.figures,
+    metrics: grid.metrics,
     excerpts: excerptsIn([...traces.values()].flatMap((trace) => trace ?? [])),
   };
 };

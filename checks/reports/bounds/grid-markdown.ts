@@ -1,10 +1,8 @@
 /** Renders the verdicts of a parameter sweep (`bounds`) as a Markdown table for GitHub. */
 import { capitalised } from "../../base/text.ts";
-import { code, escaped } from "../render/markdown.ts";
-import { gridTexts, type Grid } from "./grid.ts";
+import { code, escaped, markdownTable } from "../render/markdown.ts";
+import { type Grid, type GridTexts, gridTexts } from "./grid.ts";
 import type { GridLayout } from "./layout.ts";
-
-type GridTexts = ReturnType<typeof gridTexts>;
 
 export const gridMarkdown = (drawn: Grid): string => {
   const grid = gridTexts(drawn);
@@ -29,7 +27,7 @@ const partsOf = (grid: GridTexts, sentence: string): readonly string[] => {
     grid.legend.map((line) => `- ${escaped(line)}`),
     [escaped(sentence)],
     grid.differing.map(({ place, difference }) => `- ${escaped(`${place}: ${difference}`)}`),
-    ...grid.figures.flatMap((metric) => [
+    ...grid.metrics.flatMap((metric) => [
       [escaped(`${capitalised(metric.title)}:`)],
       tableOf(metric, (value) => value),
     ]),
@@ -42,14 +40,12 @@ const partsOf = (grid: GridTexts, sentence: string): readonly string[] => {
 const tableOf = <C>(
   { rowAxes, columnAxis, columns, rows }: GridLayout<C>,
   textOf: (cell: C) => string,
-): readonly string[] => {
-  const row = (cells: readonly string[]): string => `| ${cells.map(escaped).join(" | ")} |`;
-  return [
-    row([...rowAxes, ...columns.map((value) => `${columnAxis} ${value}`)]),
-    `|${rowAxes.map(() => " ---: |").join("")}${columns.map(() => " --- |").join("")}`,
-    ...rows.map(({ values, cells }) => row([...values.map(String), ...cells.map(textOf)])),
-  ];
-};
+): readonly string[] =>
+  markdownTable(
+    [...rowAxes, ...columns.map((value) => `${columnAxis} ${value}`)].map(escaped),
+    rows.map(({ values, cells }) => [...values.map(String), ...cells.map(textOf)].map(escaped)),
+    (column) => column < rowAxes.length,
+  );
 
 const failuresOf = ({ failures }: GridTexts): readonly string[] => {
   const lines = failures.map(

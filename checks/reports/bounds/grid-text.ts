@@ -3,10 +3,8 @@ import { conclusionOf } from "../../results/conclusion.ts";
 import { headLines } from "../render/summary-text.ts";
 import { TONES } from "../render/summary.ts";
 import { aligned, paint, paragraphs, wrapped } from "../render/terminal.ts";
-import { type Grid, gridTexts } from "./grid.ts";
+import { type Grid, type GridTexts, gridTexts } from "./grid.ts";
 import type { GridLayout } from "./layout.ts";
-
-type GridTexts = ReturnType<typeof gridTexts>;
 
 export const gridText = (drawn: Grid): string => {
   const grid = gridTexts(drawn);
@@ -18,7 +16,7 @@ export const gridText = (drawn: Grid): string => {
     grid.resilience === null ? [] : [paint("strong", wrapped("", grid.resilience, 2))],
     grid.legend.map((line) => wrapped("", line, 2)),
     [grid.time, ...agreementLines(grid)],
-    ...grid.figures.map((metric) => [
+    ...grid.metrics.map((metric) => [
       paint("strong", metric.title),
       ...tableOf(metric, (value) => value),
     ]),

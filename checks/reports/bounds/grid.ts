@@ -96,7 +96,7 @@ export const tableTexts = <C extends Cell>(
   };
 };
 
-interface CellTexts extends Cell {
+export interface CellTexts extends Cell {
   /** The parameter values of this check, such as `nodes 3, traitors 1`. */
   readonly place: string;
   readonly word: string;
@@ -116,7 +116,7 @@ type FailureTexts = Pick<CellTexts, "place" | "failure" | "command">;
 /**
  * All texts of a table of verdicts by parameter values. Control characters in names are escaped.
  */
-interface GridTexts extends TableTexts<CellTexts> {
+export interface GridTexts extends TableTexts<CellTexts> {
   readonly model: string;
   /** The part of the title after the model name, such as `verdicts by nodes and traitors`. */
   readonly subject: string;
@@ -128,7 +128,7 @@ interface GridTexts extends TableTexts<CellTexts> {
   /** All cells of the table of verdicts, row by row. */
   readonly cells: readonly CellTexts[];
   readonly failures: readonly FailureTexts[];
-  readonly figures: readonly MetricTable[];
+  readonly metrics: readonly MetricTable[];
 }
 
 export const gridTexts = (drawn: Grid): GridTexts => {
@@ -149,7 +149,7 @@ export const gridTexts = (drawn: Grid): GridTexts => {
     resilience: resilienceText(cells, grid.axes),
     cells,
     failures: table.rows.flatMap((row) => failuresIn(row.cells, table.columnAxis)),
-    figures: metricTables(grid.cells, grid.axes),
+    metrics: metricTables(grid.cells, grid.axes),
   };
 };
 

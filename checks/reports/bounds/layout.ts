@@ -69,9 +69,9 @@ export const metricTables = (
   axes: readonly string[],
 ): readonly MetricTable[] => {
   const names = new Set(cells.flatMap(({ figures = {} }) => Object.keys(figures)));
-  const figures = [...names].map((name) => ({ name, ...layoutOfMetric(name, cells, axes) }));
+  const metrics = [...names].map((name) => ({ name, ...layoutOfMetric(name, cells, axes) }));
   const isLine = ({ rowAxes }: GridLayout<string>): boolean => rowAxes.length === 0;
-  const groups = groupedBy(figures, (one) =>
+  const groups = groupedBy(metrics, (one) =>
     isLine(one) ? `by ${one.columnAxis}` : `of ${one.name}`,
   );
   return [...groups.values()].map((group) => {

@@ -313,7 +313,7 @@ const nodesOf = ({ traitors, coalitions }: Adversary): number => {
 // Names the model, scenario and bug of a trace.
 
 /** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
-export const titleOf = ({
+export const instanceTitle = ({
   model,
   scenario,
   scenarioName,

@@ -7,9 +7,9 @@ import type {
   CheckReport,
   Coverage,
   LimitOptions,
+  Problem,
   PropertyReport,
   RuleReport,
-  Problem,
 } from "../../results/report.ts";
 import {
   estimateText,
@@ -303,7 +303,7 @@ const endOf = (report: CheckReport, options: CheckTextOptions): readonly string[
 
 // Explains why a report shows fewer traces than were requested.
 
-export interface RequestedTraces {
+interface RequestedTraces {
   readonly counterexamples: number;
   readonly samples: boolean;
 }

@@ -76,7 +76,7 @@ interface PathTextOptions extends Pick<WitnessTextOptions, "inRounds" | "bounds"
   readonly gaveUp?: string;
 }
 
-export const pathText = (followed: Followed, options: PathTextOptions): string => {
+export const followedPathText = (followed: Followed, options: PathTextOptions): string => {
   const { outcome, property, trace, notChecked = [] } = followed;
   const { inRounds, gaveUp } = options;
   const name = property ?? "";

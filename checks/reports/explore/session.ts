@@ -7,7 +7,7 @@ import { type Outlook, outlookOf } from "../../analyses/play/outlook.ts";
 import { scenes } from "../../analyses/scenes/scenes.ts";
 import { commandLine, counted, listed } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
-import { boundsOf, parametersText, titleOf } from "../check/bounds-text.ts";
+import { boundsOf, parametersText, instanceTitle } from "../check/bounds-text.ts";
 import { assumingText, type Caveats } from "../check/caveats.ts";
 import { assignmentWords } from "../render/command-lines.ts";
 import type { ScenesPage } from "../render/page-document.ts";
@@ -118,7 +118,7 @@ const positionView = (
   const bounds = [...parametersText(parameters), ...boundsOf(model, { scenario, parameters })];
   const typed = (value: unknown): string => (typeof value === "string" ? value : print(value));
   return {
-    title: sanitize(titleOf(instance)),
+    title: sanitize(instanceTitle(instance)),
     scenario,
     parameters: Object.fromEntries(Object.entries(parameters).map(([one, it]) => [one, typed(it)])),
     bounds: bounds.map(sanitize),

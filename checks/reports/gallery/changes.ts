@@ -84,14 +84,14 @@ const functionsOf = ({ rules = {}, joint = {}, quorum }: Bug | Model): Functions
 const passageOf = (written: object = {}): CodePassage => {
   const [source = null] = locateRules([written]);
   const excerpt = source === null ? undefined : excerptsOf([source])[source];
-  return { source, text: uncited(excerpt?.text ?? "") };
+  return { source, text: stripCitation(excerpt?.text ?? "") };
 };
 
 /**
  * Strips the wrapper `cite("5.3", rule)` from source text. Faulty rules have no citation, so the
  * side-by-side view then shows only the bug.
  */
-const uncited = (text: string): string => {
+const stripCitation = (text: string): string => {
   const cited = /\bcite\(\s*"[^"]*",\s*/;
   return cited.test(text) ? text.replace(cited, "").replace(/,?\s*\)(,?)$/, "$1") : text;
 };

@@ -38,7 +38,7 @@ export type ClusterEvent =
   /** `running` are the nodes that other commands run. `folder` is null if it was removed. */
   | { readonly event: "stopped"; folder: string | null; running: readonly number[] };
 
-export const eventText = (event: ClusterEvent, kind: ServiceKind): string =>
+export const clusterEventText = (event: ClusterEvent, kind: ServiceKind): string =>
   event.event === "ready"
     ? readyLines(event, kind).join("\n")
     : `${new Date().toTimeString().slice(0, 8)}  ${sanitize(changeText(event))}`;

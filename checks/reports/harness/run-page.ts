@@ -74,7 +74,7 @@ const plotOf = (run: AnyRun, conflict: readonly NamedCall[]): LatencyPlot | null
     Math.floor((time / end) * COLUMNS) * ROWS +
     Math.floor(((Math.log10(latency) - low) / (high - low)) * ROWS);
   const pointsOf = (outcome: Completion["outcome"]): readonly PlotPoint[] =>
-    thinned(calls.filter(({ completion }) => completion!.outcome === outcome).map(pointOf), cellOf);
+    thinOut(calls.filter(({ completion }) => completion!.outcome === outcome).map(pointOf), cellOf);
   const points = { ok: pointsOf("ok"), failed: pointsOf("failed"), unknown: pointsOf("unknown") };
   const drawn = Object.values(points).flat().length;
   return {
@@ -111,7 +111,7 @@ const pointOf = ({ invokedAt, completedAt }: RecordedCall): PlotPoint => [
 ];
 
 /** Keeps the slowest point of each cell. An outlier has a cell of its own, and so always stays. */
-const thinned = (
+const thinOut = (
   points: readonly PlotPoint[],
   cellOf: (point: PlotPoint) => number,
 ): readonly PlotPoint[] => {

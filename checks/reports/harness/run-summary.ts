@@ -1,4 +1,4 @@
-/** Words the verdict, the bounds and the figures of a run, for the terminal, pages and JUnit. */
+/** Words the verdict, the bounds and the metrics of a run, for the terminal, pages and JUnit. */
 import { capitalised, counted, grouped, listed, quoted, truncated } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
@@ -96,7 +96,7 @@ const wordingOf = (report: AnyReport): Wording => {
       );
       return [
         `nothing found${caveatText({ assumptions })}`,
-        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : claimOf(history)}.`,
+        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : predicateOf(history)}.`,
         ...(validation ? [`The model ${validation.model} explains its logs.`] : []),
         "This is a test, not a proof: it is one sample, and another run may fail.",
         ...others.map((assumption) => `It assumes that ${assumption}.`),
@@ -137,7 +137,7 @@ const logsText = (validation: RunReport["validation"]): string | null => {
   return `${validation.model} does not explain the logs`;
 };
 
-const claimOf = (history: HistoryReport): string =>
+const predicateOf = (history: HistoryReport): string =>
   verdictText(history).replace(/^(?!satisfies)/, "is ");
 
 /** The result of `checkHistory`, as the wording of `linearize` takes it. */

@@ -4,7 +4,7 @@ import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/trace.ts";
 
 /** Keeps both ends, since long values that differ often share a prefix. */
-const shortened = (text: string, most: number): string => {
+const shorten = (text: string, most: number): string => {
   if (text.length <= most) return sanitize(text);
   const tail = Math.floor(most / 3);
   // A cut must not leave half of a number, which would read as another, or of a surrogate pair.
@@ -23,9 +23,9 @@ export const valueText = (value: Json): string => {
   const size = Array.isArray(value)
     ? counted(value.length, "element")
     : counted((typeof value === "string" ? value : text).length, "character");
-  return `${shortened(text, (MAX_VALUE_LENGTH * 2) / 3)} (${size})`;
+  return `${shorten(text, (MAX_VALUE_LENGTH * 2) / 3)} (${size})`;
 };
 
-export const shortName = (name: string): string => shortened(name, 48);
+export const shortName = (name: string): string => shorten(name, 48);
 
-export const sentenceText = (sentence: string): string => shortened(sentence, 300);
+export const sentenceText = (sentence: string): string => shorten(sentence, 300);

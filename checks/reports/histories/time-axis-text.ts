@@ -11,17 +11,17 @@ const MAX_NAME_LENGTH = 16;
  * drawing that is still too wide wraps onto further lines.
  */
 export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] => {
-  const clients = axis.clients.map(widened);
+  const clients = axis.clients.map(widen);
   const { calls } = axis;
   const nameWidth = Math.min(MAX_NAME_LENGTH, Math.max(...clients.map(({ length }) => length)));
   const available = width - nameWidth - MIN_GAP;
   const drawings = [
-    drawingOf(axis, ({ text }) => widened(text)),
+    drawingOf(axis, ({ text }) => widen(text)),
     drawingOf(axis, (call) => String(call.index ?? calls.indexOf(call) + 1)),
   ] as const;
   const { lanes, columns } =
     drawings.find((drawing) => drawing.columns <= available) ?? drawings[1];
-  const names = clients.map((client) => shortened(client, nameWidth).padEnd(nameWidth + MIN_GAP));
+  const names = clients.map((client) => shorten(client, nameWidth).padEnd(nameWidth + MIN_GAP));
   return Array.from({ length: Math.ceil(columns / available) }, (_, part) => [
     ...(part === 0 ? [] : [""]),
     ...lanes.map((lane, at) =>
@@ -40,7 +40,7 @@ const WIDE = /[\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\uff01-\uff60]/g;
  */
 const FILLER = "\0";
 
-const widened = (text: string): string => text.replaceAll(WIDE, `$&${FILLER}`);
+const widen = (text: string): string => text.replaceAll(WIDE, `$&${FILLER}`);
 
 type LabelOf = (call: PlacedCall) => string;
 
@@ -94,5 +94,5 @@ const laneText = (
   return line;
 };
 
-const shortened = (name: string, length: number): string =>
+const shorten = (name: string, length: number): string =>
   name.length > length ? `${name.slice(0, length - 1)}…` : name;

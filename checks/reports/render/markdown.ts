@@ -15,7 +15,7 @@ export const code = (text: string): string => {
   return `${ticks}${space}${text}${space}${ticks}`;
 };
 
-/** Makes a code span for a table that is not built by `tableOf`: a bar would end the cell. */
+/** Makes a code span for a cell. A bar after a backslash would otherwise count as escaped. */
 export const cellCode = (text: string): string => code(text).replaceAll("|", "\\|");
 
 /** Makes a code span of a name from a model, with control characters escaped. */
@@ -30,16 +30,18 @@ export const prose = (text: string): string =>
 
 /**
  * Builds a table of cells in Markdown. Bars are escaped, since they end a cell even within code.
- * @param numeric number of columns, counted from the last, that hold numbers.
+ * @param numeric which columns hold numbers, or how many of the last ones.
  */
 export const markdownTable = (
   heads: readonly string[],
   rows: readonly (readonly string[])[],
-  numeric = 0,
+  numeric: number | ((column: number) => boolean) = 0,
 ): readonly string[] => {
   const row = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll(/(?<!\\)\|/g, "\\|")).join(" | ")} |`;
-  const rules = heads.map((_, at) => (at < heads.length - numeric ? " --- |" : " ---: |"));
+  const isNumeric =
+    typeof numeric === "number" ? (at: number) => at >= heads.length - numeric : numeric;
+  const rules = heads.map((_, at) => (isNumeric(at) ? " ---: |" : " --- |"));
   return [row(heads), `|${rules.join("")}`, ...rows.map(row)];
 };
 

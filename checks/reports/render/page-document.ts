@@ -15,7 +15,7 @@ import type { Description } from "../trace/stage/description.ts";
 import type { OwnView } from "../trace/stage/own-view.ts";
 import type { AnomalyView } from "../transactions/anomaly-view.ts";
 import type { ValidateSummary } from "../validate/validate-summary.ts";
-import type { Summary, Tone } from "./summary.ts";
+import type { Summary, Tone, VerdictSummary } from "./summary.ts";
 
 export type PageDocument =
   | TracePage
@@ -57,7 +57,7 @@ export interface BoundsPage extends Page, GridLayout<CellView> {
   /** Summary lines: number of checks and run time, then the comparison with predicted verdicts. */
   readonly summary: readonly string[];
   /** Tables of the metrics that the model computes from its parameters. */
-  readonly figures: readonly MetricTable[];
+  readonly metrics: readonly MetricTable[];
   /** Source excerpts for all counterexamples of the parameter sweep. */
   readonly excerpts: Excerpts;
 }
@@ -85,7 +85,7 @@ export interface CellView extends Pick<Cell, "verdict"> {
 }
 
 /** Data of the HTML report of `scenes`: an indistinguishability proof, or a case analysis. */
-export interface ScenesPage extends Page, ScenesResult {
+export interface ScenesPage extends Page, VerdictSummary {
   readonly kind: "scenes";
   /** Search statistics, and a sentence that defines what they count. */
   readonly looked: readonly string[];
@@ -99,7 +99,7 @@ export interface ScenesPage extends Page, ScenesResult {
   readonly doubt: string | null;
   readonly duties: readonly DecisionCondition[];
   readonly argument: readonly ArgumentStep[];
-  readonly conclusion: string | null;
+  readonly impossibility: string | null;
   /**
    * Tables of all traitor behaviours; empty unless the model's decision rule is correct and there
    * are few enough to list.
@@ -132,13 +132,6 @@ export interface CaseView {
     readonly votes: readonly (string | null)[];
     readonly decides: string;
   }[];
-}
-
-export interface ScenesResult {
-  readonly tone: Tone;
-  readonly headline: string;
-  /** One or more sentences that explain the finding on whether a correct decision rule exists. */
-  readonly meaning: string;
 }
 
 export interface SceneView extends Pick<Scene, "traitors"> {
@@ -208,7 +201,7 @@ export interface FamousBugView {
    */
   readonly because: string | null;
   /** Parts of the model, each with the bug and without it. */
-  readonly changes: readonly (readonly [faulty: PassageView, mended: PassageView])[];
+  readonly changes: readonly (readonly [faulty: PassageView, fixed: PassageView])[];
   readonly counterexample: TraceView;
 }
 

@@ -3,9 +3,10 @@
  */
 import { counted } from "../../base/text.ts";
 import { groupedBy } from "../../base/values.ts";
-import type { Case, ScenesReport } from "../../results/scenes-report.ts";
-import type { CaseView, CasesView } from "../render/page-document.ts";
-import { sceneTitles, bareValueText } from "./scenes-sentences.ts";
+import { print } from "../../model/schema/print.ts";
+import type { Json } from "../../results/report.ts";
+import type { Case, Scene, ScenesReport } from "../../results/scenes-report.ts";
+import type { CasesView, CaseView } from "../render/page-document.ts";
 
 /**
  * Groups the enumerated traitor behaviours into tables, one for each set of traitors and
@@ -98,3 +99,28 @@ const whyAgreed = (cases: readonly Case[]): string | null => {
 
 const whateverSaid = (traitors: readonly string[]): string =>
   `Whatever ${traitors.join(" and ")} ${traitors.length === 1 ? "says" : "say"}`;
+
+/**
+ * Returns the heading lines of a Byzantine agreement run: `loyal commander, order attack`, `traitor
+ * lieutenant2`.
+ */
+export const sceneTitles = (
+  { givers }: ScenesReport,
+  { traitors, order }: Pick<Scene, "traitors" | "order">,
+): readonly string[] => {
+  const loyal = givers.filter((node) => !traitors.includes(node));
+  const ordered = order === null ? "no order" : `order ${order}`;
+  const who = traitors.length === 1 ? "traitor" : "traitors";
+  return [
+    // If one commander is a traitor, the orders of the other commanders are not binding.
+    ...(loyal.length < givers.length ? [] : [`loyal ${loyal.join(" and ")}, ${ordered}`]),
+    traitors.length === 0 ? "no traitors" : `${who} ${traitors.join(", ")}`,
+  ];
+};
+
+/**
+ * Renders a value without quotes around strings, since a string may be the model's own rendering of
+ * what a node has received.
+ */
+export const bareValueText = (value: Json): string =>
+  typeof value === "string" ? value : print(value);

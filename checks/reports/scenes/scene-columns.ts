@@ -2,9 +2,8 @@
  * Lays out the runs of an indistinguishability proof side by side, or stacked if the terminal is
  * too narrow.
  */
-import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
+import type { SceneView } from "../render/page-document.ts";
 import { paint, widthMax, wrapped } from "../render/terminal.ts";
-import { sceneTitles, twinOf, viewTexts } from "./scenes-sentences.ts";
 
 /** A text, and the indentation of its continuation lines once it is wrapped. */
 interface Line {
@@ -20,22 +19,21 @@ const MAX_HEIGHT = 40;
 const MAX_LINES = 2;
 const BETWEEN = " | ";
 
-export const scenesShown = (report: ScenesReport, chain: readonly Scene[]): readonly string[] => {
-  const titles = chain.map((scene) => sceneTitles(report, scene));
-  const readings = report.readers.map((node) => chain.map((_, at) => readingOf(chain, at, node)));
+export const scenesShown = (chain: readonly SceneView[]): readonly string[] => {
+  const titles = chain.map((scene) => scene.titles);
+  const readings = chain[0]!.readings.map((_, at) => chain.map((scene) => readingOf(scene, at)));
   return sideBySide(titles, readings) ?? stacked(titles, readings);
 };
 
-const readingOf = (chain: readonly Scene[], at: number, node: string): readonly Line[] => {
-  const { traitors, views } = chain[at]!;
-  const view = views[node];
-  if (view === undefined)
+const readingOf = ({ traitors, readings }: SceneView, at: number): readonly Line[] => {
+  const { node, lines, twin } = readings[at]!;
+  if (lines === null)
     return [{ text: `${node}${traitors.includes(node) ? " is a traitor" : ""}`, hang: 2 }];
-  const twin = twinOf(chain, at, node);
-  const marks = twin === null ? [] : [`  = same as in scene ${twin + 1}`];
+
+  const marks = twin === null ? [] : [`  = same as in scene ${twin}`];
   return [
     { text: `${node} reads`, hang: 2 },
-    ...[...marks, ...viewTexts(view).map((line) => `  ${line}`)].map((text) => ({ text, hang: 4 })),
+    ...[...marks, ...lines.map((line) => `  ${line}`)].map((text) => ({ text, hang: 4 })),
   ];
 };
 

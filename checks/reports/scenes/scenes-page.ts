@@ -1,28 +1,33 @@
 /**
- * Builds the HTML page data for `scenes`: the chain of indistinguishable runs, the conditions on a
- * decision rule, and the impossibility proof.
+ * Words a `scenes` report, for the page and the terminal: either a proof, by indistinguishable
+ * runs, that no decision rule achieves Byzantine agreement, or the finding that some rule does.
  */
-import type { LimitOptions } from "../../results/report.ts";
-import type { Scene, ScenesReport } from "../../results/scenes-report.ts";
-import { liesText } from "../render/numbers.ts";
-import type { ReadingView, ScenesPage, SceneView } from "../render/page-document.ts";
-import { sanitize } from "../render/terminal.ts";
-import { casesViews } from "./cases-sentences.ts";
-import {
-  conditionsOf,
-  impossibilityText,
-  lieText,
-  NOT_MINIMAL,
-  proofSteps,
-  resultOf,
-  sanitizeScenes,
-  scenesBounds,
-  scenesSubject,
-  sceneTitles,
-  searchStatistics,
-  twinOf,
-  viewTexts,
-} from "./scenes-sentences.ts";
+import { match } from "ts-pattern";
+import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
+import { counted, grouped } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
+import type { Json, LimitOptions } from "../../results/report.ts";
+import type {
+  Case,
+  ReportedLie,
+  Scene,
+  ScenesReport,
+  VoteTally,
+} from "../../results/scenes-report.ts";
+import { confinementText, parametersText, strategiesText } from "../check/bounds-text.ts";
+import { stopText } from "../check/stop-text.ts";
+import { liesText, secondsText } from "../render/numbers.ts";
+import type {
+  ArgumentStep,
+  DecisionCondition,
+  ReadingView,
+  ScenesPage,
+  SceneView,
+} from "../render/page-document.ts";
+import { type VerdictSummary, verdictSummary, type Wording } from "../render/summary.ts";
+import { sanitize, sanitizeReport } from "../render/terminal.ts";
+import { messageText, truthText } from "../trace/message-text.ts";
+import { bareValueText, casesViews, sceneTitles } from "./cases-sentences.ts";
 
 /** @param command the command line that reproduces the report. */
 export const pageOfScenes = (
@@ -44,16 +49,18 @@ export const pageOfScenes = (
   };
 };
 
-type Chain = Pick<ScenesPage, "chain" | "doubt" | "duties" | "argument" | "conclusion">;
+type Chain = Pick<ScenesPage, "chain" | "doubt" | "duties" | "argument" | "impossibility">;
 
-const NO_CHAIN: Chain = { chain: [], doubt: null, duties: [], argument: [], conclusion: null };
+const NO_CHAIN: Chain = { chain: [], doubt: null, duties: [], argument: [], impossibility: null };
 
 const chainOf = (report: ScenesReport, chain: readonly Scene[]): Chain => ({
   chain: chain.map((_, at) => sceneView(report, chain, at)),
-  doubt: report.minimal ? null : NOT_MINIMAL,
+  doubt: report.minimal ? null : "the number of lies may not be minimal",
   duties: conditionsOf(report),
   argument: proofSteps(report, chain),
-  conclusion: impossibilityText(report),
+  impossibility:
+    `No decision rule at all works with these messages: not that of ${report.model}, nor any other. ` +
+    "The proof does not cover other messages, such as signed ones.",
 });
 
 const sceneView = (report: ScenesReport, chain: readonly Scene[], at: number): SceneView => {
@@ -78,3 +85,225 @@ const readingView = (chain: readonly Scene[], at: number, node: string): Reading
     twin: twin === null ? null : twin + 1,
   };
 };
+
+export const scenesSubject = ({ cases }: ScenesReport): string =>
+  cases === null ? "runs (scenes) that nodes cannot distinguish" : "all traitor behaviours";
+
+const scenesBounds = ({ parameters, adversary }: ScenesReport): readonly string[] => [
+  ...parametersText(parameters),
+  "synchronous rounds",
+  ...confinementText(adversary?.roles?.map(({ role }) => role) ?? null),
+];
+
+/**
+ * Returns the search statistics, and a sentence that defines what they count; empty if the search
+ * did not start.
+ */
+const searchStatistics = (report: ScenesReport): readonly string[] => {
+  const { scenes, views, states, cut, seconds, cases } = report;
+  if (states === 0) return [];
+  const beyond = cut === 0 ? "" : `, ${grouped(cut)} pruned by the scenario's state constraint`;
+  const effort = `${counted(states, "state")}${beyond}, ${secondsText(seconds)}`;
+  if (cases !== null)
+    return [`${counted(runsIn(cases), "run")} that end differently, in ${effort}`];
+  const counts = `${counted(scenes, "run outcome")} (scenes) and ${counted(views, "local view")}`;
+  return [
+    `${counts}, in ${effort}`,
+    "a scene is the outcome of a run; a view is all messages that one loyal node has read in it",
+  ];
+};
+
+const resultOf = (report: ScenesReport, limits: LimitOptions): VerdictSummary => {
+  const { outcome, chain } = report;
+  switch (outcome) {
+    case "chain":
+      // The command succeeds with either answer, but a chain refutes every decision rule.
+      return verdictSummary("violated", [
+        `no decision rule works: a chain of ${chain?.length ?? 0} scenes`,
+        "Adjacent scenes are indistinguishable to one loyal node.",
+      ]);
+    case "no-chain":
+      return verdictSummary(outcome, noChain(report));
+    case "vacuous":
+      return verdictSummary(outcome, [
+        "vacuous",
+        "Fewer than two loyal nodes remain, so agreement is trivial.",
+      ]);
+    case "budget-exceeded":
+      return verdictSummary(outcome, [
+        "budget exceeded",
+        `${stopOf(report, limits)} Whether there is a chain is unknown.`,
+      ]);
+  }
+};
+
+const noChain = (report: ScenesReport): Wording => {
+  const { model, cases, adversary } = report;
+  // Traitors choose from a fixed set of forgeable messages; that set is null only if messages are
+  // signed.
+  const signed =
+    adversary?.menu === null
+      ? " Messages are signed: a traitor can withhold a loyal node's message, but not alter it."
+      : "";
+  if (cases === null) return ["no chain: some decision rule works", someRule(report) + signed];
+  const all = counted(runsIn(cases), "run");
+  return [
+    `${model} holds: its ${all} make ${counted(cases.length, "case")}`,
+    "Runs that are equal up to a permutation of nodes or of orders are one case. " +
+      "A row shows the votes that one loyal node counts, by sender, and what it decides." +
+      signed,
+  ];
+};
+
+const runsIn = (cases: readonly Case[]): number => cases.reduce((sum, { runs }) => sum + runs, 0);
+
+const someRule = (report: ScenesReport): string => {
+  const { model, verdict, failing, givers, scenes, views, adversary, tooManyCases } = report;
+  const names = failing.join(", ");
+  const own = match(verdict)
+    .with("violated", () => {
+      const blame = "its rule is wrong, but the problem is solvable";
+      return `though ${model} itself fails here (${names}): ${blame}`;
+    })
+    .with("vacuous", () => `though ${model} itself is vacuous here (${names} is never met)`)
+    .otherwise(() => `and ${model} itself holds`);
+  return [
+    ...(adversary === null ? ["There are no traitors."] : []),
+    `Among ${counted(scenes, "scene")} and ${counted(views, "view")}, no chain of equal views`,
+    `leads from one order of a loyal ${givers.join(" and ")} to another.`,
+    `So the nodes' views suffice for some decision rule, ${own}.`,
+    ...(report.notChecked ? [`Not checked in rounds: ${report.notChecked.join(", ")}.`] : []),
+    ...(tooManyCases ? ["There are too many cases to list; try fewer nodes."] : []),
+  ].join(" ");
+};
+
+const stopOf = (report: ScenesReport, limits: LimitOptions): string => {
+  if (report.stopped !== "strategies") return `Stopped by ${stopText(report, limits)}.`;
+  const many = strategiesText(report.adversary?.strategies ?? null);
+  return `There are ${many} of the traitors, and up to ${grouped(MAX_SEARCHED_STRATEGIES)} are searched.`;
+};
+
+/**
+ * Returns the index of the adjacent run in the impossibility proof that this node cannot
+ * distinguish from the given run; null if the proof does not use this node there.
+ */
+const twinOf = (chain: readonly Scene[], at: number, node: string): number | null => {
+  if (chain[at]!.shared === node) return at + 1;
+  return chain[at - 1]?.shared === node ? at - 1 : null;
+};
+
+/** Renders a node's view (the messages that it has read), line by line. */
+const viewTexts = (view: Json): readonly string[] => {
+  if (Array.isArray(view)) return view.length === 0 ? ["nothing"] : view.map(bareValueText);
+  if (!isRecord(view)) return [bareValueText(view)];
+  return Object.entries(view).map(([name, value]) => `${name}: ${bareValueText(value)}`);
+};
+
+const lieText = ({ from, to, message, truth }: ReportedLie): string => {
+  const said = message === null ? "nothing" : messageText(message);
+  return `${from} tells ${to} ${said}; a loyal node would say ${truthText(truth, message)}`;
+};
+
+const conditionsOf = ({ givers, readers }: ScenesReport): readonly DecisionCondition[] => {
+  const what = `${givers.join(" and ")} ${ordersOf(givers)}`;
+  return [
+    { name: "IC1", text: `the loyal nodes among ${readers.join(", ")} agree` },
+    { name: "IC2", text: `if ${isOrAre(givers, "loyal")}, the loyal nodes decide what ${what}` },
+  ];
+};
+
+const ordersOf = (givers: readonly string[]): string => (givers.length === 1 ? "orders" : "order");
+
+const isOrAre = (nodes: readonly string[], what: string): string =>
+  `${nodes.join(" and ")} ${nodes.length === 1 ? "is" : "are"} ${what}`;
+
+/**
+ * Returns the sentences that prove Byzantine agreement impossible by a chain of indistinguishable
+ * runs, from the commander's order in the first run to the contradiction in the last.
+ */
+const proofSteps = ({ givers }: ScenesReport, chain: readonly Scene[]): readonly ArgumentStep[] => {
+  const order = chain[0]?.order ?? "";
+  const last = chain.at(-1)?.order ?? "";
+  const ordered = (scene: number, what: string): string =>
+    `In scene ${scene} ${isOrAre(givers, "loyal")} and ${ordersOf(givers)} ${what}`;
+  const steps = chain.slice(0, -1).flatMap(({ shared }, at) => {
+    const [here, next, node] = [at + 1, at + 2, shared ?? ""];
+    const before = chain[at - 1]?.shared ?? null;
+    const must: ArgumentStep =
+      before === null
+        ? {
+            sentence: `${ordered(here, order)}, so ${node} must decide ${order} (IC2).`,
+            nodes: [...givers, node],
+            decides: { scene: here, node, order },
+            scenes: [here],
+          }
+        : {
+            sentence:
+              `In scene ${here} ${before} and ${node} are both loyal, ` +
+              `so ${node} decides ${order} too (IC1).`,
+            nodes: [before, node],
+            decides: { scene: here, node, order },
+            scenes: [here],
+          };
+    const indistinguishable: ArgumentStep = {
+      sentence:
+        `${node} reads the same in scene ${next}, and cannot distinguish it from scene ${here}: ` +
+        `it decides ${order} there too.`,
+      nodes: [node],
+      decides: { scene: next, node, order },
+      scenes: [here, next],
+    };
+    return [must, indistinguishable];
+  });
+  const node = chain.at(-2)?.shared ?? "";
+  const contradiction: ArgumentStep = {
+    sentence:
+      `${ordered(chain.length, last)}, so ${node} must decide ${last} (IC2). ` +
+      "That is a contradiction.",
+    nodes: [...givers, node],
+    decides: { scene: chain.length, node, order: last },
+    scenes: [chain.length],
+  };
+  return [...steps, contradiction];
+};
+
+// Escapes control characters in the names of an indistinguishability report. Model values are left
+// to the pretty-printer, except for strings that are displayed without it.
+
+const sanitizeScenes = (report: ScenesReport): ScenesReport => ({
+  ...sanitizeReport({ ...report, chain: null, cases: null }),
+  chain: report.chain?.map(sanitizeScene) ?? null,
+  cases: report.cases?.map(sanitizeCase) ?? null,
+});
+
+const sanitizeCase = (one: Case): Case => ({
+  ...sanitizeReport({ ...one, votes: {} }),
+  votes: Object.fromEntries(
+    Object.entries(one.votes).map(([node, { counts, decides }]) => [
+      sanitize(node),
+      { counts: sanitizeView(counts) as VoteTally["counts"], decides: shallow(decides) },
+    ]),
+  ),
+});
+
+const sanitizeScene = (scene: Scene): Scene => ({
+  ...sanitizeReport({ ...scene, views: {} }),
+  views: Object.fromEntries(
+    Object.entries(scene.views).map(([node, view]) => [sanitize(node), sanitizeView(view)]),
+  ),
+});
+
+/**
+ * Escapes control characters in what a node has received, where strings bypass the pretty-printer:
+ * the value itself, its items and its field names.
+ */
+const sanitizeView = (view: Json): Json => {
+  if (typeof view === "string") return sanitize(view);
+  if (Array.isArray(view)) return view.map(shallow);
+  if (typeof view !== "object" || view === null) return view;
+  return Object.fromEntries(
+    Object.entries(view).map(([name, value]) => [sanitize(name), shallow(value)]),
+  );
+};
+
+const shallow = (value: Json): Json => (typeof value === "string" ? sanitize(value) : value);

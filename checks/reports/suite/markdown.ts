@@ -9,7 +9,7 @@ import type { CheckResult } from "../../results/check-all-report.ts";
 import { tableTexts, verdictWord } from "../bounds/grid.ts";
 import { confinementText } from "../check/bounds-text.ts";
 import { qualifiersOf } from "../check/caveats.ts";
-import { block, cellCode, code, escaped } from "../render/markdown.ts";
+import { block, cellCode, code, escaped, markdownTable } from "../render/markdown.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
 import { paragraphs, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { documentReporter, type Reporter, type RerunCommand } from "./reporter.ts";
@@ -91,22 +91,20 @@ const failureOf = (result: CheckResult, again: string): Failure => {
   };
 };
 
+const HEADS = ["check", "verdict", "states", "length", "time", "memory", "as expected"];
+
 const modelBlocks = (
   model: string,
   results: readonly CheckResult[],
 ): readonly (readonly string[])[] => [
   [`### ${code(model)}`],
-  [
-    "| check | verdict | states | length | time | memory | as expected |",
-    "| --- | --- | ---: | ---: | ---: | ---: | --- |",
-    ...results.map(rowOf),
-  ],
+  markdownTable(HEADS, results.map(rowOf), (column) => column >= 2 && column <= 5),
   gridOfResults(results),
 ];
 
-const rowOf = (result: CheckResult): string => {
+const rowOf = (result: CheckResult): readonly string[] => {
   const { verdict, property, method, states, counterexample, seconds, memory, ok } = result;
-  const cells = [
+  return [
     cellCode(labelOf(result)),
     (property === null ? verdict : `${verdict}: ${cellCode(property)}`) +
       escaped(qualifiersOf(result)),
@@ -116,7 +114,6 @@ const rowOf = (result: CheckResult): string => {
     memory === undefined || result.cached ? "" : memoryText(memory),
     isInterrupted(result) ? "interrupted" : ok ? "yes" : "**no**",
   ];
-  return `| ${cells.join(" | ")} |`;
 };
 
 // Renders existing scenario results of a Byzantine model as a grid of nodes by traitors.
@@ -138,15 +135,16 @@ export const gridOfResults = (results: readonly CheckResult[]): readonly string[
   if (grid.rows.length * columns.length < 2) return [];
   const roles = results.find(({ adversary }) => adversary?.roles)?.adversary?.roles;
   const legend = [...confinementText(roles?.map(({ role }) => role) ?? null), ...grid.legend];
+  const rows = grid.rows.map((row) => [
+    row.values.join(),
+    ...columns.map((traitors) => cellText(row.cells.filter((cell) => cell.traitors === traitors))),
+  ]);
   return [
-    `| nodes |${columns.map((traitors) => ` traitors ${traitors} |`).join("")}`,
-    `| ---: |${columns.map(() => " --- |").join("")}`,
-    ...grid.rows.map((row) => {
-      const texts = columns.map((traitors) =>
-        cellText(row.cells.filter((cell) => cell.traitors === traitors)),
-      );
-      return `| ${row.values.join()} | ${texts.join(" | ")} |`;
-    }),
+    ...markdownTable(
+      ["nodes", ...columns.map((traitors) => `traitors ${traitors}`)],
+      rows,
+      (column) => column === 0,
+    ),
     "",
     ...legend.map((line) => `- ${escaped(line)}`),
     `- ${escaped(grid.agreement)}`,

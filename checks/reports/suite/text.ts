@@ -40,8 +40,8 @@ const resultText = (result: CheckResult, again: string, status: UpdateStatus): s
   if (status === "new")
     return `${paint("doubtful", "new")}   ${what}  ${result.differences.join("; ")}\n`;
   if (isInterrupted(result)) {
-    const stuck = result.problem === null ? "" : `      ${problemLine(result.problem)}\n`;
-    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${statisticsText(result)}\n${stuck}`;
+    const problem = result.problem === null ? "" : `      ${problemLine(result.problem)}\n`;
+    return `${paint("doubtful", "stop")}  ${what}  interrupted, ${statisticsText(result)}\n${problem}`;
   }
   if (!result.ok) return failedCheckText(result, again, status);
   const details = paint("faint", `${verdictTextOf(result)}, ${statisticsText(result)}`);

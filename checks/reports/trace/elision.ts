@@ -1,4 +1,4 @@
-/** Selects the steps of a world's trace that tell its story in a terminal. */
+/** Selects the steps of a world's trace that are relevant enough for a terminal. */
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
 
@@ -51,14 +51,14 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, read
   const linesOf = (some: Iterable<number>): number =>
     [...some].reduce((sum, at) => sum + Math.ceil(steps[at]!.text.length / LINE), 0);
   const isShort = linesOf(signal) <= MAX_LINES;
-  const isTelling = (at: number): boolean =>
+  const isRelevant = (at: number): boolean =>
     isShort ||
     deviating.some((one) => Math.abs(one - at) <= CONTEXT) ||
     (past.has(at + 1) && (causes.has(at) || repeats.get(shapeOf(steps[at]!))! <= MAX_REPEATS));
   const distanceOf = (at: number): number =>
     causes.has(at) ? 0 : Math.min(...pivots.map((pivot) => Math.abs(pivot - at)));
   const others = signal
-    .filter((at) => !shown.has(at) && isTelling(at))
+    .filter((at) => !shown.has(at) && isRelevant(at))
     .map((at) => ({ at, rank: causes.has(at) ? 0 : ranks[at]!, distance: distanceOf(at) }))
     .toSorted((a, b) => a.rank - b.rank || a.distance - b.distance || b.at - a.at);
   for (const { at } of others) if (linesOf([...shown, at]) <= MAX_LINES) shown.add(at);
@@ -80,12 +80,12 @@ const shownNotes = (
   const at = middle.findLastIndex(isRelevant);
   const inner =
     at < 0
-      ? elided(middle)
-      : [...elided(middle.slice(0, at)), middle[at]!, ...elided(middle.slice(at + 1))];
+      ? elide(middle)
+      : [...elide(middle.slice(0, at)), middle[at]!, ...elide(middle.slice(at + 1))];
   return notes.toSpliced(2, middle.length, ...inner);
 };
 
-const elided = (notes: readonly string[]): readonly string[] =>
+const elide = (notes: readonly string[]): readonly string[] =>
   notes.length > 1 ? [`… ${notes.length} more`] : notes;
 
 /** The last step, its cause, the cause of that, and so on. */
@@ -168,7 +168,7 @@ const requestsOf = (steps: readonly WorldStep[]): readonly (number | null)[] => 
   return requests;
 };
 
-export interface Relevance {
+interface Relevance {
   /**
    * For each step: 0 if it changes what the outcome accesses, 1 if it reads that, 2 if it changes
    * something else, 3 if it reads that. A step that accesses nothing, like a timer, has 0.

@@ -34,7 +34,7 @@ export const surroundingsOf = (places: Iterable<string>): Excerpts =>
     const shown = lines.slice(start - 1, line + AROUND);
     return {
       line: start,
-      text: dedented(shown.map((text) => text.slice(0, MAX_WIDTH).replaceAll("\t", "  "))),
+      text: dedent(shown.map((text) => text.slice(0, MAX_WIDTH).replaceAll("\t", "  "))),
     };
   });
 
@@ -76,12 +76,12 @@ export const excerptFrom = (lines: readonly string[], line: number): Excerpt | n
     end++;
   }
   const start = startAbove(lines, line);
-  const text = dedented(lines.slice(start - 1, end));
+  const text = dedent(lines.slice(start - 1, end));
   const isCut = isOpen && end - line === MAX_LINES && end < lines.length;
   return { line: start, text: `${text.trimEnd()}${isCut ? "\n…" : ""}` };
 };
 
-const dedented = (lines: readonly string[]): string => {
+const dedent = (lines: readonly string[]): string => {
   const margin = Math.min(...lines.filter((text) => text.trim() !== "").map(indentOf));
   return lines.map((text) => sanitize(text.slice(margin))).join("\n");
 };

@@ -55,8 +55,10 @@ const statesOf = (instance: Instance, trace: Counterexample): readonly Variables
   const hasTraitors = instance.inRounds || trace.traitors.length > 0;
   let time = 0;
   return actions.map((action, at) => ({
-    step: integer(at),
-    ...(instance.time !== null && { time: integer((time += trace.steps[at - 1]?.duration ?? 0)) }),
+    step: itfInteger(at),
+    ...(instance.time !== null && {
+      time: itfInteger((time += trace.steps[at - 1]?.duration ?? 0)),
+    }),
     action,
     nodes: locals[at]!,
     ...environments[at]!,
@@ -140,7 +142,7 @@ const NOTHING: Itf = { "#tup": [] };
  * Encodes every integer as an ITF `#bigint`, so that parsers need not handle two forms. ITF has no
  * form for a fraction of a unit of time.
  */
-export const integer = (value: number): Itf =>
+export const itfInteger = (value: number): Itf =>
   Number.isInteger(value)
     ? { "#bigint": String(BigInt(value)) }
     : { "#unserializable": String(value) };
@@ -203,7 +205,7 @@ export const itfOf = (shape: Shape, json: Json): Itf => {
 /** Encodes a JSON value without a schema: every array becomes a list. */
 const plainOf = (json: Json): Itf => {
   if (json === null) return NOTHING;
-  if (typeof json === "number") return integer(json);
+  if (typeof json === "number") return itfInteger(json);
   if (typeof json !== "object") return json;
   if (isList(json)) return json.map(plainOf);
   return recordOf(Object.entries(json).map(([name, item]) => [name, plainOf(item)]));
@@ -270,7 +272,7 @@ const messageOf = (instance: Instance, message: Message, age: number): Itf =>
   ]);
 
 const amount = (name: string, value: number | undefined): Fields =>
-  value === undefined ? [] : [[name, integer(value)]];
+  value === undefined ? [] : [[name, itfInteger(value)]];
 
 const ageOf = ({ scenario }: Instance, age: number): Fields =>
   scenario.delay === undefined ? [] : amount("age", age);
@@ -286,7 +288,7 @@ const turnOf = (instance: Instance, { round, node, reads }: Step): Fields => {
       ["lie", lie],
     ]);
   return [
-    ["round", integer(round)],
+    ["round", itfInteger(round)],
     ["reads", reads.map(read)],
   ];
 };

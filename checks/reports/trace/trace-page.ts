@@ -7,12 +7,12 @@ import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
-import { boundsOf, parametersText, titleOf } from "../check/bounds-text.ts";
+import { boundsOf, parametersText, instanceTitle } from "../check/bounds-text.ts";
 import { assumingText, caveatNotes, type Caveats } from "../check/caveats.ts";
 import type { Excerpts, TracePage, TraceStepView, TraceView } from "../render/page-document.ts";
 import { breakable, plain, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { clientConflictOf } from "./client-conflict.ts";
-import { headlineOf } from "./counterexample-text.ts";
+import { headlineOf, type TraceCaptions } from "./counterexample-text.ts";
 import { excerptsOf, propertyComment } from "./excerpts.ts";
 import { livenessTexts } from "./liveness-text.ts";
 import { changesText, placesOfRules } from "./phrases.ts";
@@ -22,7 +22,13 @@ import { ownViewOf } from "./stage/own-view.ts";
 import { describeAction } from "./steps-text.ts";
 import { timeTexts } from "./time-text.ts";
 import { turnDescriber } from "./turns-text.ts";
-import { timelineText, faultTexts, causalPastTexts, lieTexts } from "./why-sentences.ts";
+import {
+  causalPastTexts,
+  faultTexts,
+  lieTexts,
+  timelinesOf,
+  timelineText,
+} from "./why-sentences.ts";
 
 /** Returns the command lines that reproduce a trace. */
 export type ReplayCommands = (trace: Counterexample) => readonly string[];
@@ -62,21 +68,17 @@ const pageOf = (
   traces: readonly [TraceView, ...TraceView[]],
 ): TracePage => ({
   kind: "trace",
-  title: sanitize(titleOf(instance)),
-  bounds: boundsTexts(subject.parameters, [
+  title: sanitize(instanceTitle(instance)),
+  bounds: [
+    ...parametersText(subject.parameters),
     ...boundsOf(instance.model, subject),
     ...caveatNotes(subject),
-  ]),
+  ].map(sanitize),
   excerpts: excerptsIn(traces),
   traces,
 });
 
 export type TraceSubject = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters"> & Caveats;
-
-const boundsTexts = (
-  parameters: Readonly<Record<string, Json>>,
-  bounds: readonly string[],
-): readonly string[] => [...parametersText(parameters).map(sanitize), ...bounds.map(sanitize)];
 
 /**
  * Returns source excerpts of all rules that fire in the traces, and of the properties that the
@@ -92,14 +94,7 @@ export const placesIn = (traces: readonly TraceView[]): readonly string[] =>
 
 // Builds the data from which an HTML report renders one trace.
 
-/** Captions of a trace: its title, and how it ends, such as `violates exclusive`. */
-interface TraceViewOptions {
-  readonly title: string;
-  readonly end: string;
-  readonly isBad: boolean;
-  /** Command lines that reproduce the trace. */
-  readonly commands: readonly string[];
-}
+interface TraceViewOptions extends TraceCaptions, Pick<TraceView, "isBad" | "commands"> {}
 
 export const traceView = (
   found: Counterexample,
@@ -127,9 +122,7 @@ export const traceView = (
     why: why === null ? null : bare([whyText(why, trace), ...livenessSentences(trace)].join(" ")),
     propertyDoc:
       found.why === null ? null : propertyComment(found.why.source ?? "", found.why.property),
-    timelines: Object.fromEntries(
-      (why?.truths ?? []).map(({ property, holds, kind }) => [property, timelineText(holds, kind)]),
-    ),
+    timelines: timelinesOf(trace),
     faults: faultTexts(trace.steps).map(bare),
     lies: inRounds ? lieTexts(trace.steps).map(bare) : [],
     heard: why === null ? [] : causalPastTexts(trace, why).map(bare),
@@ -145,7 +138,7 @@ export const traceView = (
 
 /** Returns the explanation of a lasso or an unreachable goal as capitalised sentences. */
 const livenessSentences = (trace: Counterexample): readonly string[] =>
-  livenessTexts(trace).map((text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+  livenessTexts(trace).map((text) => `${capitalised(text)}.`);
 
 const stepsOf = (
   { initial, arrays, steps }: Counterexample,

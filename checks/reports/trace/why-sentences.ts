@@ -1,6 +1,6 @@
 /** Sentences that explain the outcome of a trace, shared by terminal and HTML reports. */
 import { listed } from "../../base/text.ts";
-import { isWitnessKind, isLiveness } from "../../model/kinds.ts";
+import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type { Counterexample, Step, Why } from "../../results/report.ts";
 import { FAULT_KINDS } from "../../semantics/actions.ts";
 import { actorsOf, carriesNothing } from "../../semantics/explanation/causality.ts";
@@ -123,4 +123,12 @@ const sendersBefore = (
         ...counted,
         ...reads.flatMap((read) => (read.message === null ? [] : [read.from])),
       ]),
+  );
+
+/** Describes the truth of each property over a trace, by name. */
+export const timelinesOf = ({
+  why,
+}: Pick<Counterexample, "why">): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    (why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
   );

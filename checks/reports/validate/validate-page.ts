@@ -8,7 +8,7 @@ import { surroundingsOf } from "../trace/excerpts.ts";
 import { placesOfRules } from "../trace/phrases.ts";
 import { refinementView } from "../trace/refinement-view.ts";
 import { excerptsIn } from "../trace/trace-page.ts";
-import { timelineText } from "../trace/why-sentences.ts";
+import { timelinesOf } from "../trace/why-sentences.ts";
 import {
   excerptHeading,
   excerptSentence,
@@ -49,9 +49,7 @@ const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceVie
       time: shortPlace(step, trace),
     };
   }),
-  timelines: Object.fromEntries(
-    (trace.why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
-  ),
+  timelines: timelinesOf(trace),
   why: null,
   propertyDoc: null,
   faults: [],

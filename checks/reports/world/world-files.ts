@@ -7,14 +7,14 @@ import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { replayOptions } from "../render/command-lines.ts";
 import { htmlOf } from "../render/html.ts";
-import type { TraceStepView, TracePage, TraceView } from "../render/page-document.ts";
+import type { TracePage, TraceStepView, TraceView } from "../render/page-document.ts";
 import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { mermaidText } from "../trace/mermaid.ts";
 import { worldTestFileText } from "../trace/test-file.ts";
 import { placesIn } from "../trace/trace-page.ts";
-import { timelineText } from "../trace/why-sentences.ts";
-import { conflictView, observedChanges, sizeText, leftOutText, timeText } from "./world-steps.ts";
+import { timelinesOf } from "../trace/why-sentences.ts";
+import { conflictView, leftOutText, observedChanges, sizeText, timeText } from "./world-steps.ts";
 
 export interface WorldFilesOptions {
   /** The specifier from which the generated test imports the world. */
@@ -75,9 +75,7 @@ const pageOfWorld = (
     steps: stepsOf(trace),
     why: sanitize(sentences.join(" ")),
     propertyDoc: null,
-    timelines: Object.fromEntries(
-      (trace.why?.truths ?? []).map((one) => [one.property, timelineText(one.holds, one.kind)]),
-    ),
+    timelines: timelinesOf(trace),
     faults: trace.steps.flatMap(({ event, text }, at) =>
       isInjectedEvent(event) ? [`step ${at + 1}: ${text}`] : [],
     ),

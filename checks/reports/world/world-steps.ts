@@ -27,7 +27,8 @@ export const leftOutText = (steps: number): string => `${counted(steps, "step")}
 export const sizeText = ({ steps }: WorldTrace, deviations: number): string => {
   const length = steps.reduce((sum, { skipped = 0 }) => sum + skipped + 1, 0);
   const last = steps.at(-1);
-  const deviating = deviations === 0 ? "the calm run" : `with ${counted(deviations, "deviation")}`;
+  const deviating =
+    deviations === 0 ? "the fault-free run" : `with ${counted(deviations, "deviation")}`;
   return `${counted(length, "step")}${last ? ` in ${timeText(last)}` : ""}, ${deviating}`;
 };
 

@@ -42,7 +42,7 @@ const searchText = ({ search }: WorldReport): string => {
   const systematic =
     complete !== null && complete > 0
       ? `all schedules with up to ${counted(complete, "deviation")}`
-      : `the calm run${others > 0 ? `, ${grouped(others)} of ${counted(singles, "schedule")} with 1 deviation` : ""}`;
+      : `the fault-free run${others > 0 ? `, ${grouped(others)} of ${counted(singles, "schedule")} with 1 deviation` : ""}`;
   return `seed ${seed}; ${systematic}${random > 0 ? `; ${counted(random, "random run")}` : ""}`;
 };
 
@@ -73,7 +73,7 @@ const wordingOf = (report: WorldReport): Wording => {
     case "holds-within-bounds":
       return [
         "holds within these bounds",
-        `No schedule with up to ${counted(search.complete ?? 0, "deviation")} from the calm run ` +
+        `No schedule with up to ${counted(search.complete ?? 0, "deviation")} from the fault-free run ` +
           "violates a property, for this seed and these delays. Other schedules were at most sampled.",
         ...gapsOf(report),
       ];
