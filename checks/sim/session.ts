@@ -1,14 +1,24 @@
 /** Takes over the globals of the process while a search runs, and restores them afterwards. */
 import { syncBuiltinESMExports } from "node:module";
-import { patchGlobals } from "./builtins/patches.ts";
+import { patchClocks } from "./builtins/clock.ts";
+import { patchConsole } from "./builtins/console.ts";
+import { patchCrypto } from "./builtins/crypto.ts";
+import { patchBlob, patchEngine } from "./builtins/engine.ts";
+import { patchMessageChannel } from "./builtins/message-channel.ts";
+import { patchPerformance } from "./builtins/performance.ts";
+import { patchRandomness } from "./builtins/random.ts";
+import { patchSubtle } from "./builtins/subtle.ts";
+import { patchTimers } from "./builtins/timers.ts";
+import { patchZlib } from "./builtins/zlib.ts";
 import { guardClocks } from "./guards/fake-timers.ts";
 import { assertRealGlobals, installGuards } from "./guards/guards.ts";
 import { allowSteps, installWatchdog, STEP_TIMEOUT } from "./guards/watchdog.ts";
-import { trackPromises } from "./kernel/context.ts";
+import { currentLife, trackPromises, within } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
 import { patchGlobalScope } from "./modules/globals.ts";
-import { patchNetwork } from "./net/patches.ts";
+import { BroadcastChannel } from "./net/broadcast-channel.ts";
+import { fetchIn } from "./net/fetch.ts";
 
 const patches = new Patches();
 /** Concurrent tests share one set of patches. */
@@ -43,4 +53,46 @@ const install = (): void => {
   patches.add(trackPromises());
   patches.add(catchErrors());
   syncBuiltinESMExports();
+};
+
+// Replaces the globals that read a clock, draw random numbers or call back from outside.
+
+const patchGlobals = (patches: Patches): void => {
+  patchTimers(patches);
+  patchClocks(patches);
+  patchPerformance(patches);
+  patchRandomness(patches);
+  patchCrypto(patches);
+  patchSubtle(patches);
+  patchZlib(patches);
+  patchBlob(patches);
+  patchMessageChannel(patches);
+  patchEngine(patches);
+  patchConsole(patches);
+  loadOutsideOfHosts(patches);
+};
+
+/**
+ * The first use of these globals loads Node's HTTP client, which compiles WebAssembly. In a host
+ * that would add a step to the first run only.
+ */
+const loadOutsideOfHosts = (patches: Patches): void => {
+  for (const name of ["FormData", "Headers", "MessageEvent", "Request", "Response"]) {
+    const lazy = Object.getOwnPropertyDescriptor(globalThis, name);
+    if (lazy?.get === undefined) continue;
+    const get = (): unknown => within(null, () => lazy.get?.call(globalThis));
+    patches.accessor(globalThis, name, { ...lazy, get });
+  }
+};
+
+// Replaces the globals that reach the network.
+
+const patchNetwork = (patches: Patches): void => {
+  patches.method(globalThis, "fetch", fetchIn);
+  const real = globalThis.BroadcastChannel;
+  // Setting the property first lets `restore` remove the getter.
+  patches.set(globalThis, "BroadcastChannel", real);
+  Object.defineProperty(globalThis, "BroadcastChannel", {
+    get: () => (currentLife() === null ? real : BroadcastChannel),
+  });
 };

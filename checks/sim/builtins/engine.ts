@@ -1,4 +1,5 @@
 /** The parts of V8 that answer from other threads, or depend on the garbage collector. */
+import { Blob } from "node:buffer";
 import { currentLife } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Life } from "../kernel/run.ts";
@@ -56,3 +57,21 @@ const patchWeakReferences = (patches: Patches): void => {
   });
   patches.set(globalThis, "WeakRef", weakRef);
 };
+
+// Streams of blobs. Those of Node 22 and later read each chunk in a real immediate.
+
+/** A blob in memory gives its whole contents without leaving the step. */
+function stream(this: Blob): ReadableStream<Uint8Array> {
+  return new ReadableStream({
+    type: "bytes",
+    pull: async (controller) => {
+      if (this.size > 0) controller.enqueue(new Uint8Array(await this.arrayBuffer()));
+      controller.close();
+      // A reader that brings its own buffer waits until its request is answered.
+      (controller.byobRequest as ReadableStreamBYOBRequest | undefined)?.respond(0);
+    },
+  });
+}
+
+export const patchBlob = (patches: Patches): void =>
+  patches.method(Blob.prototype, "stream", stream);

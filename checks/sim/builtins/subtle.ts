@@ -1,12 +1,13 @@
 /** `crypto.subtle`: computed at once and delivered by an event. Secret keys are seeded. */
 import { webcrypto } from "node:crypto";
+import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
+import { startThread } from "../../base/host/threads.ts";
+import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Life } from "../kernel/run.ts";
-import { deepStack } from "../kernel/log.ts";
 import { ADVICE, refuseUnseeded } from "./crypto.ts";
 import { promised } from "./deliver.ts";
 import { bytesOf } from "./random.ts";
-import { callSubtle, SubtleUnavailable } from "./subtle-thread.ts";
 
 interface Rule {
   /** The position of the algorithm among the arguments. */
@@ -60,3 +61,67 @@ export const patchSubtle = (patches: Patches): void => {
         return promised(life, `crypto.subtle.${method}`, () => compute(life, method, args));
       });
 };
+
+// Calls `crypto.subtle` synchronously. Node offers it only with promises from its thread pool, so
+// another thread awaits them while this one blocks.
+
+interface Channel {
+  readonly port: MessagePort;
+  /** Becomes 1 when the response is in the port. */
+  readonly isDone: Int32Array;
+}
+
+interface Failure {
+  readonly name: string;
+  readonly message: string;
+  readonly code: unknown;
+}
+
+type Response = { readonly result: unknown } | { readonly failure: Failure };
+
+/** A thread that takes longer has died. */
+const PATIENCE_MS = 120_000;
+
+/** The body of the thread. */
+const serve = ({ port, isDone }: Channel): void => {
+  const respond = async (method: string, args: unknown[]): Promise<void> => {
+    const { subtle } = globalThis.crypto;
+    try {
+      port.postMessage({ result: await Reflect.apply(Reflect.get(subtle, method), subtle, args) });
+    } catch (error) {
+      const { name, message, code } = error as Failure;
+      port.postMessage({ failure: { name, message, code } });
+    }
+    Atomics.store(isDone, 0, 1);
+    Atomics.notify(isDone, 0);
+  };
+  port.on("message", ([method, args]) => void respond(method, args));
+};
+
+let channel: Channel | undefined;
+
+const open = (): Channel => {
+  const { port1, port2 } = new MessageChannel();
+  const isDone = new Int32Array(new SharedArrayBuffer(4));
+  startThread(serve, { port: port2, isDone }, { transferList: [port2] });
+  return { port: port1, isDone };
+};
+
+/** Must be called outside of hosts. */
+const callSubtle = (method: string, args: readonly unknown[]): unknown => {
+  const { port, isDone } = (channel ??= open());
+  Atomics.store(isDone, 0, 0);
+  port.postMessage([method, args]);
+  // The notification of the previous call may come late, so the flag decides.
+  while (Atomics.load(isDone, 0) === 0)
+    if (Atomics.wait(isDone, 0, 0, PATIENCE_MS) === "timed-out") throw new SubtleUnavailable();
+  const response: Response = receiveMessageOnPort(port)!.message;
+  if ("result" in response) return response.result;
+  const { name, message, code } = response.failure;
+  if (name !== "TypeError") throw new DOMException(message, name);
+  throw Object.assign(new TypeError(message), { code });
+};
+
+class SubtleUnavailable extends Error {
+  override readonly message = "the thread that computes crypto.subtle does not respond";
+}

@@ -1,11 +1,17 @@
 /** Timers and immediates in virtual time. */
 import { AsyncResource } from "node:async_hooks";
+import timers from "node:timers";
+import promises from "node:timers/promises";
+import { isRecord } from "../../base/values.ts";
+import { currentLife, within } from "../kernel/context.ts";
+import type { Patches } from "../kernel/patch.ts";
 import { type Life, type SimEvent, type Task, TICK } from "../kernel/run.ts";
+import { AbortError, invalidType, validateCallback } from "./errors.ts";
 
 export type Callback = (...args: unknown[]) => void;
 
 /** Node rounds a delay down, and uses 1 ms for one that is out of range. */
-export const durationOf = (delay: unknown): number => {
+const durationOf = (delay: unknown): number => {
   const ms = (delay as number) * 1;
   return ms >= 1 && ms < 2 ** 31 ? Math.trunc(ms) : 1;
 };
@@ -14,7 +20,7 @@ export const durationOf = (delay: unknown): number => {
 const numbered = (): Map<string, Timer> => new Map();
 
 /** The timer that was converted to this number. */
-export const timerOf = (life: Life, id: number | string): Timer | undefined =>
+const timerOf = (life: Life, id: number | string): Timer | undefined =>
   life.extension(numbered).get(String(id));
 
 /** As an `AsyncResource`, a timer keeps the user's `AsyncLocalStorage` context. */
@@ -122,3 +128,128 @@ export class Timer extends AsyncResource implements Task {
 
 export const sleep = (life: Life, delay: unknown): Promise<void> =>
   new Promise((resolve) => void new Timer(life, () => resolve(), [], durationOf(delay)));
+
+// The functions of `node:timers/promises` in virtual time.
+
+/** Validates the arguments as Node does, and returns the signal among them. */
+const signalOf = (delay: unknown, options: unknown = {}): AbortSignal | undefined => {
+  if (delay !== undefined && typeof delay !== "number")
+    throw invalidType("delay", "of type number", delay);
+  if (!isRecord(options)) throw invalidType("options", "of type object", options);
+  const { signal, ref = true } = options as { signal?: AbortSignal; ref?: unknown };
+  if (signal !== undefined && !(isRecord(signal) && "aborted" in signal))
+    throw invalidType("options.signal", "an instance of AbortSignal", signal);
+  if (typeof ref !== "boolean") throw invalidType("options.ref", "of type boolean", ref);
+  if (signal?.aborted === true) throw new AbortError(signal);
+  return signal;
+};
+
+const wait = (
+  life: Life,
+  isImmediate: boolean,
+  delay: unknown,
+  value: unknown,
+  options: unknown,
+): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    const signal = signalOf(delay, options);
+    const abort = (): void => {
+      timer.close();
+      reject(new AbortError(signal!));
+    };
+    const fire = (): void => {
+      signal?.removeEventListener("abort", abort);
+      resolve(value);
+    };
+    const timer = new Timer(life, fire, [], isImmediate ? null : durationOf(delay));
+    signal?.addEventListener("abort", abort, { once: true });
+  });
+
+const timeout = (life: Life, delay?: unknown, value?: unknown, options?: unknown) =>
+  wait(life, false, delay, value, options);
+
+const immediate = (life: Life, value?: unknown, options?: unknown) =>
+  wait(life, true, undefined, value, options);
+
+/** Yields once for each period, also for those that passed while the consumer was busy. */
+async function* interval(
+  life: Life,
+  delay?: unknown,
+  value?: unknown,
+  options?: unknown,
+): AsyncGenerator {
+  const signal = signalOf(delay, options);
+  let due = 0;
+  let wake: (() => void) | undefined;
+  const timer = new Timer(life, () => (due++, wake?.()), [], durationOf(delay), true);
+  const abort = (): void => (timer.close(), wake?.());
+  signal?.addEventListener("abort", abort, { once: true });
+  try {
+    for (;;) {
+      if (signal?.aborted === true) throw new AbortError(signal);
+      if (due === 0) await new Promise<void>((resolve) => (wake = resolve));
+      for (; due > 0; due--) yield value;
+    }
+  } finally {
+    timer.close();
+    signal?.removeEventListener("abort", abort);
+  }
+}
+
+// Routes every function that sets or clears a timer to virtual time.
+
+const start =
+  (repeats: boolean) =>
+  (life: Life, callback: Callback, delay: unknown, ...args: unknown[]): Timer => {
+    validateCallback(callback);
+    return new Timer(life, callback, args, durationOf(delay), repeats);
+  };
+
+const startImmediate = (life: Life, callback: Callback, ...args: unknown[]): Timer => {
+  validateCallback(callback);
+  return new Timer(life, callback, args, null);
+};
+
+/** Clears both simulated and real timers, in and outside of hosts. */
+const clearing =
+  (kind: Timer["kind"], real: (timer: never) => void) =>
+  (timer: unknown): void => {
+    const life = currentLife();
+    const isNumbered = life !== null && (typeof timer === "number" || typeof timer === "string");
+    const found = isNumbered ? timerOf(life, timer) : timer;
+    if (!(found instanceof Timer)) real(found as never);
+    else if (found.kind === kind) found.close();
+  };
+
+export const patchTimers = (patches: Patches): void => {
+  for (const target of [globalThis, timers]) {
+    // `promisify` finds the patched functions of `timers/promises` through the copied getters.
+    patches.method(target, "setTimeout", start(false));
+    patches.method(target, "setInterval", start(true));
+    patches.method(target, "setImmediate", startImmediate);
+    patches.set(target, "clearTimeout", clearing("timer", target.clearTimeout));
+    patches.set(target, "clearInterval", clearing("timer", target.clearInterval));
+    patches.set(target, "clearImmediate", clearing("immediate", target.clearImmediate));
+  }
+  patches.method(promises, "setTimeout", timeout);
+  patches.method(promises, "setImmediate", immediate);
+  patches.method(promises, "setInterval", interval);
+  patches.method(promises.scheduler, "yield", (life) => immediate(life));
+  patches.method(promises.scheduler, "wait", (life, delay: unknown, options: unknown) =>
+    timeout(life, delay, undefined, options),
+  );
+  patchAbortSignal(patches);
+};
+
+const patchAbortSignal = (patches: Patches): void => {
+  const real = AbortSignal.timeout.bind(AbortSignal);
+  patches.method(AbortSignal, "timeout", (life, delay: number) => {
+    // Node rejects these delays with its own error.
+    if (delay !== delay >>> 0) return within(null, () => real(delay));
+    const controller = new AbortController();
+    const message = "The operation was aborted due to timeout";
+    const abort = (): void => controller.abort(new DOMException(message, "TimeoutError"));
+    void new Timer(life, abort, [], durationOf(delay));
+    return controller.signal;
+  });
+};

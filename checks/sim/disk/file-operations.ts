@@ -5,11 +5,9 @@ import {
   type ReadArgs,
   type WriteArgs,
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
-import { bytesOf, checkAborted, fdOf, modeOf, type Options } from "./arguments.ts";
-import { optionsOf, pathOf, viewOf } from "./arguments.ts";
+import { bytesOf, checkAborted, fdOf, flagsOf, modeOf, O_CREAT, O_TRUNC, type Options, optionsOf, pathOf, viewOf } from "./arguments.ts";
 import { awaited, call, shownData, type Steps } from "./call.ts";
 import { fail } from "./errno.ts";
-import { flagsOf, O_CREAT, O_TRUNC } from "./flags.ts";
 import type { System } from "./system.ts";
 
 export function* open(system: System, file: unknown, how?: unknown, mode?: unknown): Steps<number> {

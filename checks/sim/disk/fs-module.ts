@@ -8,19 +8,17 @@ import {
   getWriteSyncArgs,
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
 import type { Life } from "../kernel/run.ts";
-import type { Options } from "./arguments.ts";
+import { CONSTANTS, type Options } from "./arguments.ts";
 import * as attributes from "./attribute-operations.ts";
 import { type Operation, unless } from "./call.ts";
 import { copyFile, cp } from "./copy-operations.ts";
-import { Dir, opendir } from "./dir.ts";
-import { FileHandle } from "./file-handle.ts";
+import { FileHandle, type Streams, streamsOn } from "./file-handle.ts";
 import * as files from "./file-operations.ts";
-import { CONSTANTS } from "./flags.ts";
+import { Dir, opendir } from "./name-operations.ts";
 import * as names from "./name-operations.ts";
 import { type ReadsThrough, RealFiles } from "./real-files.ts";
 import { type Done, Runner } from "./runner.ts";
 import { Dirent, Stats } from "./stats.ts";
-import { type Streams, streamsOn } from "./streams.ts";
 import { System } from "./system.ts";
 
 type Fn = (...args: unknown[]) => unknown;

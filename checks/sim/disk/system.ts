@@ -4,11 +4,10 @@
  */
 import { posix } from "node:path";
 import type { Life } from "../kernel/run.ts";
+import { isWriting, O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_SYNC, O_TRUNC, O_WRONLY } from "./arguments.ts";
 import { Directory } from "./directory.ts";
 import { Errno, fail, orNull } from "./errno.ts";
 import { File } from "./file.ts";
-import { isWriting, O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL } from "./flags.ts";
-import { O_NOFOLLOW, O_SYNC, O_TRUNC, O_WRONLY } from "./flags.ts";
 import { type Inode, Symlink } from "./inode.ts";
 import type { RealFiles } from "./real-files.ts";
 import { type Place, Volume } from "./volume.ts";

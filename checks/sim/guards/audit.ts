@@ -4,8 +4,7 @@ import { currentLife, within } from "../kernel/context.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Life, Run } from "../kernel/run.ts";
 import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
-import { isImporting } from "./frames.ts";
-import { REAL_IMPORT, takenEarly } from "./refusals.ts";
+import { isImporting, REAL_IMPORT, takenEarly } from "./refusals.ts";
 
 /** These never call back by themselves, or only through a method that is patched or guarded. */
 const INERT = new Set([

@@ -1,12 +1,19 @@
 /** Keeps hosts from reaching the real machine. */
+import { ChildProcess } from "node:child_process";
+import dgram from "node:dgram";
+import fs from "node:fs";
+import Module, { isBuiltin } from "node:module";
+import net from "node:net";
+import process from "node:process";
 import timers from "node:timers";
+import { Worker } from "node:worker_threads";
 import { UsageError } from "../../base/errors.ts";
+import { binding } from "../builtins/binding.ts";
+import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
+import type { Life } from "../kernel/run.ts";
 import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
-import { guardFiles } from "./files.ts";
-import { guardProcesses } from "./processes.ts";
-import { refuseInstances, takenEarly } from "./refusals.ts";
-import { guardSockets } from "./sockets.ts";
+import { purposeOfAccess, REAL_IMPORT, realRequire, realUse, refuseCalls, refuseInstances, takenEarly } from "./refusals.ts";
 
 /** @throws UsageError if the simulator cannot work with the globals as they are. */
 export const assertRealGlobals = (): void => {
@@ -29,4 +36,106 @@ export const installGuards = (patches: Patches): void => {
   guardProcesses(patches);
   const timeout: object = Object.getPrototypeOf(timers.setTimeout(() => {}).close());
   refuseInstances(patches, timeout, "_idleTimeout", takenEarly("a real timer"));
+};
+
+// Keeps hosts from the real file system, and from the real module loader.
+
+type Real = (...args: unknown[]) => unknown;
+
+const REAL_FILE = realUse("a real file", "fs");
+
+const access = (life: Life, real: Real, ...args: unknown[]): unknown => {
+  const purpose = purposeOfAccess();
+  if (purpose === "other")
+    life.refuse(
+      typeof args[0] === "string" ? realUse(`the real file ${args[0]}`, "fs") : REAL_FILE,
+    );
+  // A loader would cache a thrown error, and give it to later tests.
+  if (purpose === "import") life.run.report(REAL_IMPORT, life.machine.name, deepStack());
+  return real(...args);
+};
+
+const guardFiles = (patches: Patches): void => {
+  const native = binding("fs");
+  for (const name of Object.keys(native))
+    if (typeof native[name] === "function" && /^[a-z]/.test(name))
+      patches.wrap(native, name, access);
+  // Streams open their files in a later tick, when the stack no longer shows the user's code.
+  // Those of a simulated disk are subclasses.
+  for (const { prototype } of [fs.ReadStream, fs.WriteStream])
+    refuseInstances(
+      patches,
+      prototype,
+      "fd",
+      REAL_FILE,
+      (stream) => Object.getPrototypeOf(stream) === prototype,
+    );
+  // Blobs, directories and watchers have bindings of their own.
+  refuseCalls(
+    patches,
+    fs,
+    ["openAsBlob", "opendir", "opendirSync", "watch", "watchFile"],
+    REAL_FILE,
+  );
+  refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);
+  refuseCalls(patches, binding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
+  refuseCalls(patches, native["StatWatcher"]!.prototype, ["start"], REAL_FILE);
+  patches.wrap(Module.prototype, "require", (life, real, id: string) =>
+    isBuiltin(id) ? real(id) : life.refuse(realRequire(id)),
+  );
+};
+
+// Keeps hosts from real sockets and from the real resolver.
+
+const REAL_SOCKET = realUse("a real socket", "net");
+const REAL_SERVER = realUse("a real server", "net");
+const REAL_LOOKUP = realUse("a real DNS query", "dns");
+const UDP = "UDP is not simulated, and a real socket would escape from the simulation";
+const OPENED_OUTSIDE =
+  "this real socket was opened outside of the world: connect inside a host, with a module " +
+  "from host.import, or put a stand-in for its client behind host.remote";
+
+interface Handle {
+  /** The connection below TLS. */
+  readonly _parent?: object;
+}
+
+const guardSockets = (patches: Patches): void => {
+  // TLS, HTTP and Unix sockets all pass through these two; simulated sockets override them.
+  refuseCalls(patches, net.Socket.prototype, ["connect"], REAL_SOCKET);
+  refuseCalls(patches, net.Server.prototype, ["listen"], REAL_SERVER);
+  refuseInstances(patches, dgram.Socket.prototype, "type", UDP);
+  refuseCalls(patches, dgram.Socket.prototype, ["bind", "connect", "send", "close"], UDP);
+  for (const request of ["GetAddrInfoReqWrap", "GetNameInfoReqWrap", "QueryReqWrap"])
+    refuseInstances(patches, binding("cares_wrap")[request]!.prototype, "oncomplete", REAL_LOOKUP);
+  guardOpenSockets(patches);
+};
+
+const guardOpenSockets = (patches: Patches): void => {
+  const [Tcp, Pipe] = [binding("tcp_wrap")["TCP"]!, binding("pipe_wrap")["Pipe"]!];
+  function use(
+    this: { readonly _handle?: Handle | null },
+    life: Life,
+    real: (...args: unknown[]) => unknown,
+    ...args: unknown[]
+  ): unknown {
+    const handle = this._handle?._parent ?? this._handle;
+    const isReal = handle instanceof Tcp || handle instanceof Pipe;
+    return isReal ? life.refuse(OPENED_OUTSIDE) : real(...args);
+  }
+  for (const name of ["write", "end", "destroy"]) patches.wrap(net.Socket.prototype, name, use);
+};
+
+// Keeps hosts from starting processes and threads, and from changing the real process.
+
+const notSimulated = (what: string): string =>
+  `${what} is not simulated: run its code as another host, or put a stand-in behind host.remote`;
+
+const guardProcesses = (patches: Patches): void => {
+  const child = notSimulated("a child process");
+  refuseCalls(patches, ChildProcess.prototype, ["spawn", "kill"], child);
+  refuseCalls(patches, binding("spawn_sync"), ["spawn"], child);
+  refuseInstances(patches, Worker.prototype, "_eventsCount", notSimulated("a worker thread"));
+  for (const name of ["abort", "chdir", "dlopen", "exit", "kill"])
+    refuseCalls(patches, process, [name], realUse(`the real process.${name}`, "process"));
 };

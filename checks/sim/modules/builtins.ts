@@ -1,17 +1,36 @@
 /** The table of Node's built-in modules: each is pure, simulated, or refuses when it is called. */
 import { EventEmitter } from "node:events";
-import { createRequire } from "node:module";
-import { TIME_MODULES } from "../builtins/modules.ts";
+import { builtinModules, createRequire, isBuiltin } from "node:module";
+import timers from "node:timers";
+import promises from "node:timers/promises";
 import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Life } from "../kernel/run.ts";
-import { NETWORK_MODULES } from "../net/modules.ts";
-import { type Loader, moduleBuiltin } from "./module-builtin.ts";
-import { exposerOf, type Namespace } from "./namespace.ts";
-import { osModule } from "./os.ts";
-import { processOf } from "./process.ts";
-import { refusingModule, StandIns } from "./stand-ins.ts";
-import { type HttpModule, httpsModule, tlsModule } from "./tls.ts";
+import { dnsModule, dnsPromisesModule } from "../net/dns-module.ts";
+import { httpModule } from "../net/http-module.ts";
+import { netModule } from "../net/net-module.ts";
+import { exposerOf, type Namespace } from "./es-module.ts";
+import { osModule, processOf } from "./process.ts";
+import { type HttpModule, httpsModule, refusingModule, StandIns, tlsModule } from "./stand-ins.ts";
+
+// The built-in modules that reach the network, each created anew for a life.
+
+const NETWORK_MODULES: Record<string, (life: Life) => object> = {
+  net: netModule,
+  http: httpModule,
+  dns: dnsModule,
+  "dns/promises": dnsPromisesModule,
+};
+
+// The built-ins of time, as hosts import them. A search patches their functions in place.
+
+/** Each life gets a copy, so that what it assigns ends with it. */
+const TIME_MODULES: Readonly<Record<string, (life: Life) => object>> = {
+  timers: (life) => ({ ...timers, promises: life.extension(promisesModule) }),
+  "timers/promises": (life) => life.extension(promisesModule),
+};
+
+const promisesModule = (): object => ({ ...promises });
 
 type Create = (life: Life, loader: Loader) => object;
 
@@ -139,4 +158,26 @@ const exportsOf = (name: string, life: Life, loader: Loader): object => {
       configurable: true,
     });
   return complete(name, facade);
+};
+
+// `node:module` for one life.
+
+/** What built-ins need of the registry of their life. */
+export interface Loader {
+  readonly cache: object;
+  readonly builtin: (name: string) => unknown;
+  readonly createRequire: (path: string | URL) => unknown;
+  readonly isInPackage: (path: string) => boolean;
+}
+
+const moduleBuiltin = (loader: Loader): object => {
+  const facade = {
+    _cache: loader.cache,
+    builtinModules: [...builtinModules],
+    createRequire: (path: string | URL) => loader.createRequire(path),
+    enableCompileCache: () => ({ status: 0 }),
+    findSourceMap: () => undefined,
+    isBuiltin,
+  };
+  return Object.assign(facade, { Module: facade });
 };

@@ -5,6 +5,7 @@ import { Readable, Writable } from "node:stream";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Life } from "../kernel/run.ts";
+import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import { reportsLoadError } from "./load-error.ts";
 import { refusingModule } from "./stand-ins.ts";
 
@@ -189,3 +190,54 @@ const STREAMS = Object.fromEntries(
 const create = (life: Life): object => Object.defineProperties(new HostProcess(life), STREAMS);
 
 export const processOf = (life: Life): object => life.extension(create);
+
+// `node:os` for one life: a small Linux machine with the name of its host.
+
+const GIB = 2 ** 30;
+const CORES = 2;
+const HOME = "/home/node";
+
+const core = (): object => ({
+  model: "simulated",
+  speed: 2000,
+  times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 },
+});
+
+const adapter = (address: string): object => ({
+  address,
+  netmask: "255.0.0.0",
+  family: "IPv4",
+  mac: "00:00:00:00:00:00",
+  internal: address === LOOPBACK,
+  cidr: `${address}/8`,
+});
+
+export const osModule = ({ machine }: Life): object => ({
+  EOL: "\n",
+  arch: () => PLATFORM.arch,
+  availableParallelism: () => CORES,
+  cpus: () => Array.from({ length: CORES }, core),
+  devNull: "/dev/null",
+  endianness: () => "LE",
+  freemem: () => 2 * GIB,
+  getPriority: () => 0,
+  homedir: () => machine.env["HOME"] ?? HOME,
+  hostname: () => machine.name,
+  loadavg: () => [0, 0, 0],
+  machine: () => "x86_64",
+  networkInterfaces: () => ({ lo: [adapter(LOOPBACK)], eth0: [adapter(addressOf(machine))] }),
+  platform: () => PLATFORM.platform,
+  release: () => "6.1.0",
+  tmpdir: () => machine.env["TMPDIR"] ?? "/tmp",
+  totalmem: () => 4 * GIB,
+  type: () => "Linux",
+  uptime: () => machine.monotonic() / 1000,
+  userInfo: () => ({
+    uid: PLATFORM.uid,
+    gid: PLATFORM.uid,
+    username: "node",
+    homedir: HOME,
+    shell: "/bin/sh",
+  }),
+  version: () => "#1 SMP",
+});

@@ -3,13 +3,11 @@ import { dirname, join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "../../base/host/paths.ts";
 import type { Life } from "../kernel/run.ts";
-import { builtinName, createBuiltin, namespaceOf } from "./builtins.ts";
+import { builtinName, createBuiltin, type Loader, namespaceOf } from "./builtins.ts";
 import { decorate } from "./class-plugin.ts";
-import { EsModule, type Importable, SyntheticModule } from "./es-module.ts";
+import { EsModule, type Importable, type Namespace, SyntheticModule } from "./es-module.ts";
 import { createGlobal } from "./globals.ts";
-import { loadError, reportsLoadError, Unloadable } from "./load-error.ts";
-import type { Loader } from "./module-builtin.ts";
-import type { Namespace } from "./namespace.ts";
+import { loadError, loadErrorCount, reportsLoadError, Unloadable } from "./load-error.ts";
 import { processOf } from "./process.ts";
 import type { Condition } from "./resolve.ts";
 import { type Compiled, Source } from "./source.ts";
@@ -36,7 +34,7 @@ interface CommonJsModule {
 /** The parent of imported CommonJS. A module without one may take itself for the main program. */
 const importer = (): object => ({ id: ".", filename: null, children: [], paths: [] });
 
-export class Registry implements Loader {
+class Registry implements Loader {
   /** By file. It is `require.cache`, so a module that a host deletes from it is evaluated again. */
   readonly cache: Record<string, CommonJsModule> = Object.create(null);
   readonly #life: Life;
@@ -261,3 +259,30 @@ class ModuleContext {
     return this.#registry.import(String(specifier), this.#source, this.#isHybrid);
   }
 }
+
+// Loads modules into a life, each life with a registry of its own.
+
+const createRegistry = (life: Life): Registry => new Registry(life);
+
+/**
+ * Implements `host.import`. A module that cannot be loaded is a problem even if the host catches
+ * the error: the world would otherwise pass without the code that it is meant to test.
+ * @param from the file against which the specifier is resolved.
+ */
+export const importInto = async (life: Life, specifier: string, from: string): Promise<unknown> => {
+  if (typeof specifier !== "string")
+    life.refuse(
+      `host.import: expected the name of a package or a file, actual ${typeof specifier}`,
+    );
+  const since = loadErrorCount(life);
+  try {
+    return await life.extension(createRegistry).import(specifier, Source.of(from));
+  } catch (error) {
+    reportsLoadError(life, error, since);
+    throw error;
+  }
+};
+
+/** Whether a life has its own instance of the module in a file. */
+export const hasLoaded = (life: Life, file: string): boolean =>
+  life.extension(createRegistry).has(file);

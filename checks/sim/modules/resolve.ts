@@ -1,12 +1,11 @@
 /** Resolves specifiers to real files as Node does, and as TypeScript does where Node finds none. */
-import { realpathSync, statSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createJiti, type Jiti } from "jiti";
 import { shownPath } from "../../base/host/paths.ts";
 import { Unloadable } from "./load-error.ts";
-import { isInstalled } from "./packages.ts";
 
 /** Selects among the conditional exports of a package. */
 export type Condition = "import" | "require";
@@ -64,3 +63,37 @@ const resolverOf = (from: string): Jiti => {
   resolvers.set(folder, resolver);
   return resolver;
 };
+
+// Finds the package that a real file belongs to.
+
+export interface Package {
+  /** The folder of the package; for a file outside of all packages, its own folder. */
+  readonly root: string;
+  /** The `type` field of the nearest `package.json`. */
+  readonly type: unknown;
+}
+
+/** An installed package may hold more `package.json` files, which only set a `type`. */
+const INSTALLED = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/;
+
+const manifests = new Map<string, Package | null>();
+
+const isInstalled = (file: string): boolean => INSTALLED.test(file);
+
+export const packageOf = (file: string): Package => {
+  const nearest = manifestAbove(dirname(file));
+  return { root: INSTALLED.exec(file)?.[0] ?? nearest?.root ?? dirname(file), type: nearest?.type };
+};
+
+const manifestAbove = (folder: string): Package | null => {
+  let found = manifests.get(folder);
+  if (found !== undefined) return found;
+  const [file, parent] = [join(folder, "package.json"), dirname(folder)];
+  if (existsSync(file)) found = { root: folder, type: JSON.parse(readText(file)).type };
+  else found = parent === folder ? null : manifestAbove(parent);
+  manifests.set(folder, found);
+  return found;
+};
+
+/** Reads a text file without its byte order mark. */
+export const readText = (file: string): string => readFileSync(file, "utf8").replace(/^\uFEFF/, "");

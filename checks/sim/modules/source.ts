@@ -5,11 +5,36 @@ import { compileFunction } from "node:vm";
 import { shownPath } from "../../base/host/paths.ts";
 import { within } from "../kernel/context.ts";
 import { heartbeat } from "../kernel/driver.ts";
-import { IMPORT, redirectImports } from "./dynamic-import.ts";
 import { ADDON, type Place, Unloadable } from "./load-error.ts";
-import { packageOf, readText } from "./packages.ts";
-import { type Condition, resolveFile } from "./resolve.ts";
+import { type Condition, packageOf, readText, resolveFile } from "./resolve.ts";
 import { syntaxError, transform, TYPESCRIPT } from "./transform.ts";
+
+// Redirects `import()` in CommonJS. Node's own hook for that needs a command-line flag.
+
+/** The function that stands for `import`. It is as long, so that columns stay as they are. */
+const IMPORT = "$mport";
+
+const CANDIDATE = /(?<![\w$\\])import(?=\s*(?:\(|\/[*/]))/g;
+/** Means the same as `import` in a string, a comment or a property name, but is no keyword. */
+const ESCAPED = String.raw`\u0069mport`;
+
+/** Uses V8 as the parser: a candidate is a keyword if the code does not compile with it escaped. */
+const redirectImports = (code: string): string => {
+  const escaped = code.replace(CANDIDATE, ESCAPED);
+  if (escaped === code || compiles(escaped) || !compiles(code)) return code;
+  return code.replace(CANDIDATE, (word, at: number) =>
+    compiles(code.slice(0, at) + ESCAPED + code.slice(at + word.length)) ? word : IMPORT,
+  );
+};
+
+const compiles = (code: string): boolean => {
+  try {
+    compileFunction(code);
+    return true;
+  } catch {
+    return false;
+  }
+};
 
 /** Takes the values of `SCOPE`, and returns the function that runs the module. */
 type Factory = (...scope: unknown[]) => Function;

@@ -1,8 +1,7 @@
 /** The global `fetch` of a host, on Node's HTTP client and simulated sockets. */
 import type { IncomingMessage } from "node:http";
 import type { Life } from "../kernel/run.ts";
-import { Exchange, fetchFailed } from "./fetch-exchange.ts";
-import { type Outgoing, outgoingOf } from "./fetch-request.ts";
+import { Exchange, fetchFailed, type Outgoing, outgoingOf } from "./fetch-exchange.ts";
 import { Fetched } from "./fetch-response.ts";
 
 const MAX_REDIRECTS = 20;

@@ -1,7 +1,7 @@
 /** `node:net` for one life. */
 import net from "node:net";
 import type { Life } from "../kernel/run.ts";
-import { normalize, type Place } from "./arguments.ts";
+import { normalize, type Place } from "./addresses.ts";
 import { startListening } from "./server.ts";
 import { type Socket, socketClassOf, type SocketOptions } from "./socket.ts";
 import { LIFE, subclass } from "./subclass.ts";

@@ -2,8 +2,7 @@
 import { addAbortListener } from "node:events";
 import type net from "node:net";
 import type { Life } from "../kernel/run.ts";
-import { resolve } from "./addresses.ts";
-import { normalize, type Place, portOf } from "./arguments.ts";
+import { normalize, type Place, portOf, resolve } from "./addresses.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { type Address, listenError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { listen, type Listener } from "./handshake.ts";

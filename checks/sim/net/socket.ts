@@ -5,8 +5,7 @@
 import type { LookupAddress } from "node:dns";
 import net from "node:net";
 import type { Life, Run, SimEvent } from "../kernel/run.ts";
-import { resolve, warnOfUnknown } from "./addresses.ts";
-import { normalize, type Place, portOf } from "./arguments.ts";
+import { normalize, type Place, portOf, resolve, warnOfUnknown } from "./addresses.ts";
 import { Endpoint, type Reader } from "./endpoint.ts";
 import { type Address, connectError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { connect } from "./handshake.ts";

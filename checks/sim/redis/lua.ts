@@ -1,11 +1,50 @@
 /** Runs the scripts of EVAL in the environment that Redis gives them. */
 import { createHash } from "node:crypto";
 import { within } from "../kernel/context.ts";
-import { decodeJson, encodeJson } from "./cjson.ts";
 import { unsupported } from "./command.ts";
 import { Interpreter, isTable, type LuaValue, type Native, tableOf } from "./interpreter.ts";
-import { printf } from "./printf.ts";
+import { numberText, printf } from "./printf.ts";
 import { doubleText, ErrorReply, type Reply, status, untyped } from "./resp.ts";
+
+// The JSON library of Redis's scripts. Both functions return nil for what they cannot convert.
+
+const encodeJson = (value: LuaValue): string | undefined => {
+  if (typeof value === "number") return Number.isFinite(value) ? numberText(value) : undefined;
+  if (!isTable(value)) return JSON.stringify(value)?.replaceAll("/", "\\/");
+  const keys = [...value.keys()];
+  const isArray = keys.length > 0 && keys.every((key) => Number.isInteger(key) && Number(key) > 0);
+  if (!isArray) {
+    const fields = keys.map((key) => [
+      encodeJson(typeof key === "number" ? numberText(key) : key),
+      encodeJson(value.get(key)),
+    ]);
+    if (fields.flat().includes(undefined)) return undefined;
+    return `{${fields.map((field) => field.join(":")).join(",")}}`;
+  }
+  const length = Math.max(...(keys as number[]));
+  // cjson rejects arrays that are mostly holes.
+  if (length > Math.max(10, 2 * keys.length)) return undefined;
+  const items = Array.from({ length }, (_, at) =>
+    value.has(at + 1) ? encodeJson(value.get(at + 1)) : "null",
+  );
+  return items.includes(undefined) ? undefined : `[${items.join(",")}]`;
+};
+
+const decodeJson = (text: LuaValue): LuaValue => {
+  if (typeof text !== "string" && typeof text !== "number") return undefined;
+  try {
+    return fromJson(JSON.parse(Buffer.from(String(text), "latin1").toString()));
+  } catch {
+    return undefined;
+  }
+};
+
+const fromJson = (value: unknown): LuaValue => {
+  if (typeof value === "string") return Buffer.from(value).toString("latin1");
+  if (Array.isArray(value)) return tableOf(value.map(fromJson));
+  if (typeof value !== "object" || value === null) return value as LuaValue;
+  return new Map(Object.entries(value).map(([key, item]) => [fromJson(key), fromJson(item)]));
+};
 
 /**
  * Scripts see only read-only views of the globals, as in Redis 7. So one interpreter can serve all

@@ -14,8 +14,7 @@ import { Scheduler } from "../kernel/scheduler.ts";
 import { type Recording, startRecording } from "../trace/recording.ts";
 import { Stage } from "../world/stage.ts";
 import type { World } from "../world/world.ts";
-import type { Menus } from "./menus.ts";
-import type { Settings } from "./settings.ts";
+import type { Menus, Settings } from "./settings.ts";
 
 export interface Subject {
   readonly world: World;

@@ -1,13 +1,12 @@
 /** Assembles the report of a search. */
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import type { Schedule } from "../kernel/choices.ts";
+import { type Schedule, tokenOf } from "../kernel/choices.ts";
 import { counterexampleOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
 import { reasonOf } from "../trace/reason.ts";
 import type { Played, Subject } from "./play.ts";
 import { scheduleIn, type Tally } from "./tally.ts";
-import { tokenOf } from "./token.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
 export interface Searched {

@@ -5,13 +5,12 @@ import { isSides } from "../kernel/budgets.ts";
 import { CALM, type Deviation, following, type SiteKind } from "../kernel/choices.ts";
 import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
-import { menusOf } from "./menus.ts";
 import { play, type Played, type Subject } from "./play.ts";
 import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, leakAfter, nondeterminismIn, replay } from "./replay.ts";
-import { type Settings, validateNames } from "./settings.ts";
-import { sharedModulesIn } from "./shared-modules.ts";
+import { menusOf, type Settings, validateNames } from "./settings.ts";
 import { addRun, emptyTally, type Finding, findingOf, scheduleIn, type Tally } from "./tally.ts";
+import { sharedModulesIn } from "./vacuity.ts";
 
 export type Job =
   /** The random runs with the indices from `from` up to, but without, `to`. */

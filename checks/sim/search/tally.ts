@@ -1,11 +1,10 @@
 /** What some runs have shown. Tallies are plain data, so that workers can send them. */
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
-import type { Schedule } from "../kernel/choices.ts";
+import { type Schedule, tokenOf } from "../kernel/choices.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/run.ts";
 import { placeOf } from "../trace/places.ts";
 import type { Played } from "./play.ts";
-import { tokenOf } from "./token.ts";
 
 /** Ends a search. */
 export type Finding =

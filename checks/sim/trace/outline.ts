@@ -1,9 +1,9 @@
 /** Decides which entries of a log become which steps of the trace. */
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
-import type { Entry } from "../kernel/log.ts";
-import { fold, type Group, notesOf } from "./fold.ts";
-import { marksOf } from "./marks.ts";
+import type { Deviation } from "../kernel/choices.ts";
+import type { Entry, Log } from "../kernel/log.ts";
+import { deviationText, partsOf } from "./deviation-text.ts";
 import type { Recording } from "./recording.ts";
 
 /** A longer trace keeps its first and its last steps, and the latest notable ones in between. */
@@ -67,3 +67,77 @@ const keptOf = (
   const some = middle.filter((at) => notable.has(at) || groups[at]!.some(isDeviating));
   return [...all.slice(0, KEPT.first), ...some, ...all.slice(-KEPT.last)];
 };
+
+// Finds the entry of the log in which each deviation takes effect.
+
+/** The sites whose choice is about the event that is scheduled next. */
+const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk"]);
+/** The sites of faults that have entries of their own. */
+const FAULTS = new Set(["before", "after"]);
+
+/** The deviations in words, by the index of their entry. */
+const marksOf = (log: Log): ReadonlyMap<number, readonly string[]> => {
+  const { entries, sendings } = log;
+  const marks = new Map<number, readonly string[]>();
+  const mark = (deviation: Deviation, chosen: number): void => {
+    const [word, host] = partsOf(deviation);
+    if (FAULTS.has(word)) return;
+    const later = entries.findIndex((entry, at) =>
+      word === "timer"
+        ? at > chosen && entry.host === host
+        : OF_NEXT.has(word) && entry.origin?.deviation === deviation,
+    );
+    const isInFlight = later < 0 && (word === "net" || word === "ipc");
+    const sending = sendings.find(({ origin }) => isInFlight && origin.deviation === deviation);
+    const text = deviationText(deviation) + (sending ? `: ${sending.label()}` : "");
+    const at = later < 0 ? chosen : later;
+    marks.set(at, [...(marks.get(at) ?? []), text]);
+  };
+  for (const [at, { deviations }] of [log, ...entries].entries())
+    for (const deviation of deviations) mark(deviation, at - 1);
+  return marks;
+};
+
+// Groups the entries of a log into the steps of a trace.
+
+/** The indices of some entries of one host. The first names the step. */
+export type Group = readonly [number, ...number[]];
+
+/**
+ * An immediate joins the latest step of its host, or the disk call that it answers.
+ * @param isNotable whether an entry shows something. To keep all that a trace shows in its true
+ * order, such an entry passes no step but other disk calls, and none at all if it has notes.
+ */
+const fold = (
+  entries: readonly Entry[],
+  isNotable: (at: number) => boolean,
+): readonly Group[] => {
+  const groups: [number, ...number[]][] = [];
+  const groupOf: number[] = [];
+  /** For each host, its latest step unless a fault has followed. */
+  const latest = new Map<string | null, number>();
+  /** The latest step that a notable entry must not pass. */
+  let barrier = 0;
+  for (const [at, entry] of entries.entries()) {
+    const { kind, host, origin, notes } = entry;
+    const own = kind === "immediate" ? latest.get(host) : undefined;
+    const group = own !== undefined && isAnswer(entries, entry) ? groupOf[origin!.cause] : own;
+    const isStrict = notes.length > 0 || at === entries.length - 1;
+    const earliest = isStrict ? groups.length - 1 : isNotable(at) ? barrier : 0;
+    const joins = group !== undefined && group >= earliest;
+    if (joins) groups[group]!.push(at);
+    groupOf.push(joins ? group : groups.push([at]) - 1);
+    if (isNotable(at) || (!joins && kind !== "disk")) barrier = Math.max(barrier, groupOf[at]!);
+    if (origin === null) latest.delete(host);
+    else if (!joins) latest.set(host, groups.length - 1);
+  }
+  return groups;
+};
+
+/** Whether an entry is the callback of a disk call. */
+export const isAnswer = (entries: readonly Entry[], { kind, origin }: Entry): boolean =>
+  kind === "immediate" && entries[origin?.cause ?? -1]?.kind === "disk";
+
+/** The notes of a disk call are its result, which belongs to its label. */
+export const notesOf = ({ kind, notes }: Entry): readonly string[] =>
+  kind === "disk" ? [] : notes;

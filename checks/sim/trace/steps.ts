@@ -1,10 +1,10 @@
 /** Converts a group of entries of the log to a step of a trace. */
 import { truncated } from "../../base/text.ts";
 import type { ActionKind, WorldEvent } from "../../results/constants.ts";
-import type { WorldStep } from "../../results/world-report.ts";
 import type { Message } from "../../results/trace.ts";
+import type { WorldStep } from "../../results/world-report.ts";
 import type { Entry, Sending } from "../kernel/log.ts";
-import { isAnswer, notesOf } from "./fold.ts";
+import { isAnswer, notesOf } from "./outline.ts";
 import { placeOf } from "./places.ts";
 
 const MAX_TEXT = 300;

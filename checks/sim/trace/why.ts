@@ -1,8 +1,7 @@
 /** Explains the outcome of a run: what the property observes, since when, and through which steps. */
 import { locateRules } from "../../base/host/locate.ts";
+import { isInjectedEvent, NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { Why } from "../../results/trace.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
-import { causalPast } from "./causal-past.ts";
 import type { Outline } from "./outline.ts";
 import { placeOfUncaught } from "./reason.ts";
 import type { Recording } from "./recording.ts";
@@ -71,4 +70,29 @@ const truthsOf = (
       return { property: name, kind, holds: timeline((step) => step >= since) };
     }),
   ];
+};
+
+// Finds the entries of a log on which its outcome causally depends.
+
+/**
+ * Returns for each entry whether it happens before one of `outcomes`. Hosts that share a disk count
+ * as one process, and a fault always counts.
+ */
+const causalPast = (
+  { log, stage }: Recording,
+  outcomes: Iterable<number>,
+): readonly boolean[] => {
+  const { machines } = stage.observer.run;
+  const isPast = log.entries.map(({ kind, host }) => isInjectedEvent(kind) || host === null);
+  for (const at of outcomes) if (at >= 0) isPast[at] = true;
+  const reached = new Set<unknown>();
+  for (let at = isPast.length - 1; at >= 0; at--) {
+    const { host, origin } = log.entries[at]!;
+    const process = machines.get(host?.toLowerCase() ?? "")?.disk ?? host;
+    if (!isPast[at] && !reached.has(process)) continue;
+    isPast[at] = true;
+    reached.add(process);
+    if (origin !== null && origin.cause >= 0) isPast[origin.cause] = true;
+  }
+  return isPast;
 };

@@ -1,7 +1,7 @@
 /** Implements the `host` that the code of a life receives. */
 import { sleep } from "../builtins/timers.ts";
 import { Life, Machine } from "../kernel/run.ts";
-import { importInto } from "../modules/loader.ts";
+import { importInto } from "../modules/registry.ts";
 import { remoteView } from "./remote.ts";
 import type { Host, Remote } from "./world.ts";
 

@@ -1,6 +1,7 @@
 /** The definition of a world: hosts and properties. This module loads nothing of the simulator. */
-import { basename, extname } from "node:path";
+import { basename, extname, isAbsolute, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
+import { callersOf, pathOf } from "../../base/host/stack.ts";
 import type {
   Call,
   CheckHistoryOptions,
@@ -8,7 +9,6 @@ import type {
 } from "../../histories/linearizability/history.ts";
 import type { LogCoverage, WorldBounds } from "../../results/world-report.ts";
 import type { Disk, DiskContents } from "../disk/disk.ts";
-import { callerFile } from "./caller.ts";
 
 /** A simulated system. It is plain data, so any copy of this package can run it. */
 export interface World {
@@ -142,3 +142,12 @@ export const world = (setup: (w: WorldBuilder) => void, defaults: WorldDefaults 
 
 export const isWorld = (value: unknown): value is World =>
   typeof value === "object" && value !== null && Reflect.get(value, "kind") === "strategos.world";
+
+// Finds the file from which a function was called.
+
+/** Code without a file, such as that of `node -e`, counts as a file in the current folder. */
+export const callerFile = (callee: (...args: never) => unknown): string => {
+  const [name = ""] = callersOf(1, callee) ?? [];
+  const file = pathOf(name.replace(/\?.*$/, ""));
+  return isAbsolute(file) ? file : join(process.cwd(), "world.js");
+};

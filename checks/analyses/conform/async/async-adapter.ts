@@ -1,8 +1,7 @@
 /** The adapter of an implementation that awaits. This module loads nothing of the simulator. */
 import type { Loss, NodeEvent } from "../../../../impl/adapter.ts";
 import type { Context, NodeId, Send } from "../../../../models/language/protocol.ts";
-import { callerFile } from "../../../sim/world/caller.ts";
-import type { Host } from "../../../sim/world/world.ts";
+import { callerFile, type Host } from "../../../sim/world/world.ts";
 
 export interface AsyncAdapterParts {
   /** As in a synchronous adapter: one entry for each role of the model. */
